@@ -237,9 +237,9 @@ def reject_personal_numbers(_form: Any, field: Field) -> None:
         raise ValidationError(format_refusal(refused)) from refused
 
 
-def between(field: Field, first: datetime, last: datetime) -> None:
+def between(field: Field, first: datetime, last: datetime, if_earlier: str = "") -> None:
     """Add a validator that the field's date is between `first` and `last`, as a wrong year would stay in the public
-    log.
+    log. `if_earlier` says what to do about a true date before `first`.
     """
     since, until = (at.astimezone(formatting.ZONE).date() for at in (first, last))
 
@@ -250,7 +250,8 @@ def between(field: Field, first: datetime, last: datetime) -> None:
                 "first": formatting.day(since, weekday=False),
                 "last": formatting.day(until, weekday=False),
             }
-            raise ValidationError(_l("请核对日期，须在%(first)s至%(last)s之间。", **days))
+            message = _l("请核对日期，须在%(first)s至%(last)s之间。", **days)
+            raise ValidationError(f"{message} {if_earlier}" if if_earlier and typed.data < since else message)
 
     field.validators = [*field.validators, check_date_range]
 

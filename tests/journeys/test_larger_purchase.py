@@ -196,6 +196,10 @@ def test_winner_pulls_out_and_work_typed_a_week_late_is_in_time(year, tmp_path, 
     }
     if kind == "goods":
         terms |= {"daily_penalty": "0.05", "most_penalty": "5"}
+    path = f"/projects/{SLIDE}/contract"
+    form = year.staff["officer"].get(path).form("/contract")
+    too_early = year.staff["officer"].client.post(path, data=form.values | {"signed_on": "2026-04-14"})
+    assert "点击“更正”" in too_early.text
     year.follow("officer", "/contract", **terms)
     year.wait(days=8)
     line = {"lines-0-delivered_on": done_on, "lines-0-title": "滑梯", "lines-0-quantity": "1"}
@@ -219,6 +223,9 @@ def test_winner_pulls_out_and_work_typed_a_week_late_is_in_time(year, tmp_path, 
         assert project_queries.settlement(project_queries.project(SLIDE).id).paid == Money.yuan(25_500)
     for page in ("", "/acceptance", "/warranty"):
         assert "启用" not in visitor.get(f"/projects/{SLIDE}{page}").text
+    assert "验收合格（2026年5月22日登记）" in visitor.get(f"/projects/{SLIDE}").text
+    assert "已支付（2026年5月28日 周四登记）" in visitor.get(f"/projects/{SLIDE}/payments/1").text
+    assert "12:01登记" in visitor.client.get(f"/projects/{SLIDE}/milestones/1").text
     review = year.staff["auditor"].get(f"/audit/projects/{SLIDE}").text
     assert "何大力的中选结果已撤回" in review
     assert "¥24,000.00的报价随撤回失效后" in review

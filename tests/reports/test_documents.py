@@ -317,7 +317,7 @@ def test_checkers_are_told_of_a_delivery_without_the_photo_that_its_contract_req
 def test_news_gives_the_day_on_which_the_start_was_recorded(works):
     works.to_execution()
     assert project_queries.contract(works.project.id).starts_on > works.today()
-    assert list_news(works.project)[0]["when"] == day(works.today())
+    assert list_news(works.project)[0]["when"] == f"{day(works.today())}登记"
 
 
 @pytest.mark.parametrize("works", [Ruleset(by_kind=True)], indirect=True)

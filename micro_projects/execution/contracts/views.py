@@ -42,8 +42,11 @@ def contract(code: str) -> ResponseReturnValue:
     ruleset = get_contract_rules(project)
     form = _build_contract_form(project, basis)
     if basis is not None:
-        between(form.signed_on, basis.award.at, now())
-        between(form.starts_on, basis.award.at, now() + FARTHEST)
+        advice = _(
+            "如合同上的日期确实更早，请先填写允许的最早日期，登记后在项目页点击“更正”，经另一人确认改为实际日期。"
+        )
+        between(form.signed_on, basis.award.at, now(), advice)
+        between(form.starts_on, basis.award.at, now() + FARTHEST, advice)
         between(form.ends_on, basis.award.at, now() + FARTHEST)
     return handle_project_form(
         project,

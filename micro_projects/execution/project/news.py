@@ -6,6 +6,7 @@ import re
 from typing import Any
 
 from flask_babel import gettext as _
+from flask_babel import pgettext
 from sqlalchemy import select
 from sqlalchemy.orm import load_only
 
@@ -27,6 +28,11 @@ def omit_name(text: str, code: str, title: str) -> str:
     return text[:1].upper() + text[1:]
 
 
+def mark_recorded(when: str) -> str:
+    """Label a formatted time as that of the entry, for an event whose own time nobody entered."""
+    return str(pgettext("project", "%(when)s登记", when=when)) if when else ""
+
+
 def list_news(project: Project) -> list[dict[str, Any]]:
     """Return timeline items for what was last published about a project, newest first."""
     query = (
@@ -41,7 +47,7 @@ def list_news(project: Project) -> list[dict[str, Any]]:
     news = [
         {
             "at": entry.issued_at,
-            "when": day(entry.issued_at),
+            "when": mark_recorded(day(entry.issued_at)),
             "title": shorten_amounts(
                 omit_name(mask_title(project, sentence(entry)), project.code, project.title)
             ),
