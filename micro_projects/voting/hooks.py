@@ -72,9 +72,10 @@ ADOPT_WITH = N_(
     "同意确认%(round)s按公布的规则计出的投票结果；票数少%(short)d张、多%(over)d张，已证明无论怎样都不改变入选项目。"
 )
 _ADOPT_CHECKED = N_(
-    "%(motion)s已核查%(asked)d张选票：%(confirmed)d张确认属实，%(denied)d张被否认或查无此人，%(unreached)d张未能核实。"
+    "%(motion)s%(name)s已核查%(asked)d张选票：%(confirmed)d张确认属实，%(denied)d张被否认或查无此人，%(unreached)d张未能核实。"
 )
 _ADOPT_UNCHECKED = N_("%(motion)s本轮投票未经核查；抽中的%(asked)d张选票中，有%(denied)d张被本人在网上否认。")
+_ADOPT_DESPITE = N_("%(motion)s另请注意：%(doubts)s")
 VOID = N_("%(round)s因程序问题作废：%(ground)s；30天内重新投票。")
 VOID_COUNCIL = N_("%(round)s因程序问题作废：%(ground)s；30天内重新表决。")
 _VOTED_DOWN = N_("您的提案《%(title)s》已被否决，不予实施。详情见提案页。")
@@ -121,7 +122,9 @@ def results_due(place_id: int, now: datetime) -> list[AgendaDue]:
         text = build_message(ADOPT if proof is None else ADOPT_WITH, **facts)
         if check:
             msgid = _ADOPT_CHECKED if check.sample.reported_at else _ADOPT_UNCHECKED
-            text = build_message(msgid, motion=text, **check.totals)
+            text = build_message(msgid, motion=text, name=check.checker_name or "", **check.totals)
+        if doubts := check_queries.list_doubts(round_):
+            text = build_message(_ADOPT_DESPITE, motion=text, doubts=doubts)
         motions.append(
             AgendaDue(
                 round_.ref,

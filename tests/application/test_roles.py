@@ -78,7 +78,7 @@ MORE = {
     "council.show_summary": 16,  # checks the council's conflicts of interest
     "council.supplement": 22,
     "voting.round": WITH_STEPS,
-    "voting.result": 16,  # with the changes to the roll and the vote check
+    "voting.result": 17,  # with the changes to the roll and the vote check
     "projects.project": 27,  # with its cycle, supervisors, next steps and, for staff, payments
     "api_v1.get_project_progress": 22,  # built from that page
     "projects.milestone": 17,

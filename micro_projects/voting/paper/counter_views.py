@@ -68,9 +68,7 @@ def paper_hand_in(code: str) -> ResponseReturnValue:
         None,
         register_ballot,
         render_page,
-        lambda cancelled: url_for(
-            "voting.paper_counter", code=code, done="cancelled" if cancelled else "new"
-        ),
+        url_for("voting.paper_counter", code=code, done="new"),  # the same whether or not they had voted
         within=begin_write,
     )
 

@@ -24,6 +24,7 @@ from micro_projects.web.i18n.messages import build_message
 _ASKED = N_("%(round)s已截止，您名下的选票被抽中核查。请回答是否投过票，切勿透露投票内容。")
 _TO_CHECK = N_("%(round)s已截止，请在%(until)s前向抽中的投票人核实是否本人投票。")
 _OVERDUE = N_("%(round)s的投票核查已逾期，请您尽快核查。否则议事会可以确认结果，并注明未经核查。")
+_CHECKED_BY = N_("%(totals)s核查人：%(name)s。")
 _DENIED = N_("%(totals)s请在确认结果前查明情况，必要时提出作废动议。")
 
 
@@ -66,7 +67,7 @@ def call_checkers(by: Actor, round_: Round, now: datetime) -> None:
     message = build_message(
         _TO_CHECK if now < check.due_at else _OVERDUE, round=round_.code, until=check.due_at
     )
-    people = _list_holders(round_, checkers.roles, now) - checkers.admitters
+    people = _list_holders(round_, checkers.roles, now) - checkers.admitters - checkers.doubted
     send_notification(people, message, f"/rounds/{round_.code}/check", now)
 
 
@@ -80,9 +81,13 @@ def check_vote(by: Actor, round_: Round, answers: Mapping[int, str], now: dateti
         actions.record_answer(by, round_, check.sample, row, answers.get(row.rank, ""), now)
     check.sample.by_id = by.id
     totals = actions.publish_totals(by, round_, check.sample, now, role)
+    # Colleagues are told even of a clean check, so that nobody makes it in their place unnoticed.
+    roles = list(rules.CHECKERS)
+    message = build_message(_CHECKED_BY, totals=totals, name=by.name)
     if check.totals["denied"]:
-        people = _list_holders(round_, ("moderator", "council_member", "district", "auditor"), now) - {by.id}
-        send_notification(people, build_message(_DENIED, totals=totals), f"/rounds/{round_.code}", now)
+        roles += ("moderator", "council_member", "auditor")
+        message = build_message(_DENIED, totals=message)
+    send_notification(_list_holders(round_, roles, now) - {by.id}, message, f"/rounds/{round_.code}", now)
 
 
 def _list_holders(round_: Round, roles: Sequence[str], now: datetime) -> set[int]:

@@ -14,6 +14,7 @@ from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.voting.ballots.pages import build_uncached_response
 from micro_projects.voting.blueprint import bp
 from micro_projects.voting.rounds import pages, provenance, queries
+from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.rules import CHANNELS
 from micro_projects.voting.samples import check_actions, check_queries, rules
 from micro_projects.voting.samples import queries as sample_queries
@@ -22,9 +23,24 @@ from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import translate_refusal
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import Form, require_choice
+from micro_projects.web.i18n.messages import translate_message
 from micro_projects.web.preview import publish
 
 bp.add_app_template_global(check_queries.find_check, "find_vote_check")
+bp.add_app_template_global(check_queries.list_adopted_votes)
+
+
+@bp.app_template_global()
+def describe_vote_doubts(round_: Round) -> list[str]:
+    """Return the sentences about a vote's upheld disputes and denials to an auditor."""
+    return [translate_message(doubt) for doubt in check_queries.list_doubts(round_)]
+
+
+@bp.app_template_global()
+def awaits_vote_check(place_id: int) -> bool:
+    """Return whether a community's counted result cannot be moved yet, because it waits for its check."""
+    checks = map(check_queries.find_check, queries.of_place(place_id, "counted"))
+    return any(check and check.is_awaited(now()) for check in checks)
 
 
 @bp.route("/rounds/<code>/check", methods=["GET", "POST"])

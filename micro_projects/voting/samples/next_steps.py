@@ -37,7 +37,7 @@ def _iter_steps(scope: Scope, row: OpenRound) -> Iterator[NextStep]:
             "sample.check",
             N_("向抽中的投票人核实是否本人投票"),
             row.link_to("voting.check_vote"),
-            excluding=checkers.admitters,
+            excluding=checkers.admitters | checkers.doubted,
             due=check.due_at,
         )
         yield replace(step, optional=not (step.people or check.is_awaited(scope.now)))

@@ -23,7 +23,7 @@ CHECK_DAYS = 5
 """Working days after closing in which the result waits for the vote check. `verify` repeats both numbers."""
 CHECKERS = {"affairs": N_("居务监督委员会"), "district": N_("区专员")}
 CHECK_OUTCOMES = {
-    "checked": N_("已核查，无人否认"),
+    "checked": N_("已核查，抽中者无人否认"),
     "denied": N_("已核查，有选票被否认或查无此人"),
     "unchecked": N_("未经核查"),
 }
@@ -83,5 +83,11 @@ ADMITTED_THEM = Refusal(
     "admitted_the_voters",
     N_("抽中的投票人中，有人的登记、账号或选票由您经手，您不能核查本轮投票。"),
     N_("请由未经手的居务监督委员或区专员核查。"),
+    403,
+)
+CHECKER_UNPROVEN = Refusal(
+    "vote_checker_unproven",
+    N_("您的职务或密码是近期由一人单独办理的，暂不能核查投票。"),
+    N_("请由其他居务监督委员或区专员核查。"),
     403,
 )

@@ -166,7 +166,8 @@ def test_web_voter_is_flagged_at_check_in_and_can_replace_ballot(
     found = client.post(
         f"/rounds/{voting.round.code}/booths/1/find", data={"household": row.household}
     ).get_data(as_text=True)
-    assert "已投票（网上），重投将替换原票" in found
+    assert found.count("如已投过票，新选票将替换原票") == found.count('name="entry"') > 1  # voted or not
+    assert "网上" not in found.partition("<tbody")[2].partition("</tbody")[0]
     assert a not in found
     client.post("/sign-out")
     enter_code(client, shift, check_in(voting, shift).code)

@@ -64,7 +64,8 @@ def test_paper_ballot_goes_from_printing_to_count_through_pages(
     done = client.post(f"{PAPER}/hand-in/voter", data=sent)
     assert done.status_code == 303
     assert entry.code not in done.headers["Location"]
-    assert "网上选票同时作废" in client.get(done.headers["Location"]).text
+    assert done.headers["Location"].endswith("done=new")  # as for somebody who had not voted
+    assert "如此前投过票，以这张选票为准" in client.get(done.headers["Location"]).text
     again = client.post(f"{PAPER}/hand-in/voter", data=sent)
     assert again.status_code == 303
     other = {**sent, "press": "another form's"}

@@ -8,10 +8,12 @@ from random import Random
 import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
-from voting.samples.test_voter_sample import facts
+from voting.samples.test_voter_sample import draw_sample, facts
 
 from builders.visitors import Visits
 from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.inbox.disputes.models import OwnDispute
+from micro_projects.community.inbox.models import Notification
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import Refused
@@ -28,7 +30,6 @@ from support import papers, voids
 from support.notifications import count_notifications
 from support.state_cache import cached_state
 from support.task_lists import find_task_lines
-from support.terms import takes_office
 from support.voting import VotingScenario
 
 ROUND = "/rounds/FT-LH-2026-R1"
@@ -203,9 +204,40 @@ def test_only_the_checker_sees_who_was_picked_and_only_until_it_is_done(
     assert flat in page
     assert "长者饭堂" not in page
     assert client.post(f"{ROUND}/check", data={"voter1": "yes"}).status_code == 422
-    takes_office(closed.founded, "resident01", "affairs", "FT-LH")  # a picked voter may check
-    check_vote(closed, "resident01", "yes", "yes", "yes")
+    check_vote(closed, "affairs", "yes", "yes", "yes")
     assert client.get(f"{ROUND}/check").status_code == 303
+
+
+@pytest.mark.each_database
+def test_later_doubts_stand_beside_a_clean_check_until_approval(opened: VotingScenario, sees) -> None:
+    opened.cast("resident01", *opened.codes)
+    voter = papers.entry_of(opened, "resident02")
+    with begin_write() as now:
+        code_actions.issue(opened.actor("worker1"), opened.round, {voter.id: base32.generate_code(18)}, now)
+        told = select(Notification.id).where(Notification.facts.contains('"dispute":"ballot"'))
+        dispute = OwnDispute(letter_id=db.session.scalars(told).one(), kind="ballot", outcome="upheld")
+        dispute.person_id = voter.person_id
+        dispute.place_id = voter.place_id
+        dispute.is_unreached = False
+        dispute.at = now
+        dispute.due_at = now
+        db.session.add(dispute)
+    opened.close()
+    assert "正在等待第二人核查" in sees("moderator", "/c/FT-LH/sessions/new")
+    check_vote(opened, "affairs", "yes")
+    name = opened.actor("affairs").name
+    assert count_notifications("district", f"核查人：{name}") == 1
+    draw_sample(opened, 1)
+    with begin_write() as now:
+        actions.record(opened.actor("auditor"), opened.round, 1, 1, "no", now)
+        actions.report(opened.actor("auditor"), opened.round, 1, now)
+    expected = (name, "1张确认属实", "已查实1件", "审计员抽查发现1张")
+    assert all(words in list_motions(opened)[0] for words in expected)
+    opened.adopt()
+    opened.wait_for("D3", [opened.round])
+    for path in (f"{ROUND}/result", f"/proposals/{opened.codes[0]}/decision", "/bulk/FT-LH-2026/approval"):
+        page = sees("officer", path)
+        assert [words for words in (*expected, "名册变动") if words not in page] == [], path
 
 
 def test_repeated_vote_is_checked_afresh(closed: VotingScenario) -> None:
