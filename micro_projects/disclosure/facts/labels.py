@@ -361,7 +361,7 @@ LABELS = voting_labels.LABELS | {
     "review": N_("举报处理编号"),
     "role": N_("岗位"),
     "roll": N_("名册人数"),
-    "roll_added": N_("本批次开始后列入名册的人数"),
+    "roll_added": N_("本批次开始后列入或改名的人数"),
     "roll_recovered": N_("投票期间找回账号"),
     "roll_removed": N_("本批次开始后移出名册的人数"),
     "roll_size": N_("名册人数"),

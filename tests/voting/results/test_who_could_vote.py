@@ -88,7 +88,7 @@ def test_result_counts_additions_recoveries_and_a_removal_undone_after_the_vote(
     assert changes.recovered == 1
     assert "88栋：4 人" in client.get(f"/rounds/{story.round.code}/result").text
     story.adopt()
-    assert "本批次开始后列入名册的人数" in client.get(f"/notices/{story.cycle.code}-D3").text
+    assert "本批次开始后列入或改名的人数" in client.get(f"/notices/{story.cycle.code}-D3").text
 
 
 def test_changing_ones_own_ballot_tells_nobody_and_a_letter_over_it_tells_the_voter(voting, sees):
