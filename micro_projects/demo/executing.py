@@ -399,6 +399,8 @@ def confirm_acceptance(stage: Stage, work: Work) -> None:
     signer = {"signed_by": "管养单位经办人"} if "signed_by" in page.form("/accept").offered else {}
     if page.form("/accept").values.get("maintainer") == "":  # goods that need no upkeep still need a keeper
         signer["maintainer"] = "社区工作站"
+    if "in_use_on" in page.form("/accept").offered:
+        signer["in_use_on"] = stage.clock.at.astimezone(ZONE).date().isoformat()
     page = stage.by("officer").send(page, "/accept", **signer)
     stage.step("X8", "监督员会签，街道确认验收，移交管养单位", page)
 
