@@ -186,7 +186,7 @@ LABELS = voting_labels.LABELS | {
     "kept_from": N_("暂扣质保金的发票"),
     "kind": N_("类别"),
     "last_on": N_("卸任生效日期"),
-    "late": N_("逾期事项"),
+    "late": N_("到期尚无记录的环节"),
     "least_by_roll": N_("评价人数随名册调整"),
     "least_answers": N_("公布比例所需的最少回答人数"),
     "led_by": N_("带队人"),

@@ -13,6 +13,7 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.models import File
 from micro_projects.community.people.models import Person
 from micro_projects.db.query_cache import built_once, get_alias
+from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.milestones.models import Evidence, EvidenceFile, Milestone, MilestoneCheck
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -197,3 +198,12 @@ def first_with(project_id: int, number: int, token: str) -> Milestone | None:
         .where(File.sha256 == picture, EvidenceFile.evidence_id.is_not(None))
     )
     return db.session.scalar(query.order_by(File.id).limit(1))
+
+
+def list_entered_later(project_id: int, at: datetime) -> Sequence[Milestone]:
+    """Return a project's verified milestones that were complete at `at`, but entered only afterwards."""
+    query = select(Milestone).join(Contract, Contract.id == Milestone.contract_id)
+    query = query.where(Contract.project_id == project_id, Milestone.state == "verified")
+    return db.session.scalars(
+        query.where(Milestone.done_at <= at, Milestone.delivered_at > at).order_by(Milestone.id)
+    ).all()

@@ -21,7 +21,7 @@ from micro_projects.execution.contracts import variation_actions
 from micro_projects.execution.milestones import actions, timeline
 from micro_projects.execution.milestones import queries as milestone_queries
 from micro_projects.execution.milestones.models import Milestone
-from micro_projects.execution.milestones.queries import AttachedFile
+from micro_projects.execution.milestones.queries import AttachedFile, list_entered_later
 from micro_projects.execution.project import page_queries, queries, real_days, refusals, rules
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.form_handling import (
@@ -272,3 +272,6 @@ def refuse_variation(code: str) -> ResponseReturnValue:
         lede=_("不予确认后，该变更不会生效。所填理由将公开。"),
         label=label_preview(_("不予确认")),
     )
+
+
+bp.add_app_template_global(list_entered_later)

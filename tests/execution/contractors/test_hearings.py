@@ -10,12 +10,13 @@ import pytest
 
 from builders import warranty
 from builders.project_pages import ProjectPages
-from builders.projects import Works, credit
+from builders.projects import SUPERVISOR, Works, credit
 from builders.purchases import make_uploads
 from builders.visitors import Visits
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.execution.contractors import performance_records, queries
 from micro_projects.execution.contractors.suspension_actions import suspend
+from micro_projects.execution.milestones.actions import deliver, inspect, verify
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.providers.actions import set_on_paper
 from micro_projects.extensions import db
@@ -60,7 +61,7 @@ def read_log(works: Works, kind: str = "paper_entered", language: str = "zh") ->
         entry for entry in log_queries.entries_of(works.project.ref) if entry.kind == f"project.{kind}"
     ]
     visits = visit(works)
-    visits.browser("").set_cookie("lang", language)
+    visits.browser("").set_cookie("lang", language, domain="127.0.0.1")
     return visits.sees("", f"/disclosures/QH/{entries[-1].index}")
 
 
@@ -188,3 +189,20 @@ def test_overdue_step_is_published_as_unrecorded_in_both_languages(works: Works)
     assert "“邀请报价”尚无办理记录，由街道专员负责" in read_log(works, "overdue")
     english = read_log(works, "overdue", "en")
     assert re.search("nothing was recorded for the step “[A-Za-z ]+” by .+? Responsible: [A-Za-z]", english)
+
+
+def test_monthly_notice_says_later_that_the_work_was_done_in_time(works: Works) -> None:
+    works.to_execution()
+    done_on = works.today()
+    works.pass_days(45)
+    notice = f"/notices/{works.code}-E2"
+    before = visit(works).sees("", notice)
+    assert "到期尚无记录的环节" in before
+    assert "补录的情况" not in before
+    works.pass_days(1)
+    milestone = project_queries.milestone(works.project.id, 1)
+    with begin_write() as now:
+        deliver(works.as_("contractor1"), works.project, milestone, "做完了", now, done_on=done_on)
+        inspect(works.as_(SUPERVISOR), works.project, milestone, True, "属实", now)
+        verify(works.as_("worker1"), works.project, milestone, True, "属实", now)
+    assert "节点“第1步”在本公示发布前已经完成" in visit(works).sees("", notice)
