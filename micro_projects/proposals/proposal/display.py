@@ -8,6 +8,7 @@ from datetime import datetime
 from typing import Any
 
 from flask_babel import gettext as _
+from flask_babel import pgettext
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.calendar_rules import add_working_days
@@ -33,6 +34,7 @@ from micro_projects.proposals.proposal import (
     rules,
 )
 from micro_projects.proposals.proposal.machine import MACHINE, STATES
+from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.page_queries import ProposalPage
 from micro_projects.proposals.proposal.status_labels import (
     AFTER,
@@ -66,7 +68,7 @@ from micro_projects.proposals.versions import rules as version_rules
 from micro_projects.web import context
 from micro_projects.web.access import may
 from micro_projects.web.errors import format_refusal_lines
-from micro_projects.web.formatting import moment
+from micro_projects.web.formatting import day, moment
 from micro_projects.web.i18n.locale import language
 from micro_projects.web.i18n.messages import Sentence, build_message, format_message
 
@@ -85,10 +87,17 @@ def translate_sentence(sentence: Sentence) -> str:
     return format_message(_(sentence.msgid), sentence.kept(), language())
 
 
+_DONE_ELSEWHERE = frozenset(
+    f"proposal.{act}"
+    for act in ("submit", "withdraw", "appeal", "prior_review", "send_back", "approve", "refuse")
+)
+"""Steps that staff may enter days after they were taken."""
+
+
 def build_timeline(proposal: Any) -> list[dict[str, Any]]:
     """Return a proposal's timeline entries: its steps, its notices and those added by other packages."""
     later_stages: list[dict[str, Any]] = []
-    added: list[tuple[datetime, str, str, str]] = []
+    added: list[tuple[datetime, str, str, str, str]] = []
     history = page_queries.load_history(proposal.id)
     reached_ballot = proposal.state not in rules.BEFORE_BALLOT  # no round or project has entries before then
     was_on_ballot = reached_ballot or any(step.act == "proposal.ballot" for step in history)
@@ -99,20 +108,45 @@ def build_timeline(proposal: Any) -> list[dict[str, Any]]:
             later_stages.append({"when": "", **contribution})
         else:
             added += [
-                (event.at, translate_sentence(event.title), event.url, "") for event in contribution or ()
+                (event.at, translate_sentence(event.title), event.url, "", moment(event.at))
+                for event in contribution or ()
             ]
     rows = [
-        (step.at, f"{_(NOTICES[step.act].name)} {step.notice}", f"/notices/{step.notice}", "")
+        (
+            step.at,
+            f"{_(NOTICES[step.act].name)} {step.notice}",
+            f"/notices/{step.notice}",
+            "",
+            moment(step.at),
+        )
         if step.notice
-        else (step.at, _(_reword_for_decider(STEPS[step.act], later_stages)), "", step.act)
+        else (
+            step.at,
+            _(_reword_for_decider(STEPS[step.act], later_stages)),
+            "",
+            step.act,
+            _format_step_time(proposal, step),
+        )
         for step in history
     ]
     ordered = sorted(rows + added, key=lambda row: row[0])
     entries = [
-        {"at": at, "when": moment(at), "title": title, "url": url, "act": act}
-        for at, title, url, act in ordered
+        {"at": at, "when": when, "title": title, "url": url, "act": act}
+        for at, title, url, act, when in ordered
     ]
     return entries + later_stages if reached_ballot else entries
+
+
+def _format_step_time(proposal: Proposal, step: page_queries.HistoryEvent) -> str:
+    """Return the day of the deciding meeting, or the time of a step, marked if it is only that of its entry."""
+    if step.met_at and day(step.met_at) != day(step.at):
+        return day(step.met_at) + str(_("（%(day)s录入）", day=day(step.at)))
+    is_by_staff = step.person_id != proposal.author_id or (
+        step.act == "proposal.submit" and proposal.entered_by
+    )
+    if is_by_staff and step.act in _DONE_ELSEWHERE:
+        return str(pgettext("project", "%(when)s登记", when=moment(step.at)))
+    return moment(step.at)
 
 
 def get_state_label(proposal: Any, life: Sequence[dict[str, Any]]) -> str:

@@ -18,8 +18,10 @@ from sqlalchemy import (
     false,
     func,
     literal,
+    null,
     or_,
     select,
+    sql,
     union_all,
 )
 from sqlalchemy.orm import aliased
@@ -421,21 +423,42 @@ def _select_proposal_page(
     )
 
 
+@unpacks_until("notice")
 class HistoryEvent(NamedTuple):
     """One event in a proposal's history: an audit action or a notice."""
 
     at: datetime
     act: str
     notice: str | None
+    person_id: int | None = None
+    met_at: datetime | None = None
+    """When the meeting that decided it was held; a paper record is entered later."""
 
 
+_PURPOSES = {
+    f"proposal.{act}": f"proposal.{purpose}"
+    for purpose, acts in {
+        "advance": ("advance", "not_advance", "refer"),
+        "resolve": ("select", "not_fund", "vote_down"),
+        "readmit": ("readmit", "not_readmit"),
+        "ask_district": ("ask_district", "not_ask_district"),
+        "ratify": ("ratify", "not_ratify"),
+    }.items()
+    for act in acts
+}
+"""The purpose of the agenda item that decides each step."""
+# By name, since their models belong to a higher package.
+_ITEM = sql.table(
+    "agenda_item", *map(sql.column, ("session_id", "subject_id", "purpose", "state", "state_since"))
+)
+_SESSION = sql.table("council_session", sql.column("id"), sql.column("opened_at", AuditEntry.at.type))
 _BY_OFFICE_FACT = '"by_office":true'
 """Marks audit facts of a decision by the sub-district. User text cannot match it, since JSON escapes its quotes."""
 
 
 def load_history(proposal_id: int) -> list[HistoryEvent]:
     """Return a proposal's steps and notices in chronological order."""
-    return [HistoryEvent(row[0], row[1], row[2]) for row in db.session.execute(*_select_history(proposal_id))]
+    return [HistoryEvent(*row[:3], *row[5:]) for row in db.session.execute(*_select_history(proposal_id))]
 
 
 @built_once
@@ -443,6 +466,14 @@ def _select_history(proposal_id: int) -> CompoundSelect[*tuple[Any, ...]]:
     """Build the union query of a proposal's audit steps and notices, in chronological order."""
     unvoted = (AuditEntry.act == "proposal.not_fund") & ~AuditEntry.facts.contains('"round"')
     by_office = AuditEntry.facts.contains(_BY_OFFICE_FACT, autoescape=True)
+    met_at = select(func.max(_SESSION.c.opened_at)).where(
+        _SESSION.c.id == _ITEM.c.session_id,
+        _ITEM.c.subject_id == proposal_id,
+        _ITEM.c.purpose == case(_PURPOSES, value=AuditEntry.act),
+        _ITEM.c.state == "decided",
+        _ITEM.c.state_since <= AuditEntry.at,
+        ~by_office,
+    )
     acts = select(
         AuditEntry.at.label("at"),
         case((unvoted, NOT_VOTED_ON), (by_office, AuditEntry.act + OFFICE), else_=AuditEntry.act).label(
@@ -451,13 +482,15 @@ def _select_history(proposal_id: int) -> CompoundSelect[*tuple[Any, ...]]:
         literal(None, Text()).label("notice"),
         literal(0).label("kind"),
         AuditEntry.id.label("turn"),
+        AuditEntry.person_id,
+        met_at.correlate(AuditEntry).scalar_subquery(),
     ).where(
         AuditEntry.subject_id == proposal_id,
         AuditEntry.subject_kind == "proposal",
         AuditEntry.act.in_(STEPS),
     )
     notice_rows = (
-        select(Notice.posted_at, Notice.kind, Notice.code, literal(1), Notice.id)
+        select(Notice.posted_at, Notice.kind, Notice.code, literal(1), Notice.id, null(), null())
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
         .where(NoticeSubject.subject_id == proposal_id)
     )

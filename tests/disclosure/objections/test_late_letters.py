@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from builders import counter
@@ -113,4 +115,6 @@ def test_objection_made_by_phone_is_recorded_as_such(works: Works) -> None:
     fields = {"about": "procedure", "text": "地点写错了。", "name": "王阿姨", "affected": "我住8栋"}
     at = visits.sends("worker2", f"/notices/{notice.code}/enter", channel="phone", **fields)
     assert queries.find(at.rpartition("/")[2]).objection.channel == "phone"
-    assert "电话" in visits.sees("worker2", at)
+    page = visits.sees("worker2", at)
+    assert "电话" in page
+    assert re.search(r"收到[^：]{0,25}\d:\d\d ?登记", page)

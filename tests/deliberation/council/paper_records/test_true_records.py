@@ -27,6 +27,9 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.ops.doctor import examine
+from micro_projects.proposals.proposal.actions import withdraw
+from micro_projects.proposals.proposal.display import build_timeline
+from micro_projects.web.formatting import day, moment
 from micro_projects.web.transactions import begin_write
 from support.client import read_refusal
 
@@ -232,3 +235,21 @@ def test_vote_has_no_effect_if_the_author_withdraws_after_the_meeting(council, i
     assert "下次会议" not in minutes
     assert "提案已撤回" in visits.sees("resident01", f"/sessions/{council.code}")
     assert run_checks() == known_findings
+
+
+def test_timeline_gives_the_day_of_a_meeting_that_was_entered_later(batch, meeting):
+    wait(meeting, 65)
+    meeting.enter(meeting.announced, **LATE)
+    meeting.confirm()
+    with batch.app.test_request_context():
+        steps = {step["act"]: step["when"] for step in build_timeline(meeting.proposal) if "act" in step}
+        assert steps["proposal.select"] == f"{day(meeting.announced)}（{day(batch.now)}录入）"
+        assert "登记" not in steps["proposal.submit"]
+
+
+def test_timeline_marks_a_withdrawal_that_staff_entered(batch):
+    proposal = batch.review(who="resident02")
+    with begin_write() as now:
+        withdraw(batch.as_("worker1"), proposal, now)
+    with batch.app.test_request_context():
+        assert build_timeline(proposal)[-1]["when"] == f"{moment(now)}登记"
