@@ -79,6 +79,7 @@ MORE = {
     "council.supplement": 22,
     "voting.round": WITH_STEPS,
     "voting.result": 17,  # with the changes to the roll and the vote check
+    "proposals.decision": 19,  # with the same, for a residents' vote
     "projects.project": 27,  # with its cycle, supervisors, next steps and, for staff, payments
     "api_v1.get_project_progress": 22,  # built from that page
     "projects.milestone": 17,

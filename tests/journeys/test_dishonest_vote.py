@@ -9,10 +9,11 @@ from journeys.test_small_council_year import STEPS, TEA, Year
 from voting.codes.test_voting_letters import code_on, pages_of
 
 from builders import joining
-from builders.sole_community import PLACE, open_browser
+from builders.sole_community import PLACE, activate, open_browser
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import verify
 from micro_projects.voting.rounds import queries as round_queries
+from support.client import read_refusal
 
 pytestmark = [pytest.mark.integration, pytest.mark.not_posted]
 PAGE = f"/rounds/{ROUND}"
@@ -85,6 +86,13 @@ def test_twelve_invented_residents_are_exposed_although_they_confirm_online(app,
     assert len(asked) == 10
     for phone in asked:
         assert "您的回答：是本人投的" in phone.submit(f"{PAGE}/asked", "/asked", answer="yes").text
+
+    # Nor can the administrator invent somebody to confirm them.
+    invention = {"giving-name": "郑有才", "giving-role": "affairs", "giving-from_on": str(year.today)}
+    year.staff["admin"].submit(f"/people/{PLACE}", **invention)
+    puppet = activate(app, "郑有才")
+    assert read_refusal(puppet.client.get(f"{PAGE}/check").text) == "vote_checker_unproven"
+    assert f'href="{PAGE}/check"' not in puppet.get("/desk").text
 
     visited = visit_voters(year, lambda name: "nobody" if name in invented else "yes")
     assert set(visited) < set(invented)
