@@ -91,5 +91,5 @@ def test_referred_termination_delay_is_attributed_to_subdistrict(council: Counci
     until = council.motion().due_at
     works.pass_days(45)
     [message] = [text for text in overdue_messages(works.project) if "表决终止" in text]
-    assert f"由街道专员办理，期限是{last_minute(until)}" in message
+    assert f"截至{last_minute(until)}，“表决终止”尚无办理记录，由街道专员负责" in message
     assert "由居民议事会办理" not in ProjectPages(works).read("")
