@@ -187,6 +187,7 @@ def test_settlement_is_not_overdue_during_objection(works: Works, pages: Project
 def test_overturned_acceptance_clears_in_use_date_and_warranty(works: Works, pages: ProjectPages) -> None:
     uphold_acceptance_objection(advance_to_draft_account(works))
     assert works.project.in_use_on is None
+    assert queries.acceptance(works.project.id).in_use_on is None
     assert "尚未验收移交" in pages.read("", "/warranty")
     works.terminating().paid("milestone", 80, 2, "rest")
     pages.press("officer", "/terminate")

@@ -180,7 +180,7 @@ def test_upheld_objection_requires_new_acceptance_before_reimbursement(works, fo
         for name in first.keys() - {"id", "requested_at"}
         if repeated[name] != first[name]
     }
-    cleared = "cosigned_by cosigned_at confirmed_by confirmed_at maintainer signed_by signed_on in_use_on"
+    cleared = "cosigned_by cosigned_at confirmed_by confirmed_at maintainer signed_by signed_on"
     assert changed == {"number": 2, "because": "procedure", **dict.fromkeys(cleared.split())}
     assert "公示期满后才能报销" in forms.open("finance", "/payments/1").text
     forms.cosign()
