@@ -117,6 +117,16 @@ def bring_statement(stage: Stage, fee: Money = ZERO) -> None:
         finance.submit(f"{page.path}/{number}", what=movement.key, reason="与拨款通知书核对一致。")
 
 
+def confirm_receipts(stage: Stage, works: Sequence[Work]) -> None:
+    """Demo step: have each contractor confirm the payments that a statement shows."""
+    for work in works:
+        contractor = stage.by(work.contractor)
+        for number in range(1, work.payments + 1):
+            page = contractor.get(f"/projects/{work.code}/payments/{number}")
+            if any(form.action.endswith("/received") for form in page.forms):
+                contractor.send(page, "/received")
+
+
 def _build_statement_csv(cast: Cast, today: date, fee: Money) -> tuple[bytes, list[tuple[int, Movement]]]:
     """Build the demo's CSV bank statement from the ledger.
 

@@ -54,10 +54,10 @@ def build_money_rules(yuan: int) -> dict[str, str]:
 
 
 def fill_pool(stage: Stage, base: str, ideas: Sequence[Idea]) -> None:
-    """Demo step: propose after the cut-off, and collect some support in the project pool (P2)."""
+    """Demo step: propose after the cut-off, and collect support in the project pool (P2)."""
     for n, idea in enumerate(ideas):
         code = proposing.propose(stage, base, f"resident{41 + n}", idea)
-        proposing.second(stage, code, [f"resident{45 + k}" for k in range(3 + 2 * n)])
+        proposing.second(stage, code, [f"resident{45 + k}" for k in range(6 + 3 * n)])
 
 
 def open_second_batch(stage: Stage, base: str) -> None:

@@ -96,7 +96,7 @@ def waive_conditions(stage: Stage, code: str, unmet: Collection[str]) -> None:
             )
 
 
-def meet_conditions(stage: Stage, code: str) -> None:
+def meet_conditions(stage: Stage, code: str, yearly_cost: int = 1_200) -> None:
     """Demo step: record a proposal's risk assessment, owner's consent and maintenance commitment (P10)."""
     worker = stage.by("worker1")
     aspects = {f"{name}-likelihood": "0" for name in ASPECTS}
@@ -123,7 +123,7 @@ def meet_conditions(stage: Stage, code: str) -> None:
         files={"document": ("promise.jpg", picture(code, 91), "image/jpeg")},
         party="manager",
         who="莲花物业服务中心",
-        yearly_cost="1200",
+        yearly_cost=str(yearly_cost),
         starts_on=f"{stage.clock.at.year + 1}-06-01",
         conditions="接收管养，费用列入日常维护。",
         signed_by="李敏",

@@ -328,7 +328,7 @@ def deliver_milestone(stage: Stage, work: Work, number: int) -> None:
     stage.by(login).submit(
         f"{path}/files",
         files={"file": ("site.jpg", work.illustrate("work" if number == 1 else "after"), "image/jpeg")},
-        alt=f"{work.title}第{number}个节点完成后的现场",
+        alt=f"{work.title}：第{number}个节点完成后的现场",
     )
     page = stage.by(login).get(f"{path}/deliver")
     line = {}

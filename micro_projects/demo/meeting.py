@@ -61,14 +61,17 @@ def call(stage: Stage, place: str, days: int, topic: str = "") -> str:
 
 
 def check_in(stage: Stage, code: str, present: int = PRESENT) -> None:
-    """Demo step: check `present` members in to the session, one of them online."""
+    """Demo step: check `present` members in to the session, one of them online except in the demo."""
     chair = f"/sessions/{code}/chair"
     moderator = stage.by("moderator")
     moderator.submit(chair, f"/sessions/{code}/begin")
     page = moderator.get(chair)
     form = page.form(f"/sessions/{code}/attendance")
-    online = stage.by("council01")
     members = form.choices["member"]
+    if stage.app.extensions["settings"].demo:  # the chair cannot record the vote of somebody online
+        moderator.send(page, f"/sessions/{code}/attendance", member=members[:present], channel="in_person")
+        return
+    online = stage.by("council01")
     moderator.send(page, f"/sessions/{code}/attendance", member=members[1:present], channel="in_person")
     online.submit(f"/sessions/{code}/seat", f"/sessions/{code}/attendance")
 
@@ -83,6 +86,7 @@ def decide_all(stage: Stage, code: str, wish: Wish, debate: Debate | None = None
         if open_url is None:
             return
         page = moderator.send(page, open_url)
+        stage.spend_minutes(14)
         if code.endswith("-S01") and open_url.endswith("/items/1/open"):
             page = speak(stage, code)
         page = give_reason(stage, code, page)

@@ -9,6 +9,7 @@ from sqlalchemy import select
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.sign_in.resident_queries import has_no_password
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.models import Cycle
@@ -187,11 +188,15 @@ def list_visitor_ids(cast: Cast, person_id: int | None) -> set[int]:
 
 
 def list_own_proposals(cast: Cast, person_id: int | None) -> list[Proposal]:
-    """Return the visitor's proposals in a community. Drafts are included only for their author."""
+    """Return the visitor's proposals in a community. Drafts are included only for their author.
+
+    Who joined by the link is somebody new, without the demo resident's proposals.
+    """
+    authors = {person_id} if person_id and has_no_password(person_id) else list_visitor_ids(cast, person_id)
     query = select(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
     query = query.where(
         SubjectRow.place_id == place_queries.place(cast.code).id,
-        Proposal.author_id.in_(list_visitor_ids(cast, person_id)),
+        Proposal.author_id.in_(authors),
     )
     return [
         proposal

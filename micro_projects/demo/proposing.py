@@ -45,7 +45,8 @@ def propose(stage: Stage, base: str, author: str, idea: Idea, **behalf: str) -> 
 
 def second(stage: Stage, code: str, seconders: Sequence[str]) -> None:
     """Demo step: second a proposal as each of the given residents (P3)."""
-    for login in seconders:
+    for number, login in enumerate(seconders):
+        stage.spend_minutes(3 + number * 5 % 13)
         stage.by(login).submit(f"/proposals/{code}", "/second")
     stage.step("P3", f"{len(seconders)} 人附议", f"/proposals/{code}")
 

@@ -106,6 +106,11 @@ class Stage:
             if self.clock.at >= at:
                 return
 
+    def spend_minutes(self, minutes: int) -> None:
+        """Let something take its time, so that the demo's records look real. Jobs do not run."""
+        if self.app.extensions["settings"].demo:
+            self.clock.forward(timedelta(minutes=minutes))
+
     def pass_days(self, days: int) -> None:
         """Advance the demo clock by `days` days, running scheduled jobs."""
         self.go(self.clock.at + timedelta(days=days))

@@ -49,7 +49,7 @@ _STANDARD_RULES = {
     **dict.fromkeys(("open_discussion", "supervisor_panel", "evaluation_by_roll", "by_kind"), ""),
 }
 SIMPLIFIED_RULES = {**dict.fromkeys(_STANDARD_RULES, "y"), "procedure": "simplified"}
-_VOTES = ((15, 0, 0), (11, 3, 1), (13, 0, 2), (12, 3, 0), (14, 1, 0), (11, 2, 2))
+_VOTES = ((16, 0, 0), (12, 3, 1), (14, 0, 2), (13, 3, 0), (15, 1, 0), (12, 2, 2))
 
 FIT = "要件齐全，不在负面清单内。"
 
@@ -136,6 +136,7 @@ class Year:
         stage = self.stage
         stage.go(self._at("proposing_from", 10))
         for n, idea in enumerate(ideas, 1):
+            began = stage.clock.at
             behalf = {"resident": stage.cast.identity(n - 1)} if n == 4 else {}
             author = "worker1" if behalf else f"resident{n:02d}"
             code = proposing.propose(stage, self.base, author, idea, **behalf)
@@ -146,7 +147,7 @@ class Year:
             logins = (f"resident{(n + 7 * k) % 60 + 1:02d}" for k in range(1, 17))
             seconders = [login for login in logins if not (self._is_demo and login == VISITOR)]
             proposing.second(stage, code, seconders[: 2 if lacks_support else count])
-            stage.pass_days(every)
+            stage.go(began + timedelta(days=every))
         stage.stand(self.base)
 
     def screen(self) -> None:
@@ -258,6 +259,8 @@ class Year:
         batches.close_year(stage, self.base)
         stage.step("C3", "年度结束，余款退回", self.base)
         banking.bring_statement(stage, banking.FEE)
+        if self._is_demo:
+            banking.confirm_receipts(stage, works)
 
     def release_retention(self) -> None:
         """Demo step: release the retention of each project after its warranty year (X11)."""

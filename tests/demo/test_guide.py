@@ -36,8 +36,12 @@ def apply_and_switch(visitor):
 def test_an_applicant_who_does_not_act_as_the_worker_is_confirmed_all_the_same(app):
     with browser(app) as client:
         visitor = Visitor(client, "")
+        visitor.submit("/", "/demo/enter", demo_role="resident")
+        visitor.submit("/c/FT-LH/2026B3/proposals/new?example=1", "/proposals/new", send="1")
         pasted, _number = apply_and_switch(visitor)
-        assert "join-wide" in visitor.send(pasted, "/demo/confirm").html
+        welcome = visitor.send(pasted, "/demo/confirm").html
+        assert "join-wide" in welcome
+        assert 'data-story-step="1"' in welcome, "the demo resident's proposal is not theirs"
 
 
 def test_a_newcomer_joins_confirms_the_chat_as_the_worker_and_submits_the_example(app):

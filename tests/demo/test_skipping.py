@@ -228,6 +228,11 @@ def test_the_resident_story_takes_few_statements_and_leaves_no_lead_or_overdue_s
     assert "/notices/FT-LH-2026B2-D3" in visitor.get(page.link("/rounds/FT-LH-2026B2-R1/result")).html
     home = visitor.get("/c/FT-LH").text
     assert not re.search(r"最早\d", home)
+    assert "入选提案待审定" in home
+    assert "含追加¥10,000" in home
+    assert "第3批 · 一般程序" in home
+    assert "第3批 · 简易程序" in visitor.get("/notices/FT-LH-2026B3-D3").text
+    assert "本批征集已截止" in visitor.get("/c/FT-LH/2026B3/proposals/new").html
     assert home.count("中秋邻里聚会") == 1
     assert "收款方：青禾百货商店" in home
     assert visitor.get("/c/FT-LH/projects").html.count('class="map-dot"') == 11

@@ -153,6 +153,10 @@ def play_auditor(visitor: Newcomer) -> None:
     visitor.page.check("[name=outcome][value=close]")
     visitor.submit(":has([name=outcome])")
     visitor.expect_step(6)
+    visitor.page.goto("/audit/projects/FT-LH-2025-003")
+    visitor.expect_step(6)
+    visitor.page.goto("/audit?year=2025")
+    expect(visitor.main).to_contain_text(re.compile("1 finding raised|已登记1个问题"))
 
 
 def test_a_moderator_chairs_a_meeting_and_sees_its_notice(

@@ -154,6 +154,8 @@ def _chair_session(stage: Stage, code: str, put_off: Sequence[int]) -> None:
         if action is None:
             stage.step("P8", "议事会逐项表决", url)
             return
+        if action.endswith("/call"):
+            stage.spend_minutes(14)
         page = moderator.send(page, action, None, **_CHAIR_FIELDS.get(action.rpartition("/")[2], {}))
     raise Stuck(f"{url}: the agenda does not end")
 

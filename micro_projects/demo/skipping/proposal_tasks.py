@@ -252,7 +252,10 @@ def plan_conditions(community: Community) -> Iterator[Task]:
                 proposal.code, partial(deliberating.waive_conditions, community.stage, proposal.code, unmet)
             )
         elif unmet:
-            yield Task(proposal.code, partial(deliberating.meet_conditions, community.stage, proposal.code))
+            upkeep = 100 if proposal.simplified else 1_200
+            yield Task(
+                proposal.code, partial(deliberating.meet_conditions, community.stage, proposal.code, upkeep)
+            )
 
 
 def plan_ballots(community: Community) -> Iterator[Task]:

@@ -94,6 +94,7 @@ LONGEST_SKIP = timedelta(days=240)
 FIRST_HOUR = 9
 LAST_HOUR = 16
 PAUSE = timedelta(hours=2)
+_SHARED_WITHIN = timedelta(minutes=90)
 
 
 def skip_phase(stage: Stage, person_id: int | None = None, proposal: str | None = None) -> None:
@@ -200,6 +201,8 @@ class _Skip:
         next_week = midnight(now.date(), ZONE, 7)  # for what the scheduler starts
         awaited = [at for each in (self.community, *self.neighbours) for at in each.awaited if at > now]
         at = now + PAUSE if is_busy else min([next_week, *awaited]).astimezone(ZONE)
+        # Each look is dear, so times that lie close together share one.
+        at = max([at, *(later for later in awaited if later <= at + _SHARED_WITHIN)]).astimezone(ZONE)
         day = at.date() + timedelta(days=at.hour > LAST_HOUR + 1)
         return max(at, datetime.combine(day, time(FIRST_HOUR), ZONE))
 

@@ -108,5 +108,6 @@ class Community:
             resident = self.stage.by(login)
             page = resident.get(url)
             if any(form.action.endswith(action) for form in page.forms):
+                self.stage.spend_minutes(9)
                 resident.send(page, action, None, **fields)
                 count -= 1

@@ -47,14 +47,14 @@ def describe_step(endpoint: str) -> Step:
         sentence = N_("发现事项已公开，责任单位须限期书面答复。")
         ask = N_("请责任单位答复"), url_for("demo.simulate", work="answers")
         return Step(4, _TOTAL, sentence, f"/findings/{finding.code}", N_("查看您的发现事项"), simulation=ask)
-    if reading := _READING.get(endpoint):
-        return Step(reading[0], _TOTAL, reading[1], queue, "")
     if finding and not finding.dropped:
         url = f"/findings/{finding.code}"
         if finding.state != "closed":
             return Step(5, _TOTAL, N_("责任单位已答复。请阅读答复，再决定办结或退回。"), url, N_("查看答复"))
         sentence = N_("发现事项已办结，问题和答复均已公开。")
         return Step(6, _TOTAL, sentence, url, N_("查看答复"), [(N_("查看其他疑点"), queue)])
+    if reading := _READING.get(endpoint):
+        return Step(reading[0], _TOTAL, reading[1], queue, "")
     sentence = N_("一笔两万多元的付款，三人在一分钟内就办完了。请查看这条疑点，核实后提出问题。")
     lead = url_for("reports.review_project", code=_PAID_IN_HASTE, _anchor="payment-2")
     return Step(1, _TOTAL, sentence, queue if endpoint == "demo.enter_as" else lead, N_("查看这条疑点"))

@@ -12,7 +12,9 @@ from micro_projects.demo import journey, phases
 from micro_projects.demo.casting import Cast
 from micro_projects.demo.stories.step import Step
 from micro_projects.kernel.refusal import N_
+from micro_projects.proposals import expired_drafts
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.web import context
 
 _STARTS = (
     "proposing",
@@ -41,6 +43,8 @@ def describe_start(cast: Cast, *, is_voting: bool = False) -> Step:
         if batch.pack.procedure == "simplified"
         else N_("请围绕身边的事提交一件提案，体验办理全过程。")
     )
+    if expired_drafts.over(batch, context.now()):
+        sentence = N_("本批征集已截止。现在提交的提案先存入项目库，进入下一阶段时社区将启动新批次。")
     if is_voting:
         sentence = N_("您可以先为邻居的提案投票，再提出自己的提案。")
     label = N_("填入示例") if request.path == url else N_("填写提案")
