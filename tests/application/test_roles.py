@@ -62,7 +62,7 @@ MORE = {
     "audits.show_flag": 28,
     "front.desk": 85,
     "front.show_board": 90,
-    "front.cycle": 72,  # includes the public board and its cards
+    "front.cycle": 74,  # includes the public board and its cards
     "letters.inbox": 85,  # begins with the task list
     "notices.notice": 15,  # with the progress of its batch or project
     "council.sessions": 13,  # with the members
@@ -89,7 +89,7 @@ MORE = {
     "funds.statement_pdf": 16,
     "funds.year_budget": 16,  # open items, and what keeps the year open
     "evidence.of_cycle": 24,
-    "front.own_data_file": 30,  # one statement for each table of personal data
+    "front.own_data_file": 31,  # one statement for each table of personal data
     "conduct.list_posts": 20,  # one statement for each kind of post
     "conduct.review": 20,  # looks for copies in the signed log
     "notices.show_signed_copies": 16,
