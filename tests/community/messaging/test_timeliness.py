@@ -186,7 +186,7 @@ def test_newer_notification_replaces_one_queued_for_digest(story, person, provid
 
 
 def test_voter_is_notified_immediately_of_actions_on_their_vote(story, person, provider):
-    round_ = SimpleNamespace(code="R1", unit="person")
+    round_ = SimpleNamespace(code="R1", unit="person", place_id=story.founded.community)
     with begin_write() as at:
         code_notifications.printed([person], round_, at)
         code_notifications.checked_in([person], round_, SimpleNamespace(venue="活动室"), at)
