@@ -41,7 +41,7 @@ OTHER_UNIT = N_("“%(column)s”的单位为“%(typed)s”，无法读取。�
 NOT_WHOLE = N_("“%(column)s”中的“%(typed)s”不是整数。")
 NOT_NAME = N_("“%(column)s”中的“%(typed)s”含有不能用于姓名的符号。")
 NAME_REMARK = N_("“%(column)s”为“%(typed)s”，括号内的内容无法识别。请只填写姓名。")
-SEVERAL_NAMES = N_("“%(column)s”中的“%(typed)s”不止一个姓名，请每人单独填写。")
+_SEVERAL_NAMES = N_("“%(column)s”中的“%(typed)s”不止一个姓名，请每人单独填写。")
 NOT_ACCOUNT = N_("“%(column)s”中的“%(typed)s”不是有效账号。")
 NOT_CHOICE = N_("“%(column)s”中的“%(typed)s”无效，只能填写：%(choices)s。")
 
@@ -288,7 +288,7 @@ def _parse_name(value: Value, _: ColumnFormat) -> str:
         raise CellError(NOT_NAME, value)
     cell_text = standardize_characters(text.clean_line(value)).lstrip(_APOSTROPHES)
     if sum(len(word) > 1 and is_usual_name(word) for word in cell_text.split()) > 1:
-        raise CellError(SEVERAL_NAMES, cell_text)
+        raise CellError(_SEVERAL_NAMES, cell_text)
     name = _CHINESE_GAP.sub("", _KNOWN_REMARK.sub("", cell_text))
     if not _NAME.fullmatch(name):
         raise CellError(NAME_REMARK if re.search(r"[(（\[【]", name) else NOT_NAME, cell_text)

@@ -55,7 +55,7 @@ TOO_LARGE = Refusal(
 )
 WRONG_METHOD = Refusal("wrong_method", N_("该网址不支持此访问方式。"), N_("请通过页面上的按钮办理。"), 405)
 BAD_REQUEST = Refusal("bad_request", N_("请求无效，未作任何更改。"), N_("请返回上一页，刷新后再试。"), 400)
-WRONG_HOST = Refusal(
+_WRONG_HOST = Refusal(
     BAD_REQUEST.code,
     N_("本网站只能通过 %(address)s 访问。"),
     N_("如您是管理员，且已更换域名，请修改服务器的 MICRO_PROJECTS_BASE_URL 设置并重新启动。"),
@@ -183,7 +183,7 @@ def render_refusal(refusal: Refusal, facts: dict[str, Any] | None = None) -> tup
         return build_problem(refusal, facts), refusal.status
     reason, next_step = translate_refusal(refusal, facts or {})
     page = render_template(
-        "_frame/wrong_host.html" if refusal is WRONG_HOST else "_frame/refusal.html",
+        "_frame/wrong_host.html" if refusal is _WRONG_HOST else "_frame/refusal.html",
         refusal=refusal,
         why=reason,
         next=next_step,
@@ -262,7 +262,7 @@ def init(app: Flask) -> None:
 
 def _explain_wrong_host(error: SecurityError) -> ResponseReturnValue:
     """Name the site's own address. The requested host is not repeated, because anybody can choose it."""
-    return render_refusal(WRONG_HOST, {"address": readable(current_app.extensions["settings"].base_url)})
+    return render_refusal(_WRONG_HOST, {"address": readable(current_app.extensions["settings"].base_url)})
 
 
 def _choose_refusal(error: Exception, fallback: Refusal) -> Refusal:

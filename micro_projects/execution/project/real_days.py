@@ -17,7 +17,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.web.formatting import ZONE
 
-WRONG_DAY = Refusal("wrong_real_day", N_("实际完成日期有误。"), N_("日期须在%(first)s至%(last)s之间。"), 422)
+_WRONG_DAY = Refusal("wrong_real_day", N_("实际完成日期有误。"), N_("日期须在%(first)s至%(last)s之间。"), 422)
 
 
 def validate_day(day: date | None, first: date, entered_at: datetime) -> datetime | None:
@@ -25,11 +25,11 @@ def validate_day(day: date | None, first: date, entered_at: datetime) -> datetim
     last = entered_at.astimezone(ZONE).date()
     if day is None or day == last:
         return None
-    require(first <= day < last, WRONG_DAY, first=first, last=last)
+    require(first <= day < last, _WRONG_DAY, first=first, last=last)
     return end_of(day) - timedelta(seconds=1)
 
 
-def find_task(project: Project, what: str, ref_id: int = 0) -> ProjectTask | None:
+def _find_task(project: Project, what: str, ref_id: int = 0) -> ProjectTask | None:
     """Return the latest task `what` for a record, open or not."""
     query = select(ProjectTask).filter_by(project_id=project.id, what=what, ref_id=ref_id)
     return db.session.scalar(query.order_by(ProjectTask.id.desc()).limit(1))
@@ -38,9 +38,9 @@ def find_task(project: Project, what: str, ref_id: int = 0) -> ProjectTask | Non
 def store_day(project: Project, record: Milestone | CheckItem, done_at: datetime | None) -> None:
     """Store the real day on a record and on its task, which the penalty and the track record count."""
     record.done_at = done_at
-    if task := find_task(project, "deliver" if isinstance(record, Milestone) else "rectify", record.id):
+    if task := _find_task(project, "deliver" if isinstance(record, Milestone) else "rectify", record.id):
         task.done_at = done_at
-    if isinstance(record, Milestone) and (request := find_task(project, "request_acceptance")):
+    if isinstance(record, Milestone) and (request := _find_task(project, "request_acceptance")):
         is_same_submission = request.met_at and request.met_at == record.delivered_at
         request.done_at = done_at if is_same_submission else request.done_at
 

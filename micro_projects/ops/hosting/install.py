@@ -14,7 +14,7 @@ from micro_projects.ops.hosting.terminal import StepError, ask_question, print_m
 PACKAGES = (
     "ca-certificates certbot curl nginx-light openssh-client python3-venv restic tzdata unattended-upgrades"
 )
-START_SECONDS = 180
+_START_SECONDS = 180
 
 
 def install_site(machine: Machine, source: Path, typed_domain: str) -> None:
@@ -122,7 +122,7 @@ def start_service(machine: Machine) -> None:
     """Restart the application and wait for its answer. Raises `StepError` with its log if there is none."""
     machine.run_program("systemctl", "restart", "micro-projects")
     probe = ("curl", "--fail", "--noproxy", "*", "--header", f"Host: {preflight.read_domain(machine)}")
-    deadline = time.monotonic() + START_SECONDS
+    deadline = time.monotonic() + _START_SECONDS
     while machine.try_program(*probe, "http://127.0.0.1:8000/healthz", timeout=30).returncode:
         if time.monotonic() > deadline or machine.try_program("systemctl", "is-active", ACCOUNT).returncode:
             raise StepError("not_started", _read_journal(machine, 15))

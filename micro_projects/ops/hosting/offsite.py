@@ -26,7 +26,7 @@ from micro_projects.ops.hosting.terminal import (
     print_text,
 )
 
-KEPT = timedelta(days=34)
+_KEPT = timedelta(days=34)
 """No copy is 35 days old by the next night."""
 SENT_FILES = ("keys/people-1.key", "withheld.jsonl", "security-log")
 """All that is sent from the data folder. Never add another key: see docs/security/threat-model.md."""
@@ -191,5 +191,5 @@ def _remove_sign_in_codes(database: Path) -> None:
 def _delete_expired(machine: Machine, sheet: Sheet) -> None:
     """Delete copies by their age, as restic's own rules count from the newest. That one, the only way back, stays."""
     older = repository.list_snapshots(machine, sheet)[:-1]
-    expired = [snapshot for snapshot in older if datetime.now(UTC) - snapshot.made_at >= KEPT]
+    expired = [snapshot for snapshot in older if datetime.now(UTC) - snapshot.made_at >= _KEPT]
     repository.delete_snapshots(machine, sheet, expired)

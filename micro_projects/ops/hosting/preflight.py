@@ -10,9 +10,9 @@ from urllib.parse import urlsplit
 from micro_projects.ops.hosting.machine import Machine
 from micro_projects.ops.hosting.terminal import StepError
 
-LEAST_MEMORY = 1400 * 2**20
+_LEAST_MEMORY = 1400 * 2**20
 """A server sold with 2 GB reports as little as 1.6."""
-LEAST_DISK = 2 * 2**30
+_LEAST_DISK = 2 * 2**30
 _PORTS = {"80", "443", "8000"}
 _SITE_FILES = (
     "etc/nginx/sites-enabled/*",
@@ -53,7 +53,7 @@ def check_server(machine: Machine) -> None:
     if found := _list_other_sites(machine):
         raise StepError("other_site", found=", ".join(found))
     memory = int((machine.root / "proc/meminfo").read_text(encoding="utf-8").split()[1]) * 1024
-    if memory < LEAST_MEMORY:
+    if memory < _LEAST_MEMORY:
         raise StepError("little_memory", megabytes=memory // 2**20)
     check_disk(machine)
 
@@ -71,8 +71,8 @@ def _list_other_sites(machine: Machine) -> list[str]:
 
 def check_disk(machine: Machine, extra_bytes: int = 0) -> None:
     """Raise `StepError` unless there is room for a release and `extra_bytes` more."""
-    if shutil.disk_usage(machine.root).free < LEAST_DISK + extra_bytes:
-        raise StepError("little_disk", gigabytes=round((LEAST_DISK + extra_bytes) / 2**30, 1))
+    if shutil.disk_usage(machine.root).free < _LEAST_DISK + extra_bytes:
+        raise StepError("little_disk", gigabytes=round((_LEAST_DISK + extra_bytes) / 2**30, 1))
 
 
 def check_dns(machine: Machine, domain: str) -> None:

@@ -18,7 +18,7 @@ OF_HOUSEHOLD = {"yes": N_("是本人或家人投的"), "no": N_("家中无人投
 """Answer labels for household rounds."""
 AFTER = ("closed", "entering", "reconciled", "counted", "adopted")
 """Round states in which roll marks no longer change."""
-CHECK_SIZE = 10
+_CHECK_SIZE = 10
 CHECK_DAYS = 5
 """Working days after closing in which the result waits for the vote check. `verify` repeats both numbers."""
 CHECKERS = {"affairs": N_("居务监督委员会"), "district": N_("区专员")}
@@ -30,11 +30,11 @@ CHECK_OUTCOMES = {
 
 
 def pick_voters(groups: Iterable[Collection[int]], random: Random) -> list[int]:
-    """Pick `CHECK_SIZE` voters at random, using up each group before the next. Groups may overlap."""
+    """Pick `_CHECK_SIZE` voters at random, using up each group before the next. Groups may overlap."""
     picked: list[int] = []
     for group in groups:
         left = sorted(set(group).difference(picked))
-        picked += random.sample(left, min(len(left), CHECK_SIZE - len(picked)))
+        picked += random.sample(left, min(len(left), _CHECK_SIZE - len(picked)))
     return picked
 
 
