@@ -26,7 +26,6 @@ from micro_projects.voting.counting.messages.texts import (
     tie_sentence,
 )
 from micro_projects.voting.counting.round_data import Number
-from micro_projects.voting.counting.ties import TieRule
 from micro_projects.voting.decryption import explanation_json
 from micro_projects.voting.results import files
 from micro_projects.voting.rounds import queries, rules
@@ -36,7 +35,6 @@ from micro_projects.web.formatting import format_yuan
 
 BEYOND = Fraction(5, 4)
 """A bar's full width, as a multiple of the value at its marker line."""
-_TIES: dict[str, TieRule] = {"lot": "lot", "file": "file"}
 
 
 @dataclass(frozen=True, slots=True)

@@ -325,7 +325,6 @@ add_check_trigger("round_member_fixed", "round_member", when="UPDATE", sqlite_if
 
 _ROUND_STATE = "(SELECT state FROM round WHERE id = {row}.round_id)"
 _OF_NEW = _ROUND_STATE.format(row="NEW")
-_OF_OLD = _ROUND_STATE.format(row="OLD")
 # The frozen terms (projects, roll, budget, rule, key) cannot change. Only the closing time may move later.
 _TERMS_CHANGED = " OR ".join(
     f"NEW.{name} <> OLD.{name}"
