@@ -92,7 +92,7 @@ def add_statement(
     """
     permit(by, "conversation.say", conversation.place_id, conversation.path)
     _require_open(conversation, now)
-    author_id = _get_author_id(by, conversation, entry)
+    author_id = get_author_id(by, conversation, entry)
     words = clean_line(words)
     require(words, rules.EMPTY)
     require(len(words) <= rules.LONGEST, rules.TOO_LONG, most=rules.LONGEST)
@@ -229,14 +229,14 @@ def _require_open(conversation: Conversation, now: datetime) -> None:
     require(open_now and not queries.has_proposal_ended(conversation), rules.NOT_OPEN)
 
 
-def _get_author_id(by: Actor, conversation: Conversation, entry: RollEntry | None) -> int:
+def get_author_id(by: Actor, subject: Conversation | Proposal, entry: RollEntry | None) -> int:
     """Return the id of the resident contributing: `by`, or the roll entry a community worker acts for.
 
     Raises `Refused` if that resident is not on the community's roll.
     """
     if entry is None:
-        require(by.roll_entry(conversation.place_id) is not None, rules.NOT_LISTED)
+        require(by.roll_entry(subject.place_id) is not None, rules.NOT_LISTED)
         return by.id
-    require(is_worker(by, conversation.path), rules.NOT_LISTED)
-    require(entry.place_id == conversation.place_id and entry.removed_at is None, rules.NOT_LISTED)
+    require(is_worker(by, subject.path), rules.NOT_LISTED)
+    require(entry.place_id == subject.place_id and entry.removed_at is None, rules.NOT_LISTED)
     return entry.person_id

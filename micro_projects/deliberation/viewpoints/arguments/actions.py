@@ -12,6 +12,7 @@ from micro_projects.deliberation.discussion.comments.models import Comment
 from micro_projects.deliberation.moderation import actions as moderation_actions
 from micro_projects.deliberation.moderation import queries as moderation_queries
 from micro_projects.deliberation.viewpoints import rules
+from micro_projects.deliberation.viewpoints.actions import get_author_id
 from micro_projects.deliberation.viewpoints.arguments import bridging, queries
 from micro_projects.deliberation.viewpoints.arguments.models import Argument, ArgumentMark, ArgumentRank
 from micro_projects.extensions import db
@@ -21,7 +22,6 @@ from micro_projects.kernel.refusal import require
 from micro_projects.kernel.text import clean_line
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.transitions import is_worker
 from micro_projects.web.access import permit
 
 
@@ -34,7 +34,7 @@ def write(
     """
     permit(by, "argument.write", proposal.place_id, proposal.path)
     require(discussion_rules.may_speak(proposal.state), rules.NOT_DELIBERATING)
-    resident_id = _resolve_resident_id(by, proposal, entry)
+    resident_id = get_author_id(by, proposal, entry)
     return _add_argument(
         by, proposal, side, argument_text=clean_line(words), author=resident_id, comment=None, now=now
     )
@@ -128,7 +128,7 @@ def rate_argument(
     """
     permit(by, "argument.mark", proposal.place_id, proposal.path)
     require(discussion_rules.may_speak(proposal.state), rules.NOT_DELIBERATING)
-    resident_id = _resolve_resident_id(by, proposal, entry)
+    resident_id = get_author_id(by, proposal, entry)
     row = queries.argument(proposal.id, number)
     require(row.author_id != resident_id, rules.OWN_ARGUMENT)
     require(not queries.is_hidden(row), rules.HIDDEN)
@@ -160,16 +160,3 @@ def _update_ranking(proposal: Proposal, changed: Argument) -> None:
         ranks[argument_id].place = position
         ranks[argument_id].basis = grouping.basis
     db.session.flush()
-
-
-def _resolve_resident_id(by: Actor, proposal: Proposal, entry: RollEntry | None) -> int:
-    """Return the id of the resident contributing: `by`, or the roll entry a community worker acts for.
-
-    Raises `Refused` if that resident is not on the community's roll.
-    """
-    if entry is None:
-        require(by.roll_entry(proposal.place_id) is not None, rules.NOT_LISTED)
-        return by.id
-    require(is_worker(by, proposal.path), rules.NOT_LISTED)
-    require(entry.place_id == proposal.place_id and entry.removed_at is None, rules.NOT_LISTED)
-    return entry.person_id
