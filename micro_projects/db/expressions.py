@@ -19,6 +19,11 @@ def inline_literal(value: int | str) -> ColumnElement[Any]:
     return literal_column(str(value) if isinstance(value, int) else "'" + value.replace("'", "''") + "'")
 
 
+def build_in_condition(column: str, codes: Iterable[str]) -> str:
+    """Return the SQL condition that restricts `column` to trusted `codes`, for a check constraint."""
+    return f"{column} IN ({', '.join(repr(str(code)) for code in codes)})"
+
+
 def few_after(column: Any, since: Any) -> ColumnElement[bool]:
     """Return ``column > since`` with a far upper bound, for a date column in which few rows match.
 

@@ -6,6 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState
+from micro_projects.db.expressions import build_in_condition
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.deliberation.moderation.rules import (
     COUNTED_KINDS,
@@ -18,11 +19,6 @@ from micro_projects.deliberation.moderation.rules import (
 from micro_projects.extensions import Base
 
 
-def _build_in_condition(column: str, codes: object) -> str:
-    """Return the SQL condition that restricts `column` to `codes`, for a check constraint."""
-    return f"{column} IN ({', '.join(repr(str(code)) for code in codes)})"  # type: ignore[attr-defined]
-
-
 class Contribution(Base):
     """Index entry for a user post, used for rate limits and statistics.
 
@@ -31,7 +27,7 @@ class Contribution(Base):
 
     __tablename__ = "contribution"
     __table_args__ = (
-        CheckConstraint(_build_in_condition("kind", COUNTED_KINDS), name="kind"),
+        CheckConstraint(build_in_condition("kind", COUNTED_KINDS), name="kind"),
         Index("ix_contribution_author_id_at", "author_id", "at"),
         Index("ix_contribution_place_id_month", "place_id", "month"),
     )
@@ -53,7 +49,7 @@ class ModerationReview(HasState, Base):
 
     __tablename__ = "words_review"
     __table_args__ = (
-        CheckConstraint(_build_in_condition("office", REVIEWERS), name="office"),
+        CheckConstraint(build_in_condition("office", REVIEWERS), name="office"),
         Index("ix_words_review_kind_said_id", "kind", "said_id"),
         Index("ix_words_review_place_id_state", "place_id", "state"),
         Index("ix_words_review_state_since", "state_since"),
@@ -87,7 +83,7 @@ class Report(Base):
 
     __tablename__ = "report"
     __table_args__ = (
-        CheckConstraint(_build_in_condition("ground", GROUNDS), name="ground"),
+        CheckConstraint(build_in_condition("ground", GROUNDS), name="ground"),
         UniqueConstraint("review_id", "reporter_id"),
     )
 
@@ -104,13 +100,13 @@ class ModerationDecision(Base):
 
     __tablename__ = "words_decision"
     __table_args__ = (
-        CheckConstraint(_build_in_condition("office", REVIEWERS), name="office"),
+        CheckConstraint(build_in_condition("office", REVIEWERS), name="office"),
         CheckConstraint(
             "(on_appeal AND outcome IN ('confirm','restore')) OR (NOT on_appeal AND outcome IN ('keep','hide'))",
             name="outcome",
         ),
         CheckConstraint(
-            f"(outcome = 'hide' AND {_build_in_condition('ground', GROUNDS)}) OR (outcome <> 'hide' AND ground = '')",
+            f"(outcome = 'hide' AND {build_in_condition('ground', GROUNDS)}) OR (outcome <> 'hide' AND ground = '')",
             name="ground",
         ),
         CheckConstraint("reason <> ''", name="reason"),
@@ -131,8 +127,8 @@ class InterimHiding(Base):
 
     __tablename__ = "interim_hiding"
     __table_args__ = (
-        CheckConstraint(_build_in_condition("office", REVIEWERS), name="office"),
-        CheckConstraint(_build_in_condition("ground", GROUNDS), name="ground"),
+        CheckConstraint(build_in_condition("office", REVIEWERS), name="office"),
+        CheckConstraint(build_in_condition("ground", GROUNDS), name="ground"),
     )
 
     review_id: Mapped[int] = mapped_column(ForeignKey("words_review.id"), primary_key=True)
@@ -147,7 +143,7 @@ class HoldPolicy(Base):
     """Which posts are reviewed before publication (先审后发) in an area and all below it."""
 
     __tablename__ = "hold_policy"
-    __table_args__ = (CheckConstraint(_build_in_condition("mode", HOLD_MODES), name="mode"),)
+    __table_args__ = (CheckConstraint(build_in_condition("mode", HOLD_MODES), name="mode"),)
 
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"), primary_key=True)
     mode: Mapped[str]

@@ -16,16 +16,12 @@ from sqlalchemy import (
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState
+from micro_projects.db.expressions import build_in_condition
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.execution.settlement.rules import DECIDED, DRAFT, FAULTS, POINTS
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import ZERO, Money
-
-
-def _build_in_condition(column: str, codes: object) -> str:
-    """Return the SQL condition that restricts `column` to `codes`, for a check constraint."""
-    return f"{column} IN ({', '.join(repr(str(code)) for code in codes)})"  # type: ignore[attr-defined]
 
 
 class Settlement(Base):
@@ -57,7 +53,7 @@ class SettlementDraft(HasState, Base):
 
     __tablename__ = "settlement_draft"
     __table_args__ = (
-        CheckConstraint(f"how IS NULL OR {_build_in_condition('how', DECIDED)}", name="how"),
+        CheckConstraint(f"how IS NULL OR {build_in_condition('how', DECIDED)}", name="how"),
         CheckConstraint(
             "state <> 'decided' OR (decided_by IS NOT NULL AND decided_by <> answered_by)", name="decider"
         ),
@@ -91,7 +87,7 @@ class SettlementPoint(Base):
 
     __tablename__ = "settlement_point"
     __table_args__ = (
-        CheckConstraint(_build_in_condition("about", POINTS), name="about"),
+        CheckConstraint(build_in_condition("about", POINTS), name="about"),
         CheckConstraint("text <> ''", name="said"),
         UniqueConstraint("draft_id", "about"),
     )
@@ -152,7 +148,7 @@ class Termination(Base):
             postgresql_where=text("closed_at IS NULL"),
         ),
         CheckConstraint("confirmed_at IS NULL OR carried", name="carried"),
-        CheckConstraint(_build_in_condition("fault", FAULTS), name="fault"),
+        CheckConstraint(build_in_condition("fault", FAULTS), name="fault"),
         CheckConstraint(
             "carried IS NULL OR hear_until IS NULL OR heard_at IS NOT NULL OR carried_at >= hear_until",
             name="heard",

@@ -5,14 +5,10 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
+from micro_projects.db.expressions import build_in_condition
 from micro_projects.db.triggers import add_check_trigger, append_only
 from micro_projects.extensions import Base
 from micro_projects.neighbourhood.duty_lists.rules import KINDS, LEVELS, RATINGS
-
-
-def _build_in_condition(column: str, codes: object) -> str:
-    """Return SQL text requiring `column` to be one of `codes`."""
-    return f"{column} IN ({', '.join(repr(str(code)) for code in codes)})"  # type: ignore[attr-defined]
 
 
 class ListEdition(Base):
@@ -21,7 +17,7 @@ class ListEdition(Base):
     __tablename__ = "list_edition"
     __table_args__ = (
         UniqueConstraint("place_id", "kind", "number"),
-        CheckConstraint(_build_in_condition("kind", KINDS), name="kind"),
+        CheckConstraint(build_in_condition("kind", KINDS), name="kind"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
@@ -39,8 +35,8 @@ class ListLine(Base):
     __table_args__ = (
         UniqueConstraint("edition_id", "code"),
         Index("ix_list_line_code", "code"),
-        CheckConstraint(f"level = '' OR {_build_in_condition('level', LEVELS)}", name="level"),
-        CheckConstraint(f"helper = '' OR {_build_in_condition('helper', LEVELS)}", name="helper"),
+        CheckConstraint(f"level = '' OR {build_in_condition('level', LEVELS)}", name="level"),
+        CheckConstraint(f"helper = '' OR {build_in_condition('helper', LEVELS)}", name="helper"),
         CheckConstraint("(level = '') = (days IS NULL)", name="duty"),
         CheckConstraint("days BETWEEN 1 AND 60", name="days"),
     )
@@ -74,7 +70,7 @@ class ServiceRating(Base):
 
     __tablename__ = "service_rating"
     __table_args__ = (
-        CheckConstraint(_build_in_condition("word", RATINGS), name="word"),
+        CheckConstraint(build_in_condition("word", RATINGS), name="word"),
         Index("ix_service_rating_code_person_id", "code", "person_id"),
     )
 

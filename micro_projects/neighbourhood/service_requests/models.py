@@ -7,6 +7,7 @@ from sqlalchemy import text as sql
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState, IsSubject
+from micro_projects.db.expressions import build_in_condition
 from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
 from micro_projects.extensions import Base
 from micro_projects.neighbourhood.service_requests.rules import (
@@ -19,12 +20,6 @@ from micro_projects.neighbourhood.service_requests.rules import (
     TOPICS,
 )
 
-
-def _build_in_condition(column: str, codes: object) -> str:
-    """Return SQL text requiring `column` to be one of `codes`."""
-    return f"{column} IN ({', '.join(repr(str(code)) for code in codes)})"  # type: ignore[attr-defined]
-
-
 _FINALS = ", ".join(f"'{state}'" for state in sorted(MACHINE.finals))
 
 
@@ -33,9 +28,9 @@ class ServiceRequest(IsSubject, HasState, Base):
 
     __tablename__ = "matter"
     __table_args__ = (
-        CheckConstraint(_build_in_condition("kind", KINDS), name="kind"),
-        CheckConstraint(_build_in_condition("topic", TOPICS), name="topic"),
-        CheckConstraint(_build_in_condition("office", OFFICES), name="office"),
+        CheckConstraint(build_in_condition("kind", KINDS), name="kind"),
+        CheckConstraint(build_in_condition("topic", TOPICS), name="topic"),
+        CheckConstraint(build_in_condition("office", OFFICES), name="office"),
         CheckConstraint("office <> 'contractor' OR firm_id IS NOT NULL", name="firm"),
         CheckConstraint(f"reopened BETWEEN 0 AND {MOST_REOPENED}", name="reopened"),
         CheckConstraint("state <> 'joined' OR joined_id IS NOT NULL", name="joined"),
@@ -107,7 +102,7 @@ class ServiceRequestEvent(Base):
 
     __tablename__ = "matter_turn"
     __table_args__ = (
-        CheckConstraint(_build_in_condition("act", ACTS), name="act"),
+        CheckConstraint(build_in_condition("act", ACTS), name="act"),
         Index(
             "ix_matter_turn_unseen",
             "matter_id",
