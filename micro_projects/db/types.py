@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import UTC, datetime
+from decimal import Decimal
 
 import sqlalchemy as sa
 from sqlalchemy.engine import Dialect
@@ -45,3 +46,8 @@ class MoneyType(sa.types.TypeDecorator[Money]):
     def process_result_value(self, value: int | None, dialect: Dialect) -> Money | None:
         """Convert stored fen to `Money`."""
         return None if value is None else Money(int(value))
+
+
+def to_money(value: Money | Decimal | int | None) -> Money:
+    """Return an SQL amount as `Money`. An expression may lose its column's type and give fen, or NULL for zero."""
+    return value if isinstance(value, Money) else Money(int(value or 0))

@@ -10,6 +10,7 @@ from sqlalchemy import and_, exists, func, or_, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
+from micro_projects.db.types import to_money
 from micro_projects.disclosure import integrity as disclosure_integrity
 from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.contracts.models import Contract
@@ -29,7 +30,6 @@ from micro_projects.execution.termination import integrity as termination_integr
 from micro_projects.execution.urgent.integrity import check_urgent_projects
 from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
-from micro_projects.kernel.money import Money
 from micro_projects.voting.rounds.models import FINAL_COST, Allocation, Round, RoundProject
 
 LEDGER = "8 ledger"
@@ -75,7 +75,7 @@ def money() -> Iterator[Finding]:
     balances = select(LedgerAccount.owner_id, func.sum(LedgerAccount.balance)).group_by(
         LedgerAccount.owner_id
     )
-    public = {owner_id: _to_fen(amount) for owner_id, amount in db.session.execute(balances)}
+    public = {owner_id: to_money(amount).fen for owner_id, amount in db.session.execute(balances)}
     query = select(Project, SubjectRow.code).join(SubjectRow, SubjectRow.id == Project.id)
     for project, code in db.session.execute(query):
         sums = totals[project.id]
@@ -120,13 +120,8 @@ def _sum_postings_by_project() -> defaultdict[int, defaultdict[str, int]]:
     )
     totals: defaultdict[int, defaultdict[str, int]] = defaultdict(lambda: defaultdict(int))
     for project, act, account_kind, amount in db.session.execute(query):
-        totals[project][_COUNTED_AS.get((act, account_kind), act)] += _to_fen(amount)
+        totals[project][_COUNTED_AS.get((act, account_kind), act)] += to_money(amount).fen
     return totals
-
-
-def _to_fen(amount: object) -> int:
-    """Return a `Money` or numeric amount as integer fen."""
-    return amount.fen if isinstance(amount, Money) else int(amount)  # type: ignore[call-overload]
 
 
 def plans() -> Iterator[Finding]:
@@ -152,7 +147,7 @@ def plans() -> Iterator[Finding]:
         .group_by(SubjectRow.code, Contract.id, Contract.amount, Contract.advance)
     )
     for code, amount, advance, planned in db.session.execute(plan):
-        if advance.fen + _to_fen(planned) > amount.fen:
+        if advance.fen + to_money(planned).fen > amount.fen:
             yield Finding(LEDGER, f"project {code}: its payment plan exceeds the contract amount")
     invoice = (PaymentRequest.invoice_issuer, PaymentRequest.invoice_number)
     is_first_use = PaymentRequest.used_before.is_(False)
@@ -178,18 +173,18 @@ def paid_once() -> Iterator[Finding]:
         _select_posted_sum(*PAYING),
         _select_posted_sum("reverse"),
     )
-    for code, number, state, amount, fen, reversed_fen in db.session.execute(
+    for code, number, state, amount, posted, taken_back in db.session.execute(
         query.join(SubjectRow, SubjectRow.id == row.project_id)
     ):
         where = f"project {code}: payment {number}"
-        if state in ("released", "reversed") and _to_fen(fen) != amount.fen:
-            yield Finding(ONCE, f"{where}: the released amount differs from the {_to_fen(fen)} fen posted")
-        elif state not in ("released", "reversed") and _to_fen(fen):
-            yield Finding(ONCE, f"{where}: {_to_fen(fen)} fen were posted without a released request")
-        if _to_fen(reversed_fen) != (amount.fen if state == "reversed" else 0):
-            yield Finding(
-                ONCE, f"{where} is {state}, but the ledger shows {_to_fen(reversed_fen)} fen reversed"
-            )
+        fen = to_money(posted).fen
+        reversed_fen = to_money(taken_back).fen
+        if state in ("released", "reversed") and fen != amount.fen:
+            yield Finding(ONCE, f"{where}: the released amount differs from the {fen} fen posted")
+        elif state not in ("released", "reversed") and fen:
+            yield Finding(ONCE, f"{where}: {fen} fen were posted without a released request")
+        if reversed_fen != (amount.fen if state == "reversed" else 0):
+            yield Finding(ONCE, f"{where} is {state}, but the ledger shows {reversed_fen} fen reversed")
     has_request = exists().where(PaymentRequest.id == Posting.voucher_id)
     for number in db.session.scalars(select(Posting.number).where(Posting.act.in_(PAYING), ~has_request)):
         yield Finding(ONCE, f"posting {number} is a payment without a released request")

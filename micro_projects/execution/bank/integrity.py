@@ -8,6 +8,7 @@ from typing import Any
 from sqlalchemy import case, func, or_, select
 from sqlalchemy.orm import aliased
 
+from micro_projects.db.types import to_money
 from micro_projects.execution.bank.models import (
     BankLine,
     BankMatch,
@@ -35,7 +36,7 @@ def statements() -> Iterator[Finding]:
         .group_by(BankStatement.id)
     )
     for statement, is_complete, summed, difference in db.session.execute(query):
-        if not is_complete or _to_fen(summed) != _to_fen(difference):
+        if not is_complete or to_money(summed) != to_money(difference):
             yield Finding(
                 CHECK,
                 f"bank statement {statement}: its lines are incomplete or do not add up to its closing balance",
@@ -45,11 +46,6 @@ def statements() -> Iterator[Finding]:
 def _build_balance_change() -> Any:
     """Return the SQL expression for a statement's balance change, excluding lines imported earlier."""
     return BankStatement.closing - BankStatement.opening - BankStatement.repeated
-
-
-def _to_fen(value: Any) -> int:
-    """Return a `Money` or raw SQL sum as integer fen."""
-    return int(getattr(value, "fen", value))
 
 
 def matches() -> Iterator[Finding]:
@@ -69,7 +65,7 @@ def matches() -> Iterator[Finding]:
         .group_by(BankLine.id, BankLine.amount)
     )
     for line, amount, summed in db.session.execute(query):
-        if _to_fen(amount) != _to_fen(summed):
+        if to_money(amount) != to_money(summed):
             yield Finding(CHECK, f"bank line {line}: its amount differs from the matched postings")
 
 
@@ -83,7 +79,7 @@ def orders() -> Iterator[Finding]:
         .group_by(PaymentOrder.id, PaymentOrder.total)
     )
     for order, total, summed in db.session.execute(query):
-        if _to_fen(total) != _to_fen(summed):
+        if to_money(total) != to_money(summed):
             yield Finding(CHECK, f"payment order {order}: its payments do not add up to its total")
 
 

@@ -10,6 +10,7 @@ from sqlalchemy import and_, func, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.db.types import to_money
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.execution.funds import queries
 from micro_projects.execution.funds.models import (
@@ -25,7 +26,6 @@ from micro_projects.execution.funds.year.integrity import check_shared_budget
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.check_result import Finding
-from micro_projects.kernel.money import Money
 
 CHECK = "8 ledger"
 Line = tuple[str, str, str, int]
@@ -79,7 +79,7 @@ def postings() -> Iterator[Finding]:
         if (act, source, destination) not in FLOWS:
             yield Finding(CHECK, f"{where}: {act} from {source} to {destination} is not a permitted transfer")
         published = disclosed.pop((cycle, number), None)
-        if published != (act, source, destination, _to_fen(amount)) and (
+        if published != (act, source, destination, to_money(amount).fen) and (
             published or (f"money.{act}", at) not in withheld
         ):
             yield Finding(CHECK, f"{where} is missing from the public log or differs from it")
@@ -87,11 +87,6 @@ def postings() -> Iterator[Finding]:
         yield Finding(
             CHECK, f"cycle {cycle}: posting {number} is in the public log, but missing from the ledger"
         )
-
-
-def _to_fen(amount: object) -> int:
-    """Return a `Money` or numeric amount as integer fen."""
-    return amount.fen if isinstance(amount, Money) else int(amount)  # type: ignore[call-overload]
 
 
 def _load_published_postings() -> dict[tuple[int, int], Line]:
@@ -161,10 +156,10 @@ def vouchers() -> Iterator[Finding]:
         .group_by(cycle.code, carried.balance)
     )
     for code, brought, fen in db.session.execute(query):
-        if _to_fen(brought) != _to_fen(fen):
+        if to_money(brought) != to_money(fen):
             yield Finding(
                 CHECK,
-                f"cycle {code}: {_to_fen(fen)} fen were brought forward, but {_to_fen(brought)} fen "
+                f"cycle {code}: {to_money(fen).fen} fen were brought forward, but {to_money(brought).fen} fen "
                 "were carried over",
             )
 

@@ -25,6 +25,7 @@ from micro_projects.community.audit_trail.models import DueWork, SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once
+from micro_projects.db.types import to_money
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.execution.funds.freezes.queries import in_force as frozen
@@ -92,7 +93,7 @@ def overshot(cycle_id: int) -> Money:
     voided rounds included.
     """
     taken = select(func.sum(Posting.amount)).where(Posting.cycle_id == cycle_id, Posting.act == "overshoot")
-    return Money(_to_fen(db.session.scalar(taken) or 0))
+    return to_money(db.session.scalar(taken))
 
 
 def balances(owner_id: int) -> dict[str, Money]:
@@ -108,9 +109,7 @@ def _select_balances(owner_id: int) -> Select[str, Money]:
 
 def balances_by_kind(cycle_id: int) -> dict[str, Money]:
     """Return a cycle's balances by account kind, including the accounts of its projects."""
-    return {
-        row[0]: Money(int(_to_fen(row[1]))) for row in db.session.execute(*_select_balances_by_kind(cycle_id))
-    }
+    return {row[0]: to_money(row[1]) for row in db.session.execute(*_select_balances_by_kind(cycle_id))}
 
 
 @built_once
@@ -118,11 +117,6 @@ def _select_balances_by_kind(cycle_id: int) -> Select[str, Money]:
     """Build the query for a cycle's total balance per account kind."""
     query = select(LedgerAccount.kind, func.sum(LedgerAccount.balance))
     return query.where(LedgerAccount.cycle_id == cycle_id).group_by(LedgerAccount.kind)
-
-
-def _to_fen(value: object) -> int:
-    """Return a `Money` or numeric amount as integer fen."""
-    return value.fen if isinstance(value, Money) else int(value)  # type: ignore[call-overload]
 
 
 class LedgerLine(NamedTuple):
@@ -229,7 +223,7 @@ def _select_last_posting_number(cycle_id: int) -> Select[int]:
 
 def total(subject_id: int, *acts: str) -> Money:
     """Return the sum of a subject's postings of the given transaction kinds."""
-    return Money(_to_fen(db.session.scalar(*_select_total(subject_id, acts)) or 0))
+    return to_money(db.session.scalar(*_select_total(subject_id, acts)))
 
 
 @built_once
@@ -446,7 +440,7 @@ def reconcile() -> list[BalanceMismatch]:
         .order_by(LedgerAccount.id)
     )
     rows = [
-        BalanceMismatch(row[0], row[1], row[2], _to_fen(row[3]), _to_fen(row[4]))
+        BalanceMismatch(row[0], row[1], row[2], to_money(row[3]).fen, to_money(row[4]).fen)
         for row in db.session.execute(query)
     ]
     return [row for row in rows if row.balance != row.sum or (row.sum < 0 and row.kind not in SOURCES)]

@@ -10,6 +10,7 @@ from sqlalchemy.orm import undefer
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.db.query_cache import built_once
+from micro_projects.db.types import to_money
 from micro_projects.execution.acceptance.models import Acceptance, CheckItem
 from micro_projects.execution.contracts.models import Contract, Variation
 from micro_projects.execution.contracts.pause_models import Pause
@@ -213,7 +214,7 @@ def requested(contract_id: int, kind: str, milestone_id: int | None = None) -> M
 
     Returned and reversed requests do not count, unless they were reversed as not owed.
     """
-    return _to_money(
+    return to_money(
         db.session.scalar(*_select_requested(contract_id, kind, milestone_id, whole=milestone_id is None))
     )
 
@@ -235,7 +236,7 @@ def _select_requested(contract_id: int, kind: str, milestone_id: int | None, *, 
 
 def paid(contract_id: int, kind: str) -> Money:
     """Return the total of a contract's released payments of this kind, before retention is deducted."""
-    return _to_money(db.session.scalar(*_select_paid_total(contract_id, kind)))
+    return to_money(db.session.scalar(*_select_paid_total(contract_id, kind)))
 
 
 @built_once
@@ -252,7 +253,7 @@ def sum_closed_payments(contract_id: int, kind: str) -> Money:
     """Return the amount of one payment kind (such as `advance`) that can no longer be claimed under a contract:
     released, or reversed as not owed.
     """
-    return _to_money(db.session.scalar(*_select_closed_total(contract_id, kind)))
+    return to_money(db.session.scalar(*_select_closed_total(contract_id, kind)))
 
 
 @built_once
@@ -308,14 +309,7 @@ def verified_worth(contract_id: int) -> Money:
             Milestone.state == "verified",
         )
     )
-    return _to_money(db.session.scalar(base)) + _to_money(db.session.scalar(varied))
-
-
-def _to_money(value: object) -> Money:
-    """Convert a SQL sum in fen to `Money`, treating NULL as zero."""
-    if value is None:
-        return Money(0)
-    return value if isinstance(value, Money) else Money(int(value))  # type: ignore[call-overload]
+    return to_money(db.session.scalar(base)) + to_money(db.session.scalar(varied))
 
 
 # Acceptance, settlement and termination (X8-X11)

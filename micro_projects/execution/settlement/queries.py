@@ -11,6 +11,7 @@ from sqlalchemy import Executable, Select, exists, func, select
 
 from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.db.query_cache import built_once, get_alias
+from micro_projects.db.types import to_money
 from micro_projects.execution.acceptance.models import Acceptance, CheckItem, CheckItemEvent
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract, Variation
@@ -300,9 +301,9 @@ def worked_before(contract: Contract) -> list[EarlierContractWork]:
             earlier_contract,
             contractor_name,
             int(progress or 0),
-            Money(_to_fen(worth) + _to_fen(variations)),
-            Money(_to_fen(advanced)),
-            Money(_to_fen(paid)),
+            to_money(worth) + to_money(variations),
+            to_money(advanced),
+            to_money(paid),
         )
         for earlier_contract, contractor_name, progress, worth, variations, advanced, paid in rows
     ]
@@ -386,7 +387,7 @@ def _load_plan_totals(contract_id: int, *extra_sums: Select[Any]) -> list[int]:
     query, params = _select_plan_totals(contract_id)
     if extra_sums:
         query = query.add_columns(*(total.scalar_subquery() for total in extra_sums))
-    return [_to_fen(value) for value in db.session.execute(query, params).one()]
+    return [to_money(value).fen for value in db.session.execute(query, params).one()]
 
 
 @built_once
@@ -409,11 +410,6 @@ def _select_plan_totals(contract_id: int) -> Select[*tuple[Any, ...]]:
     )
     query = select(Contract.advance, *(total.scalar_subquery() for total in sums))
     return query.where(Contract.id == contract_id)
-
-
-def _to_fen(value: object) -> int:
-    """Return a `Money` or numeric amount as integer fen, treating NULL as zero."""
-    return value.fen if isinstance(value, Money) else int(value or 0)  # type: ignore[call-overload]
 
 
 # The draft account
@@ -473,14 +469,13 @@ def sum_reversed_payments(project_id: int) -> dict[int, Money]:
         PaymentRequest.project_id == project_id, PaymentRequest.kind.in_(("advance", "milestone")), not_owed()
     )
     return {
-        row[0]: Money(_to_fen(row[1]))
-        for row in db.session.execute(query.group_by(PaymentRequest.contract_id))
+        row[0]: to_money(row[1]) for row in db.session.execute(query.group_by(PaymentRequest.contract_id))
     }
 
 
 def sum_returned_funds(project_id: int) -> dict[str, Money]:
     """Return the unused money a project has returned so far, keyed by destination account kind."""
-    return {row[0]: Money(_to_fen(row[1])) for row in db.session.execute(*_select_returned_funds(project_id))}
+    return {row[0]: to_money(row[1]) for row in db.session.execute(*_select_returned_funds(project_id))}
 
 
 @built_once

@@ -11,6 +11,7 @@ from sqlalchemy import BigInteger, Executable, case, func, literal, select, type
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.db.expressions import starts_with
 from micro_projects.db.query_cache import built_once, get_alias
+from micro_projects.db.types import to_money
 from micro_projects.execution.bank.queries import PAID_OUT
 from micro_projects.execution.bank.rules import payment_code
 from micro_projects.execution.bank.vouchers.recovery_queries import list_recovery_vouchers
@@ -27,7 +28,6 @@ from micro_projects.execution.project.machine import KEPT
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.settlement.models import Termination
 from micro_projects.extensions import db
-from micro_projects.kernel.money import Money
 from micro_projects.web.formatting import ZONE
 
 
@@ -178,15 +178,10 @@ def _build_voucher_payment(row: Any, codes: Any) -> PostedPayment:
         contractor,
         credit_code,
         "" if request.direct_payee else request.invoice_number,
-        _to_money(paid_out),
-        _to_money(retention),
+        to_money(paid_out),
+        to_money(retention),
         request.kind in KEPT,
         codes_by_cycle.get(cycle_id),
         cycle_id,
         action in PAID_OUT,
     )
-
-
-def _to_money(value: Any) -> Money:
-    """Return an SQL result as `Money`, treating a plain number as fen."""
-    return value if isinstance(value, Money) else Money(int(value))

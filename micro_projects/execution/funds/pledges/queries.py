@@ -9,6 +9,7 @@ from sqlalchemy import ScalarSelect, Select, func, select
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.db.query_cache import built_once
+from micro_projects.db.types import to_money
 from micro_projects.execution.funds.income_reversals.filter_queries import unstruck
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.funds.pledges.rules import NO_PLEDGE, NO_PROJECT
@@ -44,7 +45,7 @@ class PledgeTotals(NamedTuple):
 def of_project(project_id: int) -> Sequence[PledgeTotals]:
     """Return a project's pledges by number, with the totals received and refunded."""
     rows = [
-        (row[0], _to_money(row[1]), _to_money(row[2]))
+        (row[0], to_money(row[1]), to_money(row[2]))
         for row in db.session.execute(*_select_of_project(project_id))
     ]
     return [PledgeTotals(pledge, received, total_moved - received) for pledge, received, total_moved in rows]
@@ -61,13 +62,6 @@ def _select_of_project(project_id: int) -> Select[Pledge, Money, Money]:
         .group_by(Pledge.id)
         .order_by(Pledge.number)
     )
-
-
-def _to_money(value: object) -> Money:
-    """Convert a SQL sum in fen to `Money`, treating NULL as zero."""
-    if isinstance(value, Money):
-        return value
-    return Money(int(value or 0))  # type: ignore[call-overload]
 
 
 def contributed(project_id: Any) -> ScalarSelect[Any]:

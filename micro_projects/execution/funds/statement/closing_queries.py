@@ -12,6 +12,7 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once, get_alias
+from micro_projects.db.types import to_money
 from micro_projects.disclosure.log.models import Log
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.statement.calculation import FlowTotal
@@ -57,7 +58,7 @@ def split_flow_totals(
     after: list[FlowTotal] = []
     rows = db.session.execute(*_select_flow_totals(cycle_ids, until, whole=until is None))
     for is_later, kind, code, act, source, destination, fen in rows:
-        total = FlowTotal(f"{kind}:{code}", act, source, destination, _to_fen(fen))
+        total = FlowTotal(f"{kind}:{code}", act, source, destination, to_money(fen).fen)
         (after if is_later else before).append(total)
     return before, after
 
@@ -90,11 +91,6 @@ def _select_flow_totals(
         .where(Posting.cycle_id.in_(cycle_ids))
         .group_by(text("1"), SubjectRow.kind, SubjectRow.code, Posting.act, credit.kind, debit.kind)
     )
-
-
-def _to_fen(value: object) -> int:
-    """Return a `Money` or numeric amount as integer fen."""
-    return value.fen if isinstance(value, Money) else int(value)  # type: ignore[call-overload]
 
 
 def first_posting(cycle_id: int) -> datetime | None:
