@@ -184,8 +184,7 @@ class _Skip:
             with stage.app.app_context():
                 stirring = [neighbour for neighbour in self.neighbours if neighbour.has_news()]
             for neighbour in stirring:
-                if self._run_tasks(neighbour, _ELSEWHERE):
-                    neighbour.wait_for(stage.clock.at + timedelta(days=1))
+                self._run_tasks(neighbour, _ELSEWHERE)  # what it does is news at the next look
             self._follow()
             done = self._run_tasks(self.community, ROUTINE)
             if has_arrived():
