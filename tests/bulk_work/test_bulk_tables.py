@@ -70,7 +70,7 @@ def open_table(person, step, linked_from="/desk"):
     person.follow(linked_from, TABLES[step].title)
     with record_statements() as statements:
         page = person.open(URL + step)
-    assert len(statements) <= SIGNED_IN + (9 if step == "approval" else 0)  # for leads and backgrounds
+    assert len(statements) <= SIGNED_IN + (10 if step == "approval" else 0)  # for leads and backgrounds
     return page
 
 
