@@ -172,7 +172,7 @@ def test_paper_pages_stay_within_query_budget(
         assert len(asked) <= 12, f"{page}: {len(asked)}\n" + "\n".join(statement[:160] for statement in asked)
     with record_statements() as asked:
         client.get("/rounds/FT-LH-2026-R1")
-    assert len(asked) <= 17  # Staff also see the round's next steps.
+    assert len(asked) <= 20  # Staff also see the round's next steps; after closing, its vote check.
 
 
 def test_paper_entry_task_is_listed_and_becomes_overdue(open_round: VotingScenario, client, sign_in) -> None:  # type: ignore[no-untyped-def]
