@@ -25,7 +25,10 @@ pytestmark = pytest.mark.integration
 
 SignIn = Callable[[str], None]
 SIGNED_OUT, SIGNED_IN = 8, 12
-WITH_JOBS = 18  # staff see their next steps on the round's page
+WITH_JOBS = 21  # staff see their next steps on the round's page, which read its vote check
+
+
+CLOSED_ROUND = SIGNED_OUT + 1  # with its vote check
 
 
 def read(client: Client, address: str, most: int) -> str:
@@ -56,11 +59,11 @@ def test_round_page_shows_paper_entry_progress_and_overdue_state(
     address = f"/rounds/{voting.round.code}"
     assert "当前进度" in read(client, address, SIGNED_OUT)
     entering(voting, 0)
-    page = read(client, address, SIGNED_OUT)
+    page = read(client, address, CLOSED_ROUND)
     assert "当前环节为“录入纸质选票”" in page
     assert "纸质选票录入完成后开始核对" in read(client, f"{address}/reconciliation", SIGNED_OUT)
     voting.to(reconciliation_queries.entering_until(voting.round))
-    assert "已逾期" in read(client, address, SIGNED_OUT)
+    assert "已逾期" in read(client, address, CLOSED_ROUND)
 
 
 def test_worker_previews_and_publishes_explanation_of_difference(
@@ -68,7 +71,7 @@ def test_worker_previews_and_publishes_explanation_of_difference(
 ) -> None:
     entering(voting, 1)
     address = f"/rounds/{voting.round.code}"
-    page = read(client, address, SIGNED_OUT)
+    page = read(client, address, CLOSED_ROUND)
     assert "票数有差异" in page
     assert "少 1 张" in page
     assert "填写书面说明" not in page
