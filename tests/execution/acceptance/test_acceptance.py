@@ -20,6 +20,7 @@ from micro_projects.deliberation.moderation import review_actions, review_querie
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.disclosure.notices.display import sentence
 from micro_projects.execution.acceptance import actions as acceptance_actions
 from micro_projects.execution.acceptance import checklist_actions
 from micro_projects.execution.acceptance import feedback_actions as acceptance_feedback_actions
@@ -155,10 +156,8 @@ def test_only_project_contractor_can_rectify_and_delay_is_disclosed(works: Works
         (r.what, r.title) for r in project_tasks.waiting_for(works.as_("contractor1"))
     }
     works.pass_days(20)
-    late = db.session.scalars(
-        sa.select(LogEntry.sentence_facts).where(LogEntry.kind == "project.overdue")
-    ).all()
-    assert any("整改“第1步”" in facts for facts in late)
+    late = db.session.scalars(sa.select(LogEntry).where(LogEntry.kind == "project.overdue")).all()
+    assert any("整改“第1步”" in sentence(entry) for entry in late)
 
 
 def test_officer_can_reject_work_that_supervisor_passed(works: Works) -> None:
