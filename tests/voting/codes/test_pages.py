@@ -46,6 +46,8 @@ def test_code_and_booth_pages_stay_within_query_budget(
     visitor = {path: count_queries(path) for path in ("/vote/ballot", "/vote", address, tablet)}
     client.post(tablet, data={"code": given.code})
     visitor[f"{tablet}/ballot"] = count_queries(f"{tablet}/ballot")
+    assert visitor.pop(f"{tablet}/ballot") <= VISITOR + 1  # with each project's background
+    assert visitor.pop("/vote/ballot") <= VISITOR + 2  # also with what the voter was told
     assert max(visitor.values()) <= VISITOR, visitor
     sign_in("worker1")
     signed_in = {
