@@ -48,6 +48,7 @@ class People:
         assert answer.status_code == status, (path, answer.status_code)
         most = AGENDA if path.endswith("/sessions/new") else SIGNED_IN if login else SIGNED_OUT
         most += 6 if path.rpartition("/")[0] == "/sessions" else 0  # who acts next, and what can be voted on
+        most += path.endswith("/chair")  # the open item's background
         assert len(seen) <= most, f"{path}: {len(seen)} statements\n" + "\n".join(seen)
         return str(answer.get_data(as_text=True))
 
