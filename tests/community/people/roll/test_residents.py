@@ -193,7 +193,9 @@ def test_incoming_resident_gets_entered_details(visits, typed, name, phone, lett
     assert counter.add_resident(visits, "worker9", "FT-XM", **typed) == person
     assert (queries.secret(person, "name"), queries.secret(person, "phone")) == (name, phone)
     assert queries.names([person])[person] == "王**"
-    assert db.session.query(Notification).filter_by(person_id=person).count() == letters
+    removal, *corrections = db.session.query(Notification).filter_by(person_id=person).order_by("id")
+    assert "已将您移出名册" in removal.msgid
+    assert len(corrections) == letters
 
 
 def test_id_number_with_invalid_birth_date_is_refused(visits) -> None:
