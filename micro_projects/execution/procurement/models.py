@@ -2,7 +2,7 @@
 
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
+from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, exists, text
 from sqlalchemy.orm import Mapped, column_property, mapped_column, relationship
 
 from micro_projects.community.audit_trail.models import HasState
@@ -189,6 +189,10 @@ class Withdrawal(HasState, Base):
     invitation: Mapped[Procurement] = relationship(viewonly=True)
 
 
+# Loaded with the invitation, so that its page asks for withdrawals only if the project has any.
+Procurement.has_withdrawals = column_property(
+    exists().where(Withdrawal.project_id == Procurement.project_id).correlate_except(Withdrawal)
+)
 enforce_transitions("award_withdrawal", WITHDRAWAL)
 for table in ("procurement", "quotation", "award", "award_withdrawal"):
     never_deleted(table)
