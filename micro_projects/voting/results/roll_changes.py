@@ -68,6 +68,7 @@ def load_roll_changes(round_: Round) -> RollChanges | None:
     recovered = flats.where(could_vote, RollEntry.person_id.in_(provenance.select_recovered(round_)))
     # From the audit trail, because restoring an entry after the vote leaves no trace on it.
     removals = select(AuditEntry.facts).where(
+        AuditEntry.subject_id.is_(None),  # its index skips every proposal's and ballot's entries
         AuditEntry.at.between(since, round_.opens_at),
         AuditEntry.place_id == round_.place_id,
         AuditEntry.act == "people.remove_from_roll",
