@@ -9,7 +9,7 @@ docs/development/architecture.md. `kernel`, `db`, `web` and `tables` are shared 
 from contextlib import suppress
 from importlib import import_module
 
-__version__ = "1.4.0"
+__version__ = "1.5.0"
 
 with suppress(ModuleNotFoundError):  # the verifier shipped in an evidence bundle has no compat package
     import_module("micro_projects.compat.imports").install()
