@@ -27,5 +27,6 @@ def prepare_interpreter(checkout: Path, requirements: Literal["run", "test"]) ->
 
 
 def _read_pins(lock: Path) -> set[str]:
-    """Return a lock file's ``name==version`` entries."""
-    return set(re.findall(r"^\S+==\S+", lock.read_text(encoding="utf-8"), re.MULTILINE))
+    """Return a lock file's ``name==version`` entries, without extras."""
+    pins = re.findall(r"^\S+==\S+", lock.read_text(encoding="utf-8"), re.MULTILINE)
+    return {re.sub(r"\[.*\]", "", pin) for pin in pins}
