@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import date
 from decimal import Decimal
-from itertools import accumulate
 from math import ceil
 from typing import Any, NamedTuple
 
@@ -19,8 +18,10 @@ from micro_projects.tables.reproducible_output import to_xlsx_bytes
 HEADING_ROW = 3
 LINE_POINTS = 15
 MAX_ROW_POINTS = 409
-A4_WIDTH = 200
-"""The widest table, in characters, that is still legible when shrunk to A4."""
+_TITLE_SCALE = 1.7
+"""How much more room a character takes in the title than in a cell."""
+A4_WIDTH = 160
+"""The widest table, in characters, that prints at about 8 points on A4."""
 _NAMING_COLUMNS = 4
 """The first columns say what a row is about, so each page of a wider table repeats them."""
 
@@ -64,13 +65,13 @@ def write_workbook(sheets: Sequence[Sheet]) -> bytes:
     for sheet in sheets:
         page = book.create_sheet(sheet.name)
         widths = [width for _heading, width in sheet.columns]
-        on_first_page = max(1, sum(total <= A4_WIDTH for total in accumulate(widths)))
-        for number, (text, style) in enumerate(
-            ((sheet.title, "report title"), (sheet.note, "report note")), 1
-        ):
+        on_every_page = widths[:_NAMING_COLUMNS] if sum(widths) > A4_WIDTH else widths
+        captions = ((sheet.title, "report title", _TITLE_SCALE), (sheet.note, "report note", 1))
+        for number, (text, style, scale) in enumerate(captions, 1):
             _fill_cell(page.cell(number, 1), text, style)
-            page.merge_cells(start_row=number, end_row=number, start_column=1, end_column=on_first_page)
-            page.row_dimensions[number].height = 30
+            page.merge_cells(start_row=number, end_row=number, start_column=1, end_column=len(on_every_page))
+            height = _estimate_height(Row([text]), [("", int(sum(on_every_page) / scale))])
+            page.row_dimensions[number].height = height * scale
         headings = Row([heading for heading, _width in sheet.columns], highlighted=True)
         for number, row in enumerate((headings, *sheet.rows), HEADING_ROW):
             page.row_dimensions[number].height = _estimate_height(row, sheet.columns)
@@ -99,9 +100,10 @@ def _add_styles(book: Any) -> None:
     line = Side(style="thin", color="999999")
     border = Border(line, line, line, line)
     wrapped = Alignment(vertical="center", wrap_text=True)
+    centred = Alignment("center", "center", wrap_text=True)
     shade = PatternFill("solid", fgColor="EDF2F6")
     for style in (
-        NamedStyle("report title", Font(size=16, bold=True), alignment=Alignment("center", "center")),
+        NamedStyle("report title", Font(size=16, bold=True), alignment=centred),
         NamedStyle("report note", Font(size=10), alignment=wrapped),
         NamedStyle("plain", Font(size=10), border=border, alignment=wrapped),
         NamedStyle("highlighted", Font(size=10, bold=True), shade, border, wrapped),

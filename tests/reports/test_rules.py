@@ -172,7 +172,7 @@ def test_a_caption_makes_a_safe_file_name():
 
 
 @pytest.mark.parametrize(
-    ("columns", "pages", "repeated"), [(20, None, None), (21, 2, "$A:$D"), (37, 3, "$A:$D")]
+    ("columns", "pages", "repeated"), [(16, None, None), (17, 2, "$A:$D"), (29, 3, "$A:$D")]
 )
 def test_a_wide_table_prints_on_several_a4_pages_that_repeat_its_first_columns(columns, pages, repeated):
     sheet = load_workbook(BytesIO(write_workbook([Sheet("s", "", "", [("h", 10)] * columns, [])]))).active
@@ -181,7 +181,14 @@ def test_a_wide_table_prints_on_several_a4_pages_that_repeat_its_first_columns(c
         pages,
         repeated,
     )
-    assert {str(cells) for cells in sheet.merged_cells} == {"A1:T1", "A2:T2"}
+    last = "D" if repeated else "P"
+    assert {str(cells) for cells in sheet.merged_cells} == {f"A1:{last}1", f"A2:{last}2"}
+
+
+def test_a_wide_table_leaves_room_for_its_whole_title_and_note():
+    table = Sheet("s", "题" * 12, "注" * 60, [("h", 10)] * 17, [])
+    sheet = load_workbook(BytesIO(write_workbook([table]))).active
+    assert [round(sheet.row_dimensions[number].height) for number in (1, 2)] == [56, 48]
 
 
 def test_rows_are_high_enough_for_wrapped_text():
