@@ -185,18 +185,18 @@ def measure_pages(
         answer = client.get(path)
         assert answer.status_code == 200, (path, answer.status_code)
         floor = bare_flask_client(answer.text)
-        with app.app_context():
-            again = make_template_renderer(app, client, path)
-        ours, filled, flask = measure_cpu_in_turns(
-            lambda client=client, path=path: client.get(path), again, lambda floor=floor: floor.get("/")
-        )
+        works = [partial(client.get, path), partial(floor.get, "/")]
+        if signed_out:  # a signed-in page's template asks who is reading
+            with app.app_context():
+                works.append(make_template_renderer(app, client, path))
+        ours, flask, *filled = measure_cpu_in_turns(*works)
         yield [
             name,
             f"{size:,}",
             f"{asked[0]} / {asked[1]}",
             ours,
-            filled,
-            f"{ours.median / filled.median:.1f} ×",
+            filled[0] if filled else "–",
+            f"{ours.median / filled[0].median:.1f} ×" if filled else "–",
             flask,
             f"{ours.median / flask.median:.1f} ×",
         ]
