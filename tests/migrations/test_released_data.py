@@ -100,7 +100,8 @@ def before(home: Path, left: datetime) -> dict[str, Counter[Any]]:
         ("1.2.0", {True, False}),
         ("1.3.0", {True, False}),
         pytest.param("1.4.0", {True, False}, marks=pytest.mark.essential),
-        pytest.param("1.4.0-council", {True, False}, marks=pytest.mark.essential),
+        ("1.4.0-council", {True, False}),
+        pytest.param("1.5.0-council", {True, False}, marks=pytest.mark.essential),
     ],
 )
 def test_released_data_survives_upgrade_and_pages_open(
@@ -188,7 +189,7 @@ def test_a_released_bundle_with_unit_prices_in_fen_still_verifies() -> None:
 
 
 @pytest.mark.essential
-@pytest.mark.parametrize("release", ["1.2.0", "1.3.0", "1.4.0", "1.4.0-council"])
+@pytest.mark.parametrize("release", ["1.2.0", "1.3.0", "1.4.0", "1.4.0-council", "1.5.0-council"])
 def test_a_released_bundle_with_corrections_and_redactions_still_verifies(release: str) -> None:
     status, report = run_verifier(DATA / f"{release}-bundle.zip")
     assert (status, report["findings"]) == (0, [])

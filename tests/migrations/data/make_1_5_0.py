@@ -1,6 +1,6 @@
 """How `1.5.0-council.tar.xz` and its bundle were made, by the code of release 1.5.0 itself.
 
-    git archive RELEASE | tar -x -C OLD              its packages: OLD/requirements/run.txt
+    git archive acef83d | tar -x -C OLD              its packages: OLD/requirements/run.txt
     cd OLD && PYTHONPATH=. python …/tests/migrations/data/make_1_5_0.py EMPTY_FOLDER
 
 The council has shared phones and paper suppliers, and types late. It plays `tour --mishaps --on-paper` until August,
