@@ -35,7 +35,6 @@ ALLOWED_PATCHES = {
     # this adds hook implementations and removes none
     "support/hook_registration.py": {"binding.hook.functions"},
     # the string API is tried on hooks emptied for the test
-    "compat/test_calls.py": {"event.functions", "hook.functions"},
     # the rules of order are tested on a stand-in motion, without the months that lead to a real one;
     # real motions: the journeys and the council's test_end_to_end.py, test_recusals.py, test_subdistrict_decisions.py
     "builders/council.py": {"hook.functions"},
