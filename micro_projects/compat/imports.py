@@ -160,14 +160,12 @@ class _MovedModules(MetaPathFinder, Loader):
 
     def exec_module(self, module: ModuleType) -> None:
         """Make the empty module a proxy, or replace it in `sys.modules`, from where the import statement takes it."""
-        from micro_projects.compat.signatures import OLD_SIGNATURES
-
         old = module.__name__
         current = import_module(resolve_module(old))
         is_package = hasattr(module, "__path__")
         if not is_package:
             warnings.warn(f"{old} is now {current.__name__}", DeprecationWarning, stacklevel=2)
-        adapters = ChainMap(*(OLD_SIGNATURES.get(path, {}) for path in _list_paths(old)))
+        adapters = ChainMap()
         overrides = _find_overrides(old, current)
         if is_package or adapters or overrides:
             _make_proxy(module, current, overrides, adapters)

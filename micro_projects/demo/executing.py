@@ -10,7 +10,6 @@ from typing import Any
 
 from micro_projects.community.people.models import Account
 from micro_projects.demo import meeting, proposing
-from micro_projects.demo.old_signatures import accept_single_claim
 from micro_projects.demo.pictures import illustrate, picture
 from micro_projects.demo.stage import Stage
 from micro_projects.execution import hookspecs as execution_hookspecs
@@ -269,7 +268,6 @@ def sign_contract(stage: Stage, work: Work, number: int) -> None:
     stage.step("X4", f"签订合同 {work.contract}", page)
 
 
-@accept_single_claim
 def pay(stage: Stage, claims: Sequence[tuple[Work, str, Money]], pause: timedelta = PAUSE) -> None:
     """Demo step: request, verify and release each (project, purpose, amount) payment as three different people,
     advancing the clock by `pause` between them (X7).

@@ -8,7 +8,6 @@ from functools import partial
 
 from micro_projects.demo.commenting import post_comments
 from micro_projects.demo.ideas import Idea
-from micro_projects.demo.old_signatures import accept_code_keyword
 from micro_projects.demo.pictures import illustrate, picture
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.visitor import Page
@@ -61,7 +60,6 @@ def screen(stage: Stage, code: str, *, ground: str = "", reason: str, **fields: 
     stage.step("P4", "初审未通过" if ground else "初审通过", page)
 
 
-@accept_code_keyword
 def see_through(stage: Stage, *codes: str, board: str = "社区公告栏（莲花路 18 号门口）") -> Page:
     """Demo step: post public notices, wait out their period and record the objection mailbox check, until they take
     effect. Return the last notice's page.

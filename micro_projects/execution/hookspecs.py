@@ -16,10 +16,8 @@ from micro_projects.execution.project.models import Project
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import Event, Hook
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.tuples import unpacks_until
 
 
-@unpacks_until("mended")
 class Defect(NamedTuple):
     """An unrepaired defect that holds back the retention, supplied by the package where it was reported."""
 

@@ -7,7 +7,6 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.onboarding import cell_parsers, row_parser, table_detection
 from micro_projects.onboarding.columns import COLUMNS
 from micro_projects.onboarding.plan import Listed, Remark, WorkbookRow
@@ -110,7 +109,6 @@ OF_PEOPLE = N_(
 NO_NAMES = N_("未能识别姓名列，请手动指定。")
 
 
-@unpacks_until("unread")
 class Rows(NamedTuple):
     """A workbook's rows by table, with notes on skipped content and cell errors."""
 

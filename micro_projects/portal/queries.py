@@ -37,7 +37,6 @@ from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.batch import Slug, ordinal_to_slug
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.service_requests.rules import HOLDING
 from micro_projects.proposals.listing.models import ProposalCount
@@ -126,7 +125,6 @@ def _load_cycles_with_phases(query: Select[Cycle, Phase], params: dict[str, Any]
     return list(years.values())
 
 
-@unpacks_until("posted")
 class NoticeListItem(NamedTuple):
     """A notice with its counts of released subjects and open objections."""
 
@@ -298,7 +296,6 @@ def _select_sessions_and_rounds(
     )
 
 
-@unpacks_until("matters")
 class CommunityCounts(NamedTuple):
     """The headline counts for a community's page."""
 

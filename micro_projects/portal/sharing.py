@@ -32,7 +32,6 @@ from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, require, require_found
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.portal import group_news
 from micro_projects.portal import queries as portal_queries
 from micro_projects.portal.progress import progress
@@ -74,7 +73,6 @@ MAX_LINES = 7
 """The most lines of projects that stay legible on the picture."""
 
 
-@unpacks_until("since")
 class ShareContent(NamedTuple):
     """The content to share: title, area name, summary and absolute URL."""
 

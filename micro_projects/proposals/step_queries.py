@@ -25,7 +25,6 @@ from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
 from micro_projects.kernel.refusal import N_
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.proposals import due_queries, notice_queries
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions.rules import ConditionStatus
@@ -45,7 +44,6 @@ OPEN_STATES = ("pooled", "screened_out", *rules.BEFORE_BALLOT, *rules.UNFINISHED
 UNTITLED = N_("未命名")
 
 
-@unpacks_until("is_referral_declined")
 class PendingProposal(NamedTuple):
     """An open proposal, with what decides its next step."""
 

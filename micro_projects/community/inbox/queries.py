@@ -21,7 +21,6 @@ from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.subject import Subject
-from micro_projects.kernel.tuples import unpacks_until
 
 
 def unread(person_id: int) -> int:
@@ -91,7 +90,6 @@ def _select_displayed_messages(ids: Sequence[int]) -> Select[int, str, str]:
     )
 
 
-@unpacks_until("code")
 class InboxRow(NamedTuple):
     """An inbox row; `kind` and `code` identify the followed subject, if any."""
 

@@ -50,7 +50,6 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import UNREAD, Actor, Holding, OnRoll
 from micro_projects.kernel.id_numbers import list_id_forms
 from micro_projects.kernel.refusal import require_found
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.web.formatting import ZONE
 
 __all__ = ["has_two_step", "key_of", "person_with", "secret", "secrets", "vault"]
@@ -174,7 +173,6 @@ def _select_attempts(keys: Sequence[bytes], since: datetime) -> Select[datetime]
     return select(SignInAttempt.at).where(SignInAttempt.key.in_(keys), SignInAttempt.at > since)
 
 
-@unpacks_until("until_on")
 class Holder(NamedTuple):
     """A role holding with its holder's public name and its area's name."""
 
@@ -320,7 +318,6 @@ def holding(holding_id: int) -> RoleHolding:
     return require_found(db.session.get(RoleHolding, holding_id), NO_HOLDING)
 
 
-@unpacks_until("login")
 class RollListing(NamedTuple):
     """A current roll entry with its public name, grid name and login."""
 

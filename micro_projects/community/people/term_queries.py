@@ -19,7 +19,6 @@ from micro_projects.db.expressions import in_or_below
 from micro_projects.db.text_search import match_words
 from micro_projects.extensions import db
 from micro_projects.kernel.text import public_name
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.web.formatting import ZONE
 
 
@@ -35,7 +34,6 @@ def open_holding(person_id: int, role: str, place_id: int, on: date) -> RoleHold
     return db.session.scalar(query.limit(1))
 
 
-@unpacks_until("until_on")
 class RoleTerm(NamedTuple):
     """A role term with its holder's login, for administrators."""
 

@@ -32,13 +32,11 @@ from micro_projects.deliberation.council.sessions.rules import head_count, share
 from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.proposals.proposal.author_queries import select_written
 from micro_projects.web.context import now
 from micro_projects.web.formatting import ZONE
 
 
-@unpacks_until("must_sign")
 class SessionLine(NamedTuple):
     """Summary of an unfinished session, for building a user's task list."""
 
@@ -188,7 +186,6 @@ def _is_in_actor_areas(path: InstrumentedAttribute[str], actor: Actor) -> Column
     return in_or_below(path, (holding.path for holding in actor.holdings))
 
 
-@unpacks_until("signed")
 class PetitionLine(NamedTuple):
     """Summary of a petition to convene a session that is collecting signatures or awaiting the session."""
 

@@ -10,7 +10,6 @@ from micro_projects.cycles.ruleset.groups import ENTRIES, voting
 from micro_projects.cycles.ruleset.rule_spec import LINES, ONE, SEVERAL, TEXT, YES, RuleSpec
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal
-from micro_projects.kernel.tuples import unpacks_until
 
 WRONG_PACK = Refusal(
     "wrong_pack", N_("实施细则中有一项不符合要求：%(what)s"), N_("请修改该项后重新提交。"), 422
@@ -23,7 +22,6 @@ RESOLVE_BY = voting.RESOLVE_BY
 UNITS = voting.UNITS
 
 
-@unpacks_until("why")
 class Fault(NamedTuple):
     """A validation error: the rule's name, a message and the message's parameters."""
 

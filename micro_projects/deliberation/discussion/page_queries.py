@@ -22,7 +22,6 @@ from micro_projects.deliberation.moderation import queries as moderation_queries
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions import union_rows
 from micro_projects.proposals.conditions.rules import ConditionRecord, ConditionStatus
@@ -30,7 +29,6 @@ from micro_projects.proposals.conditions.union_rows import Row
 from micro_projects.proposals.proposal.models import Proposal
 
 
-@unpacks_until("answer_due")
 class Summary(NamedTuple):
     """Counts of a proposal's comments and questions, and the token of any open merge offer."""
 
@@ -68,7 +66,6 @@ class OpinionSummary(NamedTuple):
     price: Money | None
 
 
-@unpacks_until("visits")
 class DiscussionOverview(NamedTuple):
     """Summary of a proposal's discussion, opinions, ballot conditions and site visits."""
 

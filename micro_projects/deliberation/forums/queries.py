@@ -27,13 +27,11 @@ from micro_projects.disclosure.log.models import DrawEntrant, RandomDraw
 from micro_projects.disclosure.redactions.redacted_columns import redact_column
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.proposals.proposal.models import Proposal
 
 COMING = ("called", "drawing", "open")
 
 
-@unpacks_until("about_title")
 class Page(NamedTuple):
     """A forum with its community, random draw and the proposal it is about."""
 

@@ -10,7 +10,6 @@ from micro_projects.deliberation.moderation.models import InterimHiding, Moderat
 from micro_projects.deliberation.moderation.rules import AUTHOR, COUNTED_KINDS, MEMBER, REVIEWERS
 from micro_projects.disclosure.facts import redactable_parts
 from micro_projects.disclosure.log.writer import disclose
-from micro_projects.kernel.arguments import renamed
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.i18n.messages import Sentence, build_message
 
@@ -105,7 +104,6 @@ def appeal_decided(review: ModerationReview, upheld: bool, reason: str, office: 
     )
 
 
-@renamed(held="office")
 def overdue(review: ModerationReview, office: str, until: datetime, now: datetime) -> None:
     """Publish a log entry that the role `office` missed the deadline `until` on a report or appeal."""
     facts = {

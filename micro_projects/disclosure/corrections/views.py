@@ -37,7 +37,6 @@ from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import Refusal, Refused, require, require_found
 from micro_projects.kernel.subject import Subject
 from micro_projects.kernel.text import clean_line, clean_paragraphs
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal, format_refusal_lines
@@ -51,7 +50,6 @@ from micro_projects.web.optimistic_lock import (
 from micro_projects.web.preview import DECLINE_IS_FINAL, add_warning, publish
 
 
-@unpacks_until("obstacle")
 class PendingCorrection(NamedTuple):
     """A correction that waits, as staff see it."""
 

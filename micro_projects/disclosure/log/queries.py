@@ -28,7 +28,6 @@ from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.subject import Subject
-from micro_projects.kernel.tuples import unpacks_until
 
 
 def notice(code: str) -> Notice:
@@ -266,7 +265,6 @@ def unfinished(cycle_id: int) -> bool:
     return bool(db.session.scalar(select(cycle_waits(literal(cycle_id)))))
 
 
-@unpacks_until("open")
 class ListedSubject(NamedTuple):
     """A subject listed in a notice, with its release time and number of open objections."""
 

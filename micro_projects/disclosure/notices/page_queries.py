@@ -41,12 +41,10 @@ from micro_projects.kernel.batch import slug_to_ordinal
 from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.subject import Subject, SubjectLink
 from micro_projects.kernel.tlog import merkle
-from micro_projects.kernel.tuples import unpacks_until
 
 Made = TypeVar("Made")
 
 
-@unpacks_until("made")
 class NoticePage(NamedTuple):
     """A notice with its log entry, log and area."""
 

@@ -20,13 +20,11 @@ from micro_projects.disclosure.open_data.tables.input_types import ATTACHED, Dis
 from micro_projects.extensions import db
 from micro_projects.kernel.batch import Slug, make_slug, slug_to_ordinal
 from micro_projects.kernel.refusal import require_found
-from micro_projects.kernel.tuples import unpacks_until
 
 _EXPORTED_PART_PATTERNS = ("text", "facts", "said-%", "person-%", *ATTACHED)
 """LIKE patterns for the parts that open data uses: summary, facts, user text, names and round files."""
 
 
-@unpacks_until("parts")
 class LogVersion(NamedTuple):
     """A version stamp of a cycle's log entries. Equal states produce identical files."""
 

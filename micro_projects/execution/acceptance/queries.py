@@ -26,7 +26,6 @@ from micro_projects.execution.acceptance.rules import OPEN
 from micro_projects.execution.project.refusals import NO_SUCH_PART
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
-from micro_projects.kernel.tuples import unpacks_until
 
 
 class ItemHistoryEntry(NamedTuple):
@@ -160,7 +159,6 @@ def find_skip_reasons(items: Sequence[CheckItem]) -> dict[int, str]:
 # Residents' feedback
 
 
-@unpacks_until("standing")
 class FeedbackRow(NamedTuple):
     """A resident's feedback with its author's public name, photo, reply and moderation status."""
 

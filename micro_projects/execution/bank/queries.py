@@ -40,7 +40,6 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require_found
-from micro_projects.kernel.tuples import unpacks_until
 
 PAID_OUT = ("pay", "release_retention")
 """The ledger posting types that pay a contractor."""
@@ -161,7 +160,6 @@ def overlapping(place: Place) -> str | None:
 # Payment orders
 
 
-@unpacks_until("is_refund")
 class UnorderedPayment(NamedTuple):
     """A released payment or a refund that is not in an order yet."""
 
@@ -350,7 +348,6 @@ def order(place_id: int, number: int) -> PaymentOrder:
     return require_found(db.session.scalar(query), NO_SUCH)
 
 
-@unpacks_until("is_frozen")
 class OrderLine(NamedTuple):
     """A payment or refund in an order, with its payee account and current status."""
 

@@ -10,7 +10,6 @@ import re
 from collections.abc import Mapping, Sequence
 from unicodedata import normalize
 
-from micro_projects.kernel.arguments import renamed
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refusal
 
@@ -183,7 +182,6 @@ def allowed_shortfall(cost: Money, reserved: Money, allowance: Money) -> Money:
     return shortfall if ZERO < shortfall <= allowance else ZERO
 
 
-@renamed(held="balances")
 def split(amount: Money, balances: Sequence[Money]) -> list[Money]:
     """Split `amount` in proportion to `balances`, exactly to the fen.
 
@@ -199,7 +197,6 @@ def split(amount: Money, balances: Sequence[Money]) -> list[Money]:
     return [Money(part + (index in rounded_up)) for index, (part, _) in enumerate(parts)]
 
 
-@renamed(held="balances")
 def take(amount: Money, balances: Mapping[str, Money]) -> dict[str, Money]:
     """Return how much of `amount` to take from each account, emptying them in order."""
     taken = {}

@@ -27,7 +27,6 @@ from micro_projects.execution.purchases.models import PurchaseReceipt
 from micro_projects.execution.settlement.models import RepairOrder
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.web.formatting import ZONE
 
 
@@ -135,7 +134,6 @@ def find_assignment_date(request: PaymentRequest) -> date:
     return awarded_at(request).astimezone(ZONE).date()
 
 
-@unpacks_until("title")
 class RegisterRow(NamedTuple):
     """A row of the invoice register."""
 

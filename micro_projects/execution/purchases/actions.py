@@ -304,9 +304,7 @@ def _store_receipts(project: Project, claim: PaymentRequest, receipts: Sequence[
         receipt = entered._replace(number=normalize_number(entered.number))
         receipt_actions.require_unused(project, receipt, row, part)
         columns = receipt._asdict() | receipt_actions.compare_with_invoice(project, receipt)
-        db.session.add(
-            PurchaseReceipt(project_id=project.id, payment_id=claim.id, share=receipt.share, **columns)
-        )
+        db.session.add(PurchaseReceipt(project_id=project.id, payment_id=claim.id, **columns))
         db.session.flush()
         if columns["source"] != "typed":
             shown = {name: columns[name] for name in ("seller", "title", "number", "amount")}

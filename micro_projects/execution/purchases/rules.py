@@ -10,7 +10,6 @@ from micro_projects.execution.invoices.identity import Identity
 from micro_projects.execution.payments.rules import AFTER_SETTLEMENT, Condition, invoice_number
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal
-from micro_projects.kernel.tuples import unpacks_until
 
 METHODS = {"self_run": N_("社区自办"), "shop": N_("向商家购买"), "repair": N_("请师傅施工")}
 ENTRY_METHODS = {"file": N_("从电子发票读取"), "qr": N_("从二维码读取"), "typed": N_("手工填写")}
@@ -160,7 +159,6 @@ DATE_PASSED = Refusal(
 )
 
 
-@unpacks_until("file_id")
 class Receipt(NamedTuple):
     """An invoice or receipt as entered, with its scan."""
 
@@ -183,7 +181,6 @@ class Receipt(NamedTuple):
         return self.share or self.amount
 
 
-@unpacks_until("account_number")
 class Payee(NamedTuple):
     """Whom a claim pays: the claimant or, at this account, the receipts' one seller or another `payer`."""
 

@@ -9,13 +9,11 @@ from typing import NamedTuple
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal
-from micro_projects.kernel.tuples import unpacks_until
 
 _RECEIPTS_LIMIT = Money.yuan(20_000)
 """The most that is bought without a contract under `small_council`. Never change it: frozen rules depend on it."""
 
 
-@unpacks_until("quantity")
 class DeliveredItem(NamedTuple):
     """A session with its attendance, or a delivered item with its count."""
 

@@ -6,7 +6,6 @@ from datetime import date, datetime
 from typing import Any
 
 from micro_projects.disclosure.log.writer import disclose_about
-from micro_projects.kernel.arguments import renamed
 from micro_projects.kernel.refusal import N_
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.service_requests.rules import MACHINE, OFFICES
@@ -115,7 +114,6 @@ def built(
     )
 
 
-@renamed(held="office")
 def overdue(matter: ServiceRequest, office: str, until: datetime, now: datetime) -> None:
     """Log publicly that the role `office` missed the deadline `until`, and who holds the request now."""
     facts = {"until": until.isoformat(), "passed_to": matter.office if matter.office != office else None}

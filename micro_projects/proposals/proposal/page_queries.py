@@ -40,7 +40,6 @@ from micro_projects.extensions import db
 from micro_projects.kernel.batch import Slug, slug_to_ordinal
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require_found
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.proposals.due_queries import (
     has_missed_vote,
     select_referral_deadline,
@@ -171,7 +170,6 @@ def refused(place_id: int) -> Sequence[Proposal]:
     return db.session.scalars(query.order_by(Proposal.id)).all()
 
 
-@unpacks_until("state")
 class ProposalListRow(NamedTuple):
     """One row of a cycle's proposal list."""
 
@@ -246,7 +244,6 @@ def _select_listing(cycle_id: int, after: int, limit: int) -> Select[*tuple[Any,
     )
 
 
-@unpacks_until("seconded")
 class ProposalPage(NamedTuple):
     """A proposal with the related data that its page needs."""
 
@@ -423,7 +420,6 @@ def _select_proposal_page(
     )
 
 
-@unpacks_until("notice")
 class HistoryEvent(NamedTuple):
     """One event in a proposal's history: an audit action or a notice."""
 

@@ -18,7 +18,6 @@ from micro_projects.execution.contracts.models import Contract, Variation
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.proposals.proposal.models import Proposal, Screening
 from micro_projects.reports.compliance import rules
 from micro_projects.reports.compliance.departure_queries import group_by_project, load_departures
@@ -33,7 +32,6 @@ from micro_projects.voting.rounds.models import Round, RoundProject
 NOTICES = ("D1", "D2", "D3", "E8")
 
 
-@unpacks_until("has_dossier")
 class ComplianceRow(NamedTuple):
     """A project with one cell for each of `rules.STEPS`, and one for its delivery."""
 
@@ -56,7 +54,6 @@ class ComplianceRow(NamedTuple):
         return [*zip(rules.STEPS, self.cells, strict=True), (rules.DELIVERY, self.delivery)]
 
 
-@unpacks_until("others")
 class ComplianceReport(NamedTuple):
     """The year's projects, and the exceptions that none of their rows shows."""
 

@@ -9,7 +9,6 @@ from typing import NamedTuple
 
 from micro_projects.disclosure.log.notice_kinds import KINDS
 from micro_projects.kernel.refusal import N_
-from micro_projects.kernel.tuples import unpacks_until
 
 STEPS = (N_("提议"), N_("提议公开"), N_("商议"), N_("商议公开"), N_("决议"), N_("决议公开"))
 DELIVERY = N_("实施公开")
@@ -79,7 +78,6 @@ class Cell:
         return self.note in (IMPORTED, AWAITS_RATIFICATION) or self.is_pending
 
 
-@unpacks_until("verified")
 class Discussion(NamedTuple):
     """A screening, council session, discussion summary or voting round."""
 
@@ -95,7 +93,6 @@ class Discussion(NamedTuple):
     """When the votes of a meeting with a disclosed departure took effect."""
 
 
-@unpacks_until("unanswered")
 class Disclosure(NamedTuple):
     """A public notice, as far as it concerns one project."""
 

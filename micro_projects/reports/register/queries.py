@@ -19,7 +19,6 @@ from micro_projects.execution.payments.recovery_queries import select_recovered
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.supervision.oversight.findings.models import Finding, FindingAnswer, FindingReview
 
 
@@ -37,7 +36,6 @@ class Entry(NamedTuple):
         return self.finding.compute_outstanding(self.recovered or ZERO)
 
 
-@unpacks_until("recovered")
 class Totals(NamedTuple):
     """The register's totals. `amount` leaves out withdrawn findings."""
 

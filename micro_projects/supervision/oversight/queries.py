@@ -22,7 +22,6 @@ from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.models import (
     Candidate,
@@ -202,7 +201,6 @@ def seat_of(project_id: int, person_id: int) -> Supervisor:
     return require_found(db.session.scalar(query), rules.NOT_SERVING)
 
 
-@unpacks_until("read_at")
 class Seat(NamedTuple):
     """A supervisor's seat prepared for display."""
 

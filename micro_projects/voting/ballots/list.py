@@ -15,7 +15,6 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.voting.ballots.forms import BallotForm
 from micro_projects.voting.ballots.queries import BallotLine, ProjectText
 from micro_projects.voting.rounds import pages
@@ -32,7 +31,6 @@ _NUMBER_BOUNDARY = r"(?!(?<=\d)\d|(?<=[一二三四五六七八九十])[一二�
 """Regex that matches anywhere except between two digits (Arabic or Chinese)."""
 
 
-@unpacks_until("grid")
 class BallotItem(NamedTuple):
     """One project in the ballot's list.
 

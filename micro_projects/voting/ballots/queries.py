@@ -12,7 +12,6 @@ from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.corrections.notes import read_location
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.proposal.models import ProposalVersion
 from micro_projects.proposals.proposal.redacted_text import redact_versions
@@ -20,7 +19,6 @@ from micro_projects.voting.rounds.ballot_rules import Terms
 from micro_projects.voting.rounds.models import Round, RoundProject
 
 
-@unpacks_until("location")
 class BallotLine(NamedTuple):
     """One project on the ballot. `group` is its exclusive group, or empty."""
 

@@ -9,12 +9,10 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.voting.rounds.receipts import Receipt
 from micro_projects.web.secret_flash import LIFE, read_secret, store_secret
 
 
-@unpacks_until("seal")
 class StoredReceipt(NamedTuple):
     """The confirmation of a cast ballot. `code` is the receipt code, empty if the round gives no receipts."""
 

@@ -8,7 +8,6 @@ from functools import cached_property
 from types import MappingProxyType
 from typing import Any
 
-from micro_projects.kernel.arguments import renamed
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.voting.counting.explanations.explain import Explanation, explain
 from micro_projects.voting.counting.explanations.explanation_data import as_plain
@@ -58,7 +57,6 @@ NO_LOT = Refusal(
 )
 
 
-@renamed(explanations="explained")
 @dataclass(frozen=True)
 class FileCount:
     """A round file with its count and the warnings raised while reading and counting it."""

@@ -13,11 +13,9 @@ from micro_projects.disclosure.extensions.uptime_models import Outage
 from micro_projects.disclosure.log.models import ContentPart, Notice, NoticeSubject
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.voting.rounds.models import Round
 
 
-@unpacks_until("withheld")
 class ResultNotice(NamedTuple):
     """A round's latest D3 notice, and the names of the parts redacted in it or an earlier one."""
 

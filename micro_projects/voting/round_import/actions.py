@@ -17,7 +17,6 @@ from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel import text
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.arguments import renamed
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require
@@ -65,7 +64,6 @@ class PreparedImport:
     explanations: Mapping[str, Explanation]
 
 
-@renamed(tell="report")
 def prepare_import(counted: FileCount, report: ProgressCallback = lambda done, of: None) -> PreparedImport:
     """Recount and explain the file's round as it will be stored, before any transaction.
 

@@ -15,7 +15,6 @@ from sqlalchemy import func, select
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.arguments import renamed
 from micro_projects.voting.counting.explanations.explain import ProgressCallback
 from micro_projects.voting.counting.file_count import FileCount
 from micro_projects.voting.decryption import actions as decryption_actions
@@ -31,7 +30,6 @@ LOT = 1000
 """Ballots stored per transaction."""
 
 
-@renamed(tell="report")
 def import_round(
     by: Actor,
     place: Place,

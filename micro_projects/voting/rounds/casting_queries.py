@@ -19,7 +19,6 @@ from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.subject import Subject
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.voting.rounds.ballot_rules import Terms
 from micro_projects.voting.rounds.households import VOTES, channel_of, row_of
 from micro_projects.voting.rounds.models import Round, RoundVoter
@@ -87,7 +86,6 @@ def _load_frozen_costs(round_id: int, frozen_hash: bytes) -> Mapping[str, int]:
     return MappingProxyType({project["code"]: project["cost"] for project in frozen["projects"]})
 
 
-@unpacks_until("channel")
 class VoterStatus(NamedTuple):
     """A person's status in a round: whether they are on its roll, and the channel of their recorded ballot, if any."""
 

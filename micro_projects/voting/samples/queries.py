@@ -16,7 +16,6 @@ from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.refusal import require_found
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.voting.rounds.households import row_of
 from micro_projects.voting.rounds.models import RollMark, RoundMember
 from micro_projects.voting.samples.models import MarkAsked, MarkSample
@@ -89,7 +88,6 @@ def asked(sample_id: int) -> Sequence[MarkAsked]:
     return db.session.scalars(query.order_by(MarkAsked.rank)).all()
 
 
-@unpacks_until("answer")
 class SampledVoter(NamedTuple):
     """A sampled voter as the auditor sees them: masked name, grid, household, marked channel and answer."""
 

@@ -11,7 +11,6 @@ from flask_babel import gettext as _
 
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.subject import Subject
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.web import site_identity
 from micro_projects.web.formatting import day, last_minute, moment
 from micro_projects.web.i18n.locale import adapt_chinese, language, translate_signed
@@ -35,7 +34,6 @@ class Sentence:
         return format_message(self.msgid, self.kept(), "zh")
 
 
-@unpacks_until("text_hash")
 class AgendaDue(NamedTuple):
     """An item awaiting a council motion: its subject, motion code, title and motion text."""
 

@@ -35,7 +35,6 @@ from micro_projects.community.people.roll.models import RollClue
 from micro_projects.community.people.roll.removed_queries import RemovedResident, find_removed
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
-from micro_projects.kernel.tuples import unpacks_until
 
 _ASKED_TOGETHER = ("namesake", "doubtful_flat", "occupied")
 """Keys of `join_rules.SET_APART` that staff answer beside the ticks. The others need the applicant's own page."""
@@ -153,7 +152,6 @@ class Match:
         return not (resident.has_account or resident.in_office or resident.person_id in self.claimed_ids)
 
 
-@unpacks_until("decided")
 class ChatReading(NamedTuple):
     """What a pasted chat says about a community's applications. Each of its numbers is in one of the lists."""
 

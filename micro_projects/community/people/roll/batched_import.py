@@ -30,7 +30,6 @@ from micro_projects.community.places.models import Place
 from micro_projects.db import bulk
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.arguments import renamed
 from micro_projects.kernel.refusal import require
 from micro_projects.web.transactions import begin_write
 
@@ -86,7 +85,6 @@ def find_import(place_id: int, code: str) -> RollImport | None:
     )
 
 
-@renamed(tell="report")
 class BatchedImport:
     """Runs the transactions of one large import and holds this process's claim on it."""
 

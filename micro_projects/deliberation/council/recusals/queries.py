@@ -18,7 +18,6 @@ from micro_projects.deliberation.council.recusals.rules import NO_CHALLENGE
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
-from micro_projects.kernel.tuples import unpacks_until
 
 
 class OpenChallenge(NamedTuple):
@@ -85,7 +84,6 @@ def challenges_in(session_id: int) -> list[OpenChallenge]:
     return [OpenChallenge(*row) for row in rows]
 
 
-@unpacks_until("reason")
 class RecusedMember(NamedTuple):
     """Display data for one recused member."""
 

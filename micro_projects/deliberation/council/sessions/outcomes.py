@@ -19,7 +19,6 @@ from micro_projects.deliberation.council.sessions.models import AgendaItem, Coun
 from micro_projects.deliberation.council.sessions.state import DECISIVE, choice_of
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.i18n.locale import language
 from micro_projects.web.i18n.messages import format_message
@@ -54,7 +53,6 @@ _RESULTS = {
 }
 
 
-@unpacks_until("motion")
 class Outcome(NamedTuple):
     """An agenda item with the motion that decided it, if any. A divided motion gives one for each part."""
 

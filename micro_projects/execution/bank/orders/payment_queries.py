@@ -32,11 +32,9 @@ from micro_projects.execution.sending import queries as sending_queries
 from micro_projects.execution.sending.models import RefundSending
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.web.formatting import ZONE
 
 
-@unpacks_until("received_at")
 class PaymentBankStatus(NamedTuple):
     """The bank status of a payment released in the ledger."""
 
@@ -136,7 +134,6 @@ def _select_bank_status(payment_id: int) -> Executable:
     )
 
 
-@unpacks_until("booked_on")
 class RefundBankStatus(NamedTuple):
     """The bank status of a refund to a contributor."""
 

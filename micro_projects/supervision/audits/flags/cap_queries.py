@@ -13,7 +13,6 @@ from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.supervision.audits.flags import rules
 from micro_projects.supervision.audits.flags.earlier_rules import (
@@ -28,7 +27,6 @@ GONE = ("withdrawn", "merged")
 """Proposal states that do not count as separate work."""
 
 
-@unpacks_until("percent")
 class NearCap(NamedTuple):
     """A proposal estimated just under its cap; `others` lists similar proposals in the same cycle."""
 

@@ -11,7 +11,6 @@ from sqlalchemy import exists, select
 from micro_projects.community.people.models import Person
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.supervision.audits import rules
 from micro_projects.supervision.audits.flags.catalogue import Flag
 from micro_projects.supervision.audits.flags.deviation_rules import group_by
@@ -21,7 +20,6 @@ from micro_projects.supervision.audits.flags.scope import within
 from micro_projects.supervision.oversight.findings.models import Finding
 
 
-@unpacks_until("notes")
 class Entry(NamedTuple):
     """A flag row with its key and its notes, oldest first, each with its author's name."""
 

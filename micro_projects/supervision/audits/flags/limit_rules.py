@@ -7,7 +7,6 @@ from typing import NamedTuple
 
 from micro_projects.disclosure.masks.rules import has_placeholder
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.supervision.audits.flags.rules import titles_alike
 
 
@@ -22,7 +21,6 @@ class Part(NamedTuple):
     limit: Money
 
 
-@unpacks_until("parts")
 class LimitSplit(NamedTuple):
     """Related proposals whose total exceeds the limit. `title` and `url` are those of the one examined."""
 

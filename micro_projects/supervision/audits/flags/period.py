@@ -10,7 +10,6 @@ from sqlalchemy import exists, select, true
 from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.web.formatting import ZONE
 
 
@@ -40,7 +39,6 @@ class Period(NamedTuple):
 ALL_TIME = Period()
 
 
-@unpacks_until("active")
 class SubjectLocation(NamedTuple):
     """A subject's kind and area, and whether anything was done on it in the period."""
 

@@ -45,7 +45,6 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.supervision.audits.flags import rules
 from micro_projects.supervision.audits.flags.cap_queries import NearCap as NearCap
 from micro_projects.supervision.audits.flags.cap_queries import near_cap as near_cap
@@ -276,7 +275,6 @@ def _select_activity_counts(below: Sequence[str], *, windows: tuple[Window, ...]
     return union_all(select(_select_channel_counts(below).subquery()), _select_last_minute_activity(windows))
 
 
-@unpacks_until("on_board_at")
 class LatePosting(NamedTuple):
     """A flag row: a notice put on the physical board late or never."""
 

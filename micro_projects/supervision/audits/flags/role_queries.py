@@ -7,10 +7,8 @@ from datetime import date
 from typing import NamedTuple
 
 from micro_projects.community.people.role_conflict_queries import format_role, list_conflicts
-from micro_projects.kernel.tuples import unpacks_until
 
 
-@unpacks_until("until_on")
 class CombinedRoles(NamedTuple):
     """A flag row: a person, two incompatible roles and the period of overlap."""
 

@@ -6,10 +6,8 @@ from datetime import date
 from typing import NamedTuple
 
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.tuples import unpacks_until
 
 
-@unpacks_until("compared_from")
 class Project(NamedTuple):
     """The project data that the red flags examine."""
 
@@ -51,7 +49,6 @@ class Project(NamedTuple):
         return f"/projects/{self.code}"
 
 
-@unpacks_until("percent")
 class DominantContractor(NamedTuple):
     """A flag row: a contractor with many contracts in one community."""
 
@@ -66,7 +63,6 @@ class DominantContractor(NamedTuple):
     is_corrected: bool = False
 
 
-@unpacks_until("last_on")
 class Split(NamedTuple):
     """A flag row: contracts that are each below the competitive-quotation threshold but together reach it."""
 
@@ -81,7 +77,6 @@ class Split(NamedTuple):
     is_corrected: bool = False
 
 
-@unpacks_until("variations")
 class SuspiciousVariation(NamedTuple):
     """A flag row: a project whose variations are just under, or far over, the council's threshold."""
 
@@ -94,7 +89,6 @@ class SuspiciousVariation(NamedTuple):
     is_corrected: bool = False
 
 
-@unpacks_until("similar")
 class ExpensiveProject(NamedTuple):
     """A flag row: a project much more expensive than similar ones."""
 

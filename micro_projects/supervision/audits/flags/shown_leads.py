@@ -8,13 +8,11 @@ from typing import Any, NamedTuple
 from flask_babel import gettext as _
 
 from micro_projects.execution.project.models import Project
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.supervision.audits.flags.check import HIGH, Check
 from micro_projects.supervision.audits.flags.descriptions import describe_lead
 
 
-@unpacks_until("concerned")
 class ShownLead(NamedTuple):
     """A check's row, worded for the reader, with those of their records that it concerns."""
 

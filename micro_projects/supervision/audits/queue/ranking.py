@@ -7,7 +7,6 @@ from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.supervision.audits.flags.check import LOW
 from micro_projects.supervision.audits.flags.descriptions import get_seriousness
 from micro_projects.supervision.audits.flags.deviation_rules import group_by
@@ -26,7 +25,6 @@ _LONGEST_CHAIN = 6
 """Overlapping schemes merge up to this many records."""
 
 
-@unpacks_until("amount")
 class Case(NamedTuple):
     """A scheme or record with its open leads, the most urgent first. Leads without a record are grouped by check."""
 

@@ -16,7 +16,6 @@ from micro_projects.execution.milestones.models import Milestone, MilestoneCheck
 from micro_projects.execution.project.hook_queries import has_interest
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.extensions import db
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.supervision.oversight import hookspecs as oversight_hookspecs
 from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.findings import review_queries
@@ -66,7 +65,6 @@ def of_visit(inspection_id: int) -> PhoneEntry | None:
     return db.session.scalar(select(PhoneEntry).where(PhoneEntry.inspection_id == inspection_id))
 
 
-@unpacks_until("seen_on")
 class SupervisedProject(NamedTuple):
     """A project that the user supervises or still owes a report on."""
 

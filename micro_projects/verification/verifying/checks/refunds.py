@@ -10,7 +10,6 @@ from typing import Any
 
 from micro_projects.execution.funds.rules import OF_PROJECT, split
 from micro_projects.execution.settlement import rules as settlement_rules
-from micro_projects.kernel.arguments import renamed
 from micro_projects.kernel.money import Money
 from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.case import Entry
@@ -34,7 +33,6 @@ class Sources:
     """Each entry's change to `pledged`, by its first posting number, so that a reversal can undo it."""
 
 
-@renamed(held="sources")
 def returned(
     entry: Entry, sources: Sources, *, unseen: AbstractSet[str] = frozenset()
 ) -> Iterator[ReportLine]:

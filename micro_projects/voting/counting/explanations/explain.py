@@ -6,7 +6,6 @@ from collections.abc import Callable, Mapping
 from types import MappingProxyType
 from typing import Any
 
-from micro_projects.kernel.arguments import renamed
 from micro_projects.voting.counting.explanations.explanation_data import Explanation
 from micro_projects.voting.counting.explanations.greedy import explain_greedy
 from micro_projects.voting.counting.rules import Count
@@ -18,7 +17,6 @@ ProgressCallback = Callable[[int, int], object]
 """A progress callback, called with (projects explained, total)."""
 
 
-@renamed(tell="report")
 def explain(
     counted: Count,
     report: ProgressCallback = lambda done, of: None,

@@ -7,7 +7,6 @@ from dataclasses import replace
 from fractions import Fraction
 from math import ceil, floor
 
-from micro_projects.kernel.arguments import renamed
 from micro_projects.voting.counting.budget_state import AllocationStep
 from micro_projects.voting.counting.equal_shares.flows import flows
 from micro_projects.voting.counting.equal_shares.trace import SupporterFunds, Trace
@@ -30,7 +29,6 @@ from micro_projects.voting.counting.rules import Count
 OVER = ("bought_over", "completed_over")
 
 
-@renamed(tell="report")
 def explain_shares(
     counted: Count,
     report: Callable[[int, int], object] = lambda done, of: None,

@@ -9,7 +9,6 @@ from typing import NamedTuple
 
 from micro_projects.deliberation.council.recusals.rules import Location
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.supervision.audits.flags.money_rules import Bid
 
 
@@ -153,7 +152,6 @@ class Records:
         )
 
 
-@unpacks_until("about")
 class Lead(NamedTuple):
     """A flag row: what stands out, with its figure and the figure it is compared with."""
 

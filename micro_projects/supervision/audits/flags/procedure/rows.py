@@ -7,7 +7,6 @@ from datetime import UTC, datetime, tzinfo
 from typing import Any, NamedTuple, Protocol
 
 from micro_projects.kernel.refusal import N_
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.supervision.audits.flags.peers.rows import Photo
 from micro_projects.supervision.audits.flags.procedure import query_rows
 
@@ -53,7 +52,6 @@ _SENTENCES = {
 _PAGES = {"meeting": "sessions", "posting": "notices", "objections": "objections"}
 
 
-@unpacks_until("notices")
 class ProcedureLead(NamedTuple):
     """A doubt about a proposal, or about a meeting, notice or objection with all the proposals in it."""
 

@@ -8,7 +8,6 @@ from typing import NamedTuple
 from flask_babel import gettext as _
 
 from micro_projects.kernel.refusal import N_
-from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.supervision.audits.flags.check import HIGH, LOW, Check
 from micro_projects.supervision.audits.flags.earlier_rules import (
     keep_earlier_leads,
@@ -21,7 +20,6 @@ Rule = Callable[[Spending], Iterable[Observation]]
 COLUMNS = (("title", N_("项目"), "text"), ("sentence", N_("实际情况"), "text"))
 
 
-@unpacks_until("observation")
 class SpendingLead(NamedTuple):
     """A flag row: an observation about a project."""
 

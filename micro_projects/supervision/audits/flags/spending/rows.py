@@ -7,8 +7,6 @@ from dataclasses import dataclass, field
 from datetime import date
 from typing import NamedTuple
 
-from micro_projects.kernel.tuples import unpacks_until
-
 
 class Expense(NamedTuple):
     """A receipt of a pending or paid claim. `seller` and `title` are as published, so may be redacted."""
@@ -119,7 +117,6 @@ class Claim:
         return sum(line.quantity for line in self.lines)
 
 
-@unpacks_until("expenses")
 class Spending(NamedTuple):
     """The claims of whole communities, and the district's receipts to compare them with."""
 
@@ -129,7 +126,6 @@ class Spending(NamedTuple):
     """The versions before corrections, each with the codes of the projects that differ in it."""
 
 
-@unpacks_until("others")
 class Observation(NamedTuple):
     """What a rule noticed about a project: an untranslated sentence, its values and the other projects concerned."""
 
