@@ -5,13 +5,13 @@ from collections.abc import Callable
 import pytest
 from sqlalchemy import event
 
-from micro_projects.compat.legacy import supervision
 from micro_projects.disclosure.open_data.feeds import sitemap_queries
 from micro_projects.execution.bank import step_queries
 from micro_projects.extensions import db
 from micro_projects.supervision.audits.flags import money_queries
 from micro_projects.supervision.audits.flags import queries as flag_queries
 from micro_projects.supervision.evaluations import due_queries
+from support.leads import count_channels
 
 pytestmark = pytest.mark.usefixtures("inside")
 
@@ -58,5 +58,5 @@ def test_audit_flags_find_seconds_and_bank_lines_by_index(clock):
 
 
 def test_audit_flags_count_voter_marks_without_sorting():
-    steps = explain_queries(lambda: supervision.channels(["QH/"]))
+    steps = explain_queries(lambda: count_channels(["QH/"]))
     assert "GROUP BY" not in steps.partition("UNION ALL")[0]

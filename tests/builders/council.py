@@ -7,7 +7,6 @@ from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Any
 
 from micro_projects.community.audit_trail import hookspecs as audit_trail_hookspecs
-from micro_projects.compat.legacy import deliberation
 from micro_projects.cycles import hookspecs as cycle_hookspecs
 from micro_projects.deliberation.council import hookspecs as council_hookspecs
 from micro_projects.deliberation.council.convening import actions as convening_actions
@@ -146,7 +145,7 @@ class Council:
         """Members check in."""
         for n in members:
             with begin_write() as now:
-                deliberation.check_in(self.moderator, self.session, self.member(n).id, channel, now)
+                actions.check_in_all(self.moderator, self.session, [self.member(n).id], channel, now)
 
     def go(self, *members: int) -> None:
         """Members leave."""

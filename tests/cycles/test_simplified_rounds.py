@@ -12,7 +12,6 @@ from builders.proposals import OTHER, TEXT
 from builders.resolving import verify_bundle
 from builders.simplified import TEA, Batch
 from builders.visitors import Visits
-from micro_projects.compat.legacy.decision_tasks import list_proposal_tasks
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.presets import build_ruleset
 from micro_projects.cycles.queries import phases
@@ -27,6 +26,7 @@ from micro_projects.ops.doctor import examine
 from micro_projects.proposals import due_queries, hooks
 from micro_projects.voting.rounds import queries as round_queries
 from micro_projects.web.transactions import begin_write
+from support.task_lists import list_package_tasks
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -154,7 +154,8 @@ def test_tasks_reminders_and_lists_follow_each_proposals_procedure(batch):
         conditions.give_opinions(batch.as_("officer"), large, large.estimate, now)
     batch.carry_all()
     due = {
-        task.facts["title"]: task.deadline for task in list_proposal_tasks(batch.as_("worker1"), batch.now)
+        task.facts["title"]: task.deadline
+        for task in list_package_tasks("proposals", batch.as_("worker1"), batch.now)
     }
     assert due[small.title] == latest_notice(small, "D2").ends_at
     assert due[large.title] > latest_notice(large, "D2").ends_at

@@ -13,7 +13,7 @@ from flask import Flask
 
 from micro_projects.app import TICK_MARK, create_app
 from micro_projects.cli.main import cli
-from micro_projects.compat.legacy import demo_stations
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.demo import batches, carrying_out, filling, guide, phases, positions
 from micro_projects.demo.casting import GUIYUAN, LIANHUA, MEILIN
 from micro_projects.demo.stage import Stage
@@ -22,7 +22,9 @@ from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.ops import doctor
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.settings import from_environment
+from micro_projects.web import context
 from micro_projects.web.transactions import begin_write
 
 RENEW = "renew it: .venv/bin/python scripts/snapshot.py force"
@@ -62,12 +64,13 @@ def test_demo_guide_opens_a_working_page_for_every_community(app: Flask) -> None
         )
         assert inside.status_code == 200
         assert inside.request.path == stand.url
-    assert list(phases.PHASES) == list(demo_stations.NEXT) == list(guide.STATIONS), (
-        "every station is said in words"
-    )
-    assert demo_stations.standing(app, LIANHUA, 2025) == "ended"
+    assert list(phases.PHASES) == list(guide.STATIONS), "every station is said in words"
+    with app.app_context():
+        cycle = cycle_queries.cycle(LIANHUA.code, 2025)
+        assert phases.locate_batch(cycle, context.now()).phase == "ended"
+        code = next(one.code for one in proposal_queries.of_cycle(cycle.id) if one.state == "approved")
     stage = Stage(app, app.extensions["clock"], lambda: filling.browser(app), "", lambda line: None)
-    work = carrying_out.recalled(stage, demo_stations.again(stage, 2025).in_state("approved")[0])
+    work = carrying_out.recalled(stage, code)
     assert work.contract == work.advance + work.parts[0] + work.parts[1]
     assert work.payments
 

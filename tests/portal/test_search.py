@@ -9,10 +9,10 @@ from datetime import timedelta
 
 import pytest
 
-from micro_projects.compat.legacy import front
 from micro_projects.neighbourhood.duty_lists import actions as duty_list_actions
 from micro_projects.neighbourhood.duty_lists.table import Entry
 from micro_projects.portal import search_index, search_rules
+from micro_projects.portal.search_queries import search_any
 from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
 from support.statements import record_statements
@@ -28,7 +28,8 @@ def index_documents(app, clock, *documents):
 
 def search_codes(app, typed, kind="", path="", before=0):
     with app.app_context():
-        rows = front.search(search_rules.tokenize_query(typed), kind, path, before, 30)
+        terms = search_rules.tokenize_query(typed)
+        rows = search_any([terms] if terms else [], [kind] if kind else [], path, before, 30)
         return [row.code for row in rows]
 
 
@@ -160,7 +161,9 @@ def test_long_service_list_publishes_in_few_queries_and_is_indexed_by_next_tick(
         tick(inside)
 
     def search_titles(typed):
-        return {row.title for row in front.search(search_rules.tokenize_query(typed), "services", "", 0, 500)}
+        return {
+            row.title for row in search_any([search_rules.tokenize_query(typed)], ["services"], "", 0, 500)
+        }
 
     publish("理发", range(200))
     assert search_titles("理发") == {f"service{n}" for n in range(200)}

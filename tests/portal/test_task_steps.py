@@ -9,7 +9,6 @@ from builders.visitors import Visits
 from micro_projects.community.next_steps import hookspecs as next_step_hookspecs
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places import queries as place_queries
-from micro_projects.compat.legacy.calls import calls
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord, Remedy
 from support.hook_registration import register_for_test
 from support.task_lists import find_task_lines
@@ -54,15 +53,6 @@ def test_task_names_its_purpose_title_and_community(inside, finance, clock):
     assert f"拨付 {place_queries.place('FT-LH').name} 修台阶" in page
     assert "P-1" not in page
     assert "“拨付”应由财务办理，但目前无人可办理。" in page
-
-
-def test_released_desk_call_lists_steps(finance, clock):
-    items = [item for kind in calls.kinds("desk") for item in calls("desk", kind, finance, clock.now())]
-    assert [(item.what, item.waits) for item in items] == [
-        ("拨付", False),
-        ("拨付", True),
-        ("另请一人", False),
-    ]
 
 
 def test_coming_meeting_is_one_row_that_opens_its_form(inside, finance, clock, monkeypatch):

@@ -5,9 +5,9 @@ import sqlalchemy as sa
 
 from builders.objections import Objecting, latest_notice
 from builders.problem_reports import Neighbourhood
-from micro_projects.compat.legacy import proposals
 from micro_projects.extensions import db
 from micro_projects.proposals import integrity
+from micro_projects.proposals.listing.queries import counts_and_stopped
 from micro_projects.proposals.proposal import page_queries, queries
 from micro_projects.web.transactions import begin_write
 
@@ -20,11 +20,11 @@ def listed_codes(story, states=(), after=0, limit=10):
 
 def test_listing_and_counts_track_state_of_submitted_proposals(story):
     story.draft(who="resident03")
-    assert (listed_codes(story), proposals.counts(story.cycle_id)) == ([], {})
+    assert (listed_codes(story), counts_and_stopped(story.cycle_id)[0]) == ([], {})
     first = story.seconded().code
-    assert proposals.counts(story.cycle_id) == {"seconded": 1}
+    assert counts_and_stopped(story.cycle_id)[0] == {"seconded": 1}
     second = story.submitted(who="resident02").code
-    assert proposals.counts(story.cycle_id) == {"seconded": 1, "submitted": 1}
+    assert counts_and_stopped(story.cycle_id)[0] == {"seconded": 1, "submitted": 1}
     assert listed_codes(story) == [first, second]
     assert listed_codes(story, limit=1) == [first]
     assert listed_codes(story, after=1) == listed_codes(story, ["submitted"]) == [second]

@@ -6,12 +6,11 @@ import pytest
 
 from builders import conditions
 from builders.proposals import TEXT
-from micro_projects.compat.legacy.decision_tasks import list_discussion_tasks, list_proposal_tasks
 from micro_projects.kernel.tasks import MOST
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
-from support.task_lists import find_task_lines
+from support.task_lists import find_task_lines, list_package_tasks
 from support.terms import takes_office
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -25,8 +24,8 @@ def test_long_task_list_says_it_is_truncated_and_later_items_move_up(story, clie
     *first, last = many
     worker, officer = story.as_("worker1"), story.as_("officer")
 
-    def task_codes(list_tasks, actor):
-        return [item.args["code"] for item in list_tasks(actor, story.now)]
+    def task_codes(package, actor):
+        return [item.args["code"] for item in list_package_tasks(package, actor, story.now)]
 
     client.post("/sign-in", data={"login": "officer", "password": PASSWORD})
     page = client.get("/desk").text
@@ -40,7 +39,7 @@ def test_long_task_list_says_it_is_truncated_and_later_items_move_up(story, clie
     with begin_write() as now:
         for proposal in first:
             screening_actions.prepare_screening(worker, proposal, None, "没有发现问题。", now)
-    assert task_codes(list_proposal_tasks, worker) == [last.code]
+    assert task_codes("proposals", worker) == [last.code]
 
     with begin_write() as now:
         for proposal in many:
@@ -52,8 +51,8 @@ def test_long_task_list_says_it_is_truncated_and_later_items_move_up(story, clie
             conditions.give_legality_opinion(officer, proposal, now)
     takes_office(story.founded, "resident10", "counsel", "FT")
     counsel = story.as_("resident10")
-    assert task_codes(list_discussion_tasks, counsel) == [last.code]
-    assert len(task_codes(list_discussion_tasks, officer)) == len(many)
+    assert task_codes("deliberation", counsel) == [last.code]
+    assert len(task_codes("deliberation", officer)) == len(many)
 
 
 def test_person_with_two_roles_gets_task_once(story):
@@ -61,4 +60,4 @@ def test_person_with_two_roles_gets_task_once(story):
     both = replace(
         story.as_("worker1"), holdings=story.as_("worker1").holdings + story.as_("officer").holdings
     )
-    assert [item.args["code"] for item in list_proposal_tasks(both, story.now)] == [proposal.code]
+    assert [item.args["code"] for item in list_package_tasks("proposals", both, story.now)] == [proposal.code]

@@ -11,7 +11,6 @@ from builders import outages
 from builders.objections import Objecting, latest_notice
 from builders.proposals import Story
 from builders.visitors import Visits
-from micro_projects.compat.legacy.decision_tasks import list_proposal_tasks
 from micro_projects.cycles import hookspecs as cycle_hookspecs
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.extensions import db
@@ -22,6 +21,7 @@ from micro_projects.proposals.screening import decision_actions
 from micro_projects.server.scheduler import tick
 from micro_projects.web.formatting import last_minute
 from micro_projects.web.transactions import begin_write
+from support.task_lists import list_package_tasks
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 HOUR = timedelta(hours=1)
@@ -63,7 +63,9 @@ def test_amendment_deadline_is_extended_after_each_outage(story: Story) -> None:
         assert until > story.now
         assert f"须在{last_minute(until)}前修改文本" in sees(story, "", f"/proposals/{proposal.code}")
         assert f"修改期限顺延至{last_minute(until)}" in sees(story, "resident01", "/letters")
-        assert [task.deadline for task in list_proposal_tasks(story.as_("resident01"), story.now)] == [until]
+        assert [
+            task.deadline for task in list_package_tasks("proposals", story.as_("resident01"), story.now)
+        ] == [until]
     story.clock.move_to(until)
     assert state_after_tick(story, proposal) == "lapsed"
 

@@ -6,7 +6,7 @@ from datetime import date
 import pytest
 
 from builders.proposals import TEXT, Story
-from micro_projects.compat.legacy import proposals
+from micro_projects.proposals.proposal.outstanding_queries import load_outstanding
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
 from micro_projects.web.transactions import begin_write
@@ -21,7 +21,7 @@ def test_proposal_runs_from_draft_to_overdue_approval_on_postgresql(story: Story
         assert client.get(f"/proposals/{proposal.code}{part}").status_code == 200
     assert client.get("/c/FT-LH/2026/proposals?q=x").status_code == 200
     story.pass_days(20)
-    assert len(proposals.overdue_approvals("QH/", story.now)) == 1
+    assert len(load_outstanding("QH/", story.now).approvals) == 1
     ruling = Ruling(True, "12号", date(2026, 6, 1), "")
     with begin_write() as now:
         decision_actions.decide(story.as_("district"), proposal, ruling, now)

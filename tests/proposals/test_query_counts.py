@@ -9,7 +9,6 @@ from proposals.test_upheld_objections_and_approval import NO
 
 from builders.objections import Objecting, latest_notice
 from builders.proposals import TEXT, Story
-from micro_projects.compat.legacy.decision_tasks import list_proposal_tasks
 from micro_projects.cycles import hookspecs as cycle_hookspecs
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.extensions import db
@@ -18,6 +17,7 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.web.transactions import begin_write
 from support.statements import PROPOSAL, record_statements
+from support.task_lists import list_package_tasks
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 OTHER = replace(TEXT, title="东门口加装夜间照明")
@@ -68,7 +68,7 @@ def test_author_task_list_query_count_does_not_grow_with_pending_amendments(stor
         visits.decides(visits.takes_up(visits.objects(who, latest_notice(one, "D1"), one.code)))
         db.session.rollback()
         with record_statements() as asked:
-            lines = list_proposal_tasks(author, story.now)
+            lines = list_package_tasks("proposals", author, story.now)
         statements.append(len(asked))
     owed = [queries.rerun_until(queries.pending_reruns(one.id)[0]) for one in both]
     assert [line.deadline for line in lines] == owed

@@ -10,12 +10,12 @@ from builders.proposals import Story
 from builders.visitors import Visits
 from micro_projects.community.people.actions import give_role
 from micro_projects.community.places import queries as place_queries
-from micro_projects.compat.legacy.decision_tasks import list_proposal_tasks
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import next_steps
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening.decision_actions import Ruling, decide
 from micro_projects.web.transactions import begin_write
+from support.task_lists import list_package_tasks
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 HOUSEMATE, NEIGHBOUR = "resident02", "resident03"
@@ -33,7 +33,7 @@ def has_link(story: Story, login: str, at: str, tail: str) -> bool:
 
 
 def has_task(story: Story, login: str, what: str) -> bool:
-    return what in [item.what for item in list_proposal_tasks(story.as_(login), story.now)]
+    return what in [item.what for item in list_package_tasks("proposals", story.as_(login), story.now)]
 
 
 @pytest.mark.each_database

@@ -10,7 +10,6 @@ from builders import conditions
 from builders.council import Council
 from builders.objections import Objecting, latest_notice
 from builders.proposals import Story
-from micro_projects.compat.legacy.decision_tasks import list_proposal_tasks
 from micro_projects.cycles import hookspecs as cycle_hookspecs
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.log import queries as log_queries
@@ -19,7 +18,7 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.formatting import last_minute
 from micro_projects.web.transactions import begin_write
 from support.statements import PROPOSAL, record_statements
-from support.task_lists import find_task_lines
+from support.task_lists import find_task_lines, list_package_tasks
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -61,7 +60,9 @@ def test_later_of_two_amendment_deadlines_applies(story: Story, visits: Objectin
     visits.decides(second)
     early, late = map(queries.rerun_until, queries.pending_reruns(proposal.id))
     assert f"提案人须在{last_minute(late)}前修改文本" in visits.sees("", f"/proposals/{proposal.code}")
-    assert [one.deadline for one in list_proposal_tasks(story.as_("resident01"), story.now)] == [late]
+    assert [one.deadline for one in list_package_tasks("proposals", story.as_("resident01"), story.now)] == [
+        late
+    ]
     with record_statements() as asked:
         story.app.test_client().get(f"/proposals/{proposal.code}")
     assert len(asked) <= PROPOSAL

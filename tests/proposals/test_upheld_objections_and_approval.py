@@ -17,8 +17,6 @@ from builders.visitors import Visits
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.people.actions import give_role
 from micro_projects.community.places import queries as place_queries
-from micro_projects.compat.legacy import deliberation, proposals
-from micro_projects.compat.legacy.decision_tasks import list_discussion_tasks, list_proposal_tasks
 from micro_projects.cycles import hookspecs as cycle_hookspecs
 from micro_projects.deliberation.discussion import next_steps as discussion_next_steps
 from micro_projects.deliberation.discussion.amendments import actions as amendment_actions
@@ -32,10 +30,10 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.kernel.tasks import TaskItem
 from micro_projects.proposals import next_steps
 from micro_projects.proposals.proposal import notifications, page_queries, queries
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.outstanding_queries import load_outstanding
 from micro_projects.proposals.proposal.transitions import transition_proposal
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening import decision_actions
@@ -44,6 +42,8 @@ from micro_projects.web.formatting import last_minute
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
 from support.client import Client
+from support.lookups import may_advance
+from support.task_lists import list_package_tasks
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 BETTER = replace(TEXT, wish="装两张座椅，靠墙放。", estimate=Money.yuan(9_000))
@@ -89,7 +89,7 @@ def test_upheld_substance_objection_to_d1_requires_amendment_and_new_notice(
     proposal = queries.by_id(proposal.id)
     assert proposal.state == "screened_in"
     refused("not_author", lambda now: amendment_actions.amend(story.as_("resident02"), proposal, BETTER, now))
-    tasks = list_proposal_tasks(story.as_("resident01"), story.now)
+    tasks = list_package_tasks("proposals", story.as_("resident01"), story.now)
     assert [item.what for item in tasks] == [next_steps.AMEND]
     until = last_minute(tasks[0].deadline)
     first = f"<p>异议成立，提案人须在{until}前修改文本。修改后将补充公示，在此之前暂停办理。</p>"
@@ -127,7 +127,7 @@ def test_upheld_substance_objection_to_d2_requires_new_text_opinion_and_vote(sto
     proposal = story.advanced()
     uphold_objection(story, proposal, "D2", "substance")
     assert proposal.state == "deliberating"
-    assert not deliberation.may_advance(proposal)
+    assert not may_advance(proposal)
     for path in ("/letters", f"/proposals/{proposal.code}"):
         page = Visits(story.app, story.clock).sees("resident01", path)
         assert ("补充公示" in page, "再交议事会表决" in page) == (False, True)
@@ -157,7 +157,7 @@ def test_upheld_procedure_objection_to_d2_requires_only_new_vote(story: Story) -
     proposal = story.advanced()
     uphold_objection(story, proposal, "D2", "procedure")
     assert proposal.state == "deliberating"
-    assert deliberation.may_advance(proposal)
+    assert may_advance(proposal)
     story.advance(proposal)
     assert latest_notice(proposal, "D2").code == "FT-LH-2026-D2.2"
 
@@ -242,12 +242,12 @@ def test_overdue_approval_is_disclosed_and_district_can_take_over(story: Story) 
     proposal = story.selected()
     story.pass_days(18)
     assert disclosed_subject_codes("proposal.overdue") == [proposal.code]
-    late = proposals.overdue_approvals("QH/", story.now)
+    late = load_outstanding("QH/", story.now).approvals
     assert [p.id for p, _ in late] == [proposal.id]
     with begin_write() as now:
         decision_actions.decide(story.as_("district"), proposal, YES, now)
     assert proposal.state == "approved"
-    assert proposals.overdue_approvals("QH/", story.now) == []
+    assert load_outstanding("QH/", story.now).approvals == []
 
 
 def test_overdue_approval_is_shown_on_home_page(story: Story, client) -> None:
@@ -344,17 +344,19 @@ def test_officer_gets_no_screening_or_opinion_task_for_own_proposal(story: Story
         district = place_queries.place("FT")
         give_role(story.as_("admin"), district, proposal.author_id, "officer", now.date(), None, now)
 
-    def has_task(list_tasks: Callable[..., list[TaskItem]], title: str) -> list[bool]:
-        task_lists = (list_tasks(story.as_(who), story.now) for who in ("resident01", "officer"))
+    def has_task(package: str, title: str) -> list[bool]:
+        task_lists = (
+            list_package_tasks(package, story.as_(who), story.now) for who in ("resident01", "officer")
+        )
         return [title in [item.what for item in tasks] for tasks in task_lists]
 
-    assert has_task(list_proposal_tasks, next_steps.SCREEN) == [False, True]
+    assert has_task("proposals", next_steps.SCREEN) == [False, True]
     page = f"/proposals/{proposal.code}/screening"
     assert "应当回避" in Visits(story.app, story.clock).sees("resident01", page, 403)
     with begin_write() as now:
         screening_actions.screen(story.as_("officer"), proposal, True, None, "符合", now)
     story.pass_until(proposal, "deliberating")
-    assert has_task(list_discussion_tasks, discussion_next_steps.GIVE) == [False, True]
+    assert has_task("deliberation", discussion_next_steps.GIVE) == [False, True]
 
 
 def test_officer_cannot_approve_proposal_merged_with_their_own(story: Story) -> None:
@@ -383,7 +385,9 @@ def test_officer_cannot_approve_proposal_merged_with_their_own(story: Story) -> 
         )
     story.pass_days(20)
     refused("own_interest", lambda now: decision_actions.decide(story.as_("resident02"), proposal, YES, now))
-    task_lists = (list_proposal_tasks(story.as_(who), story.now) for who in ("resident02", "officer"))
+    task_lists = (
+        list_package_tasks("proposals", story.as_(who), story.now) for who in ("resident02", "officer")
+    )
     assert [next_steps.DECIDE in [item.what for item in tasks] for tasks in task_lists] == [False, True]
     visits, page = Visits(story.app, story.clock), f"/proposals/{proposal.code}/decision"
     assert "应当回避" in visits.sees("resident02", page, 403)

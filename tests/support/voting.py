@@ -13,6 +13,7 @@ from sqlalchemy import func, select
 
 from builders import conditions as condition_makers
 from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import actions as cycle_actions
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.ruleset.definition import Ruleset
@@ -29,6 +30,8 @@ from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.server.scheduler import tick
 from micro_projects.voting.counting import Ballot
+from micro_projects.voting.round_import import actions as import_actions
+from micro_projects.voting.round_import import batches as import_batches
 from micro_projects.voting.rounds import actions, queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.formatting import ZONE
@@ -244,3 +247,10 @@ class VotingScenario:
             result_decided(self.round.id, "carry", self.actor("moderator"), now)
         self.to(self.clock.now())
         return self.round
+
+
+def import_round(path, by):
+    """Import a round file into the usual community and return the round's code."""
+    counted = import_actions.read(path)
+    place = place_queries.place("FT-LH")
+    return import_batches.import_round(by, place, counted, import_actions.prepare_import(counted)).code

@@ -6,7 +6,6 @@ from datetime import timedelta
 
 import pytest
 
-from micro_projects.compat.legacy.decision_tasks import list_channel_tasks
 from micro_projects.extensions import db
 from micro_projects.voting import channel_steps
 from micro_projects.voting.booths import actions as booth_actions
@@ -17,13 +16,14 @@ from micro_projects.voting.paper import numbers, run_actions
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.web.transactions import begin_write
 from support import papers, voids
+from support.task_lists import list_package_tasks
 from support.voting import VotingScenario
 
 pytestmark = pytest.mark.integration
 
 
 def voting_tasks(story: VotingScenario, login: str) -> set[str]:
-    return {item.what for item in list_channel_tasks(story.actor(login), story.clock.now())}
+    return {item.what for item in list_package_tasks("voting.week", story.actor(login), story.clock.now())}
 
 
 def test_letter_ballot_and_booth_tasks_are_listed_until_done(voting: VotingScenario) -> None:

@@ -15,13 +15,18 @@ from PIL import Image
 from builders.pictures import picture
 from micro_projects.community.files import decoder_sandbox
 from micro_projects.community.files.uploads import prepare
-from micro_projects.compat.legacy import community
 from micro_projects.kernel.refusal import Refused
+from support.lookups import read_exif
 
 pytestmark = pytest.mark.integration
 
 HEIC = (Path(__file__).parent / "phone.heic").read_bytes()
 linux_only = pytest.mark.skipif(sys.platform != "linux", reason="relies on Linux")
+
+
+def read_decoder_report(body):
+    """Return what a replaced decoder reports in place of the EXIF values."""
+    return decoder_sandbox._decode_in_sandbox(body, ())[0]["exif"]
 
 
 @pytest.fixture
@@ -49,7 +54,7 @@ def refusal_of(body):
 def test_the_web_process_opens_no_uploaded_image(inside, monkeypatch):
     monkeypatch.setattr(Image, "open", lambda *_, **__: pytest.fail("opened in the web process"))
     assert prepare(BytesIO(HEIC)).width == 96
-    assert community.told(BytesIO(HEIC)).spot == (114_050_556, 22_533_611)
+    assert read_exif(HEIC).spot == (114_050_556, 22_533_611)
 
 
 @linux_only
@@ -63,7 +68,7 @@ def test_the_decoder_inherits_no_setting_descriptor_or_application(replace_decod
     )
     with (tmp_path / "key").open("w") as key:
         os.set_inheritable(key.fileno(), True)
-        seen = decoder_sandbox.read_exif(HEIC)
+        seen = read_decoder_report(HEIC)
     assert set(seen["names"]) <= {"PYTHONPATH", "PYTHONHOME", "LD_LIBRARY_PATH", "LC_CTYPE"}
     assert (seen["files"], seen["loaded"]) == ([], [])
 
@@ -82,7 +87,7 @@ def test_while_decoding_no_file_or_socket_can_be_opened(replace_decoder, tmp_pat
         "    return {'exif': {'denied': False}}, []\n"
         "decoder['main'].__globals__['decode_image'] = attempt\ndecoder['main']()"
     )
-    assert decoder_sandbox.read_exif(picture()) == {"denied": True}
+    assert read_decoder_report(picture()) == {"denied": True}
     assert key.read_text() == "secret"
 
 
@@ -97,7 +102,7 @@ def test_with_landlock_no_file_can_be_deleted(replace_decoder, tmp_path):
         "decoder['confine_process'](job['cpu_seconds'], job['memory_bytes'])\n"
         f"try: os.unlink({str(key)!r})\nexcept PermissionError: print(json.dumps({{'exif': {{'denied': True}}}}))"
     )
-    assert decoder_sandbox.read_exif(picture()) == {"denied": True}
+    assert read_decoder_report(picture()) == {"denied": True}
     assert key.exists()
 
 

@@ -13,8 +13,8 @@ from PIL import Image, PngImagePlugin
 from builders.pictures import PDF, picture
 from micro_projects.community.files import rules, storage
 from micro_projects.community.files.uploads import discard, prepare, prepare_document, prepare_photo
-from micro_projects.compat.legacy import community
 from micro_projects.kernel.refusal import Refused
+from support.lookups import read_exif
 
 pytestmark = pytest.mark.usefixtures("inside")
 
@@ -162,7 +162,7 @@ def test_storage_folder_requires_valid_token(token):
 
 def test_heic_photo_is_converted_to_jpeg():
     body = (Path(__file__).parent / "phone.heic").read_bytes()
-    assert community.told(BytesIO(body)).spot == (114_050_556, 22_533_611)
+    assert read_exif(body).spot == (114_050_556, 22_533_611)
     prepared = prepare(BytesIO(body))
     assert (prepared.media, prepared.width, prepared.height) == ("image/jpeg", 96, 64)
     with Image.open(storage.part(prepared.token, "480")) as shown:

@@ -16,7 +16,6 @@ from micro_projects.community.places.calendar_rules import (
     working_days_between,
 )
 from micro_projects.community.places.calendar_source import YEARS, is_announced, rows
-from micro_projects.compat.legacy.community import never_shorter
 
 ZONE = ZoneInfo("Asia/Shanghai")
 TABLE = list(rows())
@@ -159,18 +158,6 @@ def test_a_period_holds_exactly_its_working_days(posted, days):
     assert CALENDAR.is_working_day(period.first_day)
     assert CALENDAR.is_working_day(period.last_day)
     assert period.starts < period.ends < period.gate_confirmed < period.gate_unconfirmed
-
-
-def test_calendar_change_never_shortens_notice_period():
-    kept = notice_period(at(9, 28, 10), 3, CALENDAR)
-    busier = replace(CALENDAR, days={**CALENDAR.days, date(2026, 10, 6): True})
-    quieter = replace(CALENDAR, days={**CALENDAR.days, date(2026, 10, 8): False})
-    shorter, longer = (notice_period(at(9, 28, 10), 3, c) for c in (busier, quieter))
-    assert shorter.ends < kept.ends < longer.ends
-    assert never_shorter(kept, shorter) == kept
-    assert never_shorter(kept, longer) == longer
-    with pytest.raises(ValueError, match="different"):
-        never_shorter(kept, notice_period(at(9, 29, 10), 3, CALENDAR))
 
 
 # ── deadlines ────────────────────────────────────────────────────────────────

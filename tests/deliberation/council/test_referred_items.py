@@ -21,7 +21,6 @@ from builders.resolving import (
     read_open_data_table,
     verify_bundle,
 )
-from micro_projects.compat.legacy.decision_tasks import list_council_tasks
 from micro_projects.cycles.hookspecs import AwaitedMotion, collect_awaited_motions
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.deliberation.council.committee import actions as committee_actions
@@ -33,6 +32,7 @@ from micro_projects.kernel.hooks import NO_KIND
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.next_steps import Link, OpenRecord
 from micro_projects.web.transactions import begin_write
+from support.task_lists import list_package_tasks
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -81,7 +81,11 @@ def test_item_referred_to_subdistrict_stays_off_agendas_until_deadline(
     council: Council, waiting: FakeAgendaSource, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def waits() -> tuple[int, int]:
-        asked = [item for item in list_council_tasks(council.moderator, council.now) if item.what == CONVENE]
+        asked = [
+            item
+            for item in list_package_tasks("council", council.moderator, council.now)
+            if item.what == CONVENE
+        ]
         return len(convening_actions.due_motions(council.founded.place().id, council.now)), len(asked)
 
     waiting.answer("proposal.resolve", monkeypatch)

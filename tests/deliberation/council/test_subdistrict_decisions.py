@@ -20,7 +20,6 @@ from builders.resolving import carry_first_item, close_and_sign_minutes, priced_
 from builders.visitors import Visits
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import RoleHolding
-from micro_projects.compat.legacy.decision_tasks import list_council_tasks
 from micro_projects.cycles import actions as cycle_actions
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.deliberation.council.motions import vote_effects
@@ -32,7 +31,7 @@ from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.web.transactions import begin_write
 from support.statements import record_statements
-from support.task_lists import find_task_lines
+from support.task_lists import find_task_lines, list_package_tasks
 from support.terms import takes_office
 from support.voting import VotingScenario
 
@@ -208,7 +207,7 @@ def test_task_query_count_does_not_grow_with_own_decision_reviews(council: Counc
         actor = council.as_(who)
         db.session.rollback()
         with record_statements() as every:
-            list_council_tasks(actor, council.now)
+            list_package_tasks("council", actor, council.now)
         return len(every)
 
     assert call_vote_with_four_eligible(council) == "to_office"

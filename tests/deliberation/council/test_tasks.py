@@ -5,13 +5,12 @@ from datetime import timedelta
 
 import pytest
 
-from micro_projects.compat.legacy.decision_tasks import list_council_tasks
 from micro_projects.deliberation.council import next_steps
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.kernel.actor import Holding
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
-from support.task_lists import find_task_lines
+from support.task_lists import find_task_lines, list_package_tasks
 
 pytestmark = pytest.mark.founded
 
@@ -23,7 +22,11 @@ def test_seat_in_another_community_creates_no_tasks(council, waiting, clock, rol
     elsewhere = replace(worker, holdings=(*worker.holdings, Holding(role, 10**6, "/elsewhere/")))
 
     def sessions(actor):
-        return [item.args["code"] for item in list_council_tasks(actor, clock.now()) if "code" in item.args]
+        return [
+            item.args["code"]
+            for item in list_package_tasks("council", actor, clock.now())
+            if "code" in item.args
+        ]
 
     assert sessions(here) == [council.code]
     assert sessions(elsewhere) == []
@@ -63,7 +66,9 @@ def test_correction_of_signed_minutes_requires_new_signature(council, waiting, c
     council.close()
 
     def asked():
-        return next_steps.SIGN in [item.what for item in list_council_tasks(council.moderator, clock.now())]
+        return next_steps.SIGN in [
+            item.what for item in list_package_tasks("council", council.moderator, clock.now())
+        ]
 
     for correction in (1, 2):
         assert asked()

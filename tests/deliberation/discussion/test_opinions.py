@@ -17,8 +17,6 @@ from builders.visitors import Visits
 from micro_projects.community.people.actions import give_role
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as place_queries
-from micro_projects.compat.legacy import deliberation
-from micro_projects.compat.legacy.decision_tasks import list_discussion_tasks
 from micro_projects.cycles import hookspecs as cycle_hookspecs
 from micro_projects.deliberation.discussion import next_steps
 from micro_projects.deliberation.discussion.amendments import actions as amendment_actions
@@ -38,6 +36,8 @@ from micro_projects.proposals.proposal.transitions import transition_proposal
 from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
+from support.lookups import may_advance, read_items
+from support.task_lists import list_package_tasks
 
 pytestmark = [pytest.mark.integration, pytest.mark.founded]
 
@@ -61,7 +61,7 @@ def codes(kind: str) -> list[str | None]:
 @pytest.mark.fast
 def test_price_is_sum_of_items() -> None:
     typed = "不锈钢扶手，米，12.5，380\n安装\t项\t1\t1200.50\n\n垃圾清运, 车, 2, 99.99"
-    items, wrong = deliberation.read_items(typed)
+    items, wrong = read_items(typed)
     assert wrong == []
     assert [i.amount.fen for i in items] == [475_000, 120_050, 19_998]
     assert opinion_rules.total(items) == Money(615_048)
@@ -85,7 +85,7 @@ def test_price_is_sum_of_items() -> None:
         "扶手，米，1，1，2",
     ]
     for line in bad:
-        assert deliberation.read_items(f"对，项，1，1\n{line}")[1] == [2], line
+        assert read_items(f"对，项，1，1\n{line}")[1] == [2], line
 
 
 @pytest.mark.fast
@@ -122,10 +122,10 @@ def test_each_opinion_kind_is_validated(story: Story) -> None:
         "unknown_choice",
         lambda now: give(officer, proposal, OpinionInput("legality", capacity="quoted"), now),
     )
-    assert not deliberation.may_advance(proposal)
+    assert not may_advance(proposal)
     with begin_write() as now:
         give(officer, proposal, OpinionInput("feasibility", False, "地下有管线。"), now)
-    assert deliberation.may_advance(proposal)  # the council weighs that
+    assert may_advance(proposal)  # the council weighs that
     due = cycle_hookspecs.list_due_motions("proposal.advance", proposal.place_id, story.now)
     assert "没有价格" in due[0].text.chinese()
     refused("not_feasible", lambda now: give(officer, proposal, conditions.priced(Money.yuan(1)), now))
@@ -168,7 +168,9 @@ def test_author_and_their_household_cannot_give_opinion_on_proposal(story: Story
 
 
 def has_opinion_task(story: Story, who: str) -> bool:
-    return next_steps.GIVE in [item.what for item in list_discussion_tasks(story.as_(who), story.now)]
+    return next_steps.GIVE in [
+        item.what for item in list_package_tasks("deliberation", story.as_(who), story.now)
+    ]
 
 
 @pytest.mark.each_database
@@ -210,7 +212,9 @@ def test_late_opinions_are_disclosed_and_a_quotation_takes_their_place(story: St
     proposal = proposal_queries.by_id(proposal.id)
     assert story.now >= opinion_queries.get_deadline(proposal)
     assert codes("proposal.overdue") == [proposal.code] * 2  # feasibility and price; legality
-    assert next_steps.QUOTE in [item.what for item in list_discussion_tasks(moderator, story.now)]
+    assert next_steps.QUOTE in [
+        item.what for item in list_package_tasks("deliberation", moderator, story.now)
+    ]
     refused(
         "not_allowed",
         lambda now: opinion_actions.commission_quotation(
@@ -223,7 +227,7 @@ def test_late_opinions_are_disclosed_and_a_quotation_takes_their_place(story: St
     )
     with begin_write() as now:
         quote(now)
-    assert deliberation.may_advance(proposal)
+    assert may_advance(proposal)
     assert proposal_hookspecs.get_estimated_price(proposal.id) == Money.yuan(17_000)
     refused("opinion_there", quote)
     story.pass_days(3)

@@ -13,7 +13,6 @@ from sqlalchemy.exc import DatabaseError
 from builders.proposals import Story
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.places import queries as place_queries
-from micro_projects.compat.legacy.decision_tasks import list_discussion_tasks
 from micro_projects.deliberation.discussion import next_steps, notifications, page_queries
 from micro_projects.deliberation.discussion.questions import actions, queries, rules
 from micro_projects.deliberation.discussion.questions.models import Question
@@ -29,6 +28,7 @@ from micro_projects.web.formatting import last_minute
 from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
+from support.task_lists import list_package_tasks
 
 pytestmark = pytest.mark.founded
 
@@ -73,7 +73,7 @@ def test_only_addressee_answers_question_and_only_once(story: Story) -> None:
     refused("unknown_choice", lambda now: actions.ask(story.as_("resident05"), proposal, "admin", "?", now))
     refused("not_on_roll", lambda now: actions.ask(story.as_("neighbour01"), proposal, "worker", "?", now))
     question = asked(story, proposal)
-    assert [item.what for item in list_discussion_tasks(story.as_("officer"), story.now)].count(
+    assert [item.what for item in list_package_tasks("deliberation", story.as_("officer"), story.now)].count(
         next_steps.ANSWER
     ) == 1
     refused("not_asked", lambda now: actions.answer(story.as_("worker1"), question, proposal, "物业", now))
@@ -97,8 +97,8 @@ def test_question_to_author_can_be_answered_on_their_behalf(story: Story) -> Non
     question = asked(story, proposal, "author")
     author = story.as_("resident01")
     assert count_notifications(author.id, notifications.ASKED) == 1
-    assert next_steps.ANSWER in [item.what for item in list_discussion_tasks(author, story.now)]
-    assert list_discussion_tasks(story.as_("resident06"), story.now) == []
+    assert next_steps.ANSWER in [item.what for item in list_package_tasks("deliberation", author, story.now)]
+    assert list_package_tasks("deliberation", story.as_("resident06"), story.now) == []
     refused("not_asked", lambda now: actions.answer(story.as_("officer"), question, proposal, "我", now))
     with begin_write() as now:  # a worker enters the author's answer at the counter
         actions.answer(story.as_("worker1"), question, proposal, "四张够坐。", now)
@@ -128,7 +128,9 @@ def test_unanswered_question_gets_reminder_then_one_overdue_disclosure(story: St
     assert facts["proposal"] == proposal.code
     assert "谁来管" not in (part.body or b"").decode()
     assert count_notifications(officer, notifications.ANSWER_LATE) == 1
-    assert next_steps.ANSWER_LATE in [i.what for i in list_discussion_tasks(story.as_("officer"), story.now)]
+    assert next_steps.ANSWER_LATE in [
+        i.what for i in list_package_tasks("deliberation", story.as_("officer"), story.now)
+    ]
     with begin_write() as now:
         actions.answer(story.as_("officer"), question, proposal, "物业", now)
     assert queries.of_proposal(proposal.id, None)[0].late(story.now) == 2
@@ -213,7 +215,7 @@ def test_restored_question_gets_new_deadline(story: Story, client: Client) -> No
     due, officer = place_queries.due_after(story.now, story.cycle.pack.answer_days), story.as_("officer")
     assert overdue() == []
     assert page_queries.load_overview(proposal, story.now).said.answer_due == due
-    lines = list_discussion_tasks(officer, story.now)
+    lines = list_package_tasks("deliberation", officer, story.now)
     assert [task.deadline for task in lines if task.what == next_steps.ANSWER] == [due]
     page = client.get("/c/FT-LH/2026/questions").text
     assert (last_minute(due) in page, "天未答复" in page) == (True, False)

@@ -18,7 +18,6 @@ from micro_projects.community.inbox.models import Notification
 from micro_projects.community.inbox.rules import DEADLINE
 from micro_projects.community.people.actions import end_role
 from micro_projects.community.people.models import RoleHolding
-from micro_projects.compat.legacy.decision_tasks import list_discussion_tasks
 from micro_projects.deliberation.discussion import next_steps, notifications
 from micro_projects.deliberation.discussion.site_visits import actions, queries, rules
 from micro_projects.deliberation.discussion.site_visits.actions import Plan, VisitFindings
@@ -32,6 +31,7 @@ from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
 from support.statements import record_statements
+from support.task_lists import list_package_tasks
 
 pytestmark = [pytest.mark.integration, pytest.mark.founded]
 SOON = timedelta(days=2)
@@ -120,11 +120,13 @@ def test_visit_report_is_due_until_disclosed_once(story: Story) -> None:
     refused("visit_nobody", lambda now: actions.report(worker, visit, proposal, VisitFindings("好", []), now))
     many = VisitFindings("好", [], ["某人"] * (rules.MOST_NAMED + 1))
     refused("visit_too_many", lambda now: actions.report(worker, visit, proposal, many, now))
-    assert next_steps.REPORT in [item.what for item in list_discussion_tasks(worker, story.now)]
+    assert next_steps.REPORT in [item.what for item in list_package_tasks("deliberation", worker, story.now)]
     story.clock.forward(visit.report_due_at - story.now)
     worker = story.as_("worker1")
-    assert next_steps.REPORT_LATE in [item.what for item in list_discussion_tasks(worker, story.now)]
-    assert list_discussion_tasks(story.as_("resident05"), story.now) == []
+    assert next_steps.REPORT_LATE in [
+        item.what for item in list_package_tasks("deliberation", worker, story.now)
+    ]
+    assert list_package_tasks("deliberation", story.as_("resident05"), story.now) == []
     with begin_write() as now:
         actions.report(worker, visit, proposal, found, now)
     assert queries.owed_by(worker, story.now, 9) == []

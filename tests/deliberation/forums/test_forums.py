@@ -11,7 +11,6 @@ import pytest
 from sqlalchemy import text
 
 from micro_projects.community.people.models import RollEntry
-from micro_projects.compat.legacy.decision_tasks import list_forum_tasks
 from micro_projects.deliberation.forums import (
     actions,
     draw_actions,
@@ -29,7 +28,7 @@ from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.statements import record_statements
-from support.task_lists import find_task_lines
+from support.task_lists import find_task_lines, list_package_tasks
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -168,10 +167,12 @@ def test_forum_runs_from_sign_up_to_feedback(hall: ForumScenario) -> None:
     )
     run_action(actions.hold, hall.as_("worker1"), hall.forum)
     assert any(
-        i.endpoint == "forums.feedback" for i in list_forum_tasks(hall.as_("committee"), hall.clock.now())
+        i.endpoint == "forums.feedback"
+        for i in list_package_tasks("forums", hall.as_("committee"), hall.clock.now())
     )
     assert not any(
-        i.endpoint == "forums.feedback" for i in list_forum_tasks(hall.as_("worker1"), hall.clock.now())
+        i.endpoint == "forums.feedback"
+        for i in list_package_tasks("forums", hall.as_("worker1"), hall.clock.now())
     )
     answers = {1: ("taken_up", "本月清完。"), 2: ("not", "涉及隐私，业主大会再议。")}
     with refused("forum_not_responsible"):

@@ -17,7 +17,6 @@ from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.people.leave.actions import record_leave
 from micro_projects.community.people.models import RoleHolding
-from micro_projects.compat.legacy.decision_tasks import list_moderation_tasks
 from micro_projects.deliberation.discussion.comments import actions as comment_actions
 from micro_projects.deliberation.discussion.comments.models import Comment
 from micro_projects.deliberation.discussion.questions import actions as question_actions
@@ -33,6 +32,7 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.server.scheduler import tick
 from micro_projects.web.formatting import ZONE, last_minute
 from micro_projects.web.transactions import begin_write
+from support.task_lists import list_package_tasks
 
 pytestmark = [pytest.mark.integration, pytest.mark.founded]
 BAD = "他家电话82000000，大家去骂他。"
@@ -337,10 +337,10 @@ def test_added_holidays_extend_appeal_deadline(story: Story) -> None:
 
 def test_overdue_review_is_disclosed_and_escalated(story: Story) -> None:
     review_id = reported(story, post_comment(story, story.deliberating())).id
-    assert [item.what for item in list_moderation_tasks(story.as_("moderator"), story.now)] == [
+    assert [item.what for item in list_package_tasks("conduct", story.as_("moderator"), story.now)] == [
         next_steps.DECIDE["open"]
     ]
-    assert list_moderation_tasks(story.as_("affairs"), story.now) == []
+    assert list_package_tasks("conduct", story.as_("affairs"), story.now) == []
     seen = []
     for _ in range(4):
         review = moderation_review_queries.by_id(review_id)
@@ -475,7 +475,8 @@ def test_reporter_gets_no_review_task(story: Story) -> None:
     assert reported(story, contribution, "moderator").office == "moderator"
     now = story.clock.now()
     task_lists = [
-        list_moderation_tasks(story.founded.actor(login, now), now) for login in ("moderator", "resident09")
+        list_package_tasks("conduct", story.founded.actor(login, now), now)
+        for login in ("moderator", "resident09")
     ]
     assert [len(items) for items in task_lists] == [0, 1]
 

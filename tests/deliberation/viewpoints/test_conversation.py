@@ -14,8 +14,6 @@ from sqlalchemy.exc import DatabaseError, IntegrityError
 from builders.visitors import Visits
 from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.community.people.models import RollEntry
-from micro_projects.compat.legacy import deliberation
-from micro_projects.compat.legacy.decision_tasks import list_viewpoint_tasks
 from micro_projects.deliberation.moderation import hookspecs as moderation_hookspecs
 from micro_projects.deliberation.viewpoints import (
     actions,
@@ -42,7 +40,9 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
+from support.lookups import get_statement
 from support.statements import record_statements
+from support.task_lists import list_package_tasks
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -102,7 +102,7 @@ def test_answering_survey_checks_eligibility_and_input(talk: SurveyScenario) -> 
     talk.answer("resident01", s1="agree")
     talk.answer("resident01", s1="agree")
     talk.answer("resident01", s1="disagree", s2="pass")
-    first = deliberation.statement(talk.row.id, 1)
+    first = get_statement(talk.row.id, 1)
     assert (first.agree, first.disagree, first.passed) == (0, 1, 0)
     assert (talk.row.participants, talk.row.answers, count(Stance)) == (1, 3, 2)
     audit_entries = db.session.scalars(
@@ -141,7 +141,7 @@ def test_worker_enters_answers_for_resident(talk: SurveyScenario) -> None:
     assert {row.on_behalf_of for row in audit_entries} == {entry.person_id}
     assert statement.author_id == entry.person_id
     assert queries.load_participant_progress(talk.row.id, entry.id).answered == {
-        deliberation.statement(talk.row.id, n).id for n in (1, 3)
+        get_statement(talk.row.id, n).id for n in (1, 3)
     }
 
 
@@ -182,7 +182,7 @@ def test_resident_statements_are_validated_and_limited(talk: SurveyScenario) -> 
             actions.add_statement(me, talk.row, f"第{n}句", now)
     refused("enough_said", lambda now: actions.add_statement(me, talk.row, "第四句", now))
     assert (
-        moderation_hookspecs.get_contributions("statement", [deliberation.statement(talk.row.id, 9).id])
+        moderation_hookspecs.get_contributions("statement", [get_statement(talk.row.id, 9).id])
         .popitem()[1]
         .author_id
         == me.id
@@ -195,7 +195,7 @@ def test_resident_statements_are_validated_and_limited(talk: SurveyScenario) -> 
 
 
 def test_hidden_statement_is_not_listed_and_cannot_be_answered(talk: SurveyScenario) -> None:
-    hidden = deliberation.statement(talk.row.id, 2)
+    hidden = get_statement(talk.row.id, 2)
     _hide(hidden.id, talk)
     assert 2 not in [s.number for s in queries.statements(talk.row.id)]
     refused("hidden", lambda now: actions.answer(talk.as_("resident01"), talk.row, 2, "agree", now))
@@ -292,11 +292,11 @@ def test_doctor_detects_answer_count_mismatch(talk: SurveyScenario, days: int, s
 
 def test_survey_task_is_shown_to_nonparticipants(talk: SurveyScenario) -> None:
     me = talk.as_("resident01")
-    assert [item.what for item in list_viewpoint_tasks(me, talk.now)] == [next_steps.ANSWER]
+    assert [item.what for item in list_package_tasks("viewpoints", me, talk.now)] == [next_steps.ANSWER]
     talk.answer("resident01", s1="agree")
-    assert list_viewpoint_tasks(me, talk.now) == []
-    assert list_viewpoint_tasks(talk.as_("neighbour01"), talk.now) == []
-    assert list_viewpoint_tasks(talk.as_("officer"), talk.now) == []
+    assert list_package_tasks("viewpoints", me, talk.now) == []
+    assert list_package_tasks("viewpoints", talk.as_("neighbour01"), talk.now) == []
+    assert list_package_tasks("viewpoints", talk.as_("officer"), talk.now) == []
 
 
 # -- closing -------------------------------------------------------------------------------------------
@@ -456,7 +456,7 @@ def test_concurrent_duplicate_answer_is_stored_once(talk: SurveyScenario) -> Non
     db.session.expire_all()
     assert not errors
     assert (count(Stance), talk.row.participants, talk.row.answers) == (1, 1, 2)
-    row = deliberation.statement(talk.row.id, 1)
+    row = get_statement(talk.row.id, 1)
     assert row.agree + row.disagree == 1
     with pytest.raises(IntegrityError):
         db.session.execute(sa.text(STANCE + "SELECT statement_id, entry_id, conversation_id, 0 FROM stance"))

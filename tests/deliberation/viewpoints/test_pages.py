@@ -9,7 +9,6 @@ from deliberation.viewpoints.conftest import SEEDS, SurveyScenario
 
 from builders.page_navigation import Person
 from builders.proposals import Story
-from micro_projects.compat.legacy import deliberation
 from micro_projects.deliberation.moderation import review_actions, review_queries
 from micro_projects.deliberation.moderation.models import Contribution
 from micro_projects.deliberation.viewpoints import queries
@@ -18,6 +17,7 @@ from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
+from support.lookups import get_statement
 from support.statements import DISCUSSION, PROPOSAL, WITH_STEPS, record_statements
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -234,9 +234,7 @@ def test_comment_can_become_argument_only_once(story: Story, client: Client) -> 
 def test_answer_to_hidden_statement_is_excluded_from_progress(talk: SurveyScenario, client: Client) -> None:
     talk.answer("resident01", s1="agree", s2="agree")
     with begin_write() as now:
-        contribution = db.session.get_one(
-            Contribution, ("statement", deliberation.statement(talk.row.id, 2).id)
-        )
+        contribution = db.session.get_one(Contribution, ("statement", get_statement(talk.row.id, 2).id))
         report = review_actions.report(talk.as_("resident08"), contribution, "advertising", "广告", now)
         review = review_queries.by_id(report.review_id)
         review_actions.decide(talk.as_("affairs"), review, True, "advertising", "是广告。", now)

@@ -6,21 +6,23 @@ import hashlib
 import json
 import re
 from datetime import timedelta
+from functools import partial
 
 import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
-from micro_projects.compat.legacy import disclosure
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure import integrity
 from micro_projects.disclosure.log import draw_completion, draw_population, queries, random_draws, writer
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.disclosure.notices import draw_views, page_queries
+from micro_projects.disclosure.notices.page_queries import with_nodes
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.random_draw import draw
 from micro_projects.kernel.refusal import Refused
+from micro_projects.kernel.tlog import merkle
 from micro_projects.server.scheduler import tick
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
@@ -83,7 +85,8 @@ def test_root_and_consistency_proofs_match_rfc_6962_as_log_grows(story, client):
         disclose(story, 1)
         leaves = entries()
         log = db.session.scalars(select(Log)).one()
-        assert writer.root(log) == merkle_tree_hash(leaves) == disclosure.root(log.id, log.size)
+        stored_root = with_nodes(log.id, partial(merkle.root, log.size))
+    assert writer.root(log) == merkle_tree_hash(leaves) == stored_root
     assert sign_due(story.app) == 1
     for m in range(1, len(leaves) + 1):
         response = client.get(f"/log/QH/proof/consistency?from={m}").json

@@ -13,7 +13,6 @@ from builders.projects import Works
 from builders.proposals import TEXT
 from builders.proposals import Story as Proposing
 from micro_projects.community.inbox.models import Notification
-from micro_projects.compat.legacy import deliberation
 from micro_projects.deliberation.discussion.amendments import actions as amendment_actions
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.disclosure.log import queries
@@ -43,6 +42,7 @@ from micro_projects.proposals.proposal.transitions import STEPPED
 from micro_projects.proposals.versions import rerun_actions
 from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
+from support.lookups import may_advance
 from support.voting import VotingScenario
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -247,7 +247,7 @@ def test_upheld_d2_procedural_objection_voids_council_vote(proposing):
     proposal = on_d2(proposing)
     uphold(proposing.as_, proposal.ref, "D2", "procedure")
     assert proposal_queries.by_id(proposal.id).state == "deliberating"
-    assert deliberation.may_advance(proposal_queries.by_id(proposal.id))
+    assert may_advance(proposal_queries.by_id(proposal.id))
     proposing.advance(proposal)
     assert newest(proposal.ref, "D2").number == 2
 

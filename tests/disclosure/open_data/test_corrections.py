@@ -8,7 +8,6 @@ from typing import Any
 import pytest
 from disclosure.open_data.test_project_lifecycle import CODE, A, B, Log, compile_ocds_record, rows
 
-from micro_projects.compat.legacy.execution import CAME_BACK
 from micro_projects.disclosure.open_data.export import PAYING
 from micro_projects.disclosure.open_data.tables import tables
 from micro_projects.execution.payments.advance_actions import CAME_BACK_UNDER
@@ -213,7 +212,7 @@ def build_equal_advances_log(ending: str) -> Log:
     [
         ("money.replace", CAME_BACK_UNDER, "合1", B),
         ("money.replace", CAME_BACK_UNDER, "合2", A),
-        ("money.terminate", CAME_BACK, "", B),
+        ("money.terminate", "项目%(code)s“%(title)s”：换下的承接单位退回没有挣得的预付款%(amount)s。", "", B),
         ("money.terminate", "预付款已追回。", "", A),
     ],
     ids=["first", "second", "replaced", "terminated"],

@@ -14,7 +14,6 @@ from builders.pictures import picture
 from builders.project_pages import ProjectPages
 from builders.projects import SUPERVISOR, Works
 from micro_projects.community.files import actions as file_actions
-from micro_projects.compat.legacy import project_tasks
 from micro_projects.deliberation.moderation import queries as moderation_queries
 from micro_projects.deliberation.moderation import review_actions, review_queries
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
@@ -34,6 +33,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
+from support.task_lists import list_project_tasks
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -152,9 +152,7 @@ def test_only_project_contractor_can_rectify_and_delay_is_disclosed(works: Works
             works.as_("contractor1"), works.project, 1, "好", None, now
         ),
     )
-    assert ("rectify", "第1步") in {
-        (r.what, r.title) for r in project_tasks.waiting_for(works.as_("contractor1"))
-    }
+    assert ("rectify", "第1步") in {(r.what, r.title) for r in list_project_tasks(works.as_("contractor1"))}
     works.pass_days(20)
     late = db.session.scalars(sa.select(LogEntry).where(LogEntry.kind == "project.overdue")).all()
     assert any("整改“第1步”" in sentence(entry) for entry in late)

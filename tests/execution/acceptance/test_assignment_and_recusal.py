@@ -16,7 +16,6 @@ from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import Account
 from micro_projects.community.places import queries as place_queries
-from micro_projects.compat.legacy import project_tasks
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.execution.acceptance import feedback_actions
 from micro_projects.execution.payments import actions as payment_actions
@@ -26,6 +25,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.formatting import ZONE, last_minute
 from micro_projects.web.transactions import begin_write
+from support.task_lists import list_project_tasks
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -47,7 +47,7 @@ def escalate_dispute(pages: ProjectPages, answers: str) -> None:
 
 def get_decision_prompts(pages: ProjectPages, login: str) -> tuple[bool, bool, bool]:
     """To decide: on the desk, by letter, by a button."""
-    tasks = [row.what for row in project_tasks.waiting_for(pages.works.as_(login))]
+    tasks = [row.what for row in list_project_tasks(pages.works.as_(login))]
     button = "/account/decide" in pages.opens(login, "/account").html
     return "decide_account" in tasks, "请您在" in pages.letters(login), button
 
@@ -86,9 +86,9 @@ def test_dispute_goes_to_district_when_all_officers_are_involved(works: Works, p
 
 def test_overdue_dispute_answer_becomes_district_task(works: Works, pages: ProjectPages) -> None:
     dispute_final_account(works, pages)
-    assert project_tasks.waiting_for(works.as_("district")) == []
+    assert list_project_tasks(works.as_("district")) == []
     works.pass_days(30)
-    assert [row.what for row in project_tasks.waiting_for(works.as_("district"))] == ["answer_account"]
+    assert [row.what for row in list_project_tasks(works.as_("district"))] == ["answer_account"]
 
 
 def test_conflicted_officer_cannot_answer_or_decide_dispute(works: Works, pages: ProjectPages) -> None:
@@ -164,7 +164,7 @@ def test_conflicted_officer_cannot_sign_contract(works: Works, pages: ProjectPag
 @pytest.mark.each_database
 def test_task_list_omits_steps_barred_by_conflict_of_interest(works: Works) -> None:
     def list_tasks(login: str) -> set[str]:
-        return {row.what for row in project_tasks.waiting_for(works.as_(login))}
+        return {row.what for row in list_project_tasks(works.as_(login))}
 
     works.born().registered().procuring().quoted().awarded()
     for login in ("officer2", "worker2"):
@@ -223,7 +223,7 @@ def test_staff_tied_to_replaced_contractor_get_no_task_and_admin_is_notified(
     works: Works, pages: ProjectPages
 ) -> None:
     def is_asked(login: str) -> tuple[bool, bool]:
-        has_task = any(row.what.endswith("_payment") for row in project_tasks.waiting_for(works.as_(login)))
+        has_task = any(row.what.endswith("_payment") for row in list_project_tasks(works.as_(login)))
         return has_task, pages.offers(login, "/payments/1")
 
     link_to_bidder(works.to_execution().verified(1), "worker2")

@@ -14,7 +14,6 @@ from builders.project_pages import ProjectPages
 from builders.projects import Works
 from builders.warranty import get_contractor
 from micro_projects.community.places import queries as place_queries
-from micro_projects.compat.legacy import supervision
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.task_queries import is_wanted
 from micro_projects.execution import integrity
@@ -30,6 +29,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run
 from micro_projects.web.transactions import begin_write
+from support.leads import load_projects
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -115,9 +115,7 @@ def test_overturned_acceptance_counts_as_failed_in_track_record(works: Works) ->
     uphold_acceptance_objection(advance_to_draft_account(works))
     works.accepted()
     assert performance_records.records([get_contractor(works, 1).id])[get_contractor(works, 1).id].failed == 1
-    assert [project.failed for project in supervision.projects([place_queries.place("FT-LH").path], {})] == [
-        1
-    ]
+    assert [project.failed for project in load_projects([place_queries.place("FT-LH").path], {})] == [1]
 
 
 def test_no_progress_reports_for_months_spent_accepted(works: Works) -> None:

@@ -10,7 +10,6 @@ from sqlalchemy import select
 from builders.bank import NUMBERS, OWN, Bank, Entry, csv_of, refused
 from builders.visitors import Visits
 from micro_projects.community.inbox.models import Notification
-from micro_projects.compat.legacy import bank_tasks
 from micro_projects.execution.bank import integrity, queries
 from micro_projects.execution.bank.orders import actions as order_actions
 from micro_projects.execution.bank.statements import match_actions
@@ -21,6 +20,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.web.errors import translate_refusal
 from micro_projects.web.transactions import begin_write
 from support.concurrency import run_concurrently
+from support.task_lists import list_named_steps
 
 pytestmark = [pytest.mark.integration, pytest.mark.founded]
 
@@ -220,15 +220,17 @@ def test_order_task_inherits_release_deadline(bank: Bank) -> None:
     lift_freeze(bank, number)
     due = get_pending_step(bank, "release_payment").due_at
     Visits(bank.app, bank.clock).sends("finance", f"/projects/{bank.code}/payments/1/release")
-    assert [task.due_at for task in bank_tasks.to_order(bank.as_("finance"))] == [due]
+    assert [task.due for task in list_named_steps("bank", bank.as_("finance"), "bank.order")] == [due]
 
 
 @pytest.mark.each_database
 def test_frozen_payment_has_no_order_task(bank: Bank) -> None:
     number = freeze_funds(bank.paid_advance())
-    assert bank_tasks.to_order(bank.as_("finance")) == []
+    assert list_named_steps("bank", bank.as_("finance"), "bank.order") == []
     lift_freeze(bank, number)
-    assert [task.size for task in bank_tasks.to_order(bank.as_("finance"))] == [1]
+    assert [task.facts["count"] for task in list_named_steps("bank", bank.as_("finance"), "bank.order")] == [
+        1
+    ]
 
 
 @pytest.mark.each_database
@@ -236,14 +238,14 @@ def test_frozen_payment_has_no_order_task(bank: Bank) -> None:
 def test_order_deadline_expiring_during_freeze_is_dropped(
     bank: Bank, before: int, during: int, kept: bool
 ) -> None:
-    (first,) = bank_tasks.to_order(bank.paid_advance().as_("finance"))
+    (first,) = list_named_steps("bank", bank.paid_advance().as_("finance"), "bank.order")
     bank.pass_days(before)
     number = freeze_funds(bank)
     bank.pass_days(during)
     lift_freeze(bank, number)
-    (again,) = bank_tasks.to_order(bank.as_("finance"))
-    assert first.due_at is not None
-    assert again.due_at == (first.due_at if kept else None)
+    (again,) = list_named_steps("bank", bank.as_("finance"), "bank.order")
+    assert first.due is not None
+    assert again.due == (first.due if kept else None)
 
 
 def test_order_form_is_rejected_if_payee_account_changed(bank: Bank) -> None:

@@ -13,7 +13,6 @@ from builders.page_navigation import PageNavigator
 from builders.visitors import Visits
 from micro_projects.community.next_steps.collector import build_area_scope, collect_steps
 from micro_projects.community.people.models import PersonKey
-from micro_projects.compat.legacy import bank_tasks
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.execution.bank import queries
 from micro_projects.execution.bank.accounts import actions as account_actions
@@ -34,7 +33,7 @@ from support import integrity_checks
 from support.notifications import count_notifications
 from support.people import People
 from support.state_cache import cached_state
-from support.task_lists import find_task_lines
+from support.task_lists import find_task_lines, list_named_steps
 from support.terms import takes_office
 
 if TYPE_CHECKING:
@@ -213,7 +212,8 @@ def test_refund_account_is_requested_again_after_submitter_is_erased(owing: Bank
     with begin_write():
         db.session.get_one(PersonKey, owing.as_("worker1").id).wrapped = None
     assert [refund.is_ready for refund in queries.to_order(owing.place.path)] == [False]
-    assert [task.name for task in bank_tasks.to_enter(owing.as_("officer"))] == [PHARMACY]
+    steps = list_named_steps("bank", owing.as_("officer"), "bank.enter_refund_account")
+    assert [step.facts["firm"] for step in steps] == [PHARMACY]
 
 
 def test_refund_return_is_accepted_for_order_not_marked_sent(owing: Bank, client: Client) -> None:

@@ -12,7 +12,6 @@ from builders.project_pages import ProjectPages
 from builders.projects import Works, credit, link_to_bidder
 from builders.visitors import Visits
 from micro_projects.community.people import queries as people_queries
-from micro_projects.compat.legacy import project_tasks
 from micro_projects.deliberation.council.recusals import interest_actions
 from micro_projects.deliberation.council.seats import actions as seat_actions
 from micro_projects.deliberation.council.seats import member_actions
@@ -27,7 +26,7 @@ from micro_projects.execution.termination import termination_actions
 from micro_projects.web.transactions import begin_write
 from support.integrity_checks import findings
 from support.statements import record_statements
-from support.task_lists import find_task_lines
+from support.task_lists import find_task_lines, list_project_tasks
 from support.terms import end_staff_role, takes_office
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -42,7 +41,7 @@ def make_shareholder(works: Works, login: str) -> Works:
 
 
 def list_tasks(works: Works, login: str) -> list[str]:
-    return [row.what for row in project_tasks.waiting_for(works.as_(login))]
+    return [row.what for row in list_project_tasks(works.as_(login))]
 
 
 @pytest.mark.each_database

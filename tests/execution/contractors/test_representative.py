@@ -12,10 +12,10 @@ from builders.pictures import PDF, picture
 from builders.projects import SUPERVISOR, credit, link_to_bidder
 from builders.visitors import Visits
 from micro_projects.community.files.exif import ExifData
+from micro_projects.community.files.models import File
 from micro_projects.community.files.uploads import prepare
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
-from micro_projects.compat.legacy import community
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution.contractors import actions as contractor_actions
 from micro_projects.execution.contractors import queries as contractor_queries
@@ -214,7 +214,8 @@ def test_contractor_file_access_moves_to_new_representative(
             False,
             now,
         )
-    invoice, shown = community.of_subject(works.project.id, public_only=False)[-2:]
+    files = db.select(File).filter_by(subject_id=works.project.id).order_by(File.id)
+    invoice, shown = db.session.scalars(files).all()[-2:]
     addresses = (f"/files/{invoice.token}/document", f"/files/{shown.token}/480")
     assert (opened("contractor1"), opened("contractor4")) == ([200, 200], [404, 404])
     propose_representative(visits)

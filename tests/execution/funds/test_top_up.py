@@ -13,7 +13,6 @@ from builders.visitors import Visits
 from micro_projects.community.audit_trail.actions import apply_transition
 from micro_projects.community.people.actions import give_role
 from micro_projects.community.places.queries import place
-from micro_projects.compat.legacy.funds_tasks import list_tasks
 from micro_projects.cycles.rules import MACHINE
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution.funds import queries
@@ -28,6 +27,7 @@ from micro_projects.web.transactions import begin_write
 from support.concurrency import run_concurrently
 from support.founded import PASSWORD
 from support.plain_sql import assert_sql_rejected
+from support.task_lists import list_package_tasks
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -57,11 +57,13 @@ def test_top_up_increases_budget_after_other_office_confirms(works: Works) -> No
     before = pool(works)
     number = record_top_up(works)
     assert pool(works) == before
-    assert [item.args["number"] for item in list_tasks(works.as_("finance"), works.now)] == [number]
-    assert list_tasks(works.as_("district"), works.now) == []
+    assert [item.args["number"] for item in list_package_tasks("funds", works.as_("finance"), works.now)] == [
+        number
+    ]
+    assert list_package_tasks("funds", works.as_("district"), works.now) == []
     confirm(works, number)
     assert pool(works) == before + AMOUNT
-    assert list_tasks(works.as_("finance"), works.now) == []
+    assert list_package_tasks("funds", works.as_("finance"), works.now) == []
     log_kinds = db.session.scalars(sa.select(LogEntry.kind).where(LogEntry.kind == "money.top_up")).all()
     assert len(log_kinds) == 1
     assert queries.reconcile() == []
@@ -173,7 +175,7 @@ def test_pending_top_up_can_only_be_declined_after_year_end(works: Works) -> Non
     path = f"/c/FT-LH/{works.cycle.year}/money/top-ups/{record_top_up(works)}"
     with begin_write() as now:
         apply_transition(works.cycle, MACHINE, "end", by=CLOCK_ACTOR, at=now)
-    assert list_tasks(works.as_("finance"), works.now) == []
+    assert list_package_tasks("funds", works.as_("finance"), works.now) == []
     people = Visits(works.app, works.clock)
     page = people.opens("finance", path)
     assert "在年度结束前未获确认" in page.text

@@ -13,12 +13,13 @@ from builders.pictures import PDF
 from builders.project_pages import ProjectPages
 from builders.projects import SUPERVISOR, Works
 from micro_projects.community.files import exif
-from micro_projects.compat.legacy import community
+from micro_projects.community.files.uploads import prepare_with_exif
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.notices.display import sentence
 from micro_projects.execution.milestones import queries as milestone_queries
 from micro_projects.execution.project import queries
 from support.client import read_refusal
+from support.lookups import read_exif
 from support.people import People
 
 if TYPE_CHECKING:
@@ -41,13 +42,12 @@ def photo(colour: int = 30, *, taken: str = "", spot: bool = False) -> bytes:
 
 @pytest.mark.fast
 def test_exif_time_and_location_are_read() -> None:
-    metadata = community.told(BytesIO(photo(taken="2026:04:03 14:02:11", spot=True)))
+    metadata = read_exif(photo(taken="2026:04:03 14:02:11", spot=True))
     assert metadata.taken_at is not None
     assert metadata.taken_at.isoformat() == "2026-04-03T14:02:11+08:00"
     assert metadata.spot == (114_100_000, 22_550_000)
-    assert community.told(BytesIO(photo())) == exif.NOTHING
-    assert community.told(BytesIO(photo(taken="yesterday"))) == exif.NOTHING
-    assert community.told(BytesIO(PDF)) == exif.NOTHING
+    assert read_exif(photo()) == exif.NOTHING
+    assert read_exif(photo(taken="yesterday")) == exif.NOTHING
 
 
 def upload_evidence(
@@ -169,3 +169,7 @@ def test_evidence_marked_false_cannot_pass(works: Works, client: Client) -> None
         page = people.as_(who).post(f"{base}/{step}", 422, passed="yes", untrue="y", text="照片是别处的")
         assert ("请在上方选择“不合格，退回”" in page, "照片是别处的" in page) == (True, True)
         people.post(f"{base}/{step}", passed="yes", text="看过了")
+
+
+def test_a_document_has_no_time_or_location(inside) -> None:
+    assert prepare_with_exif(BytesIO(PDF))[1] == exif.NOTHING

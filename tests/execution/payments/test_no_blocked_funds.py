@@ -19,7 +19,6 @@ from builders.batches import close_year
 from builders.project_pages import ProjectPages
 from builders.projects import Works, credit
 from micro_projects.community.inbox.models import Notification
-from micro_projects.compat.legacy import project_tasks
 from micro_projects.execution import integrity
 from micro_projects.execution.contracts import pause_actions
 from micro_projects.execution.funds import integrity as funds_integrity
@@ -38,6 +37,7 @@ from micro_projects.verification.verifying.command import run
 from micro_projects.web.transactions import begin_write
 from support.people import People
 from support.state_cache import cached_state
+from support.task_lists import list_project_tasks
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -299,7 +299,7 @@ def test_returned_request_restores_replaced_contractors_claim_task(works: Works)
 
 
 def _has_claim_task(works: Works) -> bool:
-    return "ask_rest" in {row.what for row in project_tasks.waiting_for(works.as_("contractor2"))}
+    return "ask_rest" in {row.what for row in list_project_tasks(works.as_("contractor2"))}
 
 
 def _request_payment(works: Works, firm: Any, milestone: Any, amount: Money, now: Any) -> None:

@@ -13,7 +13,6 @@ from builders.projects import SUPERVISOR, Works, credit
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.rules import NO_ACCOUNT
-from micro_projects.compat.legacy import project_tasks
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution.contractors import actions as contractor_actions
 from micro_projects.execution.funds import queries as funds_queries
@@ -30,6 +29,7 @@ from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.supervision.oversight.findings import actions as finding_actions
 from micro_projects.web.transactions import begin_write
 from support.statements import record_statements
+from support.task_lists import list_named_steps
 
 pytestmark = [pytest.mark.integration, pytest.mark.founded]
 
@@ -385,8 +385,8 @@ def test_replaced_contractor_must_repay_unearned_advance(works: Works) -> None:
     owed = payment_queries.advance_owed(works.project.id)
     assert owed is not None
     assert owed.amount == Money.yuan(2_800)  # 70 % of the work was not done
-    assert "reclaim" in {row.what for row in project_tasks.waiting_for(works.as_("contractor1"))}
-    assert "reclaim" not in {row.what for row in project_tasks.waiting_for(works.as_("contractor2"))}
+    assert list_named_steps("debts", works.as_("contractor1"), "debt.repay")
+    assert not list_named_steps("debts", works.as_("contractor2"), "debt.repay")
     assert hook_queries.is_unfinished(works.cycle_id)
     paid = funds_queries.balance(works.project.id, "paid")
     with begin_write() as now:

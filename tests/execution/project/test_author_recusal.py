@@ -17,7 +17,6 @@ from micro_projects.community.inbox import actions as inbox
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import RoleHolding
-from micro_projects.compat.legacy import project_tasks
 from micro_projects.execution.contractors import actions as contractor_actions
 from micro_projects.execution.contractors import representative_actions
 from micro_projects.execution.payments import actions as payment_actions
@@ -32,6 +31,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
+from support.task_lists import list_named_steps, list_project_tasks
 
 if TYPE_CHECKING:
     from builders.project_pages import ProjectPages
@@ -56,7 +56,7 @@ def test_authors_and_households_cannot_verify_payment(works: Works, pages: Proje
     works.requested("advance", 4_000)
     for login in (HOUSEMATE, COAUTHOR, THEIR_HOUSEMATE, NEIGHBOUR):
         grant_role(works, login, "worker")
-        assert bool(project_tasks.waiting_for(works.as_(login))) is (login == NEIGHBOUR)
+        assert bool(list_project_tasks(works.as_(login))) is (login == NEIGHBOUR)
         assert ("verify" in buttons(pages, login)) is (login == NEIGHBOUR)
     request = queries.payment(works.project.id, 1)
     for login in (HOUSEMATE, COAUTHOR, THEIR_HOUSEMATE):
@@ -99,7 +99,7 @@ def test_authors_and_households_cannot_quote(works: Works, pages: ProjectPages) 
         offers = [
             *(list_offered_links(pages, login, at, "/quote") for at in ("", "/procurement")),
             'name="amount"' in pages.opens(login, "/quote").html,
-            project_tasks.to_quote(works.as_(login), works.now),
+            list_named_steps("projects", works.as_(login), "project.quote"),
             "邀请报价" in pages.letters(login),
         ]
         assert {bool(offer) for offer in offers} == {login == NEIGHBOUR}

@@ -12,7 +12,6 @@ import sqlalchemy as sa
 from sqlalchemy import select
 
 from builders.projects import SUPERVISOR, Works, credit
-from micro_projects.compat.legacy import project_tasks
 from micro_projects.cycles import hookspecs as cycle_hookspecs
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
@@ -36,7 +35,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
-from support.task_lists import find_task_lines
+from support.task_lists import find_task_lines, list_package_tasks, list_project_tasks
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -196,7 +195,7 @@ def test_replacement_splits_funds_between_earned_pay_and_next_contract(works: Wo
         4_200
     )  # with 30 % of the advance
     assert funds_queries.balance(works.project.id, "committed") == Money.yuan(11_800)
-    assert "ask_rest" in {row.what for row in project_tasks.waiting_for(works.as_("contractor1"))}
+    assert "ask_rest" in {row.what for row in list_project_tasks(works.as_("contractor1"))}
     with begin_write() as now:
         procurement_actions.reinvite(officer, works.project, "余下工作", now + timedelta(days=1), now)
     works.quoted(contractor2=11_800).awarded("contractor2")
@@ -209,7 +208,7 @@ def test_replacement_splits_funds_between_earned_pay_and_next_contract(works: Wo
         works.paid("advance", 1_201)
     works.paid("advance", 1_200)
     assert funds_queries.balance(works.project.id, "contracted") == Money.yuan(3_000 + 11_800)
-    assert "ask_rest" in {row.what for row in project_tasks.waiting_for(works.as_("contractor1"))}
+    assert "ask_rest" in {row.what for row in list_project_tasks(works.as_("contractor1"))}
     assert funds_queries.reconcile() == []
 
 
@@ -633,7 +632,7 @@ def test_task_list_shows_only_users_own_pending_steps(works: Works) -> None:
     works.to_execution().delivered(1)
 
     def list_tasks(login: str) -> set[str]:
-        return {row.what for row in project_tasks.waiting_for(works.as_(login))}
+        return {row.what for row in list_project_tasks(works.as_(login))}
 
     assert list_tasks("contractor1") == {
         "deliver"
@@ -648,7 +647,7 @@ def test_task_list_shows_only_users_own_pending_steps(works: Works) -> None:
     )
     assert "verify" in list_tasks("worker1")
     assert list_tasks("worker9") == set()
-    assert {item.endpoint for item in project_tasks.list_tasks(works.as_("worker1"), works.now)} == {
+    assert {item.endpoint for item in list_package_tasks("projects", works.as_("worker1"), works.now)} == {
         "projects.verify"
     }
 

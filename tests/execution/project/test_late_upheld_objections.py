@@ -12,7 +12,6 @@ from builders.objections import Objecting, latest_notice
 from builders.projects import credit
 from builders.visitors import Visits
 from builders.warranty import get_contractor, start_third_party_repair
-from micro_projects.compat.legacy import project_tasks
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.writer import current_log
@@ -29,6 +28,7 @@ from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
 from support.plain_sql import assert_sql_rejected
 from support.state_cache import cached_state
+from support.task_lists import list_project_tasks
 
 if TYPE_CHECKING:
     from builders.project_pages import ProjectPages
@@ -202,7 +202,7 @@ def test_officer_who_only_rejected_objection_can_decide_account_dispute(
     pages.press("officer", "/account/answer", work="没有少算")
     pages.press("contractor1", "/account/insist", text="有签证单")
     assert "/account/decide" in pages.opens("district", "/account").html
-    assert "decide_account" in [row.what for row in project_tasks.waiting_for(works.as_("officer2"))]
+    assert "decide_account" in [row.what for row in list_project_tasks(works.as_("officer2"))]
     pages.press("officer2", "/account/decide", how="decision", text="照旧")
 
 

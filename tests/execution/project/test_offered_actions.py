@@ -8,7 +8,6 @@ from builders.project_pages import ProjectPages
 from builders.projects import SUPERVISOR, Works, link_to_bidder
 from builders.warranty import get_contractor
 from micro_projects.community.people import actions as people_actions
-from micro_projects.compat.legacy import project_tasks
 from micro_projects.execution.acceptance import feedback_actions
 from micro_projects.execution.contractors import actions as contractor_actions
 from micro_projects.execution.contractors import representative_actions
@@ -17,6 +16,7 @@ from micro_projects.execution.procurement import award_actions
 from micro_projects.execution.project import queries
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
+from support.task_lists import list_named_steps, list_project_tasks
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -85,7 +85,7 @@ def test_proposal_author_is_not_invited_to_quote(works: Works, pages: ProjectPag
         return [
             *links,
             form,
-            project_tasks.to_quote(works.as_(login), works.now),
+            list_named_steps("projects", works.as_(login), "project.quote"),
             "提交密封报价" in pages.letters(login),
         ]
 
@@ -123,7 +123,7 @@ def test_worker_gets_no_task_to_answer_own_feedback(works: Works) -> None:
     with begin_write() as now:
         feedback_actions.say_impression(works.as_("resident10"), works.project, "夜里不亮", True, None, now)
     for login, expected_tasks in (("resident10", []), ("worker1", ["answer_impression"])):
-        assert [row.what for row in project_tasks.waiting_for(works.as_(login))] == expected_tasks
+        assert [row.what for row in list_project_tasks(works.as_(login))] == expected_tasks
 
 
 @pytest.mark.each_database
@@ -131,6 +131,6 @@ def test_an_officer_is_not_asked_to_confirm_their_own_variation(works: Works, pa
     milestone = queries.milestone(works.to_execution().project.id, 2)
     pages.press("officer", "/vary", milestone=milestone.id, direction="more", amount="100", reason="现场变化")
     for login, asked in (("officer", False), ("officer2", True)):
-        assert ("vary_officer" in [row.what for row in project_tasks.waiting_for(works.as_(login))]) is asked
+        assert ("vary_officer" in [row.what for row in list_project_tasks(works.as_(login))]) is asked
         assert bool(list_offered_links(pages, login, "", "/variation")) is asked
     assert list_offered_links(pages, "officer", "", "/variation/refuse")

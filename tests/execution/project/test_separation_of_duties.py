@@ -9,10 +9,10 @@ from builders.projects import SUPERVISOR, Works
 from builders.visitors import Visits
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import Account
-from micro_projects.compat.legacy import project_tasks
 from micro_projects.execution.termination import replacement_actions
 from micro_projects.extensions import db
 from micro_projects.web.transactions import begin_write
+from support.task_lists import list_project_tasks
 from support.terms import end_staff_role, takes_office
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.essential]
@@ -47,7 +47,7 @@ def holders(works: Works, role: str) -> list[str]:
 
 
 def has_task_and_link(works: Works, login: str, what: str) -> tuple[bool, bool]:
-    has_task = any(row.what == what for row in project_tasks.waiting_for(works.as_(login)))
+    has_task = any(row.what == what for row in list_project_tasks(works.as_(login)))
     links = ProjectPages(works).opens(login).html.split("<a ")
     return has_task, any(STEPS[what][-1] in link.partition("</a>")[0] for link in links)
 

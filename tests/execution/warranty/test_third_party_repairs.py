@@ -13,7 +13,6 @@ from builders.projects import credit
 from builders.visitors import Visits
 from builders.warranty import assign_repair, finish_project, leave_defect_unrepaired, start_third_party_repair
 from micro_projects.community.people import queries as people_queries
-from micro_projects.compat.legacy import project_tasks
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.execution.contractors import actions as contractor_actions
 from micro_projects.execution.funds import queries as funds_queries
@@ -27,6 +26,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
 from support.client import read_refusal
 from support.statements import record_statements
+from support.task_lists import list_project_tasks
 
 if TYPE_CHECKING:
     from builders.project_pages import ProjectPages
@@ -114,7 +114,7 @@ def test_staff_tied_to_repair_contractor_cannot_verify_or_pay(
     if who == "finance":
         submit_payment_step(works, "worker1", "verify")
     step = "release" if who == "finance" else "verify"
-    assert f"{step}_payment" not in [row.what for row in project_tasks.waiting_for(works.as_(who))]
+    assert f"{step}_payment" not in [row.what for row in list_project_tasks(works.as_(who))]
     assert not pages.offers(who, "/payments/4")
     assert ("另行登记一位" in pages.letters("admin")) is (who == "finance")
     assert f"/payments/4/{step}" not in pages.opens(who, "/payments/4").html
@@ -185,7 +185,7 @@ def test_task_query_count_does_not_grow_with_repairs(works: Works, pages: Projec
         worker = works.as_("worker1")
         db.session.expire_all()
         with record_statements() as statements:
-            assert [row.what for row in project_tasks.waiting_for(worker)].count("verify_payment") == rows
+            assert [row.what for row in list_project_tasks(worker)].count("verify_payment") == rows
         return len(statements)
 
     start_third_party_repair(pages)

@@ -8,7 +8,6 @@ import pytest
 
 from builders.problem_reports import Neighbourhood
 from micro_projects.community.inbox.models import Notification
-from micro_projects.compat.legacy.neighbourhood_tasks import list_tasks
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.neighbourhood.problem_reports import actions, clusters, joint_handling_actions
@@ -17,6 +16,7 @@ from micro_projects.neighbourhood.service_requests import handler_actions, queri
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.web.transactions import begin_write
 from support import integrity_checks
+from support.task_lists import list_package_tasks
 
 pytestmark = [pytest.mark.founded, pytest.mark.fast]
 
@@ -61,8 +61,12 @@ def test_grid_worker_handles_only_grid_level_reports_in_own_grid(here: Neighbour
     mine, other = here.trouble("垃圾没人收"), here.trouble("垃圾没人收", "resident06", grid="FT-LH-G2")
     assert (mine.office, other.office) == ("grid", "worker")  # nobody is there for the second grid alone
     above = here.trouble("太吵")
-    assert [item.args["code"] for item in list_tasks(here.as_("resident40"), here.now)] == [mine.code]
-    assert mine.code not in [item.args["code"] for item in list_tasks(here.as_("worker1"), here.now)]
+    assert [
+        item.args["code"] for item in list_package_tasks("neighbourhood", here.as_("resident40"), here.now)
+    ] == [mine.code]
+    assert mine.code not in [
+        item.args["code"] for item in list_package_tasks("neighbourhood", here.as_("worker1"), here.now)
+    ]
     for report in (other, above):
         with refused("matter_not_yours" if report is above else "not_allowed"), begin_write() as now:
             handler_actions.answer(here.as_("resident40"), report, "好了", now)
@@ -115,14 +119,18 @@ def test_joint_duty_report_involves_assisting_office(here: Neighbourhood) -> Non
     report = here.trouble("井盖没了")
     assert history_actions(report) == ["report", "invite"]
     assert was_notified(here, "officer", "请您协办")
-    assert report.code in [item.args["code"] for item in list_tasks(here.as_("officer"), here.now)]
+    assert report.code in [
+        item.args["code"] for item in list_package_tasks("neighbourhood", here.as_("officer"), here.now)
+    ]
     with refused("matter_invited"), begin_write() as now:
         joint_handling_actions.ask_help(here.as_("worker1"), report, "officer", now)
     with refused("matter_not_invited"), begin_write() as now:
         joint_handling_actions.report_assistance(here.as_("district"), report, "看过了", now)
     with begin_write() as now:
         joint_handling_actions.report_assistance(here.as_("officer"), report, "新井盖送到了", now)
-    assert report.code not in [item.args["code"] for item in list_tasks(here.as_("officer"), here.now)]
+    assert report.code not in [
+        item.args["code"] for item in list_package_tasks("neighbourhood", here.as_("officer"), here.now)
+    ]
     assert here.answer(here.read(report), "worker1").state == "answered"
 
 

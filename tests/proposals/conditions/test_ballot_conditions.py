@@ -17,7 +17,6 @@ from builders.proposals import TEXT, Story
 from micro_projects.community.files import queries as file_queries
 from micro_projects.community.files import storage
 from micro_projects.community.files.models import File
-from micro_projects.compat.legacy.decision_tasks import list_proposal_tasks
 from micro_projects.deliberation.discussion.amendments import actions as amendment_actions
 from micro_projects.demo.pictures import picture
 from micro_projects.demo.visitor import Page
@@ -37,6 +36,7 @@ from micro_projects.proposals.proposal.transitions import transition_proposal
 from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
+from support.task_lists import list_package_tasks
 
 pytestmark = [pytest.mark.integration, pytest.mark.founded]
 
@@ -224,15 +224,19 @@ def test_tasks_and_deliberation_notice_list_missing_conditions(story: Story) -> 
     deadline = condition_queries.freeze_by(story.cycle)
     assert deadline is not None
     for who in ("officer", "worker1"):
-        items = [i for i in list_proposal_tasks(story.as_(who), story.now) if i.what == next_steps.CONDITIONS]
+        items = [
+            i
+            for i in list_package_tasks("proposals", story.as_(who), story.now)
+            if i.what == next_steps.CONDITIONS
+        ]
         assert [i.deadline for i in items] == [deadline]
         assert items[0].facts["lacking"] == "风险评估、场地产权方书面同意、后续维护承诺"
-    [own] = list_proposal_tasks(story.as_("resident01"), story.now)
+    [own] = list_package_tasks("proposals", story.as_("resident01"), story.now)
     assert (own.what, own.deadline) == (next_steps.CONSENT, deadline)
     with begin_write() as now:
         conditions.meet(story.as_("officer"), proposal, now)
-    assert list_proposal_tasks(story.as_("officer"), story.now) == []
-    assert list_proposal_tasks(story.as_("resident01"), story.now) == []
+    assert list_package_tasks("proposals", story.as_("officer"), story.now) == []
+    assert list_package_tasks("proposals", story.as_("resident01"), story.now) == []
 
 
 def test_condition_pages_record_withdraw_and_show_commitments(story: Story, client: Client) -> None:

@@ -12,7 +12,6 @@ from builders.visitors import Visits
 from micro_projects.community.audit_trail import hookspecs as audit_trail_hookspecs
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.places import queries as place_queries
-from micro_projects.compat.legacy.decision_tasks import list_proposal_tasks
 from micro_projects.cycles import hookspecs as cycle_hookspecs
 from micro_projects.disclosure.extensions import uptime_actions
 from micro_projects.disclosure.log import queries as log_queries
@@ -28,7 +27,7 @@ from micro_projects.server.scheduler import tick
 from micro_projects.web.formatting import moment
 from micro_projects.web.transactions import begin_write
 from support.client import Client
-from support.task_lists import find_task_lines
+from support.task_lists import find_task_lines, list_package_tasks
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -41,10 +40,10 @@ def overdue_codes() -> list[str | None]:
 def test_undecided_appeal_reminds_council_and_is_disclosed_as_overdue(story: Story, client: Client) -> None:
     proposal = story.screened(passed=False)
     author = story.as_("resident01")
-    assert [i.what for i in list_proposal_tasks(author, story.now)] == [next_steps.APPEAL]
+    assert [i.what for i in list_package_tasks("proposals", author, story.now)] == [next_steps.APPEAL]
     with begin_write() as now:
         screening_actions.appeal(author, proposal, "物业合同里没有这一项。", now)
-    assert list_proposal_tasks(author, story.now) == []  # there is one appeal only
+    assert list_package_tasks("proposals", author, story.now) == []  # there is one appeal only
     assert "提案人已申诉" in client.get(f"/proposals/{proposal.code}").text
     until = queries.appeal_until(proposal)
     assert until == place_queries.due_after(story.now, story.cycle.pack.appeal_council_days)
@@ -90,7 +89,7 @@ def test_decided_appeal_never_becomes_overdue(story: Story) -> None:
         )
     story.pass_days(40)
     assert overdue_codes() == []
-    assert list_proposal_tasks(story.as_("moderator"), story.now) == []
+    assert list_package_tasks("proposals", story.as_("moderator"), story.now) == []
 
 
 def test_only_scheduler_can_remind_or_mark_appeal_overdue(story: Story) -> None:

@@ -7,7 +7,6 @@ from contextlib import closing
 import pytest
 
 from micro_projects.community.places import queries as place_queries
-from micro_projects.compat.legacy import supervision
 from micro_projects.execution.bank import queries as bank_queries
 from micro_projects.execution.bank import step_queries
 from micro_projects.extensions import db
@@ -15,6 +14,7 @@ from micro_projects.supervision.audits.flags import catalogue, money_queries
 from micro_projects.supervision.audits.flags import queries as flag_queries
 from micro_projects.web.context import now
 from support.code import ROOT
+from support.leads import load_projects, load_rulesets
 
 pytestmark = [pytest.mark.played, pytest.mark.usefixtures("inside")]
 OWN, NEIGHBOUR = "QH/FT/FT-LH/", "QH/FT/FT-XM/"
@@ -78,9 +78,9 @@ def test_finance_query_cost_is_independent_of_other_areas_history(live_on):
 
 
 def test_flag_query_cost_is_independent_of_other_areas_history(live_on):
-    rulesets = supervision.packs([OWN])
+    rulesets = load_rulesets([OWN])
     asked = {
-        "projects": lambda: supervision.projects([NEIGHBOUR], rulesets),
+        "projects": lambda: load_projects([NEIGHBOUR], rulesets),
         "near the cap": lambda: flag_queries.near_cap([NEIGHBOUR], rulesets),
         "notices": lambda: flag_queries.list_notice_postings([NEIGHBOUR]),
         "money": lambda: money_queries.load_financial_rows([NEIGHBOUR], now()),
@@ -96,7 +96,7 @@ def test_flag_data_of_only_active_community_equals_district_data(live_on):
 
     def read(path: str) -> list[object]:
         rows = (
-            supervision.projects([path], {}),
+            load_projects([path], {}),
             *money_queries.load_financial_rows([path], now()),
             flag_queries.list_notice_postings([path]),
         )

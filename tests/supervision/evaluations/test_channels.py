@@ -18,7 +18,6 @@ from micro_projects.community.people.data_retention.actions import close_account
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll.actions import remove_from_roll
 from micro_projects.community.places import queries as place_queries
-from micro_projects.compat.legacy.supervision_tasks import list_evaluation_tasks
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -27,6 +26,7 @@ from micro_projects.supervision.evaluations import answer_actions, queries, rule
 from micro_projects.supervision.evaluations.answer_actions import Answers
 from micro_projects.web.transactions import begin_write
 from support.concurrency import run_concurrently
+from support.task_lists import list_package_tasks
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 YES = Answers(solved=True, satisfaction=5)
@@ -176,12 +176,12 @@ def test_reenrolled_resident_stays_in_sample_and_answers_once(works: Works) -> N
     assert_refused(rules.ANSWERED.code, answer_actions.answer, first, works.project, YES)
     course = queries.list_rounds(works.project.id)[0]
     assert queries.get_resident_status(course, first.id, first.rolls[0].entry_id)[1:] == (True, True)
-    assert [len(list_evaluation_tasks(who, works.now)) for who in (first, second)] == [0, 1]
+    assert [len(list_package_tasks("evaluations", who, works.now)) for who in (first, second)] == [0, 1]
     with begin_write() as now:
         answer_actions.answer(second, works.project, YES, now)
     assert course.evaluation is not None
     assert queries.load_tallies(course.evaluation.id) == {True: rules.Tally(2, 2, 10), False: rules.Tally()}
-    assert list_evaluation_tasks(second, works.now) == []
+    assert list_package_tasks("evaluations", second, works.now) == []
 
 
 def test_resident_removed_from_roll_gets_no_evaluation_task_or_call(works: Works) -> None:
@@ -193,7 +193,7 @@ def test_resident_removed_from_roll_gets_no_evaluation_task_or_call(works: Works
         enrol(works.as_("neighbour01").rolls[0].place_id, None, who.id, "1栋101", now)
         moved = people_queries.actor(who.id, now)
     assert moved is not None
-    assert list_evaluation_tasks(moved, works.now) == []
+    assert list_package_tasks("evaluations", moved, works.now) == []
     evaluation = queries.newest(works.project.id)
     assert evaluation is not None
     assert [line.person_id for line in queries.list_pending_invitees(evaluation.id)] == [
@@ -208,7 +208,7 @@ def test_worker_linked_to_contractor_cannot_record_answers(works: Works) -> None
     works.pass_days(8)
     visits, at = Visits(works.app, works.clock), f"/projects/{works.code}/evaluation"
     for login, helps in (("worker1", True), ("worker2", False)):
-        assert bool(list_evaluation_tasks(works.as_(login), works.now)) is helps
+        assert bool(list_package_tasks("evaluations", works.as_(login), works.now)) is helps
         assert (f"{at}/asked" in visits.opens(login, at).html) is helps
         visits.sees(login, f"{at}/enter", 200 if helps else 403)
     worker, slip = (

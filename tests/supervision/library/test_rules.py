@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from micro_projects.compat.legacy.deliberation import read_items
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.library import rules
 from micro_projects.supervision.library.rules import PastPrice
+from support.lookups import read_items
 
 
 def past(title: str, yuan: int, quantity: int | None = None, unit: str = "张") -> PastPrice:

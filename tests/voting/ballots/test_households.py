@@ -13,7 +13,6 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import actions as roll_actions
 from micro_projects.community.people.roll import resident_actions
 from micro_projects.community.places import queries as place_queries
-from micro_projects.compat.legacy.decision_tasks import list_voting_tasks
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import Refused
@@ -33,6 +32,7 @@ from micro_projects.voting.rounds.models import RollMark, SealedBallot
 from micro_projects.web.transactions import begin_write
 from support import papers
 from support.client import Client
+from support.task_lists import list_package_tasks
 from support.voting import VotingScenario
 
 pytestmark = pytest.mark.integration
@@ -92,7 +92,7 @@ def test_household_members_share_one_ballot_across_channels(voting: VotingScenar
     first, other = voting.codes
     assert voting.round.roll_size == 150
     voting.cast("resident01", first)
-    assert list_voting_tasks(voting.actor("resident02"), voting.clock.now()) == []
+    assert list_package_tasks("voting", voting.actor("resident02"), voting.clock.now()) == []
     voting.cast("resident02", other)
     assert turnout(voting) == {"web": 1}
     by_letter(voting, "resident01", first)

@@ -7,7 +7,6 @@ from datetime import timedelta
 
 from voting.booths.test_booths import HOURS, cast, check_in, enter_code, open_booth
 
-from micro_projects.compat.legacy.decision_tasks import list_channel_tasks
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.voting import channel_steps
 from micro_projects.voting.booths import actions as booth_actions
@@ -17,6 +16,7 @@ from micro_projects.web.formatting import last_minute
 from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.papers import entry_of
+from support.task_lists import list_package_tasks
 from support.voting import VotingScenario
 
 
@@ -43,11 +43,13 @@ def test_cancelled_booth_is_disclosed_and_announce_task_returns(
     worker, starts = voting.actor("worker1"), voting.clock.now() + timedelta(days=2)
     with begin_write() as now:
         shift = booth_actions.open_shift(worker, voting.round, "北门", starts, starts + HOURS, now)
-    assert channel_steps.ANNOUNCE not in [item.what for item in list_channel_tasks(worker, now)]
+    assert channel_steps.ANNOUNCE not in [
+        item.what for item in list_package_tasks("voting.week", worker, now)
+    ]
     close(voting, shift)
     page = client.get("/log/QH/entries").text
     assert ("取消，不再开放" in page, "提前关闭，开到" in page) == (True, False)
-    assert channel_steps.ANNOUNCE in [item.what for item in list_channel_tasks(worker, now)]
+    assert channel_steps.ANNOUNCE in [item.what for item in list_package_tasks("voting.week", worker, now)]
 
 
 def test_cancelled_booth_is_logged_with_zero_duration(voting: VotingScenario) -> None:

@@ -11,7 +11,7 @@ import click
 import pytest
 from click.testing import CliRunner, Result
 
-from micro_projects.compat.legacy.counting import tally
+from micro_projects.voting.counting.file_count import as_json, count_file
 from micro_projects.voting.counting.tally import TRANSLATE, tally_command
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -33,6 +33,10 @@ voter_id;vote
 4;c
 5;c
 """
+
+
+def tally(path, rule=None, ties=None, budget=None):
+    return as_json(count_file(path.read_bytes(), rule, ties, budget))
 
 
 @pytest.fixture

@@ -10,7 +10,6 @@ from typing import Any
 import openpyxl
 import pytest
 
-from micro_projects.compat.legacy import voting
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.double_entry import actions as double_entry_actions
@@ -29,6 +28,11 @@ from support.work_counter import line_budget
 pytestmark = pytest.mark.integration
 
 
+def read_rows(data):
+    found = double_entry_table.table(data)
+    return found.rows, found.faults
+
+
 def xlsx(*rows: tuple[Any, ...]) -> bytes:
     book = openpyxl.Workbook()
     for row in rows:
@@ -40,7 +44,7 @@ def xlsx(*rows: tuple[Any, ...]) -> bytes:
 
 def refusal_code(data: bytes) -> str:
     with pytest.raises(Refused) as no:
-        voting.rows(data)
+        read_rows(data)
     return no.value.refusal.code
 
 
@@ -57,7 +61,7 @@ def repacked(data: bytes, **members: bytes) -> bytes:
 
 
 def test_upload_accepts_text_and_integers_and_rejects_other_cell_types() -> None:
-    rows, faults = voting.rows(
+    rows, faults = read_rows(
         xlsx(
             ("票号", "选择"),
             (12345678, 3),
@@ -74,8 +78,8 @@ def test_upload_accepts_text_and_integers_and_rejects_other_cell_types() -> None
         (3, "1234 5678", "3 7"),
     ]
     assert [fault.line for fault in faults] == [5, 6, 7, 8]
-    assert "公式" in voting.rows(xlsx(("票号", "选择"), ("12345678", "=1+1")))[1][0].why
-    rows, faults = voting.rows("票号,选择\n12345678,3 7\n12345678,=1+1\n".encode("gb18030"))
+    assert "公式" in read_rows(xlsx(("票号", "选择"), ("12345678", "=1+1")))[1][0].why
+    rows, faults = read_rows("票号,选择\n12345678,3 7\n12345678,=1+1\n".encode("gb18030"))
     assert ([row.line for row in rows], [fault.line for fault in faults]) == ([2], [3])
 
 
@@ -95,9 +99,9 @@ def test_hostile_files_are_refused_in_bounded_memory() -> None:
         b"<xf/>" * 200_000 + b"</cellXfs></styleSheet>"
     )  # a file of 6 KB that some readers take five seconds for
     styled = repacked(good, **{"xl/styles.xml": styles})
-    assert len(voting.rows(styled)[0]) == 1
+    assert len(read_rows(styled)[0]) == 1
     with line_budget(100_000):
-        voting.rows(styled)
+        read_rows(styled)
     assert refusal_code(b"PK\x03\x04 and then nothing") == "not_a_table"
     assert refusal_code(b"\x00" * 100) == "not_csv"
     assert refusal_code(b"x" * (double_entry_table.LARGEST + 1)) == "table_too_big"

@@ -11,7 +11,6 @@ from sqlalchemy.exc import DatabaseError
 
 from builders import outages
 from micro_projects.community.inbox.models import Notification
-from micro_projects.compat.legacy.decision_tasks import list_reconciliation_tasks
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
@@ -23,6 +22,7 @@ from micro_projects.voting.reconciliation import queries as reconciliation_queri
 from micro_projects.voting.rounds import queries
 from micro_projects.web.transactions import begin_write
 from support import papers
+from support.task_lists import list_package_tasks
 from support.voting import VotingScenario
 
 pytestmark = pytest.mark.integration
@@ -88,9 +88,9 @@ def test_harmless_difference_blocks_count_until_explained(voting: VotingScenario
     assert (round_.state, round_.opened_at) == ("entering", None)
     difference = disclosed(voting, "round.difference")[0]
     assert (difference["short"], difference["over"]) == (1, 0)
-    tasks = list_reconciliation_tasks(voting.actor("worker1"), round_.state_since)
+    tasks = list_package_tasks("voting.reconcile", voting.actor("worker1"), round_.state_since)
     assert [item.endpoint for item in tasks] == ["voting.reconciliation"]
-    assert list_reconciliation_tasks(voting.actor("resident01"), round_.state_since) == []
+    assert list_package_tasks("voting.reconcile", voting.actor("resident01"), round_.state_since) == []
     voting.pass_days(1)
     assert voting.round.state == "entering"
     db.session.execute(text("INSERT INTO round_account SELECT id, 'paper', 4, 3 FROM round"))

@@ -5,10 +5,10 @@ from __future__ import annotations
 import pytest
 
 from builders.objections import Objecting
-from micro_projects.compat.legacy import proposals as legacy_proposals
 from micro_projects.disclosure.log.queries import entries_of
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposal_queries
+from micro_projects.proposals.proposal.outstanding_queries import load_outstanding
 from support import voids
 from support.plain_sql import assert_sql_rejected
 from support.voting import VotingScenario
@@ -45,7 +45,7 @@ def overdue(story: VotingScenario, code: str) -> tuple[int, int]:
     """How often that was disclosed, and whether the home page says it."""
     proposal = proposal_queries.by_code(code)
     times = sum(entry.kind == "proposal.overdue" for entry in entries_of(proposal.ref))
-    return times, len(legacy_proposals.overdue_approvals(proposal.path, story.clock.now()))
+    return times, len(load_outstanding(proposal.path, story.clock.now()).approvals)
 
 
 def test_void_rounds_notice_neither_permits_approval_nor_starts_its_deadline(year: VotingScenario) -> None:

@@ -10,7 +10,6 @@ from random import Random
 import pytest
 from werkzeug.test import TestResponse
 
-from micro_projects.compat.legacy.voting import import_round
 from micro_projects.voting.counting import count, explain
 from micro_projects.voting.decryption import explanation_json
 from micro_projects.voting.decryption import queries as decryption_queries
@@ -20,7 +19,7 @@ from micro_projects.web.transactions import begin_write
 from support import voids
 from support.client import Client
 from support.statements import record_statements
-from support.voting import VotingScenario
+from support.voting import VotingScenario, import_round
 from support.work_counter import count_calls
 
 pytestmark = pytest.mark.integration
@@ -51,8 +50,7 @@ def import_test_round(
     head = HEAD.format(rule=rule, budget=budget, projects=projects.count("\n"), ballots=len(ballots))
     votes = "".join(f"{n};{ballot}\n" for n, ballot in enumerate(ballots))
     path.write_text(f"{head}{projects}VOTES\nvoter_id;vote\n{votes}")
-    with begin_write() as now:
-        return import_round(path, "FT-LH", story.actor("admin"), now).code
+    return import_round(path, story.actor("admin"))
 
 
 def text(answer: TestResponse, status: int = 200) -> str:

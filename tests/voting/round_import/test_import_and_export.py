@@ -13,7 +13,6 @@ from flask.testing import FlaskClient
 from pabulib.checker import Checker
 
 from micro_projects.community.places import queries as place_queries
-from micro_projects.compat.legacy.voting import import_round
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting import commands
 from micro_projects.voting.counting import Rule, Ties, count
@@ -27,9 +26,8 @@ from micro_projects.voting.results import files as result_files
 from micro_projects.voting.round_import import actions, batches
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web.transactions import begin_write
 from support.published_rounds import PUBLISHED, needs_published_rounds
-from support.voting import VotingScenario
+from support.voting import VotingScenario, import_round
 
 pytestmark = pytest.mark.integration
 
@@ -53,9 +51,7 @@ voter_id;vote
 
 
 def import_file(story: VotingScenario, path: Path) -> str:
-    by = story.actor("admin")
-    with begin_write() as now:
-        return import_round(path, "FT-LH", by, now).code
+    return import_round(path, story.actor("admin"))
 
 
 @needs_published_rounds
@@ -168,8 +164,8 @@ def test_invalid_round_json_is_refused_with_line_number(
     assert was in text
     path = tmp_path / "round.json"
     path.write_text(text.replace(was, became))
-    with pytest.raises(Refused) as no, begin_write() as now:
-        import_round(path, "FT-LH", story.actor("admin"), now)
+    with pytest.raises(Refused) as no:
+        import_round(path, story.actor("admin"))
     assert no.value.refusal.code == refused
     assert refused == "not_our_terms" or no.value.facts["line"] > 1
 
@@ -249,15 +245,17 @@ def test_refused_import_stores_nothing(story: VotingScenario, tmp_path: Path) ->
         "META\nkey;value\nbudget;100.005\nvote_type;approval\nPROJECTS\nproject_id;cost\na;10\nVOTES\nvoter_id;vote\n1;a\n"
     )
     by = story.actor("admin")
-    with pytest.raises(Refused) as refused, begin_write() as now:
-        import_round(bad, "FT-LH", by, now)
+    with pytest.raises(Refused) as refused:
+        import_round(bad, by)
     assert refused.value.refusal.code == "fraction_of_fen"
     assert not queries.imported(story.founded.community)
-    with pytest.raises(Refused) as refused, begin_write() as now:
-        import_round(tmp_path / "none.pb", "FT-LH", by, now)
+    with pytest.raises(Refused) as refused:
+        import_round(tmp_path / "none.pb", by)
     assert refused.value.refusal.code == "cannot_read"
-    with pytest.raises(Refused) as refused, begin_write() as now:
-        import_round(bad, "FT-LH", story.actor("resident01"), now)
+    good = tmp_path / "good.pb"
+    good.write_text(SMALL)
+    with pytest.raises(Refused) as refused:
+        import_round(good, story.actor("resident01"))
     assert refused.value.refusal.code == "not_allowed"
 
 

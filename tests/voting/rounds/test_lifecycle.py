@@ -15,7 +15,6 @@ from builders.conditions import give_opinions
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.audit_trail import hookspecs as audit_trail_hookspecs
 from micro_projects.community.inbox.models import Notification
-from micro_projects.compat.legacy.decision_tasks import list_voting_tasks
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log import random_draws
@@ -38,7 +37,7 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.web.formatting import last_minute, moment
 from micro_projects.web.i18n.messages import format_message
 from micro_projects.web.transactions import begin_write
-from support.task_lists import find_task_lines
+from support.task_lists import find_task_lines, list_package_tasks
 from support.voting import CONDITIONS, VotingScenario
 
 pytestmark = pytest.mark.integration
@@ -489,11 +488,13 @@ def test_round_steps_are_disclosed_in_order(voting: VotingScenario) -> None:
 
 def test_task_list_shows_vote_until_cast_and_result_after_count(voting: VotingScenario) -> None:
     now = voting.clock.now()
-    assert [i.endpoint for i in list_voting_tasks(voting.actor("resident01"), now)] == ["voting.vote"]
+    assert [i.endpoint for i in list_package_tasks("voting", voting.actor("resident01"), now)] == [
+        "voting.vote"
+    ]
     voting.cast("resident01", voting.codes[0])
-    assert list_voting_tasks(voting.actor("resident01"), now) == []
+    assert list_package_tasks("voting", voting.actor("resident01"), now) == []
     voting.cast_many([[voting.codes[0]]] * 16, first=2)
-    assert list_voting_tasks(voting.actor("moderator"), now) == []
+    assert list_package_tasks("voting", voting.actor("moderator"), now) == []
     voting.close()
     (task,) = find_task_lines(voting.actor("moderator"), voting.clock.now(), "确认第1轮居民投票的结果")
     assert task["step"] == "session.convene"

@@ -11,7 +11,7 @@ from sqlalchemy.exc import DBAPIError
 from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.inbox.rules import DEADLINE
-from micro_projects.compat.legacy import voting
+from micro_projects.community.people.models import RollEntry
 from micro_projects.disclosure.log import random_draws
 from micro_projects.disclosure.log.models import ContentPart, LogEntry, RandomDraw
 from micro_projects.extensions import db
@@ -31,6 +31,10 @@ from support.terms import takes_office
 from support.voting import VotingScenario
 
 pytestmark = pytest.mark.integration
+
+
+def list_drawn_people(sample):
+    return [db.session.get_one(RollEntry, row.entry_id).person_id for row in sample_queries.asked(sample.id)]
 
 
 @pytest.fixture
@@ -92,9 +96,7 @@ def test_voter_lookup_handles_ninety_thousand_ids(voting: VotingScenario) -> Non
 
 def test_sampled_voter_answers_once_and_only_totals_are_published(closed: VotingScenario) -> None:
     sample = draw_sample(closed, 4)
-    people = list(
-        voting.samples_person_of([row.entry_id for row in sample_queries.asked(sample.id)]).values()
-    )
+    people = list_drawn_people(sample)
     logins = {closed.actor(f"resident{n:02d}").id: f"resident{n:02d}" for n in range(1, 24)}
     first, second = logins[people[0]], logins[people[1]]
     outside = next(login for person, login in logins.items() if person not in people)
@@ -208,8 +210,7 @@ def test_sample_totals_are_public_and_sampled_voters_visible_only_to_auditor(
     sign_in("moderator")
     assert client.get(f"{address}/1").status_code == 403
     assert "暂无需要您回答的问题" in client.get(f"/rounds/{closed.round.code}/asked").get_data(as_text=True)
-    drawn_ = {row.entry_id for row in sample_queries.asked(sample.id)}
-    person = next(iter(voting.samples_person_of(list(drawn_)).values()))
+    person = list_drawn_people(sample)[0]
     login = next(f"resident{n:02d}" for n in range(1, 24) if closed.actor(f"resident{n:02d}").id == person)
     sign_in(login)
     assert client.get(f"/rounds/{closed.round.code}/asked").status_code == 200

@@ -16,7 +16,6 @@ from micro_projects.community.next_steps.substitutes.actions import name_substit
 from micro_projects.community.next_steps.substitutes.queries import Purpose
 from micro_projects.community.people.actions import give_role
 from micro_projects.community.people.leave import actions as leave_actions
-from micro_projects.compat.legacy.decision_tasks import list_trustee_tasks
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
@@ -34,6 +33,7 @@ from micro_projects.voting.trustees.models import KeyShare
 from micro_projects.web.formatting import last_minute
 from micro_projects.web.transactions import begin_write
 from support.papers import entry_of, handed_in, leave_office
+from support.task_lists import list_package_tasks
 from support.trustees import LOGINS, collect_share, confirm, freeze_with_trustees, open_with_shares
 from support.voting import VotingScenario
 
@@ -315,7 +315,10 @@ def test_third_trustee_has_no_task_once_two_shares_are_returned(
         give_back(kept, seat, as_mnemonic(shares[seat]))
         page = sees("moderator", f"/rounds/{kept.round.code}/key")
         asked.append(
-            ("请交回您保管的份额" in page, len(list_trustee_tasks(kept.actor("moderator"), kept.clock.now())))
+            (
+                "请交回您保管的份额" in page,
+                len(list_package_tasks("voting.keepers", kept.actor("moderator"), kept.clock.now())),
+            )
         )
     assert asked == [(True, 1), (False, 0)]
 
@@ -463,7 +466,7 @@ def test_unconfirmed_share_passes_to_successor_in_role(kept: VotingScenario, see
     share = collect_share(kept, "affairs", "resident30")
     appoint("affairs", "auditor")  # who has seen one share is shown no second
     assert "显示我的份额" not in sees("affairs", key)
-    assert list_trustee_tasks(kept.actor("affairs"), kept.clock.now()) == []
+    assert list_package_tasks("voting.keepers", kept.actor("affairs"), kept.clock.now()) == []
     with refused("one_share"):
         collect_share(kept, "auditor", "affairs")
     confirm(kept, "affairs", share, "resident30")

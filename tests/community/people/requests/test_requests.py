@@ -9,15 +9,11 @@ import pytest
 
 from builders import counter
 from micro_projects.community.people import actions, queries
-from micro_projects.community.people.identity import Newcomer
 from micro_projects.community.people.models import Account
-from micro_projects.community.people.requests import actions as request_actions
 from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.places import queries as place_queries
-from micro_projects.compat.legacy import community
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.refusal import Refused
 from micro_projects.server.scheduler import tick
 from micro_projects.supervision.audits.flags.queries import same_origin
 from micro_projects.web.transactions import begin_write
@@ -89,13 +85,6 @@ def test_a_relative_cannot_reset_the_password(client, app, resident):
     assert relative.post("/activate/password", data={"password": OWN + "了"}).status_code != 303
     assert sign_in(relative, "zaice", OWN + "了").status_code != 303
     assert client.get("/desk").status_code == 200
-
-
-def test_the_former_entry_points_set_no_password(client, app, resident):
-    assert client.get("/register/password").location == "/register"
-    with app.app_context(), pytest.raises(Refused) as refused, begin_write() as at:
-        community.get_in(request_actions.VISITOR, resident, Newcomer(**IDENTITY), "zaice", "a hash", "", at)
-    assert refused.value.refusal.code == "identity_proof_needed"
 
 
 @pytest.mark.each_database

@@ -15,7 +15,6 @@ from builders.page_navigation import Person
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places import queries as place_queries
-from micro_projects.compat.legacy.decision_tasks import list_council_tasks
 from micro_projects.deliberation.council import integrity, next_steps, notifications
 from micro_projects.deliberation.council.committee import actions as committee_actions
 from micro_projects.deliberation.council.committee import queries as committee_queries
@@ -34,6 +33,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
+from support.task_lists import list_package_tasks
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 LIMIT = Money(50_000_00)
@@ -286,7 +286,9 @@ def test_committee_session_task_is_shown_only_to_its_members(
     set_up(council, waiting, may=("free",))
     council.convene("楼道", committee=True)
     council.begin()
-    task_lists = [[item.what for item in list_council_tasks(council.member(n), council.now)] for n in (7, 8)]
+    task_lists = [
+        [item.what for item in list_package_tasks("council", council.member(n), council.now)] for n in (7, 8)
+    ]
     assert [next_steps.ATTEND in items for items in task_lists] == [True, False]
 
 

@@ -13,7 +13,6 @@ from sqlalchemy import delete, event, select, text, update
 
 from builders.council import Council, FakeAgendaSource
 from micro_projects.community.audit_trail.models import AuditEntry
-from micro_projects.compat.legacy import deliberation
 from micro_projects.deliberation.council.live import change_signal, state_cache, state_updates
 from micro_projects.deliberation.council.live import integrity as live_integrity
 from micro_projects.deliberation.council.live.models import SessionLive
@@ -224,7 +223,7 @@ def test_change_is_signalled_only_after_commit(council: Council, waiting: FakeAg
     def twice() -> None:
         with begin_write() as now:
             for _ in range(2):
-                deliberation.check_in(council.moderator, council.session, council.member(1).id, "phone", now)
+                actions.check_in_all(council.moderator, council.session, [council.member(1).id], "phone", now)
 
     with pytest.raises(Refused, match="already_here"):
         twice()

@@ -18,7 +18,6 @@ from builders.projects import Works, credit
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import map_queries
-from micro_projects.compat.legacy.decision_tasks import list_council_tasks
 from micro_projects.deliberation.council.recusals import actions as recusal_actions
 from micro_projects.deliberation.council.recusals import interest_actions
 from micro_projects.deliberation.council.recusals import queries as recusal_queries
@@ -32,6 +31,7 @@ from micro_projects.proposals.locations.rules import Location as Where
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.web.transactions import begin_write
 from support.client import read_refusal
+from support.task_lists import list_package_tasks
 
 pytestmark = pytest.mark.founded
 CREDIT_CODE = credit(1)
@@ -154,7 +154,10 @@ def test_recusal_challenge_is_validated_queued_and_decided(
         run_action(challenge, council.as_("resident01"), *args, target, "又一次")
     second = run_action(challenge, council.member(4), *args, target, "也这样看")
     third = run_action(challenge, council.as_("resident01"), *args, council.member(6).id, "他的亲戚施工")
-    assert any(i.endpoint == "council.recusals" for i in list_council_tasks(council.member(2), council.now))
+    assert any(
+        i.endpoint == "council.recusals"
+        for i in list_package_tasks("council", council.member(2), council.now)
+    )
     put = recusal_queries.open_challenges(council.item().id)
     assert [(c.id, c.person_id) for c in put] == [(first.id, target), (third.id, council.member(6).id)]
     with begin_write() as now:

@@ -14,8 +14,6 @@ from builders.council import Council
 from builders.visitors import Visits
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.people.models import RoleHolding, RollEntry
-from micro_projects.compat.legacy import deliberation
-from micro_projects.compat.legacy.decision_tasks import list_seat_tasks
 from micro_projects.deliberation.council.recusals import interest_actions, interest_queries
 from micro_projects.deliberation.council.seats import actions as seat_actions
 from micro_projects.deliberation.council.seats import election_actions, member_actions
@@ -28,7 +26,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
-from support.task_lists import find_task_lines
+from support.task_lists import find_task_lines, list_package_tasks
 from support.terms import takes_office
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -135,7 +133,7 @@ def test_a_member_resigns_and_the_seat_is_filled_by_a_by_election(council: Counc
     assert run_action(count, council.as_("worker1"), place, row, 100, 40, {1: 25, 2: 15}, "")
     with refused("not_allowed"):
         run_action(election_actions.certify, council.as_("worker1"), place, row)
-    assert [i.endpoint for i in list_seat_tasks(council.as_("affairs"), council.now)] == [
+    assert [i.endpoint for i in list_package_tasks("council_seats", council.as_("affairs"), council.now)] == [
         "council.council_seat"
     ]
     run_action(election_actions.certify, council.as_("affairs"), place, row)
@@ -188,7 +186,7 @@ def test_member_cannot_be_removed_unless_off_roll(council: Council) -> None:
     entry = db.session.query(RollEntry).filter_by(person_id=council.member(3).id).one()
     with begin_write() as now:
         db.session.get_one(RollEntry, entry.id).removed_at = now
-    proposed = [i.what for i in list_seat_tasks(council.as_("admin"), council.now)]
+    proposed = [i.what for i in list_package_tasks("council_seats", council.as_("admin"), council.now)]
     assert any("名册" in task for task in proposed)
     leave(council, 3, why="off_roll")
 
@@ -285,7 +283,7 @@ def test_interests_are_append_only_and_home_is_encrypted(council: Council) -> No
         run_action(interest_actions.end, council.member(2), place, row.id)
     run_action(interest_actions.end, by, place, row.id)
     assert kinds(council)[0] == "member.interests"
-    items = [i.what for i in list_seat_tasks(council.member(21), council.now)]
+    items = [i.what for i in list_package_tasks("council_seats", council.member(21), council.now)]
     assert any("利害关系" in task for task in items)
 
 
@@ -362,7 +360,7 @@ def test_member_can_leave_earlier_than_announced(council: Council, why: str, by_
     vacancy = seat_queries.open_vacancy(seat(council, 5).id)
     assert (vacancy and vacancy.since_on) == (None if by_election == "certified" else sooner)
     assert list(seat_integrity.vacancies()) == []
-    assert len(deliberation.vacancies_below([place.id])) == (by_election == "none")
+    assert len(seat_queries.vacancies_in([place.path])) == (by_election == "none")
     if by_election == "announced":
         with refused("by_election_runs"):
             announce(council, 5, "resident07")

@@ -10,11 +10,11 @@ from deliberation.council.seats.test_members import leave, run_action, today
 
 from builders.council import Council
 from builders.objections import Objecting
-from micro_projects.compat.legacy.decision_tasks import list_council_tasks
 from micro_projects.deliberation.council import integrity, next_steps
 from micro_projects.deliberation.council.apologies import actions as apology_actions
 from micro_projects.deliberation.council.seats import member_actions
 from micro_projects.deliberation.council.sessions import queries
+from support.task_lists import list_package_tasks
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -110,7 +110,7 @@ def test_departed_members_apology_does_not_affect_quorum(council: Council) -> No
         leave(council, n)
     council.clock.forward(timedelta(days=1))
     assert next_steps.TOO_FEW not in [
-        item.what for item in list_council_tasks(council.moderator, council.now)
+        item.what for item in list_package_tasks("council", council.moderator, council.now)
     ]
 
 

@@ -12,12 +12,10 @@ import pytest
 from sqlalchemy import func, select, text
 
 from builders.council import Council, FakeAgendaSource
-from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.audit_trail.integrity import transitions
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.people.leave.actions import record_leave
-from micro_projects.compat.legacy import deliberation
-from micro_projects.compat.legacy.decision_tasks import list_council_tasks
+from micro_projects.deliberation.council import hooks as council_hooks
 from micro_projects.deliberation.council.convening import actions as convening_actions
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.motions import actions as motion_actions
@@ -31,7 +29,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
 from support.scheduler_races import run_job_after_change
-from support.task_lists import find_task_lines
+from support.task_lists import find_task_lines, list_package_tasks
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -151,20 +149,20 @@ def test_proxy_attendance_is_refused(council: Council, waiting: FakeAgendaSource
     council.convene()
     council.begin()
     with refused("online_only"):
-        run_action(deliberation.check_in, council.member(1), council.session, council.member(2).id, "online")
+        run_action(actions.check_in_all, council.member(1), council.session, [council.member(2).id], "online")
     with refused("online_only"):
         run_action(
-            deliberation.check_in, council.member(1), council.session, council.member(1).id, "in_person"
+            actions.check_in_all, council.member(1), council.session, [council.member(1).id], "in_person"
         )
-    run_action(deliberation.check_in, council.member(1), council.session, council.member(1).id, "online")
+    run_action(actions.check_in_all, council.member(1), council.session, [council.member(1).id], "online")
     with refused("already_here"):
         council.come(1)
     with refused("no_such_member"):
         run_action(
-            deliberation.check_in,
+            actions.check_in_all,
             council.moderator,
             council.session,
-            council.as_("resident01").id,
+            [council.as_("resident01").id],
             "in_person",
         )
 
@@ -424,7 +422,7 @@ def test_other_motion_goes_to_subdistrict_when_too_few_can_vote(
     council.open_item()
     assert council.call() == "to_office"
     assert waiting.decided == []
-    (item,) = list_council_tasks(council.as_("officer"), council.now)
+    (item,) = list_package_tasks("council", council.as_("officer"), council.now)
     assert item.deadline is not None
     args = (council.session, council.motion(), True, "造价核实无误。")
     with refused("not_allowed"):
@@ -650,11 +648,10 @@ def test_returning_proposal_voids_its_council_vote(council: Council, waiting: Fa
     council.declare()
     proposal = SimpleNamespace(id=waiting.subject.id, ref=waiting.subject)
     with begin_write() as now:
-        audit_trail.write_audit_entry(council.as_("officer"), "proposal.return", waiting.subject, now)
-        deliberation.proposal_moved(proposal, "withdraw", now)
+        council_hooks.proposals_moved([proposal], "withdraw", council.as_("officer"), now)
     assert council.motion().state == "carried"
     with begin_write() as now:
-        deliberation.proposal_moved(proposal, "return", now)
+        council_hooks.proposals_moved([proposal], "return", council.as_("officer"), now)
     assert council.motion().state == "voided"
     assert not [f for f in transitions() if "motion" in f.what]
 
@@ -797,7 +794,9 @@ def test_fifth_of_members_petition_for_session_and_delay_is_disclosed(
     assert petition.state == "reached"
     with refused("no_requirement"):
         run_action(petition_actions.sign, council.member(6), petition)
-    assert any(i.endpoint == "council.convene" for i in list_council_tasks(council.moderator, council.now))
+    assert any(
+        i.endpoint == "council.convene" for i in list_package_tasks("council", council.moderator, council.now)
+    )
     council.pass_days(8)
     assert petition.overdue_at is not None
     kinds = [e.kind for e in log_queries.entries_below(place.path, 0, 5)]

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from micro_projects.compat.legacy import supervision
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.web.transactions import begin_write
 from support import papers
+from support.leads import count_channels
 from support.voting import VotingScenario
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -29,7 +29,7 @@ def test_paper_share_is_compared_only_for_rounds_with_web_and_paper(
     else:
         papers.handed_in(story, ["resident01"])
     round_ = story.close()
-    assert list(supervision.channels([round_.path])) == [round_.code] * compared
+    assert list(count_channels([round_.path])) == [round_.code] * compared
 
 
 def test_void_round_is_excluded_from_paper_share_comparison(inside, clock, founded) -> None:
@@ -40,4 +40,4 @@ def test_void_round_is_excluded_from_paper_share_comparison(inside, clock, found
     story.cast("resident01", *story.codes)
     with begin_write() as now:
         result_actions.void(story.actor("moderator"), story.round, "channel", now)
-    assert supervision.channels([story.round.path]) == {}
+    assert count_channels([story.round.path]) == {}

@@ -11,7 +11,6 @@ from builders.bank import Bank, Entry, csv_of
 from builders.proposals import TEXT
 from micro_projects.community.places import actions as place_actions
 from micro_projects.community.places import queries as place_queries
-from micro_projects.compat.legacy import supervision
 from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.procurement import award_actions
 from micro_projects.execution.project import queries as project_queries
@@ -19,8 +18,11 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import urgent_actions
 from micro_projects.supervision.audits.flags import catalogue, money_queries
+from micro_projects.supervision.audits.flags.catalogue import evaluate_flags
+from micro_projects.supervision.audits.flags.queries import find_late_postings, list_notice_postings
 from micro_projects.supervision.oversight.findings import queries as finding_queries
 from micro_projects.web.transactions import begin_write
+from support.leads import load_projects
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -77,7 +79,7 @@ def test_unmatched_debit_hasty_payment_and_bid_ring_are_flagged(bank: Bank) -> N
     ]
     fair = award_to_lowest(bank, contractor2=12_000, contractor3=13_700)
     bank.pass_days(8)
-    found = {flag.check.code: flag.rows for flag in supervision.found([bank.place.path], bank.now)}
+    found = {flag.check.code: flag.rows for flag in evaluate_flags([bank.place.path], bank.now).flags}
 
     (line,) = found["bank"]
     assert (line.amount, catalogue.subject(line)["kind"]) == (Money.yuan(-3_000), "cycle")
@@ -94,14 +96,14 @@ def test_finding_on_urgent_project_notice_attaches_to_cycle(works: SupervisionSc
     with begin_write() as now:
         officer, worker = works.as_("officer"), works.as_("worker1")
         urgent_actions.order(officer, worker.id, works.cycle, TEXT, now, matter=None)
-    late = supervision.late_postings([works.cycle.path], works.now + timedelta(days=7))
+    late, _ = find_late_postings(list_notice_postings([works.cycle.path]), works.now + timedelta(days=7))
     (row,) = (posting for posting in late if posting.notice.endswith("-E8"))
     assert finding_queries.get_subject(**catalogue.subject(row)).id == works.cycle.id
 
 
 def test_payment_approved_over_days_is_not_flagged_as_hasty(bank: Bank) -> None:
     pay_over_several_days(bank)
-    found = {flag.check.code: flag.rows for flag in supervision.found([bank.place.path], bank.now)}
+    found = {flag.check.code: flag.rows for flag in evaluate_flags([bank.place.path], bank.now).flags}
     assert found["hasty"] == []
 
 
@@ -113,7 +115,7 @@ def test_project_counts_as_compared_only_when_awarded_among_several_bids(bank: B
         award_to_lowest(bank, contractor2=9_000),
     )
     open_ = bank.born().procuring().quoted(contractor2=9_000, contractor3=9_900).code
-    compared = {project.code: project.compared for project in supervision.projects([bank.place.path], {})}
+    compared = {project.code: project.compared for project in load_projects([bank.place.path], {})}
     assert [compared[code] for code in (several, alone, open_)] == [True, False, False]
 
 
@@ -121,7 +123,7 @@ def test_project_counts_as_compared_only_when_awarded_among_several_bids(bank: B
 def test_same_named_communities_are_distinguished_by_code(bank: Bank) -> None:
     def area_names() -> set[str]:
         paths = [bank.place.path]
-        rows = [*supervision.projects(paths, {}), *money_queries.load_financial_rows(paths, bank.now).bids]
+        rows = [*load_projects(paths, {}), *money_queries.load_financial_rows(paths, bank.now).bids]
         return {row.place for row in rows}
 
     name = bank.place.name

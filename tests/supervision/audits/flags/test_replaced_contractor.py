@@ -9,12 +9,13 @@ import pytest
 from builders.project_pages import ProjectPages
 from builders.projects import Works
 from micro_projects.community.places import queries as place_queries
-from micro_projects.compat.legacy import supervision
 from micro_projects.execution.contracts import variation_actions
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits.flags import money_queries, money_rules, rules
 from micro_projects.supervision.audits.flags import queries as flag_queries
+from micro_projects.supervision.audits.flags.catalogue import evaluate_flags
 from micro_projects.web.transactions import begin_write
+from support.leads import load_projects
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -45,7 +46,7 @@ def community_paths() -> list[str]:
 
 
 def test_replaced_contractors_variations_do_not_count_against_successor(works: Works) -> None:
-    assert rules.find_suspicious_variations(supervision.projects(community_paths(), {})) == []
+    assert rules.find_suspicious_variations(load_projects(community_paths(), {})) == []
 
 
 @pytest.mark.each_database
@@ -64,7 +65,7 @@ def test_replaced_contractors_winning_bid_is_still_counted(works: Works) -> None
 def flagged_rows(works: Works, flag: str) -> list[Any]:
     return next(
         list(result.rows)
-        for result in supervision.found(community_paths(), works.now)
+        for result in evaluate_flags(community_paths(), works.now).flags
         if result.check.code == flag
     )
 
@@ -89,7 +90,7 @@ def test_split_flag_includes_contract_of_replaced_contractor(dear_works: Works) 
     second = start_project(dear_works, "resident02", contractor1=25_000).replaced().code
     (row,) = flagged_rows(dear_works, "split")
     assert (row.codes, row.total) == (f"{first}、{second}", Money.yuan(55_000))
-    assert [project.contract for project in supervision.projects(community_paths(), {})] == [
+    assert [project.contract for project in load_projects(community_paths(), {})] == [
         None,
         Money.yuan(30_000),
     ]

@@ -8,7 +8,7 @@ import pytest
 
 from builders import frauds
 from builders.frauds import FraudScenario
-from micro_projects.compat.legacy import supervision
+from micro_projects.supervision.audits.flags.catalogue import evaluate_flags
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -33,7 +33,7 @@ def project_codes(town: FraudScenario, *jobs: frauds.Job) -> set[str]:
 
 def test_all_twelve_frauds_and_no_honest_projects_are_flagged(town: FraudScenario) -> None:
     rows: dict[str, list[Any]] = {
-        flag.check.code: list(flag.rows) for flag in supervision.found([town.place.path], town.now)
+        flag.check.code: list(flag.rows) for flag in evaluate_flags([town.place.path], town.now).flags
     }
 
     def codes(flag: str) -> set[str]:

@@ -10,7 +10,6 @@ from sqlalchemy import select, update
 from builders.oversight import VOLUNTEERS, SupervisionScenario
 from builders.purchases import ProjectForms
 from micro_projects.community.people.models import Account, RoleHolding, RollEntry
-from micro_projects.compat.legacy.supervision_tasks import list_oversight_tasks
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.demo import small_purchase
 from micro_projects.demo.stage import Stage
@@ -27,6 +26,7 @@ from micro_projects.verification.verifying.command import verify
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
+from support.task_lists import list_package_tasks
 
 pytestmark = pytest.mark.founded
 FIRST, SECOND, THIRD = VOLUNTEERS[:3]
@@ -71,7 +71,7 @@ def list_supervisors(works, code):
 
 
 def list_tasks(works, login):
-    return [task.endpoint for task in list_oversight_tasks(works.as_(login), works.now)]
+    return [task.endpoint for task in list_package_tasks("oversight", works.as_(login), works.now)]
 
 
 def count_entries():

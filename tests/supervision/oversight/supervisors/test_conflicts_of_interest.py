@@ -10,7 +10,6 @@ from builders.projects import link_to_bidder
 from builders.visitors import Visits
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people.models import RollEntry
-from micro_projects.compat.legacy.supervision_tasks import list_oversight_tasks
 from micro_projects.execution.project import parties
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
@@ -19,12 +18,13 @@ from micro_projects.supervision.oversight.findings import actions as finding_act
 from micro_projects.supervision.oversight.models import Finding
 from micro_projects.supervision.oversight.supervisors import seat_actions, supervision_actions
 from micro_projects.web.transactions import begin_write
+from support.task_lists import list_package_tasks
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def has_task(works: SupervisionScenario, login: str, what: str) -> bool:
-    return what in [item.what for item in list_oversight_tasks(works.as_(login), works.now)]
+    return what in [item.what for item in list_package_tasks("oversight", works.as_(login), works.now)]
 
 
 def is_invited_by_task_and_form(works: SupervisionScenario, login: str) -> tuple[bool, bool]:
