@@ -14,6 +14,8 @@ from types import ModuleType
 
 from flask import Blueprint
 
+from micro_projects.db import triggers, user_text
+from micro_projects.extensions import Base
 from micro_projects.kernel.disclosure import disclosure_codes, disclosure_kinds
 
 PACKAGES = {
@@ -79,8 +81,10 @@ def blueprints() -> Iterator[Blueprint]:
 
 
 def load_models() -> None:
-    """Import every ``*models.py``, so that SQLAlchemy's metadata is complete."""
+    """Import every ``*models.py``, so that SQLAlchemy's metadata and the triggers are complete."""
     _import_all("*models.py")
+    for table in filter(user_text.list_columns, sorted(Base.metadata.tables)):
+        triggers.add_cell_triggers(table)
 
 
 def _import_all(pattern: str) -> None:

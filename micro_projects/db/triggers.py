@@ -31,7 +31,7 @@ def add_check_trigger(
     """Register a trigger that rejects `when` (``UPDATE``, ``DELETE`` or ``INSERT``) on `table` if the condition on
     NEW/OLD is true.
     """
-    masked = set(user_text.list_columns(table))
+    masked = set(user_text.list_columns(table)) if table in db.metadata.tables else None
     if when == "UPDATE" and masked and (not columns or masked & set(columns.split(", "))):
         postgres_if = (
             f"({postgres_if or sqlite_if}) AND NOT {_build_masking_sql(table, 'IS NOT DISTINCT FROM')}"
@@ -70,6 +70,39 @@ def _build_masking_sql(table: str, equals: str) -> str:
         ),
     ]
     return f"EXISTS (SELECT 1 FROM masked_text mt WHERE {' AND '.join(conditions)})"  # noqa: S608 # nosec B608 - ours
+
+
+def build_sibling_sql(layer: str, condition: str) -> str:
+    """Return trigger SQL that is true if a `masked_text` row `o` about the same cell as `layer` meets the condition."""
+    return (
+        f"EXISTS (SELECT 1 FROM masked_text o WHERE o.table_name = {layer}.table_name "  # noqa: S608 # nosec B608 - ours
+        f"AND o.row_key = {layer}.row_key AND o.column_name = {layer}.column_name AND {condition})"
+    )
+
+
+def add_cell_triggers(table: str) -> None:
+    """Register the triggers by which a mask's original is what a row of `table` said, and stays until it is back.
+
+    Each table has its own, so that a migration repeats only those of the table that it changes.
+    """
+    is_last = "NOT " + build_sibling_sql("OLD", "o.id <> OLD.id AND o.shown = OLD.shown")
+    for name, when, layer, condition in (
+        ("genuine", "INSERT", "NEW", "NEW.shown <> {cell}"),
+        ("fixed", "UPDATE", "NEW", "NEW.shown <> {cell}"),
+        ("needed", "DELETE", "OLD", f"OLD.shown <> OLD.original AND OLD.shown = {{cell}} AND {is_last}"),
+    ):
+        sqlite_if, postgres_if = (
+            f"{layer}.table_name = '{table}' AND "
+            + condition.format(cell=user_text.build_cell_sql(table, layer, dialect))
+            for dialect in ("sqlite", "postgresql")
+        )
+        add_check_trigger(
+            f"{table}_masked_text_{name}",
+            "masked_text",
+            when=when,
+            sqlite_if=sqlite_if,
+            postgres_if=postgres_if,
+        )
 
 
 def add_trigger(name: str, table: str, sqlite: str, postgres_body: str, postgres_when: str) -> None:

@@ -172,6 +172,7 @@ def write(connection: Connection, slug: str) -> Path:
         if existing.name in present and existing not in changed and _mentions_any_table(existing, recreated)
     ]
     new = [trigger for name, trigger in TRIGGERS.items() if name not in present]
+    replaced = [*(trigger.name for trigger in changed), *sorted(present - TRIGGERS.keys())]
     folder = FOLDER / "versions"
     revisions = sorted(file.stem for file in folder.glob("[0-9]*.py"))
     number = f"{len(revisions) + 1:04d}"
@@ -180,15 +181,14 @@ def write(connection: Connection, slug: str) -> Path:
         title=slug.replace("_", " ").capitalize(),
         revision=number,
         before=f'"{revisions[-1][:4]}"' if revisions else "None",
-        triggers=bool(new or changed),
+        triggers=bool(new or replaced),
         circular_keys=circular_keys,
         upgrade=_render_operations(script.upgrade_ops, recreated, context),
         downgrade=_render_operations(script.downgrade_ops, recreated, context),
     )
     path = folder / f"{number}_{slug}.py"
-    if new or changed:
-        previous = _load_previous_triggers([trigger.name for trigger in changed])
-        TriggerFile(path).write(before=previous, after=[*new, *changed])
+    if new or replaced:
+        TriggerFile(path).write(before=_load_previous_triggers(replaced), after=[*new, *changed])
     path.write_text(source, encoding="utf-8")
     return path
 

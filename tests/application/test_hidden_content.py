@@ -10,7 +10,7 @@ from builders.neighbours import SECRETS
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people.rules import ROLES
-from micro_projects.db.user_text import COPIED, WRITTEN
+from micro_projects.db.user_text import list_columns, list_written_columns
 from micro_projects.deliberation.moderation import queries, review_actions, review_queries
 from micro_projects.deliberation.moderation.models import Contribution
 from micro_projects.disclosure.log.models import ContentPart
@@ -58,28 +58,31 @@ def unpacked(body):
         return b"".join(unpacked(packed.read(name)) for name in packed.namelist())
 
 
-def read_columns(register):
+def read_columns(choose):
     cells = {}
-    for table, columns in register.items():
-        cells |= read_cells(table, columns, true())
+    for table in filter(choose, Base.metadata.tables):
+        cells |= read_cells(table, choose(table), true())
     return cells
 
 
 def test_every_user_written_column_is_masked_and_restored(app, founded):
     with app.app_context():
-        before, problems = read_columns(WRITTEN) | read_columns(COPIED), findings()
+        before, problems = read_columns(list_columns), findings()
         models = {mapper.local_table.name: mapper.class_ for mapper in Base.registry.mappers}
         with begin_write() as now:
-            rows = [row for table in WRITTEN for row in db.session.scalars(select(models[table]).limit(1))]
+            tables = filter(list_written_columns, models)
+            rows = [row for table in tables for row in db.session.scalars(select(models[table]).limit(1))]
             for row in rows:
                 mask_actions.hide("all", row, getattr(row, "place_id", founded.community), now)
         records = {Record.of(row) for row in rows if row.__tablename__ != "motion"}  # the system worded it
-        shown = {cell: text for cell, text in read_columns(WRITTEN).items() if cell.record in records}
+        shown = {
+            cell: text for cell, text in read_columns(list_written_columns).items() if cell.record in records
+        }
         assert set(shown.values()) == {HIDDEN}
         assert findings() == problems
         with begin_write():
             mask_actions.lift("all")
-        after = read_columns(WRITTEN) | read_columns(COPIED)
+        after = read_columns(list_columns)
         assert [cell for cell in before if after[cell] != before[cell]] == []
 
 

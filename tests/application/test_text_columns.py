@@ -35,12 +35,12 @@ def test_every_text_column_is_masked_or_listed_as_unmasked(app):
     listed = {f"{table}.{column}" for table, *columns in lines for column in columns}
     tables = Base.metadata.tables.values()
     unmasked = {f"{table.name}.{column}" for table in tables for column in list_unmasked_columns(table)}
-    assert unmasked == listed, f"Add public user text to db/user_text.py, and other text to {UNMASKED.name}"
+    assert unmasked == listed, f"Declare public text as Mapped[UserText]; add other text to {UNMASKED.name}"
 
 
-def test_every_field_of_a_proposal_can_be_hidden():
-    forgotten = set(FIELD_SPECS) - set(user_text.WRITTEN["proposal_version"])
-    assert not forgotten, "Add these to _PROPOSAL_TEXT in db/user_text.py, then generate the migration again"
+def test_every_field_of_a_proposal_can_be_hidden(app):
+    forgotten = set(FIELD_SPECS) - set(user_text.list_written_columns("proposal_version"))
+    assert not forgotten, "Declare these as Mapped[UserText] in HasText, then generate the migration again"
 
 
 def test_every_free_text_of_a_proposal_can_be_redacted_and_corrected():

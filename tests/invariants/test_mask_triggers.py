@@ -6,9 +6,8 @@ from sqlalchemy.exc import DBAPIError
 
 from builders.simplified import TEA, Batch
 from micro_projects.cycles.ruleset.definition import Ruleset
-from micro_projects.db import user_text
 from micro_projects.disclosure.masks import actions
-from micro_projects.extensions import Base, db
+from micro_projects.extensions import db
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.web.transactions import begin_write
 
@@ -75,9 +74,3 @@ def test_mask_allows_no_other_row_column_value_or_original(inside, clock, founde
     with begin_write():
         actions.lift("review")
     assert proposal_queries.version(hidden.id, 1).words == TEA
-
-
-def test_triggers_know_the_primary_key_of_every_masked_table(app):
-    for name in {*user_text.WRITTEN, *user_text.COPIED}:
-        keys = [column.name for column in Base.metadata.tables[name].primary_key]
-        assert user_text.build_row_key_sql(name, "t").split('"')[1::2] == keys

@@ -189,6 +189,20 @@ def test_a_new_nullable_column_is_added_without_recreating_triggers(
         assert migrations.triggers_in(connection) == triggers
 
 
+def test_a_new_column_of_user_text_repeats_only_its_own_tables_triggers(engine, tmp_path, monkeypatch):
+    shutil.copytree(migrations.FOLDER, tmp_path / "migrations", ignore=shutil.ignore_patterns("__pycache__"))
+    monkeypatch.setattr(migrations, "FOLDER", tmp_path / "migrations")
+    with engine.begin() as connection:
+        for name, trigger in TRIGGERS.items():
+            if '"lesson"' in trigger.sqlite[0] or ".lesson" in trigger.sqlite[0]:
+                drop = "TRIGGER {}" if engine.dialect.name == "sqlite" else "FUNCTION {}() CASCADE"
+                connection.exec_driver_sql(f"DROP {drop.format(name)}")
+        connection.exec_driver_sql("ALTER TABLE past_project DROP COLUMN lesson")
+        written = TriggerFile(migrations.write(connection, "add_lesson"))
+    assert all(trigger.name.startswith("past_project_") for trigger in written.read("after"))
+    assert written.path.stat().st_size < 20_000
+
+
 def migrate_and_inspect(revision, engine, run_migration):
     """Whether the column is there afterwards, and every guard."""
     run_migration(engine, revision)

@@ -6,6 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, never_deleted
+from micro_projects.db.user_text import CopiedText
 from micro_projects.extensions import Base
 
 PHOTO = "image/jpeg"
@@ -47,7 +48,7 @@ class File(Base):
     width: Mapped[int | None]
     """Pixel width of the largest rendition; None for documents."""
     height: Mapped[int | None]
-    alt: Mapped[str]
+    alt: Mapped[CopiedText]
     """A photo's description or a document's title."""
     public: Mapped[bool]
     uploaded_at: Mapped[datetime]

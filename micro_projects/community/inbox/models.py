@@ -6,6 +6,7 @@ from sqlalchemy import ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, never_deleted
+from micro_projects.db.user_text import CopiedJson
 from micro_projects.extensions import Base
 
 
@@ -33,7 +34,7 @@ class Notification(Base):
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
     msgid: Mapped[str]
-    facts: Mapped[str]
+    facts: Mapped[CopiedJson]
     """Canonical JSON of the placeholder values; never contains a ballot's choices."""
     url: Mapped[str]
     """The link target; empty if the notification links to the followed subject."""
@@ -58,7 +59,7 @@ class Mailing(Base):
     """Space-separated person ids. The other columns are copied to each `Notification`."""
     at: Mapped[datetime]
     msgid: Mapped[str]
-    facts: Mapped[str]
+    facts: Mapped[CopiedJson]
     url: Mapped[str]
     subject_id: Mapped[int | None] = mapped_column(ForeignKey("subject.id"))
     topic: Mapped[str | None]

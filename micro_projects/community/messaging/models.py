@@ -5,6 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 
+from micro_projects.db.user_text import CopiedJson
 from micro_projects.extensions import Base
 
 
@@ -34,7 +35,7 @@ class Announcement(Base):
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"))
     subject_id: Mapped[int] = mapped_column(ForeignKey("subject.id"))
     msgid: Mapped[str]
-    facts: Mapped[str]
+    facts: Mapped[CopiedJson]
     url: Mapped[str]
     but: Mapped[str]
     """Kind of the `find_excluded_recipients` hook that lists roll entries to skip; empty for none."""
@@ -73,7 +74,7 @@ class Dispatch(Base):
     person_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     place_id: Mapped[int | None] = mapped_column(ForeignKey("place.id"))
     channel: Mapped[str]
-    said: Mapped[str]
+    said: Mapped[CopiedJson]
     """Canonical JSON list of lines (message id, values, URL); never contains a ballot's choices."""
     at: Mapped[datetime]
     until: Mapped[datetime | None]

@@ -7,6 +7,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.indexes import index_where
 from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
+from micro_projects.db.user_text import UserText
 from micro_projects.extensions import Base
 from micro_projects.proposals.proposal.models import HasText
 
@@ -19,7 +20,7 @@ class AgendaOpinion(Base):
     cycle_id: Mapped[int] = mapped_column(ForeignKey("cycle.id"), primary_key=True)
     by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     """None if the scheduler recorded that no opinion was given."""
-    text: Mapped[str]
+    text: Mapped[UserText]
     at: Mapped[datetime]
 
 
@@ -53,7 +54,7 @@ class MergePart(Base):
     version: Mapped[int]
     agreed: Mapped[bool | None]
     answered_at: Mapped[datetime | None]
-    reason: Mapped[str]
+    reason: Mapped[UserText]
     """The author's public reason for declining."""
 
 

@@ -7,6 +7,7 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState, IsSubject
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
+from micro_projects.db.user_text import UserText
 from micro_projects.deliberation.forums import rules
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
@@ -25,7 +26,7 @@ class Forum(IsSubject, HasState, Base):
     KIND = "forum"
 
     form: Mapped[str]
-    topic: Mapped[str]
+    topic: Mapped[UserText]
     about_id: Mapped[int | None] = mapped_column(ForeignKey("subject.id"), index=True)
     """The proposal that the forum is about, if any."""
     starts_at: Mapped[datetime]
@@ -131,7 +132,7 @@ class ForumPoint(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     forum_id: Mapped[int] = mapped_column(ForeignKey("forum.id"))
     number: Mapped[int]
-    text: Mapped[str] = mapped_column()
+    text: Mapped[UserText] = mapped_column()
     voice: Mapped[str]
     """The kind of speaker: a key of `rules.VOICES`."""
     name: Mapped[str] = mapped_column()
@@ -139,7 +140,7 @@ class ForumPoint(Base):
     at: Mapped[datetime]
     entered_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     outcome: Mapped[str | None]
-    why: Mapped[str] = mapped_column()
+    why: Mapped[UserText] = mapped_column()
     text_told: Mapped[str] = column_property(
         redacted_columns.redact_column(
             redacted_columns.redact_column(text, Forum.KIND, forum_id, "forum.held", "said"),

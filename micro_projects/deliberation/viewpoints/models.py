@@ -12,6 +12,7 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column
 from micro_projects.community.audit_trail.models import HasState, IsSubject, was_assisted
 from micro_projects.db.indexes import limit_column_statistics
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
+from micro_projects.db.user_text import UserText
 from micro_projects.deliberation.viewpoints.arguments import models as argument_models
 from micro_projects.deliberation.viewpoints.rules import MACHINE
 from micro_projects.extensions import Base
@@ -30,8 +31,8 @@ class Conversation(IsSubject, HasState, Base):
     )
     KIND = "conversation"
 
-    question: Mapped[str]
-    about: Mapped[str]
+    question: Mapped[UserText]
+    about: Mapped[UserText]
     """Background to read before answering; may be empty."""
     proposal_id: Mapped[int | None] = mapped_column(ForeignKey("proposal.id"), index=True)
     opens_at: Mapped[datetime]
@@ -57,7 +58,7 @@ class Statement(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     conversation_id: Mapped[int] = mapped_column(ForeignKey("conversation.id"))
     number: Mapped[int]
-    text: Mapped[str]
+    text: Mapped[UserText]
     seed: Mapped[bool]
     """Whether it is one of the initial statements by the person who opened the survey."""
     author_id: Mapped[int] = mapped_column(ForeignKey("person.id"))

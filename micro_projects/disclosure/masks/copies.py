@@ -41,7 +41,7 @@ _NEVER_OWNERS = frozenset({"contractor", "cycle", "file", "lot", "notice", "pers
 
 
 class Rows(NamedTuple):
-    """Rows of a table in `user_text.COPIED` that may repeat a record's text."""
+    """Rows of one table that may repeat a record's text."""
 
     table_name: str
     condition: ColumnElement[bool]
@@ -59,10 +59,10 @@ def _select(column: str, rows: Rows) -> Select[Any]:
 
 def read_written(record: Record) -> dict[Cell, str]:
     """Return the stored text of a record, with all its versions."""
-    cells = read_cells(record.table_name, user_text.WRITTEN.get(record.table_name, ()), record.match())
+    cells = read_cells(record.table_name, user_text.list_written_columns(record.table_name), record.match())
     for child, column in _CHILDREN.get(record.table_name, ()):
         rows = _match(child, column, [int(record.row_key)])
-        cells |= read_cells(child, user_text.WRITTEN[child], rows.condition)
+        cells |= read_cells(child, user_text.list_written_columns(child), rows.condition)
     return cells
 
 
@@ -227,7 +227,7 @@ def _iter_message_rows(record: Record, place: Place) -> Iterator[Rows]:
 def read_copies(rows: Rows, needles: Collection[str]) -> dict[Cell, str]:
     """Return the text of those rows that contain one of the needles."""
     table = get_table(rows.table_name)
-    columns = user_text.COPIED[rows.table_name]
+    columns = user_text.list_columns(rows.table_name)
     starts = {needle[:20] for needle in needles}  # versions mostly share theirs, which keeps the query short
     found = or_(*(table.c[name].contains(start, autoescape=True) for name in columns for start in starts))
     return read_cells(rows.table_name, columns, rows.condition & found)

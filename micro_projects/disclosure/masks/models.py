@@ -1,14 +1,12 @@
 """Tables for masks and the text that they keep aside."""
 
-from collections.abc import Callable
 from datetime import datetime
 
 from sqlalchemy import BigInteger, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db import user_text
 from micro_projects.db.indexes import index_not_null, index_where
-from micro_projects.db.triggers import add_check_trigger
+from micro_projects.db.triggers import add_check_trigger, build_sibling_sql
 from micro_projects.disclosure.masks.rules import PLACEHOLDERS
 from micro_projects.extensions import Base
 
@@ -117,49 +115,24 @@ def _build_is_masked_sql(value: str) -> str:
     )
 
 
-def _build_sibling_sql(layer: str, condition: str) -> str:
-    return (
-        f"EXISTS (SELECT 1 FROM masked_text o WHERE o.table_name = {layer}.table_name "  # noqa: S608 # nosec B608 - ours
-        f"AND o.row_key = {layer}.row_key AND o.column_name = {layer}.column_name AND {condition})"
-    )
-
-
-def _add_layer_trigger(name: str, when: str, build_condition: Callable[[str], str]) -> None:
-    """Register a trigger whose condition reads the cell that the row is about."""
-    layer = "OLD" if when == "DELETE" else "NEW"
-    sqlite_if, postgres_if = (
-        build_condition(f"COALESCE({user_text.build_cell_sql(layer, dialect)}, '')")
-        for dialect in ("sqlite", "postgresql")
-    )
-    postgres_if = postgres_if.replace("'%'", "chr(37)")  # the driver takes a percent sign for a parameter
-    add_check_trigger(name, "masked_text", when=when, sqlite_if=sqlite_if, postgres_if=postgres_if)
+def _add_layer_trigger(name: str, when: str, condition: str) -> None:
+    postgres_if = condition.replace("'%'", "chr(37)")  # the driver takes a percent sign for a parameter
+    add_check_trigger(name, "masked_text", when=when, sqlite_if=condition, postgres_if=postgres_if)
 
 
 _INVENTS_TEXT = f"(NEW.next_shown IS NOT NULL AND NOT {_build_is_masked_sql('NEW.next_shown')})"
 _FIXED = ("id", "mask_id", "table_name", "row_key", "column_name", "original", "phrases")
 
-# An original is what its row said, never changes, and stays until the row has it back.
+# An original never changes. `db.triggers.add_cell_triggers` ties it to what its row said.
 _add_layer_trigger(
     "masked_text_genuine",
     "INSERT",
-    lambda cell: (
-        f"NEW.shown <> {cell} OR NOT {_build_is_masked_sql('NEW.shown')} OR {_INVENTS_TEXT} OR "
-        + _build_sibling_sql("NEW", "o.original <> NEW.original")
-    ),
+    f"NOT {_build_is_masked_sql('NEW.shown')} OR {_INVENTS_TEXT} OR "
+    + build_sibling_sql("NEW", "o.original <> NEW.original"),
 )
 _add_layer_trigger(
     "masked_text_fixed",
     "UPDATE",
-    lambda cell: " OR ".join(
-        [*(f"NEW.{name} <> OLD.{name}" for name in _FIXED), _INVENTS_TEXT, f"NEW.shown <> {cell}"]
-    ),
+    " OR ".join([*(f"NEW.{name} <> OLD.{name}" for name in _FIXED), _INVENTS_TEXT]),
 )
-_add_layer_trigger(
-    "masked_text_needed",
-    "DELETE",
-    lambda cell: (
-        f"OLD.next_shown IS NOT NULL OR (OLD.shown <> OLD.original AND OLD.shown = {cell} AND NOT "
-        + _build_sibling_sql("OLD", "o.id <> OLD.id AND o.shown = OLD.shown")
-        + ")"
-    ),
-)
+_add_layer_trigger("masked_text_needed", "DELETE", "OLD.next_shown IS NOT NULL")

@@ -6,6 +6,7 @@ import json
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
+from functools import cache
 from typing import Any
 
 from micro_projects.db import user_text
@@ -13,7 +14,6 @@ from micro_projects.disclosure.masks import rules
 
 DISCUSSED = ("answer", "argument", "comment", "question")
 """The log quotes these posts only in the notice of the deliberation."""
-_PROPOSAL_KEYS = user_text.WRITTEN["proposal_version"]
 _CODE = r"[A-Z][A-Z0-9]*(?:-[A-Z0-9]+)+"
 _FIGURE = re.compile(rf"{_CODE}|¥|\d[,.:]\d|\d ?[年月日票]|通过|入选|同意|表决")  # zh only
 _TITLE_BEFORE = re.compile(rf"({_CODE}) ?[《“]$")  # zh only
@@ -56,7 +56,7 @@ class Source:
         key = path.rpartition("-")[2]
         if code in self.other_codes or (self.table_name in DISCUSSED and not code):
             return True
-        return key in _PROPOSAL_KEYS and not self.is_titled and self.table_name != "activity"
+        return _is_proposal_key(key) and not self.is_titled and self.table_name != "activity"
 
     def may_fill(self, key: str, text: str) -> bool:
         """Return whether the system ever copies this record's text under `key`."""
@@ -66,7 +66,7 @@ class Source:
             key == "names" and len(text) < rules.DISTINCT_LENGTH
         ):
             return False
-        return self.is_titled or key not in _PROPOSAL_KEYS or text == self.own_title
+        return self.is_titled or not _is_proposal_key(key) or text == self.own_title
 
     def list_foreign_parts(self, facts: Mapping[str, Any], subject_code: str) -> dict[str, bool]:
         """Return, for each separate text of an entry, whether it is another record's; under "", for the rest."""
@@ -78,7 +78,7 @@ class Source:
             for item in value:
                 yield from self._iter_parts(key, item, is_foreign)
         elif isinstance(value, dict) and value.keys() == {"part"}:
-            is_proposal_text = key in _PROPOSAL_KEYS and self.table_name != "activity"
+            is_proposal_text = _is_proposal_key(key) and self.table_name != "activity"
             yield value["part"], is_foreign or (is_proposal_text and not self.is_titled)
         elif isinstance(value, dict):
             is_foreign = self.is_foreign(key, value, is_foreign)
@@ -171,3 +171,8 @@ class Quotation:
         return self.placeholder.join(
             line.rsplit(self.phrase.replace('"', '""'), 1)
         )  # the name follows the figures
+
+
+@cache
+def _is_proposal_key(key: str) -> bool:
+    return key in user_text.list_written_columns("proposal_version")

@@ -13,6 +13,7 @@ from micro_projects.db.triggers import (
     enforce_transitions,
     never_deleted,
 )
+from micro_projects.db.user_text import UserText
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.execution.acceptance.rules import ITEM
@@ -39,7 +40,7 @@ class Acceptance(Base):
     number: Mapped[int]
     because: Mapped[str]
     """Outcome of the upheld objection that caused this repeat acceptance; empty for the first."""
-    text: Mapped[str]
+    text: Mapped[UserText]
     requested_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     requested_at: Mapped[datetime]
     before_file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
@@ -97,7 +98,7 @@ class CheckItemEvent(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     item_id: Mapped[int] = mapped_column(ForeignKey("check_item.id"), index=True)
     kind: Mapped[str] = mapped_column()
-    text: Mapped[str] = mapped_column()
+    text: Mapped[UserText] = mapped_column()
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime] = mapped_column()
@@ -139,7 +140,7 @@ class Impression(Base):
     author_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     fault: Mapped[bool]
     """Whether the feedback reports a fault and therefore needs a reply."""
-    text: Mapped[str]
+    text: Mapped[UserText]
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
     at: Mapped[datetime]
     by_staff: Mapped[bool] = mapped_column(default=False, server_default=false())
@@ -154,7 +155,7 @@ class ImpressionAnswer(Base):
 
     impression_id: Mapped[int] = mapped_column(ForeignKey("impression.id"), primary_key=True)
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    text: Mapped[str]
+    text: Mapped[UserText]
     at: Mapped[datetime]
 
 

@@ -6,6 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, column_property, mapped_column, relationship
 
 from micro_projects.db.triggers import add_check_trigger, never_deleted
+from micro_projects.db.user_text import UserText
 from micro_projects.disclosure.redactions.redacted_columns import redact_column
 from micro_projects.execution.activities import rules
 from micro_projects.execution.project.models import Project
@@ -31,12 +32,12 @@ class Activity(Base):
     number: Mapped[int]
     series: Mapped[int | None]
     """The number of the first of the weekly activities that were scheduled with it; None for a single one."""
-    title: Mapped[str] = mapped_column()
+    title: Mapped[UserText] = mapped_column()
     """Empty if it goes by the project's title."""
     starts_at: Mapped[datetime]
     ends_at: Mapped[datetime]
-    venue: Mapped[str] = mapped_column()
-    contact: Mapped[str]
+    venue: Mapped[UserText] = mapped_column()
+    contact: Mapped[UserText]
     """Public until the activity ends, and never in the log."""
     takes_sign_ups: Mapped[bool]
     capacity: Mapped[int | None]
@@ -47,7 +48,7 @@ class Activity(Base):
     cancelled_at: Mapped[datetime | None]
     cause: Mapped[str] = mapped_column(default="")
     """A key of `rules.CAUSES` if it was cancelled with the project's other activities."""
-    reason: Mapped[str] = mapped_column(default="")
+    reason: Mapped[UserText] = mapped_column(default="")
     """The organiser's reason for the last change or the cancellation."""
     walk_ins: Mapped[int] = mapped_column(default=0)
     """People who came and are not on the list."""

@@ -12,6 +12,7 @@ from micro_projects.db.triggers import (
     enforce_transitions,
     never_deleted,
 )
+from micro_projects.db.user_text import UserText
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.execution.project.machine import VARIATION
 from micro_projects.extensions import Base
@@ -94,7 +95,7 @@ class Variation(HasState, Base):
     """Whether the scope of the work changes."""
     council: Mapped[bool]
     """Whether the council must approve it."""
-    reason: Mapped[str] = mapped_column()
+    reason: Mapped[UserText] = mapped_column()
     proposed_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     proposed_at: Mapped[datetime] = mapped_column()
     decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))

@@ -7,6 +7,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, false, text
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, never_deleted
+from micro_projects.db.user_text import UserText
 from micro_projects.execution.imported.rules import RUNNING, ImportedLine
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import ZERO, Money
@@ -43,7 +44,7 @@ class ImportedProject(Base):
     path: Mapped[str]
     year: Mapped[int]
     batch: Mapped[str]
-    title: Mapped[str]
+    title: Mapped[UserText]
     kind: Mapped[str]
     stage: Mapped[str]
     """A key of `rules.STAGES`: how far the project was when it was imported."""
@@ -51,7 +52,7 @@ class ImportedProject(Base):
     contracted: Mapped[Money | None]
     paid: Mapped[Money | None]
     contractor: Mapped[str]
-    location: Mapped[str]
+    location: Mapped[UserText]
     approved_on: Mapped[date | None]
     finished_on: Mapped[date | None]
     imported_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))

@@ -13,6 +13,7 @@ from micro_projects.db.triggers import (
     enforce_transitions,
     never_deleted,
 )
+from micro_projects.db.user_text import UserText
 from micro_projects.execution.project.machine import MILESTONE
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
@@ -100,7 +101,7 @@ class Evidence(Base):
     milestone_id: Mapped[int] = mapped_column(ForeignKey("milestone.id"), index=True)
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
-    text: Mapped[str]
+    text: Mapped[UserText]
 
 
 class MilestoneCheck(Base):
@@ -113,7 +114,7 @@ class MilestoneCheck(Base):
     milestone_id: Mapped[int] = mapped_column(ForeignKey("milestone.id"), index=True)
     kind: Mapped[str]
     passed: Mapped[bool]
-    text: Mapped[str]
+    text: Mapped[UserText]
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))

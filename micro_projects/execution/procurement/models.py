@@ -7,6 +7,7 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column, relationship
 
 from micro_projects.community.audit_trail.models import HasState
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
+from micro_projects.db.user_text import CopiedText, UserText
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.procurement.rules import WITHDRAWAL
@@ -35,7 +36,7 @@ class Procurement(Base):
     method: Mapped[str]
     need: Mapped[int]
     """The number of quotations required by the cycle rules."""
-    text: Mapped[str] = mapped_column()
+    text: Mapped[CopiedText] = mapped_column()
     """The requirements; for a single quotation, the reason for not asking for more."""
     public_key: Mapped[bytes] = mapped_column(unique=True)
     """The key that encrypts quotations; the private half is a file (see `keys`) until the opening."""
@@ -99,7 +100,7 @@ class Quotation(Base):
     amount: Mapped[Money | None]
     days: Mapped[int | None]
     """The duration of the work in days; None while sealed, and for quotations older than this field."""
-    text: Mapped[str | None] = mapped_column()
+    text: Mapped[UserText | None] = mapped_column()
     salt: Mapped[str | None]
     at: Mapped[datetime]
     withdrawn_at: Mapped[datetime | None]

@@ -7,6 +7,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState, IsSubject
 from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
+from micro_projects.db.user_text import UserText
 from micro_projects.disclosure.log.models import build_not_released_sql
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.extensions import Base
@@ -27,10 +28,10 @@ class Project(IsSubject, HasState, Base):
     proposal_id: Mapped[int | None] = mapped_column(ForeignKey("proposal.id"), unique=True)
     """None, like the author, for a project imported from an office's ledger."""
     author_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    title: Mapped[str]
+    title: Mapped[UserText]
     kind: Mapped[str]
     """`service`, `goods` or `works`."""
-    location: Mapped[str]
+    location: Mapped[UserText]
     approved: Mapped[Money]
     """The approved amount; it never changes."""
     asked: Mapped[Money | None] = mapped_column(default=None)

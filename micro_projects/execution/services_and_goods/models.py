@@ -6,6 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, build_uncorrected_sql, never_deleted
+from micro_projects.db.user_text import CopiedText
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 
@@ -20,7 +21,7 @@ class DeliveryLine(Base):
     project_id: Mapped[int] = mapped_column(ForeignKey("project.id"), index=True)
     evidence_id: Mapped[int] = mapped_column(ForeignKey("evidence.id"))
     delivered_on: Mapped[date]
-    title: Mapped[str] = mapped_column()
+    title: Mapped[CopiedText] = mapped_column()
     quantity: Mapped[int]
     sheet_file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
     """A session's sign-in sheet, which is never public."""

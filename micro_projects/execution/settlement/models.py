@@ -18,6 +18,7 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column
 from micro_projects.community.audit_trail.models import HasState
 from micro_projects.db.expressions import build_in_condition
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
+from micro_projects.db.user_text import UserText
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.execution.settlement.rules import DECIDED, DRAFT, FAULTS, POINTS
 from micro_projects.extensions import Base
@@ -95,8 +96,8 @@ class SettlementPoint(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     draft_id: Mapped[int] = mapped_column(ForeignKey("settlement_draft.id"))
     about: Mapped[str]
-    text: Mapped[str] = mapped_column()
-    answer: Mapped[str | None]
+    text: Mapped[UserText] = mapped_column()
+    answer: Mapped[UserText | None]
     text_told: Mapped[str] = column_property(
         redacted_columns.redact_column(
             text,

@@ -7,6 +7,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState, IsSubject
 from micro_projects.db.triggers import append_only, enforce_transitions, never_deleted
+from micro_projects.db.user_text import UserText
 from micro_projects.extensions import Base
 from micro_projects.neighbourhood.exchange.rules import CATEGORIES, NEED, PARTNER, TURNS
 
@@ -21,10 +22,10 @@ class Partner(IsSubject, HasState, Base):
     __table_args__ = (CheckConstraint("until_on > from_on", name="term"),)
     KIND = "partner"
 
-    name: Mapped[str]
-    terms: Mapped[str]
+    name: Mapped[UserText]
+    terms: Mapped[UserText]
     """The agreed terms; public once signed."""
-    contact: Mapped[str]
+    contact: Mapped[UserText]
     """Public contact details."""
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
     """The person who represents the partner."""
@@ -49,7 +50,7 @@ class PartnerOffer(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     partner_id: Mapped[int] = mapped_column(ForeignKey("partner.id"), index=True)
     category: Mapped[str]
-    text: Mapped[str]
+    text: Mapped[UserText]
     at: Mapped[datetime]
     withdrawn_at: Mapped[datetime | None]
 
@@ -75,7 +76,7 @@ class Need(IsSubject, HasState, Base):
     category: Mapped[str]
     words: Mapped[bytes | None]
     """The resident's text and contact details, encrypted with their key. Read by workers and the claiming partner."""
-    title: Mapped[str]
+    title: Mapped[UserText]
     """The public title, written by a worker; empty until listed."""
     offer_id: Mapped[int | None] = mapped_column(ForeignKey("partner_offer.id"))
     """The matched offer."""
@@ -102,7 +103,7 @@ class NeedTurn(Base):
     need_id: Mapped[int] = mapped_column(ForeignKey("need.id"), index=True)
     act: Mapped[str]
     partner_id: Mapped[int | None] = mapped_column(ForeignKey("partner.id"))
-    text: Mapped[str]
+    text: Mapped[UserText]
     """The partner's or worker's comment."""
     at: Mapped[datetime]
     by_staff: Mapped[bool] = mapped_column(default=False, server_default=false())

@@ -6,6 +6,7 @@ from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.triggers import never_deleted
+from micro_projects.db.user_text import CopiedText
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
@@ -19,9 +20,9 @@ class UrgentRequest(Base):
     matter_id: Mapped[int] = mapped_column(ForeignKey("matter.id"), index=True)
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
-    title: Mapped[str]
-    why: Mapped[str]
-    wish: Mapped[str]
+    title: Mapped[CopiedText]
+    why: Mapped[CopiedText]
+    wish: Mapped[CopiedText]
     kind: Mapped[str]
     estimate: Mapped[Money]
     closed_at: Mapped[datetime | None]

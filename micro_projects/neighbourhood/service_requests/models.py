@@ -9,6 +9,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 from micro_projects.community.audit_trail.models import HasState, IsSubject
 from micro_projects.db.expressions import build_in_condition
 from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
+from micro_projects.db.user_text import CopiedText, UserText
 from micro_projects.extensions import Base
 from micro_projects.neighbourhood.service_requests.rules import (
     ACTS,
@@ -52,7 +53,7 @@ class ServiceRequest(IsSubject, HasState, Base):
     """``place`` for a neighbourhood problem; the next two columns then hold the community code and a generic title.
     """
     about_code: Mapped[str]
-    about_title: Mapped[str]
+    about_title: Mapped[CopiedText]
     kind: Mapped[str]
     """A key of `rules.KINDS`."""
     topic: Mapped[str]
@@ -122,7 +123,7 @@ class ServiceRequestEvent(Base):
     """Who entered it for the reporter or, if also `by_id`, for a contractor on paper."""
     day: Mapped[date | None]
     """For an answer, the real day of a warranty repair; for an overdue entry, the last day allowed."""
-    text: Mapped[str]
+    text: Mapped[UserText]
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
     at: Mapped[datetime]
     shown_at: Mapped[datetime | None]

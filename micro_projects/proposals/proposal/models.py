@@ -21,6 +21,7 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column
 from micro_projects.community.audit_trail.models import HasState, IsSubject, SubjectRow
 from micro_projects.db.indexes import index_not_null, index_where
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
+from micro_projects.db.user_text import UserText
 from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.disclosure.log.models import build_not_released_sql
 from micro_projects.disclosure.masks.rules import HIDDEN
@@ -58,7 +59,7 @@ class Proposal(IsSubject, HasState, Base):
     """The sequence number within its cycle; None for a draft."""
     version: Mapped[int]
     """The number of the version in force; 0 while a draft."""
-    title: Mapped[str]
+    title: Mapped[UserText]
     """That version's title, so that a list needs no join."""
     kind: Mapped[str]
     """``service``, ``goods``, ``works``."""
@@ -70,7 +71,7 @@ class Proposal(IsSubject, HasState, Base):
     screened_price: Mapped[Money | None] = mapped_column(default=None)
     """The price by which screening chose the procedure; None for older proposals."""
     submitted_at: Mapped[datetime | None]
-    organisation: Mapped[str]
+    organisation: Mapped[UserText]
     """The organisation that proposes a service, if one does."""
     survey_answers: Mapped[int | None]
     """The number of responses to the organisation's needs survey."""
@@ -107,13 +108,13 @@ class Proposal(IsSubject, HasState, Base):
 class HasText:
     """Mixin that adds a column for each field of a proposal's `Text`."""
 
-    title: Mapped[str]
-    problem: Mapped[str]
+    title: Mapped[UserText]
+    problem: Mapped[UserText]
     """What is wrong, for whom, since when."""
-    wish: Mapped[str]
+    wish: Mapped[UserText]
     """What should be done."""
-    location: Mapped[str]
-    beneficiaries: Mapped[str]
+    location: Mapped[UserText]
+    beneficiaries: Mapped[UserText]
     kind: Mapped[str]
     estimate: Mapped[Money]
 
@@ -237,7 +238,7 @@ class ScreeningAppeal(Base):
     __table_args__ = (index_where("ix_screening_appeal_open", "decided_at IS NULL", "decided_at"),)
 
     proposal_id: Mapped[int] = mapped_column(ForeignKey("proposal.id"), primary_key=True)
-    text: Mapped[str]
+    text: Mapped[UserText]
     at: Mapped[datetime]
     readmitted: Mapped[bool | None]
     decided_at: Mapped[datetime | None]

@@ -8,6 +8,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 from micro_projects.community.audit_trail.models import HasState, IsSubject
 from micro_projects.db.indexes import index_where
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
+from micro_projects.db.user_text import CopiedText, UserText
 from micro_projects.extensions import Base
 from micro_projects.supervision.audits.flags.unmask_models import Unmasking
 from micro_projects.supervision.audits.machine import AUDIT
@@ -58,7 +59,7 @@ class AuditResponse(Base):
     audit_id: Mapped[int] = mapped_column(ForeignKey("audit.id"), index=True)
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
-    text: Mapped[str]
+    text: Mapped[UserText]
 
 
 class AuditSample(Base):
@@ -103,7 +104,7 @@ class AuditItem(Base):
     sample: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
     rank: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
     code: Mapped[str]
-    title: Mapped[str]
+    title: Mapped[CopiedText]
     url: Mapped[str]
 
 

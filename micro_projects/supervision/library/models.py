@@ -6,6 +6,7 @@ from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, Integer, 
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, never_deleted
+from micro_projects.db.user_text import CopiedText, UserText
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.execution.debts.models import Repayment
 from micro_projects.execution.funds.models import IncomeReversal, LedgerAccount, Posting
@@ -71,8 +72,8 @@ class PastProject(Base):
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"))
     path: Mapped[str]
     kind: Mapped[str]
-    title: Mapped[str]
-    wish: Mapped[str]
+    title: Mapped[CopiedText]
+    wish: Mapped[CopiedText]
     """The work as approved."""
     what: Mapped[str]
     """The item that `quantity` counts: the costliest countable line of the expert estimate, or as entered by staff.
@@ -90,7 +91,7 @@ class PastProject(Base):
     """The latest conclusive evaluation's verdict; None if there is none."""
     asked: Mapped[bool]
     """Whether an evaluation has closed, after which a lesson is requested."""
-    lesson: Mapped[str]
+    lesson: Mapped[UserText]
     """The lesson learnt; empty until a community worker writes it."""
     listed_at: Mapped[datetime]
     owed_back: Mapped[Money | None] = column_property(

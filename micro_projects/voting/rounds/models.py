@@ -18,6 +18,7 @@ from sqlalchemy.orm import Mapped, column_property, declared_attr, mapped_column
 from micro_projects.community.audit_trail.models import HasState, IsSubject
 from micro_projects.db.indexes import index_where, limit_column_statistics
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
+from micro_projects.db.user_text import CopiedJson, CopiedText
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal.models import select_corrected_title
@@ -163,7 +164,7 @@ class RoundProject(Base):
     proposal_id: Mapped[int | None] = mapped_column(ForeignKey("proposal.id"), index=True)
     """None in an imported round."""
     code: Mapped[str] = mapped_column()
-    title: Mapped[str]
+    title: Mapped[CopiedText]
     text_hash: Mapped[bytes | None]
     """Hash of the proposal text voted on; identical in D2, D3 and the approval (invariant 3)."""
     cost: Mapped[Money]
@@ -275,7 +276,7 @@ class Allocation(Base):
     place: Mapped[int]
     """Its position in the order in which the rule considered projects, from 1."""
     funded: Mapped[bool]
-    explanation: Mapped[str]
+    explanation: Mapped[CopiedJson]
     """The count's explanation as JSON; empty if the council decided."""
     reduced_to: Mapped[Money | None] = mapped_column(default=None)
     """The amount that the council voted for, if it is less than the project's cost."""

@@ -204,7 +204,7 @@ def test_every_kind_can_be_listed_and_masked(inside) -> None:
     sources = moderation_hookspecs.get_post_sources()
     assert sources.keys() == rules.KINDS.keys()
     assert {source.model.__tablename__ for source in sources.values()} <= {
-        *user_text.WRITTEN,
+        *filter(user_text.list_written_columns, db.metadata.tables),
         "comment",
         "file",
     }

@@ -6,6 +6,7 @@ from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger
+from micro_projects.db.user_text import CopiedJson
 from micro_projects.extensions import Base
 
 
@@ -16,7 +17,7 @@ class SessionLive(Base):
 
     session_id: Mapped[int] = mapped_column(ForeignKey("council_session.id"), primary_key=True)
     version: Mapped[int]
-    state: Mapped[str]
+    state: Mapped[CopiedJson]
     """Canonical JSON of `live.state.state`."""
     at: Mapped[datetime]
 

@@ -6,6 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint, exists, fa
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
+from micro_projects.db.user_text import CopiedJson, UserText
 from micro_projects.deliberation.council.paper_records.models import PaperRecord
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
@@ -17,7 +18,7 @@ class Minutes(Base):
     __tablename__ = "minutes"
 
     session_id: Mapped[int] = mapped_column(ForeignKey("council_session.id"), primary_key=True)
-    paragraphs: Mapped[str]
+    paragraphs: Mapped[CopiedJson]
     """Canonical JSON: a list of paragraphs, each a list of serialised messages."""
     drafted_at: Mapped[datetime]
     round: Mapped[int]
@@ -81,13 +82,13 @@ class Suggestion(Base):
     session_id: Mapped[int] = mapped_column(ForeignKey("council_session.id"))
     number: Mapped[int]
     paragraph: Mapped[int]
-    text: Mapped[str] = mapped_column()
+    text: Mapped[UserText] = mapped_column()
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
     state: Mapped[str]
     decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     decided_at: Mapped[datetime | None]
-    note: Mapped[str] = mapped_column()
+    note: Mapped[UserText] = mapped_column()
     by_name: Mapped[str] = mapped_column(server_default="")
     """The proposer's name at the time, which is part of the signed text.
 

@@ -8,6 +8,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
+from micro_projects.db.user_text import UserJson
 from micro_projects.deliberation.council.motions import vote_rules
 from micro_projects.deliberation.council.sessions import rules
 from micro_projects.extensions import Base
@@ -41,7 +42,7 @@ class Motion(HasState, Base):
     part: Mapped[str] = mapped_column(default="")
     """Part number within a divided motion, such as ``2``, or ``2.1`` if part 2 was divided again."""
     text: Mapped[str]
-    text_facts: Mapped[str]
+    text_facts: Mapped[UserJson]
     text_hash: Mapped[bytes]
     """SHA-256 of the Chinese text voted on."""
     moved_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))

@@ -7,6 +7,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from micro_projects.community.files.models import File
 from micro_projects.db.triggers import add_check_trigger, build_uncorrected_sql, never_deleted
+from micro_projects.db.user_text import CopiedJson
 from micro_projects.deliberation.council.paper_records.rules import Proceedings
 from micro_projects.extensions import Base
 
@@ -25,8 +26,8 @@ class PaperRecord(Base):
     session_id: Mapped[int] = mapped_column(ForeignKey("council_session.id"), index=True)
     started_at: Mapped[datetime]
     ended_at: Mapped[datetime]
-    proceedings_json: Mapped[str]
-    results_json: Mapped[str]
+    proceedings_json: Mapped[CopiedJson]
+    results_json: Mapped[CopiedJson]
     """The quorum and results computed on entry, which the second attendee sees. Confirming must reproduce them."""
     scan_id: Mapped[int] = mapped_column(ForeignKey("file.id"))
     entered_by: Mapped[int] = mapped_column(ForeignKey("person.id"))

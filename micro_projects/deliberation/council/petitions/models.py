@@ -7,6 +7,7 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
+from micro_projects.db.user_text import UserText
 from micro_projects.deliberation.council.sessions.rules import REQUIREMENT
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import redacted_columns
@@ -39,7 +40,7 @@ class Petition(HasState, Base):
     """Number of signatures required, fixed when the petition starts."""
     days: Mapped[int]
     """Working days allowed for convening once the threshold is reached, copied from the cycle rules."""
-    topic: Mapped[str] = mapped_column()
+    topic: Mapped[UserText] = mapped_column()
     started_at: Mapped[datetime]
     due_at: Mapped[datetime | None] = mapped_column()
     """Deadline for convening the session; set when the threshold is reached."""

@@ -6,6 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, never_deleted
+from micro_projects.db.user_text import UserText
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
@@ -31,7 +32,7 @@ class Interest(Base):
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     kind: Mapped[str]
     """A key of `interest_rules.KINDS`; ``none`` declares that the member has no interests."""
-    text: Mapped[str] = mapped_column()
+    text: Mapped[UserText] = mapped_column()
     """Public description of the interest."""
     organisation: Mapped[str] = mapped_column(default="")
     credit_code: Mapped[str] = mapped_column(default="")

@@ -9,6 +9,7 @@ from sqlalchemy.orm import Mapped, column_property, declared_attr, mapped_column
 from micro_projects.community.audit_trail.models import HasState, IsSubject, SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
+from micro_projects.db.user_text import CopiedJson, CopiedText
 from micro_projects.deliberation.council.apologies import models as apology_models
 from micro_projects.deliberation.council.committee import models as committee_models
 from micro_projects.deliberation.council.live import models as live_models
@@ -154,10 +155,10 @@ class AgendaItem(HasState, Base):
     url: Mapped[str]
     """Permanent URL of the item's subject and papers."""
     title: Mapped[str]
-    title_facts: Mapped[str]
+    title_facts: Mapped[CopiedJson]
     text: Mapped[str]
-    text_facts: Mapped[str]
-    text_zh: Mapped[str]
+    text_facts: Mapped[CopiedJson]
+    text_zh: Mapped[CopiedText]
     paper_hash: Mapped[bytes | None]
     """Hash of the subject's text as circulated to members, if it has a text."""
     separate: Mapped[bool] = mapped_column(default=False, server_default=false())

@@ -6,6 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, tex
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, never_deleted
+from micro_projects.db.user_text import UserText
 from micro_projects.extensions import Base
 
 _SPEAKING = "given_at IS NOT NULL AND ended_at IS NULL AND paused_at IS NULL"
@@ -75,7 +76,7 @@ class Speech(Base):
     seconds: Mapped[int | None]
     out_of_order_reason: Mapped[str]
     """The chair's public reason for granting the floor out of order; otherwise empty."""
-    said: Mapped[str] = mapped_column(default="", server_default="")
+    said: Mapped[UserText] = mapped_column(default="", server_default="")
     """The chair's summary of the speech for the minutes; may be empty."""
     paused_at: Mapped[datetime | None]
     """When the speech was paused by the current point of order."""

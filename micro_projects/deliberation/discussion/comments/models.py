@@ -6,6 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, false
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, append_only
+from micro_projects.db.user_text import UserText
 from micro_projects.extensions import Base
 
 
@@ -45,7 +46,7 @@ class CommentText(Base):
     number: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
     author_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     """The editor, whom a trigger requires to be the comment's author."""
-    text: Mapped[str]
+    text: Mapped[UserText]
     correction: Mapped[bool]
     """Whether this edition came over ten minutes after the comment, so that the previous text stays visible."""
     at: Mapped[datetime]

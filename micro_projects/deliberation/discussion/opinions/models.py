@@ -6,6 +6,7 @@ from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, append_only
+from micro_projects.db.user_text import UserText
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
@@ -51,7 +52,7 @@ class Opinion(Base):
     """Name of the person or organisation that gave it; empty for the officer."""
     price: Mapped[Money | None]
     """For a price opinion, the sum of its line items."""
-    explanation: Mapped[str] = mapped_column()
+    explanation: Mapped[UserText] = mapped_column()
     given_by_told: Mapped[str] = column_property(
         redacted_columns.redact_column(given_by, "proposal", proposal_id, "proposal.opinion", "person", at=at)
     )

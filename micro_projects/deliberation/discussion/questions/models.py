@@ -7,6 +7,7 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.audit_trail.models import was_assisted
 from micro_projects.db.triggers import add_check_trigger, append_only
+from micro_projects.db.user_text import UserText
 from micro_projects.deliberation.moderation.models import ModerationDecision, ModerationReview
 from micro_projects.extensions import Base
 
@@ -29,7 +30,7 @@ class Question(Base):
     author_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     to_role: Mapped[str]
     """The role that must answer; ``author`` means the proposal's author."""
-    text: Mapped[str]
+    text: Mapped[UserText]
     at: Mapped[datetime] = mapped_column()
     by_staff: Mapped[bool] = column_property(was_assisted("deliberation.ask", proposal_id, author_id, at))
     """Whether a worker entered it in the resident's name."""
@@ -64,7 +65,7 @@ class Answer(Base):
 
     question_id: Mapped[int] = mapped_column(ForeignKey("question.id"), primary_key=True)
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    text: Mapped[str]
+    text: Mapped[UserText]
     at: Mapped[datetime]
 
 

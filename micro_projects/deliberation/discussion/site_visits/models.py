@@ -6,6 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
+from micro_projects.db.user_text import UserText
 from micro_projects.extensions import Base
 
 
@@ -24,11 +25,11 @@ class SiteVisit(Base):
     """Random identifier used in URLs."""
     proposal_id: Mapped[int] = mapped_column(ForeignKey("proposal.id"))
     starts_at: Mapped[datetime]
-    meeting: Mapped[str]
+    meeting: Mapped[UserText]
     """The meeting point."""
     leader: Mapped[str]
     """Public name of the person leading the visit."""
-    look_at: Mapped[str]
+    look_at: Mapped[UserText]
     """What is to be inspected; may be empty."""
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
@@ -67,7 +68,7 @@ class VisitReport(Base):
     visit_id: Mapped[int] = mapped_column(ForeignKey("site_visit.id"), primary_key=True)
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
-    found: Mapped[str]
+    found: Mapped[UserText]
     count: Mapped[int]
     """Number of participants, whether signed up or not."""
 

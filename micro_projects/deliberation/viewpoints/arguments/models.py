@@ -7,6 +7,7 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.audit_trail.models import was_assisted
 from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
+from micro_projects.db.user_text import UserText
 from micro_projects.deliberation.discussion.comments.models import Comment
 from micro_projects.extensions import Base
 
@@ -26,7 +27,7 @@ class Argument(Base):
     number: Mapped[int]
     """Sequence number within the proposal, from 1."""
     side: Mapped[str]
-    text: Mapped[str]
+    text: Mapped[UserText]
     author_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
     comment_id: Mapped[int | None] = mapped_column(ForeignKey("comment.id"), unique=True)
     """The comment that it quotes verbatim, if any."""

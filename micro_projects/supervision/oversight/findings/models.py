@@ -7,6 +7,7 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState, IsSubject
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
+from micro_projects.db.user_text import UserText
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
@@ -35,7 +36,7 @@ class Finding(IsSubject, HasState, Base):
     payment: Mapped[int | None]
     """The number of the payment concerned, if any. Finance is then asked to answer too."""
     severity: Mapped[str]
-    text: Mapped[str] = mapped_column()
+    text: Mapped[UserText] = mapped_column()
     told: Mapped[str] = column_property(
         redacted_columns.redact_column(text, about_kind, about_id, "finding.", "words"), deferred=True
     )
@@ -105,7 +106,7 @@ class FindingAnswer(Base):
     number: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
-    text: Mapped[str]
+    text: Mapped[UserText]
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
     office: Mapped[str] = mapped_column(server_default=ANY_HANDLER)
     """The addressee for which it was given."""
@@ -136,7 +137,7 @@ class FindingReview(Base):
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
     settled: Mapped[bool]
-    text: Mapped[str]
+    text: Mapped[UserText]
 
 
 class PaymentHold(Base):

@@ -6,6 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, append_only
+from micro_projects.db.user_text import UserText
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 
@@ -24,7 +25,7 @@ class Inspection(Base):
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
     visited_on: Mapped[date]
-    text: Mapped[str] = mapped_column()
+    text: Mapped[UserText] = mapped_column()
     told: Mapped[str] = column_property(
         redacted_columns.redact_column(text, "project", project_id, "inspection", "visit"), deferred=True
     )

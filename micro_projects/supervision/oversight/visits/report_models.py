@@ -7,6 +7,7 @@ from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, column, selec
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, append_only
+from micro_projects.db.user_text import UserText
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 
@@ -27,10 +28,10 @@ class SupervisorReport(Base):
     __table_args__ = (CheckConstraint("looked <> '' AND good <> '' AND wrong <> ''", name="whole"),)
 
     supervisor_id: Mapped[int] = mapped_column(ForeignKey("supervisor.id"), primary_key=True)
-    looked: Mapped[str] = mapped_column()
+    looked: Mapped[UserText] = mapped_column()
     """What they looked at."""
-    good: Mapped[str] = mapped_column()
-    wrong: Mapped[str] = mapped_column()
+    good: Mapped[UserText] = mapped_column()
+    wrong: Mapped[UserText] = mapped_column()
     """What was not good."""
     at: Mapped[datetime] = mapped_column()
     looked_told: Mapped[str] = column_property(_redact_report_part(looked, "looked", supervisor_id, at))
