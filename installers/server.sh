@@ -14,7 +14,12 @@ if ! grep -qx ID=debian /etc/os-release || ! grep -qxE 'VERSION_ID="(12|13)"' /e
         "This needs Debian 12 or 13. Reinstall the system in your provider's console."
 fi
 if ! /usr/bin/python3 -c 'import sqlite3' 2>/dev/null; then
-    { apt-get -qq update && DEBIAN_FRONTEND=noninteractive apt-get -qq install python3; } </dev/null ||
+    # A new cloud server is often still running its own first update.
+    for _ in $(seq 60); do
+        LC_ALL=C apt-get -qq update 2>&1 </dev/null | grep 'Could not get lock' || break
+        sleep 10
+    done
+    DEBIAN_FRONTEND=noninteractive apt-get -qq -oDPkg::Lock::Timeout=600 install python3 </dev/null ||
         fail "未能安装 Python。请检查网络后重新运行。" "Python could not be installed. Check the network and run this again."
 fi
 cd -- "$(dirname -- "$0")/.."

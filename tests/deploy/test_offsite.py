@@ -7,6 +7,7 @@ import sqlite3
 from contextlib import closing
 from dataclasses import astuple
 from datetime import UTC, datetime, timedelta
+from threading import Thread
 
 import pytest
 from sqlalchemy import text
@@ -54,6 +55,15 @@ def server(app, tmp_path):
     more = "MICRO_PROJECTS_SMS_TOKEN=never sent\nMICRO_PROJECTS_STAFF_IDLE_MINUTES=30\n"
     server.write_file(server.environment, server.environment.read_text() + more)
     return server
+
+
+@pytest.fixture
+def providers(answers, storage, monkeypatch):
+    with bucket.Providers(storage) as proxy:
+        monkeypatch.setenv("HTTP_PROXY", f"http://127.0.0.1:{proxy.server_port}")
+        Thread(target=proxy.serve_forever, args=(0.01,), daemon=True).start()
+        yield proxy
+        proxy.shutdown()
 
 
 def read_column(database, query):
@@ -107,6 +117,30 @@ def test_sheet_restores_the_site_and_holds_nothing_that_signs_in(app, server, an
         ):
             sent.backup(live)
         assert doctor.examine(app) == findings
+
+
+def test_copy_on_tencent_cos_restores_with_the_sms_package(server, answers, providers, tmp_path):
+    server.write_file(
+        server.environment, server.environment.read_text() + "MICRO_PROJECTS_SMS_PROVIDER=tencent"
+    )
+    assert server.run("offsite", f"http://{bucket.NAME}.{bucket.COS}", *answers[1:]) == ""
+    fresh = RentedServer(tmp_path / "second")
+    assert fresh.run("restore", *astuple(offsite.read_sheet(server))) == ""
+    assert fresh.is_founded()
+    assert [call for call in fresh.calls if "pip install --quiet tencentcloud-sdk-python-sms" in call]
+
+
+def test_aliyuns_refusal_leads_to_its_internal_host_where_a_killed_prune_blocks_no_backup(
+    server, answers, providers
+):
+    assert (
+        server.run("offsite", f"http://{bucket.NAME}.{bucket.OSS}", *answers[1:]) == "public_host_forbidden"
+    )
+    assert server.run("offsite", f"http://{bucket.NAME}.{bucket.OSS_INTERNAL}", *answers[1:]) == ""
+    providers.keeps_locks = True
+    repository.run_restic(server, offsite.read_sheet(server), "prune")
+    providers.keeps_locks = False
+    assert server.run("backup") == ""
 
 
 def test_copies_expire_by_their_age_even_when_backups_fail(server, answers, tmp_path):

@@ -108,6 +108,51 @@ def test_repair_keeps_the_secret_other_settings_and_the_release(tmp_path):
     assert server.current.readlink() == release
 
 
+def test_installer_waits_while_the_package_lists_are_locked(tmp_path):
+    server = RentedServer(tmp_path)
+
+    def refuse_for(waits):
+        is_locked = lambda call: call.endswith(" update") and server.calls.count("sleep 10") < waits  # noqa: E731
+        return lambda call, _: "E: Could not get lock /var/lib/apt/lists/lock" if is_locked(call) else ""
+
+    server.refuses = refuse_for(100)
+    assert server.run(f"install {DOMAIN}") == "apt_failed"
+    assert server.calls.count("sleep 10") == 60
+    assert server.run(f"install {DOMAIN}") == ""
+
+
+def test_mirror_without_https_serves_only_packages_with_hashes(tmp_path):
+    def refuse(call, variables):
+        is_from_mirror = " pip install " in call and "--no-deps" not in call and not variables
+        is_ignored = is_from_mirror and "--trusted-host=mirror.invalid" not in call
+        return "No matching distribution found" if is_ignored else ""
+
+    server = RentedServer(tmp_path)
+    server.pip_config = "global.index-url='http://mirror.invalid/pypi/simple'\n"
+    server.refuses = refuse
+    assert server.run(f"install {DOMAIN}") == ""
+    server.write_file(
+        server.environment, server.environment.read_text() + "MICRO_PROJECTS_SMS_PROVIDER=tencent"
+    )
+    assert server.run(f"install {DOMAIN}") == ""
+    assert ["--require-hashes" in call for call in server.calls if "--trusted-host" in call] == [True]
+
+
+@pytest.mark.parametrize("line", [f"install {DOMAIN}", "upgrade"])
+def test_repair_and_upgrade_add_the_sms_package_with_build_isolation(tmp_path, line):
+    server = install_server(tmp_path)
+    server.write_file(
+        server.environment, server.environment.read_text() + "MICRO_PROJECTS_SMS_PROVIDER=aliyun"
+    )
+    server.write_file(server.source / "requirements/run.txt", "newer")
+    assert server.run(line) == ""
+    [call] = [call for call in server.calls if "alibabacloud" in call]
+    assert call.startswith(f"{server.current.readlink()}/bin/python -m pip install")
+    assert "--no-build-isolation" not in call
+    assert "tencent" not in call
+    assert server.calls.index(call) < server.calls.index("systemctl restart micro-projects")
+
+
 def test_site_in_use_moves_only_after_a_yes_and_with_its_new_certificate(tmp_path):
     server = install_server(tmp_path)
     server.found_council()

@@ -1,15 +1,16 @@
 """Which settings leave the server, and which storage is accepted."""
 
 import dataclasses
+import io
 import re
 
 import pytest
 
 from config import Settings, from_environment
 from micro_projects.ops.hosting import settings_file
-from micro_projects.ops.hosting.repository import parse_address
+from micro_projects.ops.hosting.repository import Sheet, parse_address, run_restic
 from micro_projects.ops.hosting.terminal import StepError
-from support.rented_server import install_server
+from support.rented_server import RentedServer, install_server
 
 
 @pytest.mark.parametrize(
@@ -54,6 +55,47 @@ def test_unusable_storage_is_refused_before_it_is_contacted(tmp_path, answers, c
     server = install_server(tmp_path)
     assert server.run("offsite", *answers) == code
     assert not server.sheet.exists()
+
+
+@pytest.mark.parametrize(
+    ("host", "options"),
+    [
+        ("cos.ap-guangzhou.invalid", ["bucket-lookup=dns", "region=ap-guangzhou"]),
+        ("oss-cn-shenzhen-internal.invalid", ["bucket-lookup=dns", "region=oss-cn-shenzhen"]),
+        ("obs.cn-north-4.invalid", ["bucket-lookup=dns", "region=cn-north-4"]),
+        ("oss-backup.invalid", ["bucket-lookup=auto"]),
+    ],
+)
+def test_region_is_taken_from_a_providers_host_name(tmp_path, host, options):
+    server = RentedServer(tmp_path)
+    server.fails = lambda call: True
+    with pytest.raises(StepError):
+        run_restic(server, Sheet(f"https://{host}/bucket", "key", "secret", "words"), "init")
+    assert re.findall(r"--option=s3\.(\S+)", server.calls[-1]) == options
+
+
+@pytest.mark.parametrize(
+    ("typed", "code", "is_forgotten"),
+    [("yes", "wrong_credentials", True), ("no", "not_confirmed", False), ("", "no_answer", False)],
+)
+def test_changed_sftp_host_key_is_forgotten_only_after_a_yes(
+    tmp_path, monkeypatch, capsys, typed, code, is_forgotten
+):
+    server = RentedServer(tmp_path)
+    forget = f"ssh-keygen -f {server.scratch}/known_hosts -R [nas.invalid]:2222"
+
+    def refuse(call, _):
+        if forget in server.calls:
+            return "" if call == forget else "me@nas.invalid: Permission denied (password)."
+        warning = "WARNING: REMOTE HOST IDENTIFICATION HAS CHANGED!\nThe fingerprint is\nSHA256:n3w+K/ey."
+        return warning if call.startswith("ssh ") else "Fatal: unable to start the sftp session"
+
+    server.refuses = refuse
+    monkeypatch.setattr("sys.stdin", io.StringIO(typed))
+    with pytest.raises(StepError) as error:
+        run_restic(server, Sheet("sftp://nas.invalid:2222/copies", "me", "secret", "words"), "init")
+    assert (error.value.code, forget in server.calls) == (code, is_forgotten)
+    assert "SHA256:n3w+K/ey" in capsys.readouterr().out
 
 
 def test_no_credential_is_sent_nor_any_unknown_setting():

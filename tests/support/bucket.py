@@ -8,8 +8,11 @@ import socket
 import subprocess
 import time
 from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, closing, contextmanager
+from http.client import HTTPConnection
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
+from urllib.parse import urlsplit
 
 from minio import Minio
 from minio.error import MinioException
@@ -19,6 +22,12 @@ from urllib3.exceptions import HTTPError
 NAME, KEY, SECRET = "photos", "tests", "a secret that only tests know"
 SERVERS = ("master", "volume", "filer", "s3")
 TIMEOUT = 120
+COS, OSS, OSS_INTERNAL = (
+    "cos.ap-guangzhou.invalid",
+    "oss-cn-shenzhen.invalid",
+    "oss-cn-shenzhen-internal.invalid",
+)
+"""Host names shaped like the providers', which only `Providers` answers."""
 
 
 def program() -> str | None:
@@ -49,6 +58,54 @@ class Storage:
         )
 
 
+class Providers(ThreadingHTTPServer):
+    """An HTTP proxy to the storage, which refuses what Tencent COS and Aliyun OSS refuse to new accounts."""
+
+    def __init__(self, storage: Storage) -> None:
+        super().__init__(("127.0.0.1", 0), _ProviderRequest)
+        self.storage = storage
+        self.keeps_locks = False
+        """Whether restic's locks stay, as when it is killed."""
+
+
+class _ProviderRequest(BaseHTTPRequestHandler):
+    def answer(self):
+        url = urlsplit(self.path)
+        body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        if url.hostname == COS:
+            self.refuse(
+                "PathStyleDomainForbidden", "The bucket must be addressed using COS virtual-styled domain."
+            )
+        elif url.hostname == f"{NAME}.{OSS}" and url.path != "/":
+            self.refuse(
+                "PublicEndpointForbidden", "Not allowed using the OSS public endpoint, please use CNAME."
+            )
+        elif url.hostname == f"{NAME}.{OSS}":
+            self.reply(200, {}, b"")
+        elif self.server.keeps_locks and self.command == "DELETE" and "/locks/" in url.path:
+            self.reply(204, {}, b"")
+        else:
+            with closing(HTTPConnection(self.server.storage.server)) as storage:
+                storage.request(self.command, f"{url.path}?{url.query}", body, dict(self.headers))
+                response = storage.getresponse()
+                headers = {
+                    name: value for name, value in response.getheaders() if name != "Transfer-Encoding"
+                }
+                self.reply(response.status, headers, response.read())
+
+    do_GET = do_HEAD = do_PUT = do_POST = do_DELETE = answer  # noqa: N815
+
+    def refuse(self, code, message):
+        self.reply(400, {}, f"<Error><Code>{code}</Code><Message>{message}</Message></Error>".encode())
+
+    def reply(self, status, headers, body):
+        self.send_response_only(status)
+        for name, value in headers.items():
+            self.send_header(name, value)
+        self.end_headers()
+        self.wfile.write(b"" if self.command == "HEAD" else body)
+
+
 @contextmanager
 def running(folder: Path) -> Iterator[Storage]:
     """Run a SeaweedFS server in `folder` during the block. Its first volume takes about ten seconds."""
@@ -62,6 +119,7 @@ def running(folder: Path) -> Iterator[Storage]:
         f"-{name}.port.grpc={port}" for name, port in zip(SERVERS, ports[len(SERVERS) :], strict=True)
     ]
     alone = ["-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false", "-s3.port.iceberg=0"]
+    alone.append(f"-s3.domainName={COS},{OSS_INTERNAL}")
     small = ["-master.volumeSizeLimitMB=64", "-volume.max=20", f"-dir={folder}"]
     with (folder / "log").open("wb") as log:
         server = subprocess.Popen(

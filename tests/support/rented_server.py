@@ -11,6 +11,7 @@ import shutil
 import sqlite3
 import subprocess
 import sys
+import tomllib
 from collections.abc import Callable
 from contextlib import closing
 from pathlib import Path
@@ -34,6 +35,9 @@ class RentedServer(Machine):
         self.source = folder / "source"
         self.calls: list[str] = []
         self.fails: Callable[[str], bool] = lambda call: False
+        self.refuses: Callable[[str, dict], str] = lambda call, variables: ""
+        """The words with which a call fails, if it does."""
+        self.pip_config = ""
         self.effects: dict[str, Callable[[], object]] = {}
         """What happens when a call ends with these words."""
         self.findings: list[dict[str, str]] = []
@@ -45,11 +49,17 @@ class RentedServer(Machine):
     def resolve_host(self, host):
         return {self.addresses[host]} if host in self.addresses else set()
 
+    def check_reachable(self, host, port):
+        if not host.endswith(".invalid"):  # a stand-in's name
+            super().check_reachable(host, port)
+
     def try_program(self, *command, **options):
         call = " ".join(map(str, command))
         self.calls.append(call)
         if self.fails(call):
             return subprocess.CompletedProcess(command, 1, "", "it broke")
+        if refusal := self.refuses(call, options.get("variables") or {}):
+            return subprocess.CompletedProcess(command, 1, "", refusal)
         if command[0] in REAL_PROGRAMS:
             return super().try_program(*command, **options)
         for ending, effect in list(self.effects.items()):
@@ -64,6 +74,12 @@ class RentedServer(Machine):
             shutil.copytree(ROOT / "deploy", release / "share/micro-projects")
             files = "micro_projects/ops/hosting/files"
             shutil.copytree(ROOT / files, release / "lib/python3.11/site-packages" / files)
+            extras = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]["optional-dependencies"]
+            lines = [f"Requires-Dist: {wanted[0]}; extra == '{name}'\n" for name, wanted in extras.items()]
+            metadata = release / "lib/python3.11/site-packages/micro_projects-0.dist-info/METADATA"
+            self.write_file(metadata, "".join(lines))
+        elif call.endswith("pip config list"):
+            return self.pip_config
         elif call.startswith("certbot certonly"):
             live = self.root / "etc/letsencrypt/live" / command[-1].removeprefix("--domain=")
             for name in ("fullchain.pem", "privkey.pem"):

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import secrets
 import time
+from collections.abc import Mapping
 from pathlib import Path
 
 from micro_projects.ops.hosting import preflight, releases, settings_file
@@ -28,7 +29,7 @@ def install_site(machine: Machine, source: Path, typed_domain: str) -> None:
     if is_moving and ask_question("confirm_move", old=old_domain, new=domain).lower() != "yes":
         raise StepError("not_confirmed")
     install_packages(machine)
-    install_software(machine, source, domain)
+    install_software(machine, source, domain, machine.read_settings())
     if is_moving:
         machine.run_program("systemctl", "stop", "micro-projects")
         new_address = {"MICRO_PROJECTS_BASE_URL": f"https://{domain}"}
@@ -56,7 +57,7 @@ def install_packages(machine: Machine) -> None:
     # A new cloud server is often still running its own first update.
     apt = ("apt-get", "-qy", "-oDPkg::Lock::Timeout=600", "-oDPkg::Options::=--force-confold")
     machine.try_program("dpkg", "--configure", "--pending", variables=quietly)  # after an interruption
-    machine.run_program(*apt, "update", failure="apt_failed")
+    _update_package_lists(machine)
     machine.run_program(
         *apt, "install", "--no-install-recommends", *packages, failure="apt_failed", variables=quietly
     )
@@ -68,7 +69,19 @@ def install_packages(machine: Machine) -> None:
     machine.home.chmod(0o700)
 
 
-def install_software(machine: Machine, source: Path, domain: str) -> None:
+def _update_package_lists(machine: Machine) -> None:
+    """Wait up to ten minutes for the lists' lock, which apt's own timeout does not cover."""
+    for tries_left in range(60, -1, -1):
+        try:
+            machine.run_program("apt-get", "-q", "update", failure="apt_failed", variables={"LC_ALL": "C"})
+            return
+        except StepError as error:
+            if not tries_left or "Could not get lock" not in str(error):
+                raise
+        machine.run_program("sleep", "10")
+
+
+def install_software(machine: Machine, source: Path, domain: str, settings: Mapping[str, str]) -> None:
     """Obtain the certificate, which fails most often, and then install a release unless there is one."""
     print_message("obtaining_certificate", domain=domain)
     machine.run_program(
@@ -84,6 +97,7 @@ def install_software(machine: Machine, source: Path, domain: str) -> None:
         _link_certificate(machine, domain)  # nginx does not start with our file without one
     is_installed = machine.current.exists()
     release = machine.current.readlink() if is_installed else releases.build_release(machine, source)
+    releases.add_sms_package(machine, release, settings)
     (machine.root / "etc/nginx/sites-enabled/default").unlink(missing_ok=True)
     releases.activate_release(machine, release)
 

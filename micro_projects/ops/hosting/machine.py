@@ -84,6 +84,10 @@ class Machine:
         except (OSError, UnicodeError):
             return set()
 
+    def check_reachable(self, host: str, port: int) -> None:
+        """Raise `OSError` unless the host accepts a connection."""
+        socket.create_connection((host, port), timeout=20).close()
+
     def write_file(self, path: Path, text: str, mode: int = 0o600) -> None:
         """Replace a file atomically, creating its folder."""
         path.parent.mkdir(parents=True, exist_ok=True)

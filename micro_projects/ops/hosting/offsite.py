@@ -164,6 +164,7 @@ def _send_backup(machine: Machine, sheet: Sheet, backup: Path) -> None:
             machine.run_program("cp", "--archive", "--parents", *names, outgoing, folder=machine.home)
         settings = settings_file.select_sendable(machine.read_settings())
         machine.write_file(outgoing / MANIFEST, json.dumps({"release": __version__, "settings": settings}))
+        repository.run_restic(machine, sheet, "unlock")  # the lock of a killed `prune` would refuse it
         repository.run_restic(machine, sheet, "backup", ".", folder=outgoing)
     finally:
         shutil.rmtree(outgoing)

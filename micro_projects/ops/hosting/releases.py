@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import hashlib
+import os
 import re
 import shutil
 import sys
+from collections.abc import Mapping
+from importlib.metadata import distributions
 from pathlib import Path
 
 from micro_projects import __version__
@@ -14,6 +17,7 @@ from micro_projects.ops.hosting.terminal import StepError, print_message
 
 _SOURCE_FOLDERS = "micro_projects templates static migrations deploy requirements docs/guides docs/schemas"
 _COMPLETE = "complete"
+_PIP_INSTALL = ("-m", "pip", "install", "--quiet")
 
 
 def name_release(source: Path) -> str:
@@ -44,16 +48,36 @@ def build_release(machine: Machine, source: Path) -> Path:
     if (release / _COMPLETE).exists():
         return release
     print_message("building", release=release.name)
-    pip = (str(release / "bin/python"), "-m", "pip", "install", "--quiet")
+    pip = (release / "bin/python", *_PIP_INSTALL)
     locks = [f"--requirement={source / 'requirements' / name}" for name in ("run.txt", "build.txt")]
     machine.run_program("/usr/bin/python3", "-m", "venv", "--clear", release)
-    machine.run_program(*pip, "--require-hashes", "--only-binary=:all:", *locks, failure="pip_failed")
-    provider = machine.read_settings().get("SMS_PROVIDER")
-    wanted = [f"{source}[{provider}]"] if provider else ["--no-deps", str(source)]
-    machine.run_program(*pip, "--no-build-isolation", *wanted, failure="pip_failed")
+    # The hashes make a mirror without HTTPS safe.
+    trust = [f"--trusted-host={host}" for host in _list_ignored_mirrors(machine, release)]
+    machine.run_program(*pip, "--require-hashes", "--only-binary=:all:", *trust, *locks, failure="pip_failed")
+    machine.run_program(*pip, "--no-build-isolation", "--no-deps", source, failure="pip_failed")
     machine.run_program("sync", "--file-system", release)
     machine.write_file(release / _COMPLETE, "")
     return release
+
+
+def add_sms_package(machine: Machine, release: Path, settings: Mapping[str, str]) -> None:
+    """Install the release's extra for the SMS provider that the settings name, without which it does not start."""
+    folders = [str(folder) for folder in release.glob("lib/python3*/site-packages")]
+    lines = [
+        line for own in distributions(name="micro-projects", path=folders) for line in own.requires or ()
+    ]
+    marker = f"; extra == '{settings.get('SMS_PROVIDER')}'"
+    if wanted := [line.removesuffix(marker) for line in lines if line.endswith(marker)]:
+        # These have no hashes, so they bypass a mirror without HTTPS. Some are source only and need build isolation.
+        variables = {"PIP_CONFIG_FILE": os.devnull} if _list_ignored_mirrors(machine, release) else {}
+        pip = (release / "bin/python", *_PIP_INSTALL)
+        machine.run_program(*pip, *wanted, failure="pip_failed", variables=variables)
+
+
+def _list_ignored_mirrors(machine: Machine, release: Path) -> list[str]:
+    """Return the hosts of configured mirrors that pip would ignore, because they use plain HTTP."""
+    config = machine.run_program(release / "bin/python", "-m", "pip", "config", "list", failure="pip_failed")
+    return [] if "trusted-host=" in config else re.findall(r"\.index-url='http://([\w.-]+)", config)
 
 
 def activate_release(machine: Machine, release: Path) -> None:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import re
-import socket
 import unicodedata
 from dataclasses import dataclass, field
 from datetime import datetime
@@ -22,9 +21,11 @@ _ADDRESS = re.compile(
 )
 _BUCKET_IN_HOST = re.compile(r"(https?://)([\w-]+)\.((?:oss-|cos\.|obs\.|s3[.-])[^/]+)(.*)")
 _HOST_STYLE_ONLY = (".aliyuncs.com", ".myqcloud.com", ".myhuaweicloud.com")
-_WRONG_CREDENTIALS = re.compile(
-    r"signature we calculated|access key id you provided|permission denied \(", re.I
-)
+_REGION_IN_HOST = re.compile(r"(?:cos\.|obs\.|(?=oss-))((?:oss-)?[a-z]{2}-[\w-]+?)(?:-internal)?\.")
+_REFUSALS = {
+    "wrong_credentials": r"signature we calculated|access key id you provided|permission denied \(",
+    "public_host_forbidden": r"PublicEndpointForbidden|use CNAME",
+}
 _PORTS = {"http": 80, "https": 443, "sftp": 22}
 
 
@@ -81,37 +82,58 @@ def ask_sheet() -> Sheet:
 def run_restic(machine: Machine, sheet: Sheet, *arguments: str | Path, folder: Path | None = None) -> str:
     """Run restic on the sheet's repository. Secrets go in the environment, which other accounts cannot read."""
     url = urlsplit(sheet.address)
-    port = url.port or _PORTS[url.scheme]
+    host, port = str(url.hostname), url.port or _PORTS[url.scheme]
     try:  # restic would retry for many minutes
-        socket.create_connection((url.hostname, port), timeout=20).close()
+        machine.check_reachable(host, port)
     except OSError as error:
         raise StepError("unreachable", str(error), host=url.netloc) from None
     variables = {"RESTIC_PASSWORD": sheet.passphrase}
     if url.scheme == "sftp":
-        repository = f"sftp:{url.hostname}:{url.path.lstrip('/')}"
-        option = (
-            f"sftp.command=ssh -F none -p {port} -l {sheet.account} -o StrictHostKeyChecking=accept-new "
+        ssh = (
+            f"ssh -F none -p {port} -l {sheet.account} -o StrictHostKeyChecking=accept-new "
             f"-o UserKnownHostsFile={machine.scratch / 'known_hosts'} -o PubkeyAuthentication=no "
-            f"-o NumberOfPasswordPrompts=1 -o ServerAliveInterval=60 {url.hostname} -s sftp"
+            f"-o NumberOfPasswordPrompts=1 -o ServerAliveInterval=60 {host}"
         )
+        options = [f"--repo=sftp:{host}:{url.path.lstrip('/')}", f"--option=sftp.command={ssh} -s sftp"]
         variables["SSH_ASKPASS"] = str(_write_askpass(machine))
         variables |= {"SSH_ASKPASS_REQUIRE": "force", "OFFSITE_SFTP_PASSWORD": sheet.password}
     else:
-        repository = f"s3:{sheet.address}"
-        option = f"s3.bucket-lookup={'dns' if str(url.hostname).endswith(_HOST_STYLE_ONLY) else 'auto'}"
+        options = [f"--repo=s3:{sheet.address}", *_list_s3_options(host)]
         variables |= {"AWS_ACCESS_KEY_ID": sheet.account, "AWS_SECRET_ACCESS_KEY": sheet.password}
     try:
         return machine.run_program(
-            *("restic", "--quiet", "--no-cache", f"--repo={repository}", f"--option={option}", *arguments),
+            *("restic", "--quiet", "--no-cache", *options, *arguments),
             failure="storage_failed",
             variables=variables,
             folder=folder,
             timeout=120 if arguments[0] in ("init", "unlock", "snapshots") else None,
         )
     except StepError as error:
-        if _WRONG_CREDENTIALS.search(str(error)):
-            raise StepError("wrong_credentials") from error
-        raise
+        for code, pattern in _REFUSALS.items():
+            if re.search(pattern, str(error), re.I):
+                raise StepError(code) from error
+        if url.scheme != "sftp" or not _forget_changed_key(machine, ssh, host, port):
+            raise
+    return run_restic(machine, sheet, *arguments, folder=folder)
+
+
+def _list_s3_options(host: str) -> list[str]:
+    """Say how to address the bucket. Without a region, restic 0.14 asks for it in the path style that COS refuses."""
+    if region := _REGION_IN_HOST.match(host):
+        return ["--option=s3.bucket-lookup=dns", f"--option=s3.region={region[1]}"]
+    return [f"--option=s3.bucket-lookup={'dns' if host.endswith(_HOST_STYLE_ONLY) else 'auto'}"]
+
+
+def _forget_changed_key(machine: Machine, ssh: str, host: str, port: int) -> bool:
+    """Return whether the host has a new key, which the operator accepts. restic sometimes drops what ssh said."""
+    said = machine.try_program(*ssh.split(), "-oBatchMode=yes", "-s", "sftp", timeout=60).stderr
+    if not (changed := re.search(r"IDENTIFICATION HAS CHANGED.*?(SHA256:[\w+/]+)", said, re.S)):
+        return False
+    if ask_question("confirm_host_key", host=host, fingerprint=changed[1]).lower() != "yes":
+        raise StepError("not_confirmed")
+    name = host if port == _PORTS["sftp"] else f"[{host}]:{port}"
+    machine.run_program("ssh-keygen", "-f", machine.scratch / "known_hosts", "-R", name)
+    return True
 
 
 def _write_askpass(machine: Machine) -> Path:

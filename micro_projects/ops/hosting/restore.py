@@ -39,7 +39,7 @@ def restore_site(machine: Machine, source: Path, typed_domain: str = "", day: da
         releases.check_not_older(manifest["release"])
         domain = new_domain or preflight.parse_domain(manifest["settings"]["BASE_URL"])
         preflight.check_dns(machine, domain)
-        install.install_software(machine, source, domain)
+        install.install_software(machine, source, domain, manifest["settings"])
         machine.write_file(machine.unfinished, "restore", 0o644)
         machine.run_program("systemctl", "stop", "micro-projects", "micro-projects-backup")
         _restore_settings(machine, manifest["settings"] | {"BASE_URL": f"https://{domain}"}, domain)
@@ -52,7 +52,7 @@ def restore_site(machine: Machine, source: Path, typed_domain: str = "", day: da
     install.start_site(machine, domain)
     print_message("restored", domain=domain)
     if names := settings_file.list_incomplete(manifest["settings"]):
-        print_message("complete_settings", names=" ".join(names))
+        print_message("complete_settings", names=" ".join(names), domain=domain)
 
 
 def _choose_snapshot(snapshots: list[Snapshot], day: date | None) -> Snapshot:

@@ -39,6 +39,7 @@ def upgrade_site(machine: Machine, source: Path, accepted: Collection[str] = ())
     preflight.check_disk(machine, 2 * sum(path.stat().st_size for path in _list_data_files(machine)))
     install.install_packages(machine)
     release = releases.build_release(machine, source)
+    releases.add_sms_package(machine, release, machine.read_settings())
     print_message("upgrading")
     try:
         machine.run_program("systemctl", "stop", "micro-projects", "micro-projects-backup")
