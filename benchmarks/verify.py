@@ -12,7 +12,7 @@ from verification.verifying.bench import LogBuilder, zipped
 
 from machine import format_duration, measure_alternately, progress, table
 from micro_projects.kernel.tlog import merkle
-from micro_projects.verification.verifying.command import run
+from micro_projects.verification.verifying.command import UNVOUCHED, run
 from micro_projects.verification.verifying.tree import Tree
 
 ENTRIES = 10_000
@@ -46,7 +46,7 @@ def read_and_hash(path: Path) -> None:
 def verify(path: Path) -> None:
     """The whole command, as on a laptop."""
     out = io.StringIO()
-    if run([str(path), "--json"], out, io.StringIO()) != 0:
+    if run([str(path), "--json"], out, io.StringIO()) != UNVOUCHED:
         raise RuntimeError(out.getvalue()[:2000])
 
 

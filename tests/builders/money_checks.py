@@ -41,4 +41,4 @@ def assert_records_are_sound(works, folder):
     assert findings() == []
     year, output = folder / "year.zip", io.StringIO()
     year.write_bytes(b"".join(bundle.make("FT-LH/2026")))
-    assert run([str(year)], output, output) == 0, output.getvalue()
+    assert run([str(year)], output, output) == 3, output.getvalue()

@@ -177,4 +177,4 @@ def test_twenty_project_year_passes_doctor_and_bundle_verification(app: Flask, t
         path.write_bytes(b"".join(bundle.make(f"{COMMUNITY}/2026")))
     out = io.StringIO()
     status = run([str(path), "--json", "--lang", "en"], out, io.StringIO())
-    assert (status, json.loads(out.getvalue())["findings"]) == (0, [])
+    assert (status, json.loads(out.getvalue())["findings"]) == (3, [])

@@ -175,7 +175,7 @@ def test_unit_prices_signed_by_an_earlier_release_are_shown_in_yuan(
         texts["bundle"] = archive.read("index.html").decode()
 
     assert [name for name, text in texts.items() if "¥1,015.00" not in text] == []
-    assert run_verifier(tmp_path / "bundle.zip")[0] == 0
+    assert run_verifier(tmp_path / "bundle.zip")[0] == 3
 
 
 def test_a_released_bundle_with_unit_prices_in_fen_still_verifies() -> None:
@@ -183,7 +183,7 @@ def test_a_released_bundle_with_unit_prices_in_fen_still_verifies() -> None:
     with ZipFile(path) as archive:
         assert "<td>101500</td>" in archive.read("index.html").decode()
     status, report = run_verifier(path)
-    assert (status, report["findings"]) == (0, [])
+    assert (status, report["findings"]) == (3, [])
     assert "index.html" not in {line["where"] for line in report["cannot"]}
     assert report["checked"]["council"] > 0
 
@@ -192,7 +192,7 @@ def test_a_released_bundle_with_unit_prices_in_fen_still_verifies() -> None:
 @pytest.mark.parametrize("release", ["1.2.0", "1.3.0", "1.4.0", "1.4.0-council", "1.5.0-council"])
 def test_a_released_bundle_with_corrections_and_redactions_still_verifies(release: str) -> None:
     status, report = run_verifier(DATA / f"{release}-bundle.zip")
-    assert (status, report["findings"]) == (0, [])
+    assert (status, report["findings"]) == (3, [])
 
 
 def json_key_paths(value: Any, above: str = "") -> Iterator[str]:

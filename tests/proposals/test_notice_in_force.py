@@ -232,7 +232,7 @@ def test_result_correction_is_single_notice_containing_objection_answer(
     year.pass_days(1)
     bundle_path, output = tmp_path / "year.zip", io.StringIO()
     bundle_path.write_bytes(b"".join(bundle.make("FT-LH/2026")))
-    assert run([str(bundle_path)], output, output) == 0, output.getvalue()
+    assert run([str(bundle_path)], output, output) == 3, output.getvalue()
 
 
 def test_notice_end_does_not_say_withdrawn_or_unfunded_proposal_proceeds(year: VotingScenario) -> None:

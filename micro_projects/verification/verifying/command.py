@@ -1,4 +1,4 @@
-"""The `verify` command line. Exit status is 0 if clean, 1 for faults and 2 for unreadable input."""
+"""The `verify` command line. It exits with 0 only if there is no fault and something vouches for the records."""
 
 from __future__ import annotations
 
@@ -22,6 +22,7 @@ from micro_projects.verification.verifying.runner import NAMES, examine
 CLEAN = 0
 FAULTS = 1
 UNREADABLE = 2
+UNVOUCHED = 3
 
 
 def run(argv: Sequence[str], out: TextIO | None = None, err: TextIO | None = None) -> int:
@@ -59,7 +60,17 @@ def run(argv: Sequence[str], out: TextIO | None = None, err: TextIO | None = Non
         out.flush()
     except BrokenPipeError:  # the reader closed the pipe (`| head`): avoid a second error at exit
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
-    return CLEAN if report.ok else FAULTS
+    return _get_status(report)
+
+
+def _get_status(report: Report) -> int:
+    return FAULTS if report.faults else UNVOUCHED if report.unvouched else CLEAN
+
+
+def _format_advice(report: Report, language: str) -> str:
+    """Return the line that says what would vouch for records without a fault; empty if nothing is needed."""
+    codes = report.unvouched if report.ok else ()
+    return " ".join(messages.format_message(messages.FRAME, code, language, {}) for code in codes)
 
 
 def verify(
@@ -102,9 +113,8 @@ def lines(report: Report, language: str) -> list[str]:
         for name in NAMES
     )
     output.append(f"{messages.format_message(messages.FRAME, 'checked', language, {})}{colon}{counts}")
-    codes = {unchecked.code for _check, unchecked in report.cannots}
     proved_verdict = "partly_verified" if report.unauthenticated else "clean_but"
-    qualified_verdict = "clean_unproved" if "key_unproved" in codes else proved_verdict
+    qualified_verdict = "clean_unproved" if "key_unproved" in report.codes else proved_verdict
     verdict = "faults" if report.faults else qualified_verdict if report.cannots else "clean"
     count = len(report.faults) or len(report.cannots)
     coverage_code = (
@@ -112,7 +122,7 @@ def lines(report: Report, language: str) -> list[str]:
     )  # a caveat that may explain the verdict
     closing = [
         messages.format_message(messages.FRAME, code, language, {"count": count})
-        for code in (verdict, *codes & {coverage_code})
+        for code in (verdict, *report.codes & {coverage_code})
     ]
     if report.unauthenticated and report.ok:
         files = ", ".join(report.unauthenticated)
@@ -120,6 +130,8 @@ def lines(report: Report, language: str) -> list[str]:
             1, messages.format_message(messages.FRAME, "unauthenticated", language, {"files": files})
         )
     output.append(("" if language == "zh" else " ").join(closing))
+    if advice := _format_advice(report, language):
+        output.append(advice)
     return output
 
 
@@ -134,7 +146,8 @@ def as_json(report: Report, language: str) -> dict[str, object]:
         return {"check": check, "where": where, "what": message, "code": code}
 
     return {
-        "ok": report.ok,
+        "ok": _get_status(report) == CLEAN,
+        "advice": _format_advice(report, language),
         "findings": [serialize_line(check, *line) for check, line in report.faults],
         "cannot": [serialize_line(check, *line) for check, line in report.cannots],
         "checked": {name: report.checked[name] for name in NAMES},
@@ -184,7 +197,8 @@ def _build_parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(
         prog="micro-projects verify",
         description="Verify published records without trusting the server. 核对公开的内容，不依赖公开它的程序。",
-        epilog="Exit status: 0 no faults, 1 faults, 2 unreadable input. 退出码：0没有问题，1有问题，2读不了。",
+        epilog="Exit status: 0 verified, 1 faults, 2 unreadable input, 3 no faults, but nothing vouches for the key "
+        "or the readable page. 退出码：0核对通过，1有问题，2无法读取，3未发现问题，但公钥或可读页面缺少独立佐证。",
     )
     parser.add_argument(
         "what", metavar="FILE.zip|DIR|URL", help="an evidence bundle, its unpacked folder, or a site's URL"

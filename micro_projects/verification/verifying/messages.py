@@ -342,6 +342,14 @@ FRAME: Mapping[str, tuple[str, str]] = {
         "No contradiction found, but the key was not compared with another source, so this may not be "
         "the real log. Could not be checked: %(count)d, see above.",
     ),
+    "key_unproved": (
+        "下一步：加上 --at-least '公示单二维码的网址' 再核对一次（每本日志各需一张公示单）。",
+        "Next: run it again with --at-least 'URL in the QR code of a printed notice', once for each log.",
+    ),
+    "page_words": (
+        "请重新下载证据包，或以日志条目为准，不要依据 index.html。",
+        "Download the bundle again, or rely on its log entries and not on index.html.",
+    ),
     "partly_verified": (
         "只核对了一部分：已签名的条目相互一致；有%(count)d处不能核对，见上。",
         "Only partly verified: the signed entries are consistent. Could not be checked: %(count)d, see above.",

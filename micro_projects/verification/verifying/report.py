@@ -81,6 +81,8 @@ class Report:
     checked: Counter[str] = field(default_factory=Counter)
     logs: dict[str, dict[str, FactValue]] = field(default_factory=dict)
     said: Counter[tuple[str, type]] = field(default_factory=Counter)
+    codes: set[str] = field(default_factory=set)
+    """Those of all lines, so that no flood of lines can push one out of the verdict."""
 
     def add(self, check: str, lines: Iterable[ReportLine]) -> None:
         """Add a check's report lines. Beyond `MOST_LINES` of one type, they are only counted."""
@@ -88,6 +90,7 @@ class Report:
             if isinstance(line, Checked):
                 self.checked[check] += line.things
                 continue
+            self.codes.add(line.code)
             self.said[check, type(line)] += 1
             if self.said[check, type(line)] <= MOST_LINES:
                 if isinstance(line, Fault):
@@ -124,6 +127,11 @@ class Report:
             for check, line in self.cannots
             if check == "readable" and line.code not in ("program_unproved", "left_out")
         ]
+
+    @property
+    def unvouched(self) -> list[str]:
+        """The codes which say that anybody could have made the key or the readable page."""
+        return [code for code in ("key_unproved", "page_words") if code in self.codes]
 
     @property
     def ok(self) -> bool:

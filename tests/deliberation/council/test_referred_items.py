@@ -193,7 +193,7 @@ def test_open_data_has_the_result_of_a_round_that_the_council_resolved(
     ended, report = run_verifier(
         zipped(with_manifest(files | {"data/rounds.csv": before}), tmp_path / "older.zip")
     )
-    assert (ended, ("readable", "table_earlier") in finding_codes(report, "cannot")) == (0, True)
+    assert (ended, ("readable", "table_earlier") in finding_codes(report, "cannot")) == (3, True)
 
 
 def test_deferred_council_choice_mentions_no_residents_vote(council: Council) -> None:

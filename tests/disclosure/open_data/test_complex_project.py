@@ -122,7 +122,7 @@ def test_releases_sum_to_final_state_and_bundle_verifies(works: Works, inside: F
     sign_due(inside)
     (tmp_path / "project.zip").write_bytes(b"".join(bundle.make(works.code)))
     status, report = run_verifier(tmp_path / "project.zip")
-    assert (status, report["findings"]) == (0, [])
+    assert (status, report["findings"]) == (3, [])
     assert report["checked"]["payment"] >= 5
 
 
@@ -154,7 +154,7 @@ def test_payment_to_rehired_contractor_is_exported_under_original_contract(
     sign_due(inside)
     (tmp_path / "project.zip").write_bytes(b"".join(bundle.make(works.code)))
     status, report = run_verifier(tmp_path / "project.zip")
-    assert (status, report["findings"]) == (0, [])
+    assert (status, report["findings"]) == (3, [])
 
 
 def _assert_release_order(releases: list[dict[str, Any]]) -> None:

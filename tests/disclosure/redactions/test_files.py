@@ -117,7 +117,7 @@ def test_finding_photo_is_redacted_alone_and_bundle_verifies(
     assert (findings(), is_shown(pages, name)) == ([], False)
     output = io.StringIO()
     (tmp_path / "year.zip").write_bytes(b"".join(bundle.make("FT-LH/2026")))
-    assert run([str(tmp_path / "year.zip")], output, output) == 0, output.getvalue()
+    assert run([str(tmp_path / "year.zip")], output, output) == 3, output.getvalue()
 
 
 def test_redacted_posting_photo_is_restored_on_appeal(works: SupervisionScenario, pages: Visits) -> None:

@@ -51,7 +51,7 @@ def assert_records_verify(works: Works, folder: Path) -> None:
     assert [found for check in (*integrity.CHECKS, *funds_integrity.CHECKS) for found in check()] == []
     year, output = folder / "year.zip", io.StringIO()
     year.write_bytes(b"".join(bundle.make("FT-LH/2026")))
-    assert run([str(year), "--json", "--lang", "en"], output, io.StringIO()) == 0
+    assert run([str(year), "--json", "--lang", "en"], output, io.StringIO()) == 3
     assert json.loads(output.getvalue())["findings"] == []
 
 

@@ -200,7 +200,7 @@ def test_bundle_verifies_with_unclaimed_pay_and_released_retention(works: Works,
     assert [found for check in (*integrity.CHECKS, *funds_integrity.CHECKS) for found in check()] == []
     year, output = tmp_path / "year.zip", io.StringIO()
     year.write_bytes(b"".join(bundle.make("FT-LH/2026")))
-    assert run([str(year), "--json", "--lang", "en"], output, io.StringIO()) == 0
+    assert run([str(year), "--json", "--lang", "en"], output, io.StringIO()) == 3
     assert json.loads(output.getvalue())["findings"] == []
 
 

@@ -55,7 +55,7 @@ def assert_bundle_verifies(works: Works, folder: Path) -> None:
     works.pass_days(1)
     year, output = folder / "year.zip", io.StringIO()
     year.write_bytes(b"".join(bundle.make("FT-LH/2026")))
-    assert run([str(year)], output, output) == 0, output.getvalue()
+    assert run([str(year)], output, output) == 3, output.getvalue()
 
 
 def settle_next_contract(works: Works) -> None:

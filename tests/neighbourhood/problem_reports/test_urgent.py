@@ -93,7 +93,7 @@ def test_urgent_project_is_funded_from_reserve_after_notice_and_ratified(
     sign_due(here.app)
     db.session.rollback()
     (tmp_path / "cycle.zip").write_bytes(b"".join(bundle.make("FT-LH/2026", None)))
-    assert verify([str(tmp_path / "cycle.zip")]) == 0, capsys.readouterr().out
+    assert verify([str(tmp_path / "cycle.zip")]) == 3, capsys.readouterr().out
 
 
 def test_unratified_urgent_project_is_shown_on_home_page_and_blocks_new_ones(

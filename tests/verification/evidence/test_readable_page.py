@@ -46,7 +46,7 @@ def test_any_edit_of_bundle_index_page_fails_verification(inside, clock, founded
         )
 
     status, report = verify(page)
-    assert status == 0, report["findings"]
+    assert status == 3, report["findings"]
     assert ("readable", "page_words") not in finding_codes(report, "cannot")
     for what, (pattern, replacement) in FORGERIES.items():
         forged = re.sub(pattern, replacement, page, count=1)

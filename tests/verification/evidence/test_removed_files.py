@@ -32,7 +32,7 @@ def test_removing_any_kind_of_bundle_file_is_reported(inside, clock, founded, tm
         status, report = run_verifier(zipped(rest, tmp_path / "b.zip"))
         return status, {line["where"] for line in report["cannot"] if line["code"] == "left_out"}
 
-    assert without() == (0, set())
+    assert without() == (3, set())
     handovers = "logs/QH/handovers.json"
     kinds = {re.sub(r"[0-9]+|(?<=data/).*\.", "", name): name for name in files}
     assert handovers in kinds
@@ -40,5 +40,5 @@ def test_removing_any_kind_of_bundle_file_is_reported(inside, clock, founded, tm
     assert [name for name in proving if without(name)[0] != 1] == []
     for name in kinds.values():
         if name.startswith("data/") or name in ("check.html", "index.html"):
-            assert without(name) == (0, {name})
-    assert without(handovers, "/handovers.py") == (0, {handovers}), "as earlier versions made it"
+            assert without(name) == (3, {name})
+    assert without(handovers, "/handovers.py") == (3, {handovers}), "as earlier versions made it"

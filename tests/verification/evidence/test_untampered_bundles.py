@@ -142,7 +142,7 @@ def test_project_stage_as_older_version_wrote_it_is_noted_not_failed(
     assert verify(works.code)["findings"] == []
     with ZipFile(tmp_path / "bundle.zip") as opened:
         files = {name: opened.read(name) for name in opened.namelist()}
-    for stage, status, code in ((b"accepted", 0, "table_earlier"), (b"closed", 1, "table_other")):
+    for stage, status, code in ((b"accepted", 3, "table_earlier"), (b"closed", 1, "table_other")):
         table = files["data/projects.csv"].replace(b",settling,", b"," + stage + b",")
         ended, report = run_verifier(
             zipped(with_manifest(files | {"data/projects.csv": table}), tmp_path / "b.zip")
@@ -160,7 +160,7 @@ def test_final_value_as_older_version_wrote_it_is_noted_not_failed(
     assert verify(works.code)["findings"] == []
     with ZipFile(tmp_path / "bundle.zip") as opened:
         files = {name: opened.read(name) for name in opened.namelist()}
-    for yuan, status, code in ((b"13000", 0, "table_earlier"), (b"13001", 1, "table_other")):
+    for yuan, status, code in ((b"13000", 3, "table_earlier"), (b"13001", 1, "table_other")):
         changed = re.sub(rb'("finalValue": \{"amount": )9000', rb"\g<1>" + yuan, files["data/oc4ids.json"])
         ended, report = run_verifier(
             zipped(with_manifest(files | {"data/oc4ids.json": changed}), tmp_path / "b.zip")
@@ -179,7 +179,7 @@ def test_replacement_progress_as_older_version_wrote_it_is_noted_not_failed(
     with ZipFile(tmp_path / "bundle.zip") as opened:
         files = {name: opened.read(name) for name in opened.namelist()}
     rows = list(csv.reader(io.StringIO(files["data/projects.csv"].decode(), newline="")))
-    for percent, status, code in (("30", 0, "table_earlier"), ("31", 1, "table_other")):
+    for percent, status, code in (("30", 3, "table_earlier"), ("31", 1, "table_other")):
         rows[-1][rows[0].index("progress_percent")] = percent
         table = io.StringIO()
         csv.writer(table).writerows(rows)

@@ -59,7 +59,10 @@ def test_bit_flip_in_any_manifest_byte_is_detected(tmp_path: Path) -> None:
     for at in range(len(manifest)):
         body = bytearray(manifest)
         body[at] ^= 1
-        if run_verifier(zipped({**files, "manifest.json": bytes(body)}, tmp_path / "flipped.zip"))[0] == 0:
+        if run_verifier(zipped({**files, "manifest.json": bytes(body)}, tmp_path / "flipped.zip"))[0] in (
+            0,
+            3,
+        ):
             missed.append((at, bytes(body[max(0, at - 9) : at + 9])))
     assert missed == []
 
@@ -120,7 +123,7 @@ def test_validly_signed_fork_is_detected_with_earlier_checkpoint(ask: Ask, tmp_p
     assert ("consistency", "forked") not in finding_codes(ask(fork.files())[1])  # by itself it looks right
     _, report = ask(fork.files(), "--at-least", str(known))
     assert ("consistency", "forked") in finding_codes(report)
-    assert ask(bench.files(), "--at-least", str(known))[0] == 0
+    assert ask(bench.files(), "--at-least", str(known))[0] == 3
 
 
 def test_replayed_older_log_fails_against_known_checkpoint(ask: Ask, tmp_path: Path) -> None:
@@ -192,7 +195,7 @@ def test_forged_log_with_own_key_is_reported_as_unproved(ask: Ask) -> None:
         return f"https://example.org/v/QH/3#h={content}&s=9&r={root}&k={digits}"
 
     status, report = ask(forged.files())
-    assert (status, unproved in finding_codes(report, "cannot")) == (0, True)
+    assert (status, unproved in finding_codes(report, "cannot")) == (3, True)
     message = next(line["what"] for line in report["cannot"] if line["code"] == "key_unproved")
     assert note.fingerprint(OTHER.verifier.public) in message
     assert unproved in finding_codes(
@@ -209,7 +212,7 @@ def test_forged_log_with_own_key_is_reported_as_unproved(ask: Ask) -> None:
         True,
     )
     status, report = ask(true.files(), "--at-least", sheet(true, SIGNER))
-    assert (status, unproved in finding_codes(report, "cannot")) == (0, False)
+    assert (status, unproved in finding_codes(report, "cannot")) == (3, False)
 
 
 def test_listing_genuine_key_next_to_forgers_key_does_not_pass(ask: Ask, tmp_path: Path) -> None:
@@ -256,7 +259,7 @@ def test_known_checkpoint_signed_by_another_key_fails(ask: Ask, tmp_path: Path) 
 
 def test_both_signatures_are_checked_during_key_rotation(ask: Ask) -> None:
     status, report = ask(build_sample_log(signers=(SIGNER, OTHER)).files())
-    assert (status, report["checked"]["signature"]) == (0, 2)
+    assert (status, report["checked"]["signature"]) == (3, 2)
 
 
 def test_earlier_checkpoint_is_accepted_during_and_after_key_rotation(ask: Ask, tmp_path: Path) -> None:
@@ -265,7 +268,7 @@ def test_earlier_checkpoint_is_accepted_during_and_after_key_rotation(ask: Ask, 
         bench = build_sample_log(signers=signers)
         bench.add("log.key_added", {"key_line": OTHER.line}, "place:QH", "2026-12-02T09:00:00+08:00")
         status, report = ask(bench.files(), "--at-least", str(tmp_path / "note"))
-        assert (status, ("consistency", "key_unproved") not in finding_codes(report, "cannot")) == (0, proved)
+        assert (status, ("consistency", "key_unproved") not in finding_codes(report, "cannot")) == (3, proved)
 
 
 def test_cosignature_file_is_checked_against_witness_key(tmp_path: Path) -> None:
@@ -280,7 +283,7 @@ def test_cosignature_file_is_checked_against_witness_key(tmp_path: Path) -> None
     assert ("signature", "unknown_witness") in finding_codes(report, "cannot")
     assert ("consistency", "key_unproved") in finding_codes(report, "cannot")
     status, report = run_verifier(path, "--witness", key)
-    assert (status, report["checked"]["signature"]) == (0, 2)
+    assert (status, report["checked"]["signature"]) == (3, 2)
     assert ("consistency", "key_unproved") not in finding_codes(report, "cannot")
     beside.write_text(
         cosignature.sign(bench.note(20).partition("\n\n")[0] + "\n", "witness.example", WITNESS, 1)
@@ -296,7 +299,7 @@ def test_witness_files_may_have_bom_and_crlf(tmp_path: Path) -> None:
     for name, text in (("b.zip.cosignatures", line), ("keys", f"{key} \n\n")):
         (tmp_path / name).write_text(text, "utf-8-sig", newline="\r\n")
     status, report = run_verifier(path, "--witness", str(tmp_path / "keys"))
-    assert (status, report["checked"]["signature"]) == (0, 2)
+    assert (status, report["checked"]["signature"]) == (3, 2)
 
 
 def test_wrong_or_truncated_tile_fails_root_check(ask: Ask) -> None:
@@ -304,7 +307,7 @@ def test_wrong_or_truncated_tile_fails_root_check(ask: Ask) -> None:
     for number in range(300):
         bench.add("session.called", {"n": number}, "cycle:FT-LH-2026", "2026-01-06T09:00:00+08:00")
     files = bench.files()
-    assert ask(files)[0] == 0
+    assert ask(files)[0] == 3
     path = "logs/QH/tile/1/000.p/1"
     status, report = ask(with_manifest({**files, path: bytes(32)}))
     assert (status, finding_codes(report), finding_locations(report)) == (1, {("root", "tile_other")}, [path])
@@ -370,7 +373,7 @@ def _make_bundle_with_successor(root: str) -> tuple[LogBuilder, dict[str, bytes]
 def test_successor_log_is_checked_against_predecessor_root(ask: Ask) -> None:
     first, files = _make_bundle_with_successor("")
     status, report = ask(files, "--at-least", f"9:{first.tree.root(9).hex()}")
-    assert (status, report["findings"], sorted(report["logs"])) == (0, [], ["QH", "QH-2"])
+    assert (status, report["findings"], sorted(report["logs"])) == (3, [], ["QH", "QH-2"])
     assert finding_codes(ask(_make_bundle_with_successor("ab" * 32)[1])[1]) == {
         ("consistency", "predecessor_root")
     }
@@ -383,7 +386,7 @@ def test_successor_log_is_checked_against_predecessor_root(ask: Ask) -> None:
     status, report = ask(
         alone, "--at-least", f"https://x.org/v/QH/1#h={'0' * 64}&s=1&r={'0' * 64}&k={'0' * 16}"
     )
-    assert status == 0
+    assert status == 3
     assert {("consistency", "predecessor_missing"), ("consistency", "known_log_missing")} <= finding_codes(
         report, "cannot"
     )

@@ -42,7 +42,7 @@ def run_bundled_verifier(folder: Path, *options: str, what: str = ".") -> subpro
 def test_bundled_verifier_runs_without_modifying_bundle(folder: Path) -> None:
     for _ in range(2):
         ran = run_bundled_verifier(folder)
-        assert (ran.returncode, ran.stderr) == (0, "out of the bundle\n"), ran.stdout
+        assert (ran.returncode, ran.stderr) == (3, "out of the bundle\n"), ran.stdout
     (folder / "data" / "ledger.csv").write_bytes(b"code,cost\n")
     assert run_bundled_verifier(folder).returncode == 1
 

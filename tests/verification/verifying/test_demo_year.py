@@ -65,7 +65,7 @@ def test_demo_year_bundle_passes_and_corruption_of_any_file_is_detected(
 ) -> None:
     path = write_bundle(inside, CYCLE, tmp_path / "year.zip")
     status, report = run_verifier(path)
-    assert (status, report["findings"]) == (0, [])
+    assert (status, report["findings"]) == (3, [])
     for check in ("period", "gate", "lot", "council", "tally", "ledger", "payment"):
         assert report["checked"][check] > 0, check
     cannot = {line["code"] for line in report["cannot"]}
@@ -104,5 +104,5 @@ def _assert_command_detects_corruption(bodies: Mapping[str, bytes], tmp_path: Pa
 
 def test_demo_project_bundle_passes(inside: Flask, tmp_path: Path) -> None:
     status, report = run_verifier(write_bundle(inside, PROJECT, tmp_path / "project.zip"))
-    assert (status, report["findings"]) == (0, [])
+    assert (status, report["findings"]) == (3, [])
     assert report["checked"]["payment"] > 0

@@ -29,7 +29,7 @@ def test_verifier_runs_without_timezone_data_or_unix_file_flags(tmp_path: Path) 
     folder = unpacked(build_sample_log().files(), tmp_path / "b")
     command = [sys.executable, "-c", AS_ON_WINDOWS, str(folder), "--json"]
     ran = subprocess.run(command, capture_output=True, text=True, timeout=600, check=False)
-    assert (ran.returncode, ran.stderr) == (0, ""), ran.stdout
+    assert (ran.returncode, ran.stderr) == (3, ""), ran.stdout
     (zone,) = (line for line in json.loads(ran.stdout)["cannot"] if line["code"] == "no_zone")
     assert "tzdata" in zone["what"]
 

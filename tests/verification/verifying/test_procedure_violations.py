@@ -38,7 +38,7 @@ def test_one_redraw_in_successor_log_is_noted_and_a_second_fails(ask: Ask) -> No
     second = successor_log(first)
     second.add("lot.drawn", redraw_with_number(first, "8"), SUBJECT, AT)
     status, report = ask(bundle_logs(first, second))
-    assert (status, ("lot", "drawn_before") in finding_codes(report, "cannot")) == (0, True)
+    assert (status, ("lot", "drawn_before") in finding_codes(report, "cannot")) == (3, True)
     second.add("lot.drawn", redraw_with_number(first, "9"), SUBJECT, AT)
     assert finding_codes(ask(bundle_logs(first, second))[1]) == {("lot", "drawn_twice")}
 

@@ -93,7 +93,7 @@ def test_all_entries_of_a_site_are_verified_by_url(serve: Serve) -> None:
     address = serve(site_responses(bench))
     for what in (address, f"{address}/", f"{address}/log/QH"):
         status, report = run_verifier(what, "--at-least", f"9:{bench.tree.root(9).hex()}")
-        assert (status, report["findings"]) == (0, [])
+        assert (status, report["findings"]) == (3, [])
         assert report["checked"]["leaf"] == len(bench.entries)
     assert finding_codes(report, "cannot") == {
         ("files", "no_file_list"),
@@ -113,7 +113,7 @@ def test_url_of_one_log_also_verifies_predecessors_and_successors(serve: Serve) 
     address = serve(site_responses(first) | site_responses(second) | {"/log": listed})
     for log in ("QH", "QH-2"):
         status, report = run_verifier(f"{address}/log/{log}")
-        assert (status, list(report["logs"])) == (0, ["QH", "QH-2"])
+        assert (status, list(report["logs"])) == (3, ["QH", "QH-2"])
     assert run_verifier(f"{address}/log/QH-3")[0] == 2
 
 
@@ -124,14 +124,14 @@ def test_never_signed_predecessor_log_needs_no_checkpoint(serve: Serve) -> None:
     status, report = run_verifier(
         serve(site_responses(first) | site_responses(third) | {"/log": listed.encode()})
     )
-    assert (status, ("consistency", "unsigned_missing") in finding_codes(report, "cannot")) == (0, True)
+    assert (status, ("consistency", "unsigned_missing") in finding_codes(report, "cannot")) == (3, True)
 
 
 def test_entries_of_a_log_that_was_never_signed_are_checked_against_the_next(serve: Serve) -> None:
     first, other = build_sample_log(), build_sample_log({("money.pay", 1): put("001", "invoice", "number")})
     listed = json.dumps([{"id": "QH", "size": 0}, {"id": "QH-2"}]).encode()
     second = successor_log(first, leaves=first.tree.levels[0], signed_size=0, signed_root=None)
-    for log, status in ((first, 0), (other, 1)):
+    for log, status in ((first, 3), (other, 1)):
         given = {path: body for path, body in site_responses(log).items() if path.startswith("/disclosures")}
         ended, report = run_verifier(serve(given | site_responses(second) | {"/log": listed}))
         assert (ended, ("consistency", "unsigned_named") in finding_codes(report, "cannot")) == (status, True)
@@ -142,7 +142,7 @@ def test_log_awaiting_first_signature_is_noted_not_failed(serve: Serve) -> None:
     address = serve(site_responses(build_sample_log()) | {"/log": listed.encode()})
     for log in ("QH", "QH-2"):
         status, report = run_verifier(f"{address}/log/{log}")
-        assert (status, ("signature", "log_unsigned") in finding_codes(report, "cannot")) == (0, True)
+        assert (status, ("signature", "log_unsigned") in finding_codes(report, "cannot")) == (3, True)
 
 
 def test_site_omitting_signed_entries_fails(serve: Serve) -> None:
@@ -209,7 +209,7 @@ def test_bundle_is_downloaded_and_verified_from_url(serve: Serve, tmp_path: Path
     path = zipped(build_sample_log().files(), tmp_path / "b.zip")
     address = serve({"/evidence/FT-LH-2026.zip": path.read_bytes()})
     status, report = run_verifier(f"{address}/evidence/FT-LH-2026.zip")
-    assert (status, report["checked"]["files"]) == (0, 97)
+    assert (status, report["checked"]["files"]) == (3, 97)
     assert run_verifier(f"{address}/evidence/other.zip")[0] == 2
 
 
@@ -229,7 +229,7 @@ def test_same_site_redirect_is_followed(serve: Serve) -> None:
     answers = site_responses(build_sample_log())
     answers["/moved"] = answers["/log"]
     answers["/log"] = (301, "/moved")
-    assert run_verifier(serve(answers))[0] == 0
+    assert run_verifier(serve(answers))[0] == 3
 
 
 @pytest.mark.parametrize("listing", [b"", b"{}", b"[]", b'[{"id":"../x"}]', b'[{"id":1}]', b"[" * 10**6])

@@ -77,7 +77,7 @@ def bundle_after_key_loss(
 
 def test_unsigned_entries_listed_by_successor_are_fully_checked(ask: Ask) -> None:
     status, report = ask(bundle_after_key_loss(named=True))
-    assert (status, ("consistency", "unsigned_named") in finding_codes(report, "cannot")) == (0, True)
+    assert (status, ("consistency", "unsigned_named") in finding_codes(report, "cannot")) == (3, True)
     edits = {("money.pay", 1): put("001", "invoice", "number")}
     assert finding_codes(ask(bundle_after_key_loss(named=True, edits=edits))[1]) == {
         ("payment", "invoice_twice")
@@ -125,7 +125,7 @@ def test_declaring_entries_missing_does_not_excuse_other_failures(ask: Ask, fact
 def test_only_first_entry_of_direct_successor_may_list_unsigned_entries(ask: Ask) -> None:
     first = build_sample_log()
     more: dict[str, Any] = {"leaves": bytes(32), "held_size": len(first.entries) + 1}
-    assert ask(bundle_logs(first, successor_log(first, **more)))[0] == 0
+    assert ask(bundle_logs(first, successor_log(first, **more)))[0] == 3
     for later in (
         [successor_log(first, late=True, **more)],
         [successor_log(first), successor_log(first, "QH-3", **more)],
@@ -143,9 +143,9 @@ def test_listed_entries_cannot_silently_replace_signed_ones(ask: Ask) -> None:
         ("consistency", "predecessor_root")
     }
     status, report = ask(bundle_after_key_loss(named=True, edits=edits, why="differs", **signed))
-    assert (status, ("consistency", "signed_lost") in finding_codes(report, "cannot")) == (0, True)
+    assert (status, ("consistency", "signed_lost") in finding_codes(report, "cannot")) == (3, True)
     status, report = ask(bundle_after_key_loss(named=True, **signed))
-    assert (status, ("consistency", "signed_lost") in finding_codes(report, "cannot")) == (0, False)
+    assert (status, ("consistency", "signed_lost") in finding_codes(report, "cannot")) == (3, False)
 
 
 @pytest.mark.parametrize(
@@ -203,7 +203,7 @@ def test_log_with_known_checkpoint_cannot_pass_as_never_signed(ask: Ask, tmp_pat
     )
     size, root = true.tree.size, true.tree.root(true.tree.size).hex()
     (tmp_path / "note").write_text(true.note(), encoding="utf-8")
-    assert ask(files)[0] == 0
+    assert ask(files)[0] == 3
     for known in (
         f"/v/QH/0#h={'0' * 64}&s={size}&r={root}&k={'0' * 16}",
         f"{size}:{root}",
@@ -241,12 +241,13 @@ def test_logs_are_ordered_numerically(ask: Ask) -> None:
     for number in range(2, 11):
         logs.append(successor_log(logs[-1], f"QH-{number}"))
     status, report = ask(bundle_logs(*logs))
-    assert (status, list(report["logs"])) == (0, [log.log for log in logs])
+    assert (status, list(report["logs"])) == (3, [log.log for log in logs])
 
 
 def test_summary_line_mentions_omitted_and_unsigned_entries(tmp_path: Path) -> None:
     def last(files: dict[str, bytes]) -> str:
-        return lines(verify(str(zipped(with_manifest(files), tmp_path / "b.zip"))), "en")[-1]
+        report = verify(str(zipped(with_manifest(files), tmp_path / "b.zip")))
+        return lines(report, "en")[-2 if report.ok else -1]  # without a fault, advice follows
 
     complete, gone = build_sample_log().files(), ("/1.json", "/2.json", "index.html", "ledger.csv")
     assert "left out" not in last(complete)

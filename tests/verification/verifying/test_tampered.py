@@ -383,7 +383,7 @@ def test_partial_bundle_passes_with_ledger_totals_reported_unchecked(ask: Ask) -
     gone = ("/1.json", "/2.json", "index.html", "ledger.csv")
     kept = {p: b for p, b in files.items() if not p.endswith(gone)}
     status, report = ask(with_manifest(kept))
-    assert status == 0
+    assert status == 3
     assert {("leaf", "only_hashes"), ("ledger", "postings_missing")} <= finding_codes(report, "cannot")
 
 

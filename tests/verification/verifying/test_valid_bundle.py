@@ -8,12 +8,14 @@ import zipfile
 from pathlib import Path
 
 import pytest
-from verification.verifying.bench import SIGNER, unpacked, zipped
+from verification.verifying.bench import SIGNER, unpacked, with_manifest, zipped
 from verification.verifying.conftest import Ask, finding_codes, run_verifier
 from verification.verifying.story import build_sample_log
 
 from micro_projects.verification.verifying import messages, progress
 from micro_projects.verification.verifying.command import run
+from micro_projects.verification.verifying.limits import MOST_LINES
+from micro_projects.verification.verifying.report import Report, report_unchecked
 from micro_projects.verification.verifying.runner import NAMES
 
 SOURCES = Path(messages.__file__).parent
@@ -22,7 +24,7 @@ SOURCES = Path(messages.__file__).parent
 def test_sample_bundle_passes_and_exercises_every_check(ask: Ask) -> None:
     bench = build_sample_log()
     status, report = ask(bench.files(), "--at-least", f"5:{bench.tree.root(5).hex()}")
-    assert (status, report["ok"], report["findings"]) == (0, True, [])
+    assert (status, report["ok"], report["findings"]) == (3, False, [])
     assert [name for name in NAMES if not report["checked"][name]] == ["council"], "see test_council.py"
     assert finding_codes(report, "cannot") == {
         ("content", "part_redacted"),
@@ -46,7 +48,7 @@ def test_bundle_verifies_as_folder_and_compressed_zip(tmp_path: Path, form: str)
         if form == "folder"
         else zipped(files, tmp_path / "made.zip", zipfile.ZIP_DEFLATED)
     )
-    assert run_verifier(what)[0] == 0
+    assert run_verifier(what)[0] == 3
 
 
 @pytest.mark.parametrize(
@@ -58,9 +60,10 @@ def test_bundle_verifies_as_folder_and_compressed_zip(tmp_path: Path, form: str)
 )
 def test_report_lists_unchecked_items_in_both_languages(tmp_path: Path, language: str, last: str) -> None:
     out = io.StringIO()
-    assert run([str(zipped(build_sample_log().files(), tmp_path / "b.zip")), "--lang", language], out) == 0
+    assert run([str(zipped(build_sample_log().files(), tmp_path / "b.zip")), "--lang", language], out) == 3
     lines = out.getvalue().splitlines()
-    assert lines[-1].startswith(last)
+    assert lines[-2].startswith(last)
+    assert "--at-least" in lines[-1]
     assert sum(line.startswith("? ") for line in lines) == 4
 
 
@@ -68,11 +71,30 @@ def test_verdict_names_a_page_that_was_not_authenticated(tmp_path: Path) -> None
     bench, out = build_sample_log(), io.StringIO()
     (tmp_path / "checkpoint").write_text(bench.note(), encoding="utf-8")
     arguments = [str(zipped(bench.files(), tmp_path / "b.zip")), "--at-least", str(tmp_path / "checkpoint")]
-    assert run([*arguments, "--lang", "en"], out) == 0
-    verdict = out.getvalue().splitlines()[-1]
+    assert run([*arguments, "--lang", "en"], out) == 3
+    verdict, advice = out.getvalue().splitlines()[-2:]
+    assert advice.startswith("Download the bundle again")
     assert verdict.startswith("Only partly verified")
     assert "do not rely on them: index.html" in verdict
     assert run_verifier(*arguments)[1]["unauthenticated"] == ["index.html"]
+
+
+def test_success_needs_something_that_vouches_for_the_key(ask: Ask, tmp_path: Path) -> None:
+    bench = build_sample_log()
+    files = with_manifest({path: body for path, body in bench.files().items() if path != "index.html"})
+    (tmp_path / "checkpoint").write_text(bench.note(), encoding="utf-8")
+    status, report = ask(files)
+    assert (status, report["ok"], report["findings"]) == (3, False, [])
+    assert "--at-least" in report["advice"]
+    status, report = ask(files, "--at-least", str(tmp_path / "checkpoint"))
+    assert (status, report["ok"], report["advice"]) == (0, True, "")
+
+
+def test_a_flood_of_lines_does_not_vouch_for_the_key() -> None:
+    report = Report()
+    report.add("consistency", [report_unchecked("", "no_facts")] * MOST_LINES)
+    report.add("consistency", [report_unchecked("", "key_unproved")])
+    assert report.unvouched == ["key_unproved"]
 
 
 def test_report_language_follows_environment_locale(monkeypatch: pytest.MonkeyPatch) -> None:

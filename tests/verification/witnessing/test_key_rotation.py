@@ -270,7 +270,7 @@ def test_bundle_proves_handover_from_key_on_old_printout(
         assert verified(forged, known) == (1, {code, "key_unproved"})
         assert verified(true, known) == (0, set())
         assert verified(stripped, known) == (1, {"no_handover", "key_unproved"})
-        assert verified(earlier, known) == (0, {"no_handover", "key_unproved"})
+        assert verified(earlier, known) == (3, {"no_handover", "key_unproved"})
 
     (tmp_path / "note").write_text(get_text(inside, HEAD), encoding="utf-8")
     paths = {HEAD: "checkpoint", KEY: "key", HANDOVERS: "handovers.json"}
