@@ -16,7 +16,8 @@ from flask import Blueprint
 
 from micro_projects.db import triggers, user_text
 from micro_projects.extensions import Base
-from micro_projects.kernel.disclosure import disclosure_codes, disclosure_kinds
+from micro_projects.kernel.audit_labels import AUDIT_LABELS, AUDIT_TOPICS
+from micro_projects.kernel.disclosure import disclosure_codes, disclosure_facts, disclosure_kinds
 
 PACKAGES = {
     "web": "web",
@@ -95,12 +96,18 @@ def _import_all(pattern: str) -> None:
 
 
 def connect() -> None:
-    """Register each package's hook implementations (``hooks.BINDINGS``) and disclosures (``disclosures.KINDS``)."""
+    """Register what each package declares in its ``access.py``, ``disclosures.py`` and ``hooks.py``."""
+    for module in modules("access"):
+        AUDIT_LABELS.update(getattr(module, "AUDIT_LABELS", {}))
+        AUDIT_TOPICS.update(getattr(module, "AUDIT_TOPICS", {}))
     for module in modules("disclosures"):
         for kind in module.KINDS:
             disclosure_kinds.register(kind)
         for key, table in getattr(module, "CODES", {}).items():
             disclosure_codes.register(key, table)
+        disclosure_facts.register(getattr(module, "FACTS", {}))
+    for kind in disclosure_kinds:
+        disclosure_facts.register(kind.facts, kind)
     for module in modules("hooks"):
         for binding in module.BINDINGS:
             binding.register()

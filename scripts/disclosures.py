@@ -1,4 +1,4 @@
-"""Generate docs/reference/disclosures.md and its pages from each package's ``disclosures.KINDS``.
+"""Generate the disclosure reference, and complete docs/schemas, from each package's ``disclosures.KINDS``.
 
 Usage: .venv/bin/python scripts/disclosures.py
 
@@ -10,6 +10,7 @@ from __future__ import annotations
 import json
 import sys
 from collections.abc import Iterable, Iterator, Mapping
+from copy import deepcopy
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -40,6 +41,17 @@ in force are in each batch's C1 notice. In the schemas, amounts are in fen and t
 """
 LIMITS = {"convene_days": "days"}
 """Cycle rule keys measured in calendar days rather than working days."""
+_PART = {"part": {"type": "string", "pattern": "^(person|said)-[0-9]+$"}}
+TEXT = {
+    "oneOf": [
+        {"type": "string"},
+        {"type": "object", "additionalProperties": False, "required": ["part"], "properties": _PART},
+    ]
+}
+"""A string, or the name of the part that holds it so that it can be withheld alone."""
+TYPES = {name: {"type": "integer"} for name in ("money", "count", "percent", "tenths")} | {
+    "flag": {"type": "boolean"}
+}
 
 
 def describe_time_limit(key: str) -> str:
@@ -88,27 +100,57 @@ def entries(kinds: Iterable[DisclosureKind], said: Mapping[str, str]) -> Iterato
 
 
 def schemas() -> dict[Path, str]:
-    """Return, by path, the JSON schemas that contain proposal text, updated to include every text field."""
-    from micro_projects.proposals.proposal.text_fields import FIELD_SPECS
+    """Return, by path, the JSON schemas that are missing or lack a declared fact. What they have is never replaced."""
+    from micro_projects.registry import modules
 
-    english_ = english()
+    translations = english()
     generated = {}
-    for path in sorted((DOCS / "schemas").glob("*.json")):
-        schema = json.loads(path.read_text(encoding="utf-8"))
-        for properties in find_text_properties(schema):
-            for name, about in FIELD_SPECS.items():
-                title = f"{about.label} / {english_.get(about.label, '')}"
-                properties.setdefault(name, {"title": title, "$ref": "#/$defs/own"})
+    for kind in (kind for module in modules("disclosures") for kind in module.KINDS):
+        path = DOCS / "schemas" / f"{kind.code}.json"
+        stored = json.loads(path.read_text(encoding="utf-8")) if path.exists() else {}
+        if (schema := complete_schema(stored, kind, translations)) != stored:
             generated[path] = json.dumps(schema, indent=2, ensure_ascii=False) + "\n"
     return generated
 
 
-def find_text_properties(schema: Any) -> Iterator[dict[str, Any]]:
-    """Yield the ``properties`` of each proposal text object nested in a JSON schema."""
-    if isinstance(schema, dict) and {"problem", "wish", "estimate"} <= schema.get("properties", {}).keys():
+def complete_schema(stored: dict[str, Any], kind: DisclosureKind, said: Mapping[str, str]) -> dict[str, Any]:
+    """Return a kind's schema with an optional property for each of its facts and proposal fields that had none."""
+    from micro_projects.proposals.proposal.text_fields import FIELD_SPECS
+
+    def in_both_languages(text: str) -> str:
+        if text not in said:
+            sys.exit(f"Add the English of {text} first: scripts/translations.py missing")
+        return f"{text} / {said[text]}"
+
+    schema = deepcopy(stored) or {
+        "$schema": "https://json-schema.org/draft/2020-12/schema",
+        "$id": f"urn:micro-projects:schema:{kind.code}",
+        "title": in_both_languages(kind.name),
+        "description": in_both_languages(kind.says),
+        "type": "object",
+        "additionalProperties": False,
+        "properties": {},
+    }
+    for properties in find_properties(schema):
+        if {"problem", "wish", "estimate"} <= properties.keys():
+            for name in FIELD_SPECS.keys() - properties.keys():
+                properties[name] = {"title": in_both_languages(FIELD_SPECS[name].label), **TEXT}
+    known = {name for properties in find_properties(schema) for name in properties}
+    for name, fact in kind.facts.items():
+        if name not in known:
+            schema["properties"][name] = {
+                "title": in_both_languages(fact.label),
+                **TYPES.get(fact.format, TEXT),
+            }
+    return schema
+
+
+def find_properties(schema: Any) -> Iterator[dict[str, Any]]:
+    """Yield the ``properties`` of each object nested in a JSON schema."""
+    if isinstance(schema, dict) and "properties" in schema:
         yield schema["properties"]
     for inner in schema.values() if isinstance(schema, dict) else schema if isinstance(schema, list) else ():
-        yield from find_text_properties(inner)
+        yield from find_properties(inner)
 
 
 if __name__ == "__main__":

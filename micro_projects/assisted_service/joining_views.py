@@ -11,9 +11,9 @@ from micro_projects.assisted_service import disowning
 from micro_projects.assisted_service.blueprint import bp
 from micro_projects.community.people.requests.join_queries import joins_by_link
 from micro_projects.community.places import queries as place_queries
+from micro_projects.kernel.audit_labels import AUDIT_LABELS
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.proposals.proposal import queries as proposal_queries
-from micro_projects.supervision.audits.action_labels.catalogue import WORDS
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.converters import parse_integer
@@ -59,7 +59,7 @@ def review_own_actions() -> ResponseReturnValue:
             "assisted_service/own_actions.html",
             own_actions=own_actions,
             titles=proposal_queries.titles([row.subject.code for row in own_actions]),
-            labels=WORDS,
+            labels=AUDIT_LABELS,
             ballots=disowning.list_own_ballots(get_actor().id, own_actions, now()),
             next_page=next_page,
             extra=format_refusal_lines(refused),

@@ -1,5 +1,6 @@
 """Permissions for notices, objections, redactions, the public log and random draws."""
 
+from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import ANYONE, SIGNED_IN, THE_CLOCK, role
 
 ACTS = {
@@ -48,4 +49,58 @@ ACTS = {
     "objection.withdraw": SIGNED_IN,
     "objection.accept": SIGNED_IN,
     "objection.appeal": SIGNED_IN,
+}
+
+AUDIT_LABELS = {
+    "correction.confirm": N_("确认更正"),
+    "correction.decline": N_("退回或撤回更正"),
+    "correction.edit": N_("修改尚未公示的记录"),
+    "correction.request": N_("提出更正"),
+    "log.rotate": N_("更换日志签名密钥"),
+    "log.succeed": N_("启用接续日志"),
+    "log.witness": N_("指定日志见证人"),
+    "lot.enter_number": N_("录入抽签号码"),
+    "lot.prepare": N_("完成抽签准备"),
+    "notice.extend": N_("延长公示期"),
+    "notice.letter_box": N_("核对意见箱"),
+    "notice.look_down": N_("核对公示是否脱落"),
+    "notice.make_sheet": N_("生成纸质公示"),
+    "notice.post": N_("发布公示"),
+    "notice.posted": N_("登记线下张贴情况"),
+    "notice.release": N_("公示事项进入下一环节"),
+    "notice.tell_down": N_("报告公示脱落"),
+    "objection.accept": N_("接受异议答复"),
+    "objection.acknowledge": N_("受理异议"),
+    "objection.appeal": N_("对异议决定提出申诉"),
+    "objection.escalate": N_("异议提级办理"),
+    "objection.extend": N_("顺延申诉期限"),
+    "objection.lapse": N_("异议失效"),
+    "objection.receive": N_("收到异议"),
+    "objection.reject": N_("异议不成立"),
+    "objection.reject_finally": N_("最终认定异议不成立"),
+    "objection.reveal": N_("办理人查看异议人身份"),
+    "objection.seat_panel": N_("抽签组成异议小组"),
+    "objection.uphold": N_("异议成立"),
+    "objection.vote": N_("异议小组表决"),
+    "objection.withdraw": N_("异议撤回"),
+    "redaction.again": N_("恢复后再次遮盖"),
+    "redaction.appeal": N_("对遮盖提出申诉"),
+    "redaction.confirm": N_("确认遮盖内容"),
+    "redaction.decide_appeal": N_("答复对遮盖的申诉"),
+    "redaction.decline": N_("不同意遮盖"),
+    "redaction.destroy": N_("销毁已遮盖的内容"),
+    "redaction.escalate": N_("遮盖事项逾期"),
+    "redaction.extend": N_("顺延申诉期限"),
+    "redaction.request": N_("申请遮盖"),
+    "redaction.restore": N_("恢复已遮盖的内容"),
+    "redaction.reveal": N_("办理人查看已遮盖的内容"),
+}
+
+AUDIT_TOPICS = {
+    "correction.": N_("更正记录"),
+    "log.": N_("公开日志"),
+    "lot.": N_("抽签"),
+    "notice.": N_("公示"),
+    "objection.": N_("异议"),
+    "redaction.": N_("遮盖"),
 }

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from micro_projects.disclosure.boards import rules as board_rules
 from micro_projects.disclosure.departures import rules as departure_rules
+from micro_projects.disclosure.facts import common
 from micro_projects.disclosure.log import random_draws
 from micro_projects.disclosure.objections import rules as objection_rules
 from micro_projects.disclosure.redactions import rules as redaction_rules
-from micro_projects.kernel.disclosure import DisclosureKind
+from micro_projects.kernel.disclosure import DisclosureKind, Fact
 from micro_projects.kernel.refusal import N_
 
 KINDS = (
@@ -17,24 +18,29 @@ KINDS = (
         N_("批次启动时，公开已锁定的实施细则全文、各阶段最早日期和名册人数。"),
         "cycle.open",
         days="notice_days.C1",
+        facts={"pack": Fact(N_("实施细则"))},
     ),
     DisclosureKind(
         "notice.posted",
         N_("公示已张贴"),
         N_("社区工作者报告公示已张贴到公告栏时，公开张贴地点。"),
         "notice.report_posted",
+        facts={"photo": Fact(N_("照片校验值")), "sheet": Fact(N_("公示单校验值"))},
+        chapter=None,
     ),
     DisclosureKind(
         "notice.down",
         N_("张贴的公示缺失"),
         N_("社区工作者确认张贴的公示缺失或字迹不清时，公开地点和起算时间。"),
         "notice.look_down",
+        facts={"damage": Fact(N_("问题类型"))},
     ),
     DisclosureKind(
         "notice.letter_box",
         N_("意见箱核对"),
         N_("公示期满并核对意见箱后，公开核对情况。"),
         "notice.confirm_letter_box",
+        chapter=None,
     ),
     DisclosureKind(
         "notice.unconfirmed",
@@ -49,18 +55,30 @@ KINDS = (
             "公示期满且无未办结异议的，可进入下一环节。届时公开所涉公示和事项，以及应生效时间和实际生效时间。"
         ),
         "notice.release",
+        facts={
+            "gate_at": Fact(N_("应生效时间")),
+            "letter_box": Fact(N_("意见箱已核对")),
+            "released_at": Fact(N_("放行时间")),
+        },
+        chapter=None,
     ),
     DisclosureKind(
         "notice.extended",
         N_("公示期顺延"),
         N_("因系统故障、未按时张贴或工作日调整为假日而顺延公示期时，公开顺延前后的截止时间及原因。"),
         "notice.extend",
+        facts={
+            "ended_at": Fact(N_("原截止时间"), "deadline"),
+            "extended_for": Fact(N_("期限顺延原因")),
+            "outage": Fact(N_("系统无法访问")),
+        },
     ),
     DisclosureKind(
         "uptime.outage",
         N_("系统故障"),
         N_("系统无法访问超过五分钟的，恢复后公开故障起止时间。"),
         "uptime.beat",
+        facts={"minutes": Fact(N_("分钟"))},
     ),
     DisclosureKind(
         "objection.received",
@@ -82,12 +100,14 @@ KINDS = (
         N_("答复异议时公开结论、办理部门和答复全文。"),
         "objection.decide",
         days="decide_days",
+        facts={"due_at": Fact(N_("复核申请截止时间")), "level": Fact(N_("已复核次数"))},
     ),
     DisclosureKind(
         "objection.extended",
         N_("复核期限顺延"),
         N_("因系统故障或放假顺延复核申请期限时，公开新的期限。"),
         "objection.lapse",
+        facts={"due_at": Fact(N_("复核申请截止时间")), "level": Fact(N_("已复核次数"))},
     ),
     DisclosureKind(
         "objection.appealed",
@@ -125,12 +145,33 @@ KINDS = (
         N_("更正"),
         N_("更正已公开的记录时，公开更正原因、更正前后的内容、更正人和确认人。"),
         "correction.request",
+        facts={
+            "changes": Fact(N_("更正的内容")),
+            "clerical": Fact(N_("仅属笔误")),
+            "corrected_by": Fact(N_("更正人")),
+            "corrected_record": Fact(N_("更正的记录")),
+            "correctors": Fact(N_("更正人和确认人的代号")),
+            "field": Fact(N_("数据项")),
+            "field_label": Fact(N_("具体事项")),
+            "field_of": Fact(N_("针对事项")),
+            "new_value": Fact(N_("更正后")),
+            "old_value": Fact(N_("更正前")),
+        },
     ),
     DisclosureKind(
         "departure",
         N_("与计划不符事项"),
         N_("会议或开支与计划不符，但按规则仍可登记的，公开实际情况、原因和说明人。"),
         "session.confirm_record",
+        facts={
+            "absent_told": Fact(N_("已事先告知的缺席成员")),
+            "announced_at": Fact(N_("原定开会时间")),
+            "box_empty": Fact(N_("已查看意见箱，没有异议")),
+            "departure": Fact(N_("与计划不符事项")),
+            "started_at": Fact(N_("实际开始时间")),
+            "stated_by": Fact(N_("说明人")),
+            "voted_on": Fact(N_("表决通过日期")),
+        },
     ),
     DisclosureKind(
         "redaction",
@@ -143,6 +184,7 @@ KINDS = (
         N_("改用占位文字"),
         N_("公开记录引用的内容被隐藏时，公开涉及的记录条数和公示。"),
         "conduct.hide",
+        facts={"masked_notices": Fact(N_("改用占位文字的公示"))},
     ),
     DisclosureKind(
         "replacement",
@@ -179,12 +221,16 @@ KINDS = (
         N_("抽签准备"),
         N_("抽签前，公布全部签号和事先约定的公开号码来源。"),
         "lot.prepare",
+        facts={"number_due_at": Fact(N_("号码产生时间")), "population": Fact(N_("签号校验值"))},
+        chapter=None,
     ),
     DisclosureKind(
         "lot.drawn",
         N_("抽签结果"),
         N_("抽签后，公布所用号码、随机种子和抽签顺序，任何人均可验算。"),
         "lot.enter_number",
+        facts={"number": Fact(N_("公开号码")), "population": Fact(N_("签号校验值"))},
+        chapter=None,
     ),
     DisclosureKind(
         "log.begun",
@@ -193,6 +239,15 @@ KINDS = (
             "因密钥丢失或恢复备份而启用新日志时，在首条记录中注明原日志的名称、已签名条数、校验值和暂缺条目。"
         ),
         "log.succeed",
+        facts={
+            "held_size": Fact(N_("现有条数")),
+            "lost_first": Fact(N_("暂缺条目起始序号")),
+            "lost_last": Fact(N_("暂缺条目截止序号")),
+            "origin": Fact(N_("日志名称")),
+            "predecessor": Fact(N_("原日志")),
+            "predecessor_origin": Fact(N_("原日志名称")),
+            "signed_root": Fact(N_("已签名的根校验值")),
+        },
     ),
     DisclosureKind(
         "log.key_added",
@@ -211,6 +266,7 @@ KINDS = (
         N_("指定见证人"),
         N_("指定日志见证人时，公开其名称和用于见证的公钥。"),
         "log.witness",
+        facts={"witness": Fact(N_("见证人"))},
     ),
 )
 
@@ -263,3 +319,19 @@ CODES = {
     "redaction.offices": redaction_rules.OFFICES,
 }
 """Labels for the coded values in these entries, by fact key (see `kernel.disclosure.Codes`)."""
+
+FACTS = common.FACTS | {
+    "against": Fact(N_("针对事项")),
+    "board": Fact(N_("张贴地点")),
+    "channel": Fact(N_("渠道")),
+    "index": Fact(N_("日志条目序号")),
+    "key": Fact(N_("密钥序号")),
+    "key_line": Fact(N_("公钥")),
+    "log": Fact(N_("日志")),
+    "objection": Fact(N_("异议")),
+    "office": Fact(N_("办理部门")),
+    "parts": Fact(N_("被遮盖的部分")),
+    "received_at": Fact(N_("收到时间")),
+    "redaction": Fact(N_("遮盖编号")),
+    "signed_size": Fact(N_("已签名的条数")),
+}

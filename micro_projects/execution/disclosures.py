@@ -12,7 +12,7 @@ from micro_projects.execution.project.machine import MILESTONE_STATES, PAYMENT_K
 from micro_projects.execution.project.rules import HOLDERS, WAITS
 from micro_projects.execution.purchases.rules import ENTRY_METHODS, METHODS
 from micro_projects.execution.termination import disclosures as termination_disclosures
-from micro_projects.kernel.disclosure import DisclosureKind
+from micro_projects.kernel.disclosure import DisclosureKind, Fact
 from micro_projects.kernel.refusal import N_
 
 NAMELESS = {
@@ -35,12 +35,32 @@ KINDS = (
         N_("街道确定承接单位后，公开单位名称、金额、报价份数、关联情况和理由。"),
         "project.award",
         days="notice_days.E1",
+        facts={
+            "price_change": Fact(N_("本次中选价与之相比")),
+            "quotations": Fact(N_("收到报价份数")),
+            "winner_written_off": Fact(N_("该单位此前被核销的欠款"), "money"),
+            "withdrawn_awards": Fact(
+                N_("此前撤回的中选结果"),
+                labels={"name": N_("单位名称"), "reason": N_("撤回理由")},
+                order=("name", "fen", "price_change", "reason"),
+            ),
+        },
+        order=("contractor", "fen", "reason", "quotations", "independent"),
+        chapter="procurement",
+        completes_chapter=True,
     ),
     DisclosureKind(
         "notice.E2",
         N_("进度公开"),
         N_("实施中的项目每月公开进度、付款、各节点状态和逾期事项。"),
         "project.disclose_progress",
+        facts={
+            "month": Fact(N_("月份")),
+            "paid": Fact(N_("拨付和暂扣合计")),
+            "paid_this_month": Fact(N_("本月已付"), "money"),
+        },
+        order=("month", "percent", "paid_this_month", "paid", "as_of"),
+        chapter="progress",
     ),
     DisclosureKind(
         "notice.E3",
@@ -48,12 +68,34 @@ KINDS = (
         N_("验收合格后公开验收清单、启用日期和管养单位。"),
         "project.accept",
         days="notice_days.E3",
+        facts={
+            "checks": Fact(N_("验收清单"), labels={"text": N_("检查内容")}),
+            "in_use_on": Fact(N_("启用日期")),
+            "maintainer": Fact(N_("管养单位")),
+            "number": Fact(N_("验收序号")),
+            "passed": Fact(N_("是否通过")),
+        },
+        chapter="acceptance",
+        completes_chapter=True,
     ),
     DisclosureKind(
         "notice.E4",
         N_("决算公开"),
         N_("决算后公开合同、已付金额、质保金、结余及该项目的每笔账目。"),
         "project.settle",
+        facts={
+            "paid": Fact(N_("已拨付")),
+            "signing_savings": Fact(N_("签约时已退回的财政资金"), "money"),
+            "supplements": Fact(N_("追加金额"), "money"),
+            "text": Fact(N_("决算说明")),
+        },
+        order=(
+            *("contracted", "supplements", "done_on", "entered_on", "days_late", "penalty"),
+            *("paid", "retention", "owed", "remainder", "signing_savings", "reply"),
+            *("text",),
+        ),
+        chapter="settlement",
+        completes_chapter=True,
     ),
     DisclosureKind(
         "notice.E6",
@@ -61,6 +103,14 @@ KINDS = (
         N_("变更经议事会同意、街道确认后，公示金额、工期和范围的变化。"),
         "project.decide_variation",
         days="notice_days.E6",
+        facts={
+            "days": Fact(N_("工期变化（天）")),
+            "fen": Fact(N_("金额变化")),
+            "number": Fact(N_("变更序号")),
+            "scope": Fact(N_("实施内容是否改变")),
+        },
+        order=("number", "fen", "days", "scope", "council"),
+        chapter="contract",
     ),
     DisclosureKind(
         "notice.E7",
@@ -71,6 +121,7 @@ KINDS = (
         ),
         "project.replace",
         days="notice_days.E7",
+        facts={"months": Fact(N_("月数"))},
     ),
     DisclosureKind(
         "project.firm_suspended",
@@ -101,60 +152,83 @@ KINDS = (
         N_("报价邀请"),
         N_("街道邀请报价时公开要求、方式和开启时间。"),
         "project.procure",
+        facts={"attempt": Fact(N_("采购轮次"))},
+        chapter="procurement",
     ),
     DisclosureKind(
         "project.opened",
         N_("报价开启"),
         N_("报价统一开启时，公开各单位的报价、回执及单位之间的关联。"),
         "project.open_quotations",
+        facts={
+            "bidder_origins": Fact(N_("报价单位的邀请人")),
+            "code_issued_by": Fact(N_("激活码发放人")),
+            "invited_by": Fact(N_("邀请人")),
+            "receipt": Fact(N_("回执")),
+        },
+        chapter="procurement",
     ),
     DisclosureKind(
         "project.awarded_elsewhere",
         N_("系统外采购"),
         N_("登记系统外的采购结果时，公开采购方式、各单位报价和采购记录的校验值。"),
         "project.award",
+        facts={"awarded_on": Fact(N_("中选日期"))},
+        chapter="procurement",
     ),
     DisclosureKind(
         "project.quotations_void",
         N_("报价作废"),
         N_("因报价无法开启、程序不合规定或邀请被撤回，全部报价作废时，公开作废情况。"),
         "project.open_quotations",
+        chapter="procurement",
     ),
     DisclosureKind(
         "project.award_withdrawal",
         N_("撤回申请"),
         N_("申请撤回中选结果或报价邀请，或财务不同意撤回时，公开理由。"),
         "project.request_withdrawal",
+        chapter="procurement",
     ),
     DisclosureKind(
         "project.award_cancelled",
         N_("中选取消"),
         N_("签合同前，因异议成立、单位被暂停承接或经确认撤回而取消中选时，公开有关情况。"),
         "objection.decide",
+        chapter="procurement",
     ),
     DisclosureKind(
         "project.start",
         N_("项目开工"),
         N_("项目开工时，公开开工情况。"),
         "project.start",
+        chapter="progress",
+        is_news=True,
     ),
     DisclosureKind(
         "project.suspend",
         N_("项目暂停"),
         N_("街道暂停实施时公开理由和预计恢复的日期。"),
         "project.suspend",
+        facts={"resume_on": Fact(N_("预计恢复日期"))},
+        chapter="progress",
+        is_news=True,
     ),
     DisclosureKind(
         "project.resume",
         N_("项目恢复"),
         N_("街道恢复实施时公开暂停天数和说明。"),
         "project.resume",
+        facts={"days": Fact(N_("暂停天数")), "reason": Fact(N_("说明"))},
+        chapter="progress",
+        is_news=True,
     ),
     DisclosureKind(
         "project.milestone_submitted",
         N_("完成情况提交"),
         N_("完成情况提交后即公开提交记录，此后等待查验的时间不计入逾期天数。"),
         "project.deliver",
+        chapter="progress",
     ),
     DisclosureKind(
         "project.milestone",
@@ -162,6 +236,7 @@ KINDS = (
         N_("完成情况核实后公开进度。"),
         "project.verify",
         days="verify_days",
+        chapter="progress",
     ),
     DisclosureKind(
         "project.milestone_returned",
@@ -169,36 +244,50 @@ KINDS = (
         N_("节点未通过查验或核实、被退回重做时，公开退回情况。"),
         "project.inspect",
         days="inspect_days",
+        chapter="progress",
     ),
     DisclosureKind(
         "project.variation_proposed",
         N_("变更申请"),
         N_("提出变更时，公开金额、工期和范围的变化。"),
         "project.propose_variation",
+        chapter="contract",
     ),
     DisclosureKind(
         "project.variation",
         N_("变更已生效"),
         N_("不涉及金额的变更生效时，公开生效情况。"),
         "project.take_effect",
+        chapter="contract",
+        is_news=True,
     ),
     DisclosureKind(
         "project.variation_ended",
         N_("变更终止"),
         N_("变更未通过、作废或无法生效时，公开有关情况。"),
         "project.decide_variation",
+        chapter="contract",
     ),
     DisclosureKind(
         "project.acceptance_requested",
         N_("验收申请"),
         N_("项目申请验收时，公开申请情况。"),
         "project.request_acceptance",
+        chapter="acceptance",
     ),
     DisclosureKind(
         "project.rectify",
         N_("要求整改"),
         N_("验收不合格、要求整改时，公开不合格项、原因和整改期限。"),
         "project.cosign",
+        facts={
+            "failed": Fact(N_("不合格项")),
+            "faults": Fact(
+                N_("不合格情况"),
+                labels={"due_at": N_("整改期限"), "item": N_("具体事项"), "reason": N_("不合格情况")},
+            ),
+        },
+        chapter="acceptance",
     ),
     DisclosureKind(
         "project.overdue",
@@ -211,18 +300,21 @@ KINDS = (
         N_("提议终止或更换承接单位"),
         N_("提议终止项目或更换承接单位时公开理由。"),
         "project.propose_termination",
+        is_news=True,
     ),
     DisclosureKind(
         "project.termination_lost",
         N_("终止未通过"),
         N_("议事会不同意终止项目，或财务不同意更换承接单位时，公开该结果。"),
         "motion.declare",
+        is_news=True,
     ),
     DisclosureKind(
         "project.terminated",
         N_("终止项目"),
         N_("项目终止且无余款时，公开终止情况。"),
         "project.terminate",
+        is_news=True,
     ),
     DisclosureKind(
         "project.moved",
@@ -235,30 +327,69 @@ KINDS = (
         N_("日期预告"),
         N_("提前公布社区自办或直接购买项目的活动日期或到货日期。"),
         "project.announce_date",
+        facts={"planned_on": Fact(N_("预计活动或到货日期"))},
+        chapter="progress",
+        is_news=True,
     ),
     DisclosureKind(
         "project.activities",
         N_("活动安排"),
         N_("安排、调整或取消活动时，公开时间、地点和名额，不公开参加者。"),
         "project.schedule_activity",
+        facts={
+            "activities": Fact(
+                N_("活动安排"),
+                labels={"ends_at": N_("结束时间")},
+                order=("number", "title", "starts_at", "ends_at", "venue", "places"),
+            ),
+            "called_off": Fact(N_("活动已取消")),
+        },
+        chapter="progress",
+        is_news=True,
     ),
     DisclosureKind(
         "project.delivered",
         N_("场次和到货"),
         N_("提交完成情况时公开服务的场次和参加人数，或货物的到货日期和数量。"),
         "project.deliver",
+        facts={
+            "attendance": Fact(N_("参加人数")),
+            "delivered_on": Fact(N_("日期")),
+            "deliveries": Fact(N_("场次和到货")),
+        },
+        chapter="progress",
     ),
     DisclosureKind(
         "project.receipts",
         N_("报销票据"),
         N_("申请报销时公开经办人和每张票据的商家、用途、金额。"),
         "project.claim_receipts",
+        facts={
+            "claimant": Fact(N_("报销人")),
+            "expenses": Fact(
+                N_("票据"),
+                order=(
+                    *("title", "seller", "issued_on", "receipt_number", "fen", "project_share"),
+                    *("reimbursed",),
+                ),
+            ),
+            "issued_on": Fact(N_("开票日期")),
+            "project_share": Fact(N_("本项目分摊"), "money"),
+            "read_from": Fact(N_("登记方式")),
+            "receipt_number": Fact(N_("票据号码")),
+            "reimbursed": Fact(N_("报销金额"), "money"),
+            "seller": Fact(N_("商家")),
+            "shared_with": Fact(N_("共同分摊的项目")),
+        },
+        chapter="procurement",
+        completes_chapter=True,
     ),
     DisclosureKind(
         "project.paper_entered",
         N_("代录材料"),
         N_("工作人员代承接单位录入纸质材料时，公开代录人和材料的校验值。"),
         "project.enter_paper",
+        facts={"clerk": Fact(N_("代录人"))},
     ),
     *termination_disclosures.KINDS,
 )
@@ -284,3 +415,21 @@ CODES = termination_disclosures.CODES | {
     "role": {"author": OVERSEERS["author"]},
 }
 """Labels for the codes in log facts, by fact key (see `kernel.disclosure.Codes`)."""
+
+FACTS = {
+    "contracted": Fact(N_("合同金额"), "money"),
+    "entered_on": Fact(N_("录入日期")),
+    "holder": Fact(N_("办理方")),
+    "imported": Fact(N_("导入的项目")),
+    "independent": Fact(N_("相互独立的报价单位数")),
+    "ledger_kind": Fact(N_("类别")),
+    "ledger_stage": Fact(N_("导入时的进展")),
+    "other": Fact(N_("另一家单位")),
+    "percent": Fact(N_("进度（%）")),
+    "reply": Fact(N_("承接单位的意见")),
+    "tied": Fact(
+        N_("需留意的利害关系"),
+        labels={"name": N_("单位名称")},
+        order=("name", "why", "other", "role", "person"),
+    ),
+}

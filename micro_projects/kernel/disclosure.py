@@ -1,9 +1,25 @@
-"""Registries for the public log's entry kinds and code labels, which packages declare in ``disclosures.py``."""
+"""Registries for the public log's entry kinds, facts and codes, which packages declare in ``disclosures.py``."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+from typing import Literal
+
+FactFormat = Literal["", "prose", "money", "count", "percent", "tenths", "deadline", "flag"]
+
+
+@dataclass(frozen=True, slots=True)
+class Fact:
+    """How a key in a log entry's facts is shown."""
+
+    label: str
+    format: FactFormat = ""
+    """The same wherever the key occurs. `prose` is a user's text, `money` fen, `percent` hundredths of a per cent."""
+    labels: Mapping[str, str] = field(default_factory=dict)
+    """Labels that keys nested in this one have instead of their usual ones."""
+    order: tuple[str, ...] = ()
+    """The nested keys that come first."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -20,6 +36,15 @@ class DisclosureKind:
     """The procedural action that writes it."""
     days: str = ""
     """Key of its period or time limit in the cycle rules, such as ``notice_days.D1``; empty if it has none."""
+    facts: Mapping[str, Fact] = field(default_factory=dict)
+    """Its own keys, and shared ones that it labels differently."""
+    order: tuple[str, ...] = ()
+    """The keys that come first."""
+    chapter: str | None = "other"
+    """Its chapter in a project's dossier; None if only the evidence bundle needs it."""
+    completes_chapter: bool = False
+    is_news: bool = False
+    """Whether the followers of its subject are notified."""
 
 
 class Kinds:
@@ -52,6 +77,37 @@ class Kinds:
 
 disclosure_kinds = Kinds()
 """The process-wide registry of disclosure kinds."""
+
+
+class Facts:
+    """Labels, formats and order of fact keys. A context is the code of an entry kind, or a parent key."""
+
+    def __init__(self) -> None:
+        self.labels: dict[str, str] = {}
+        self.formats: dict[str, FactFormat] = {}
+        self.labels_at: dict[str, dict[str, str]] = {}
+        self.order_at: dict[str, tuple[str, ...]] = {}
+
+    def register(self, facts: Mapping[str, Fact], kind: DisclosureKind | None = None) -> None:
+        """Register a package's shared keys or, after all of those, a kind's own. Raises `ValueError` on a conflict."""
+        for key, fact in facts.items():
+            if self.labels.setdefault(key, fact.label) != fact.label:
+                if kind is None:
+                    raise ValueError(f"the fact {key} is called {self.labels[key]} and {fact.label}")
+                self.labels_at.setdefault(kind.code, {})[key] = fact.label
+            if fact.format and self.formats.setdefault(key, fact.format) != fact.format:
+                raise ValueError(
+                    f"the fact {key} is {self.formats[key]} and {fact.format}: choose another key"
+                )
+            if fact.labels:
+                self.labels_at.setdefault(key, {}).update(fact.labels)
+            if fact.order:
+                self.order_at[key] = fact.order
+        if kind and kind.order:
+            self.order_at[kind.code] = kind.order
+
+
+disclosure_facts = Facts()
 
 
 class Codes:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from micro_projects.kernel.disclosure import DisclosureKind
+from micro_projects.kernel.disclosure import DisclosureKind, Fact
 from micro_projects.kernel.refusal import N_
 from micro_projects.neighbourhood.duty_lists.rules import KINDS as LISTS
 from micro_projects.neighbourhood.exchange import disclosures as exchange_disclosures
@@ -30,12 +30,14 @@ KINDS = (
         N_("反映人表示未解决时，公开重新办理的次数、办理方和答复期限。"),
         "matter.reply",
         days="matter_days",
+        facts={"reopened": Fact(N_("重新办理次数"))},
     ),
     DisclosureKind(
         "matter.closed",
         N_("反映的问题已办结"),
         N_("办结时公开结果：反映人确认已解决、表示未解决或未回复。"),
         "matter.reply",
+        facts={"became": Fact(N_("对应项目")), "joined_to": Fact(N_("并入事项"))},
     ),
     DisclosureKind(
         "matter.overdue",
@@ -70,6 +72,7 @@ KINDS = (
             "启用新版责任清单或服务清单时，公开整份清单，包括各项的责任单位和办理时限，或服务对象、办理方式和地点。"
         ),
         "list.publish_services",
+        facts={"lines": Fact(N_("项数")), "list": Fact(N_("所用清单")), "number": Fact(N_("版本号"))},
     ),
     *exchange_disclosures.KINDS,
 )
@@ -82,3 +85,5 @@ CODES = {
     "list.list": LISTS,
 }
 """Display labels for the codes in log entry facts."""
+
+FACTS = {"matter": Fact(N_("诉求编号")), "partner": Fact(N_("共建协议")), "terms": Fact(N_("双方约定事项"))}

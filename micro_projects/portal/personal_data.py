@@ -24,13 +24,13 @@ from micro_projects.disclosure.masks import queries as mask_queries
 from micro_projects.execution.activities import queries as activity_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.audit_labels import AUDIT_LABELS
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.neighbourhood.exchange import queries as exchange_queries
 from micro_projects.neighbourhood.exchange.models import Need
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest, ServiceRequestEvent
 from micro_projects.proposals.proposal.models import Proposal, ProposalDraft
-from micro_projects.supervision.audits.action_labels.catalogue import WORDS
 
 WRITTEN = {
     "proposal": ("author_id", N_("提案")),
@@ -165,7 +165,7 @@ def _list_audit_entries(person_id: int, limit: int | None = None) -> list[tuple[
         .limit(limit)
     )
     return [
-        (at, _(WORDS[act]) if act in WORDS else act, code or "")
+        (at, _(AUDIT_LABELS[act]) if act in AUDIT_LABELS else act, code or "")
         for at, act, code in db.session.execute(query)
     ]
 

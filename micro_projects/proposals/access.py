@@ -1,5 +1,6 @@
 """Permissions for proposals (P1–P5, P14). Ownership and deadlines are checked by the actions."""
 
+from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import ANYONE, SIGNED_IN, THE_CLOCK, on_roll_or, role
 
 _AUTHORS = on_roll_or("worker", "committee")
@@ -42,4 +43,70 @@ ACTS = {
     "proposal.decide": role("officer", "district"),
     "proposal.ask_district": role("moderator"),
     "proposal.decide_finally": role("district"),
+}
+
+AUDIT_LABELS = {
+    "procedure.change": N_("转为一般程序"),
+    "proposal.admit": N_("从项目库纳入批次"),
+    "proposal.advance": N_("商议结束，待交付表决"),
+    "proposal.appeal": N_("提出初审申诉"),
+    "proposal.approve": N_("审定立项"),
+    "proposal.ask_district": N_("提请区里复议"),
+    "proposal.assess_risk": N_("评估提案风险"),
+    "proposal.ballot": N_("列入表决"),
+    "proposal.begin": N_("开始商议"),
+    "proposal.close_appeals": N_("申诉期结束"),
+    "proposal.condition": N_("登记表决条件"),
+    "proposal.correct": N_("初审前更正提案文字"),
+    "proposal.defer": N_("顺延"),
+    "proposal.defer_again": N_("再次顺延"),
+    "proposal.draft": N_("起草提案"),
+    "proposal.edit": N_("修改提案草稿"),
+    "proposal.expire": N_("逾期未提交新版本，已失效"),
+    "proposal.extend": N_("因系统中断顺延期限"),
+    "proposal.fail_seconding": N_("附议人数未达标"),
+    "proposal.fill_in": N_("补填提案的类别或估算"),
+    "proposal.lapse": N_("提案终止"),
+    "proposal.merge": N_("合并提案"),
+    "proposal.not_advance": N_("议事会未同意交付表决"),
+    "proposal.not_ask_district": N_("不提请复议"),
+    "proposal.not_fund": N_("未入选"),
+    "proposal.not_ratify": N_("不追认应急立项"),
+    "proposal.not_readmit": N_("申诉不成立"),
+    "proposal.objection_upheld": N_("对提案的异议成立"),
+    "proposal.overdue": N_("初审或审定逾期"),
+    "proposal.pool": N_("提案进入项目库"),
+    "proposal.prepare_screening": N_("完成初审准备"),
+    "proposal.prior_review": N_("登记前置审议"),
+    "proposal.ratify": N_("追认应急立项"),
+    "proposal.readmit": N_("申诉成立"),
+    "proposal.refer": N_("转为诉求"),
+    "proposal.refuse": N_("不予审定"),
+    "proposal.remind_appeal": N_("提醒议事会处理申诉"),
+    "proposal.remove_photo": N_("删除提案照片"),
+    "proposal.request_review": N_("提请前置审议"),
+    "proposal.return": N_("退回商议"),
+    "proposal.review_overdue": N_("前置审议逾期"),
+    "proposal.screen_in": N_("提案初审通过"),
+    "proposal.screen_out": N_("初审不通过"),
+    "proposal.second": N_("附议人数已达标"),
+    "proposal.select": N_("入选"),
+    "proposal.send_back": N_("前置审议退回"),
+    "proposal.set_point": N_("标注提案位置"),
+    "proposal.settle": N_("异议后续处理完成"),
+    "proposal.show_similar": N_("查看相似提案"),
+    "proposal.skip_seconding": N_("居委会提案，无须附议"),
+    "proposal.stop": N_("异议成立，应急立项作废"),
+    "proposal.submit": N_("提案提交"),
+    "proposal.support": N_("附议"),
+    "proposal.urge": N_("街道应急立项"),
+    "proposal.void": N_("投票作废"),
+    "proposal.vote_down": N_("议事会否决"),
+    "proposal.withdraw": N_("提案撤回"),
+    "proposal.withdraw_condition": N_("登记书面意见收回情况"),
+}
+
+AUDIT_TOPICS = {
+    "procedure.": N_("转为一般程序"),
+    "proposal.": N_("提案"),
 }

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from micro_projects.kernel.disclosure import DisclosureKind
+from micro_projects.kernel.disclosure import DisclosureKind, Fact
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.prior_review.rules import RESULTS
@@ -17,6 +17,8 @@ KINDS = (
         N_("街道应急立项时，公示项目内容和金额上限，资金从应急预备金列支，由议事会下次会议决定是否追认。"),
         "proposal.urge",
         days="notice_days.E8",
+        chapter="approval",
+        completes_chapter=True,
     ),
     DisclosureKind(
         "notice.D1",
@@ -24,6 +26,8 @@ KINDS = (
         N_("初审结束后公开全部提案的文本、附议人数、初审结论和理由。申诉、异议成立后的补充公示也属此类。"),
         "proposal.disclose",
         days="notice_days.D1",
+        chapter="D1",
+        completes_chapter=True,
     ),
     DisclosureKind(
         "prior_review.recorded",
@@ -31,12 +35,15 @@ KINDS = (
         N_("实施细则指定的机构审议一批提案后，公开各提案的审议结果（同意提交或退回）及理由。"),
         "proposal.prior_review",
         days="screening_days",
+        facts={"review_entered_by": Fact(N_("审议结果登记人")), "reviewed_proposals": Fact(N_("审议的提案"))},
+        chapter="proposal",
     ),
     DisclosureKind(
         "prior_review.overdue",
         N_("前置审议逾期"),
         N_("前置审议未按期办结时，公开逾期情况；相关提案仍须审议。"),
         "proposal.note_overdue",
+        chapter="proposal",
     ),
     DisclosureKind(
         "proposal.withdrawn",
@@ -49,12 +56,28 @@ KINDS = (
         N_("表决条件"),
         N_("登记或收回场地产权方的书面同意、管养单位的承诺时公开。"),
         "proposal.condition",
+        facts={"met": Fact(N_("是否具备")), "site": Fact(N_("场地")), "starts_on": Fact(N_("管养起始日期"))},
+        chapter="proposal",
     ),
     DisclosureKind(
         "risk.assessed",
         N_("风险评估"),
         N_("评估、确认或重新评估提案风险时，公开影响对象、可能出现的问题、防范措施和风险等级。"),
         "proposal.assess_risk",
+        facts={
+            "affected": Fact(N_("影响对象")),
+            "aspect": Fact(N_("评估方面")),
+            "aspects": Fact(
+                N_("各方面风险"), order=("aspect", "likelihood", "severity", "affected", "harm", "measure")
+            ),
+            "assessed_by": Fact(N_("评估方")),
+            "confirms_earlier": Fact(N_("确认原评估仍然有效")),
+            "harm": Fact(N_("可能出现的问题")),
+            "hearing": Fact(N_("听证会")),
+            "likelihood": Fact(N_("可能性（1 至 3，0 为不涉及）")),
+            "measure": Fact(N_("防范措施")),
+        },
+        chapter="proposal",
     ),
     DisclosureKind(
         "proposal.approved",
@@ -62,6 +85,8 @@ KINDS = (
         N_("街道或区审定立项时公开会议文号和文本校验值。"),
         "proposal.decide",
         days="approval_days",
+        chapter="approval",
+        completes_chapter=True,
     ),
     DisclosureKind(
         "proposal.refused",
@@ -121,3 +146,10 @@ CODES = {
     },
 }
 """Display labels for the codes in log entry facts, by fact key."""
+
+FACTS = {
+    "approved": Fact(N_("是否审定立项")),
+    "meeting": Fact(N_("会议文号")),
+    "meeting_on": Fact(N_("会议日期")),
+    "review_body": Fact(N_("前置审议机构")),
+}

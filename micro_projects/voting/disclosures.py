@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from micro_projects.kernel.disclosure import DisclosureKind
+from micro_projects.kernel.disclosure import DisclosureKind, Fact
 from micro_projects.kernel.refusal import N_
 from micro_projects.voting.counting.messages.texts import TIE_RULE
 from micro_projects.voting.reconciliation import rules as reconciliation_rules
@@ -17,12 +17,38 @@ KINDS = (
         N_("结果确认后公开入选项目、得票、投票率、每个项目的结果说明和匿名投票记录。"),
         "round.post_result",
         days="notice_days.D3",
+        facts={
+            "budget": Fact(N_("本轮预留资金")),
+            "differences": Fact(N_("票数差异（已证明不影响入选项目）")),
+            "frozen_hash": Fact(N_("冻结内容校验值")),
+            "funded": Fact(N_("是否入选")),
+            "roll_added": Fact(N_("本批次开始后列入或改名的人数")),
+            "roll_recovered": Fact(N_("投票期间找回账号")),
+            "roll_removed": Fact(N_("本批次开始后移出名册的人数")),
+            "rule_by": Fact(N_("规则中“得票”的含义")),
+        },
+        chapter="D3",
+        completes_chapter=True,
     ),
     DisclosureKind(
         "round.frozen",
         N_("投票冻结"),
         N_("投票开始前，冻结并公开项目、价格、预算、规则、名册人数和加密公钥。"),
         "round.freeze",
+        facts={
+            "budget": Fact(N_("本轮预留资金")),
+            "closes_at": Fact(N_("截止时间"), "deadline"),
+            "form": Fact(N_("投票方式")),
+            "frozen_at": Fact(N_("冻结时间")),
+            "group": Fact(N_("互斥项目组")),
+            "hash": Fact(N_("冻结内容校验值")),
+            "least_floor": Fact(N_("最低得票数")),
+            "least_share": Fact(N_("最低得票占比"), "percent"),
+            "most": Fact(N_("每票最多可选项数")),
+            "public_key": Fact(N_("加密公钥")),
+            "roll_size": Fact(N_("名册人数")),
+            "ties": Fact(N_("同票排序依据")),
+        },
     ),
     DisclosureKind(
         "round.opened",
@@ -41,6 +67,13 @@ KINDS = (
         N_("纸质选票已印制"),
         N_("每批纸质选票印制并清点后，公开张数和全部票号的校验值。"),
         "paper.print",
+        facts={
+            "first_stub": Fact(N_("起始存根号")),
+            "last_stub": Fact(N_("截止存根号")),
+            "printed": Fact(N_("累计印制")),
+            "serials_hash": Fact(N_("全部票号的校验值")),
+            "sheets": Fact(N_("张数")),
+        },
     ),
     DisclosureKind(
         "round.closed",
@@ -65,6 +98,7 @@ KINDS = (
         N_("印发投票信"),
         N_("每批投票信打印后，公开打印数量、作废旧码数和投票码的总校验值，不公开收信人。"),
         "code.issue",
+        facts={"cancelled": Fact(N_("作废")), "letters": Fact(N_("投票信数量")), "root": Fact(N_("根值"))},
     ),
     DisclosureKind(
         "round.paper_entered",
@@ -72,12 +106,31 @@ KINDS = (
         N_("投票截止且纸质选票录入完成后，公开已发选票的去向、票箱内张数和无效票数。"),
         "paper.finish",
         days="entering_days",
+        facts={
+            "because": Fact(N_("未按时办理的原因")),
+            "handed_out": Fact(N_("发出张数")),
+            "in_box": Fact(N_("票箱清点数")),
+            "late": Fact(N_("是否超过录入时限")),
+            "missing": Fact(N_("未登记去向的张数")),
+            "returned": Fact(N_("退回张数")),
+            "spoiled": Fact(N_("填错作废张数")),
+            "used": Fact(N_("收到张数")),
+        },
     ),
     DisclosureKind(
         "round.reconciled",
         N_("票数核对"),
         N_("开票前，核对名册登记数与选票数，并公开核对结果。"),
         "round.reconcile",
+        facts={
+            "checkins": Fact(N_("现场码发放数")),
+            "checkins_lapsed": Fact(N_("未使用的现场码")),
+            "checkins_used": Fact(N_("已用于投票的现场码")),
+            "letters_cancelled": Fact(N_("其中作废的投票信")),
+            "letters_issued": Fact(N_("投票信印制数")),
+            "letters_used": Fact(N_("已用于投票的投票信")),
+            "voting_codes": Fact(N_("投票码和现场码")),
+        },
     ),
     DisclosureKind(
         "round.difference",
@@ -90,6 +143,7 @@ KINDS = (
         N_("票数差异的说明"),
         N_("社区书面说明票数差异时公开说明原文。"),
         "round.explain",
+        facts={"explained_by": Fact(N_("说明人")), "explanations": Fact(N_("书面说明"))},
     ),
     DisclosureKind(
         "round.overdue",
@@ -97,12 +151,22 @@ KINDS = (
         N_("纸质选票未按期录入完成，或差异未按期说明时公开。"),
         "round.overdue",
         days="entering_days",
+        facts={"overdue_step": Fact(N_("逾期环节"))},
     ),
     DisclosureKind(
         "round.proven",
         N_("差异对结果的影响"),
         N_("计票后公开系统的验证结论，说明缺少或多出的选票是否可能改变入选项目。"),
         "round.prove",
+        facts={
+            "choices": Fact(N_("所选项目")),
+            "could_change": Fact(N_("是否可能改变结果")),
+            "if_so": Fact(N_("导致结果改变的情形示例")),
+            "proven": Fact(N_("是否已证明")),
+            "removed": Fact(N_("假设剔除的张数")),
+            "supposed": Fact(N_("缺失选票的假设选项")),
+            "undecided": Fact(N_("是否仍需抽签")),
+        },
     ),
     DisclosureKind(
         "round.too_few",
@@ -121,6 +185,7 @@ KINDS = (
         N_("计票结果"),
         N_("计票完成时公开各项目的得票、名次和入选情况。"),
         "round.count",
+        facts={"result": Fact(N_("计票结果")), "scores": Fact(N_("得分"))},
     ),
     DisclosureKind(
         "round.adopted",
@@ -172,12 +237,19 @@ KINDS = (
         N_("名册登记抽查结果"),
         N_("抽查或核查已登记的投票人后，公开抽查、确认、否认和未联系上的人数，不公开姓名。"),
         "sample.report",
+        facts={
+            "denied": Fact(N_("否认曾投票")),
+            "no_such_adult": Fact(N_("其中查无此人")),
+            "unreached": Fact(N_("未能取得联系")),
+            "vote_checker": Fact(N_("核查方")),
+        },
     ),
     DisclosureKind(
         "round.imported",
         N_("导入的投票"),
         N_("导入外部公开的投票文件并重新计票时，予以公开。"),
         "round.import",
+        facts={"file": Fact(N_("原始文件"))},
     ),
 )
 
@@ -195,3 +267,37 @@ CODES = {
     "vote_checker": sample_rules.CHECKERS,
 }
 """Display names for the codes in those entries' facts, by fact key (`kernel.disclosure.Codes`)."""
+
+FACTS = {
+    "actual": Fact(N_("实有")),
+    "ballots": Fact(N_("有效票数")),
+    "closes": Fact(N_("截止时间"), "deadline"),
+    "ends": Fact(N_("结束时间")),
+    "expected": Fact(N_("应有")),
+    "fingerprint": Fact(N_("密钥份额校验值")),
+    "invalid": Fact(N_("无效票")),
+    "keepers": Fact(N_("密钥保管人")),
+    "least": Fact(N_("入选门槛")),
+    "mark_root": Fact(N_("名册登记记录的总校验值")),
+    "missing": Fact(N_("尚缺份数")),
+    "over": Fact(N_("多出张数")),
+    "pile": Fact(N_("选票类别")),
+    "piles": Fact(N_("逐类核对")),
+    "points": Fact(N_("分数")),
+    "projects": Fact(
+        N_("投票结果"),
+        labels={"cost": N_("金额"), "code": N_("提案编号"), "score": N_("得分")},
+        order=("title", "code", "funded", "score", "votes", "cost", "group", "text_hash"),
+    ),
+    "round": Fact(N_("投票轮次")),
+    "run": Fact(N_("批次")),
+    "score": Fact(N_("最低分")),
+    "sealed_root": Fact(N_("密封选票的总校验值")),
+    "shift": Fact(N_("投票点序号")),
+    "short": Fact(N_("缺少张数")),
+    "spent": Fact(N_("入选金额"), "money"),
+    "starts": Fact(N_("开始时间")),
+    "turnout": Fact(N_("投票情况")),
+    "voted": Fact(N_("投票人数")),
+    "winners": Fact(N_("入选项目")),
+}

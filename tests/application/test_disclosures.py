@@ -11,14 +11,13 @@ from typing import Any
 import jsonschema_rs
 import pytest
 
-from micro_projects.disclosure.facts.context_labels import LABELS_AT
-from micro_projects.disclosure.facts.key_types import LABELS
 from micro_projects.execution.project import disclosure_actions as project_disclosure_actions
 from micro_projects.execution.project.machine import MACHINE as PROJECT
-from micro_projects.kernel.disclosure import Codes, DisclosureKind, Kinds
+from micro_projects.kernel.disclosure import Codes, DisclosureKind, Fact, Facts, Kinds, disclosure_facts
 from micro_projects.proposals.proposal import transitions as proposal_transitions
 from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
 from micro_projects.registry import modules
+from micro_projects.reports.dossier.rules import CHAPTERS
 from micro_projects.web.i18n.locale import in_english
 from scripts import disclosures
 from support.code import files, nodes
@@ -38,9 +37,7 @@ def schema(code: str) -> dict[str, Any]:
 
 def test_disclosure_kinds_and_schemas_match_one_to_one() -> None:
     assert len(CODES) == len(set(CODES))
-    assert {path.stem for path in SCHEMAS.glob("*.json")} == {*CODES, *FORMS}, (
-        "Each kind needs docs/schemas/CODE.json: copy a similar one"
-    )
+    assert {path.stem for path in SCHEMAS.glob("*.json")} == {*CODES, *FORMS}, MAKE
 
 
 def test_unknown_or_duplicate_disclosure_kind_raises() -> None:
@@ -90,7 +87,7 @@ def test_schema_is_valid_closed_and_bilingual(code: str) -> None:
                 )
 
 
-def test_every_schema_key_and_code_has_display_label() -> None:
+def test_every_schema_key_and_code_has_display_label(app) -> None:
     silent = set()
     labels = Codes()
     for module in modules("disclosures"):
@@ -100,7 +97,9 @@ def test_every_schema_key_and_code_has_display_label() -> None:
         root = schema(code)
         for key, subschema in walk_subschemas(root):
             silent |= {
-                f"{code}: {name}" for name in subschema.get("properties", ()) if name not in {*LABELS, "part"}
+                f"{code}: {name}"
+                for name in subschema.get("properties", ())
+                if name not in {*disclosure_facts.labels, "part"}
             }
             choices = subschema.get("oneOf", [])
             codes = [c["const"] for c in choices if isinstance(c, dict) and isinstance(c.get("const"), str)]
@@ -110,9 +109,7 @@ def test_every_schema_key_and_code_has_display_label() -> None:
             silent = {
                 line for line in silent if "notice.C1: " not in line or "=" in line
             }  # its table has its own labels
-    assert not silent, (
-        "Label keys in disclosure/facts/labels.py, and codes in CODES of the package's disclosures.py"
-    )
+    assert not silent, "Label keys in the kind's facts, and codes in CODES, in the package's disclosures.py"
 
 
 def test_generated_disclosure_docs_are_up_to_date() -> None:
@@ -123,10 +120,34 @@ def test_generated_disclosure_docs_are_up_to_date() -> None:
     }
 
 
-def test_generated_proposal_schemas_are_up_to_date() -> None:
-    schemas = disclosures.schemas()
-    assert len(schemas) == 3
-    assert [path.name for path, text in schemas.items() if path.read_text() != text] == [], MAKE
+def test_schemas_have_every_declared_fact() -> None:
+    assert [path.name for path in disclosures.schemas()] == [], MAKE
+
+
+def test_new_kind_gets_a_schema_from_its_facts() -> None:
+    facts = {"hours": Fact("时间", "prose"), "fee": Fact("费用", "money"), "free": Fact("免费", "flag")}
+    kind = DisclosureKind("a.b", "甲", "乙", "x", facts=facts)
+    english = {"甲": "A", "乙": "B", "时间": "Hours", "费用": "Fee", "免费": "Free"}
+    made = disclosures.complete_schema({}, kind, english)
+    assert made["properties"]["hours"]["title"] == "时间 / Hours"
+    assert jsonschema_rs.is_valid(made, {"hours": {"part": "said-1"}, "fee": 300, "free": False})
+    assert not jsonschema_rs.is_valid(made, {"fee": "3"})
+    assert not jsonschema_rs.is_valid(made, {"other": 1})
+
+
+def test_kind_may_relabel_a_shared_fact_but_not_reformat_it() -> None:
+    facts, kind = Facts(), DisclosureKind("a.b", "甲", "乙", "x")
+    facts.register({"paid": Fact("已付", "money")})
+    facts.register({"paid": Fact("已拨付")}, kind)
+    assert (facts.labels, facts.labels_at) == ({"paid": "已付"}, {"a.b": {"paid": "已拨付"}})
+    with pytest.raises(ValueError, match="choose another key"):
+        facts.register({"paid": Fact("已付", "flag")}, kind)
+    with pytest.raises(ValueError, match="is called"):
+        facts.register({"paid": Fact("付讫")})
+
+
+def test_every_kind_names_a_chapter_of_the_dossier() -> None:
+    assert {kind.chapter for kind in KINDS} == {*CHAPTERS, None}
 
 
 def test_every_disclosure_kind_is_used_in_source() -> None:
@@ -173,9 +194,11 @@ def test_generated_docs_do_not_use_button_translations() -> None:
 
 
 @pytest.mark.parametrize("kind", ["committee.set", "partner.signed"])
-def test_term_end_label_says_date_is_exclusive(kind: str) -> None:
-    assert "当日起失效" in LABELS_AT[kind]["until_on"]
+def test_term_end_label_says_date_is_exclusive(app, kind: str) -> None:
+    assert "当日起失效" in disclosure_facts.labels_at[kind]["until_on"]
 
 
 def test_related_firm_and_person_have_different_english_headings(inside) -> None:
-    assert in_english(LABELS_AT["tied"]["name"]) != in_english(LABELS["person"])
+    assert in_english(disclosure_facts.labels_at["tied"]["name"]) != in_english(
+        disclosure_facts.labels["person"]
+    )

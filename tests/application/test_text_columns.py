@@ -7,7 +7,7 @@ import pytest
 from sqlalchemy import String
 
 from micro_projects.db import user_text
-from micro_projects.disclosure.facts import key_types
+from micro_projects.disclosure.facts.values import get_format
 from micro_projects.extensions import Base
 from micro_projects.proposals.proposal.text_fields import FIELD_SPECS
 from support.valid_rows import checks
@@ -43,7 +43,9 @@ def test_every_field_of_a_proposal_can_be_hidden(app):
     assert not forgotten, "Declare these as Mapped[UserText] in HasText, then generate the migration again"
 
 
-def test_every_free_text_of_a_proposal_can_be_redacted_and_corrected():
+def test_every_free_text_of_a_proposal_can_be_redacted_and_corrected(app):
     free_texts = set(FIELD_SPECS) - {"title", "location"}
     assert all(FIELD_SPECS[name].own for name in free_texts), "Give the field's FieldSpec own=True"
-    assert not free_texts - key_types.LONG, "Add these to LONG in disclosure/facts/key_types.py"
+    assert {get_format(name) for name in free_texts} == {"prose"}, (
+        'Declare it as Fact(…, "prose") in proposals/disclosures.py'
+    )

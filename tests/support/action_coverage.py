@@ -51,9 +51,10 @@ def watch(folder: Path) -> None:
 
 def find_unexercised(folder: Path) -> set[str]:
     """Return the audited actions and forms that no test in this run exercised."""
-    from micro_projects.supervision.audits.action_labels.catalogue import WORDS
+    from micro_projects.kernel.audit_labels import AUDIT_LABELS
 
-    every = {f"the act {act}" for act in WORDS} | {f"the form {name}" for name in _forms(folder / "forms")}
+    every = {f"the form {name}" for name in _forms(folder / "forms")}  # its application collects the labels
+    every |= {f"the act {act}" for act in AUDIT_LABELS}
     record = folder / "done"
     return every - set(record.read_text().splitlines() if record.exists() else ())
 

@@ -17,22 +17,6 @@ WAYS = (
     *("acceptance_id", "item_id", "notice_id", "place_id"),
 )
 """Columns to follow to a parent, nearest first."""
-ALONE = frozenset(
-    {
-        *("people.sign_in", "people.change_password", "people.change_phone", "people.add_person"),
-        *("people.register", "people.renew_password", "people.two_step", "people.accept_policy"),
-        *("people.stop_two_step", "people.open_by_identity", "people.join"),
-        *("people.forget_contacts", "people.close_account", "people.forget_person", "delivery.choose"),
-        *("places.import_calendar", "project.register_contractor", "bank.enter_account"),
-        *("people.set_password", "people.end_sign_ins"),
-        *("api.authorize", "api.revoke"),
-        *("people.redeem_sms_code", "people.link_wechat", "people.unlink_wechat"),
-        *("delivery.send_test", "delivery.resend"),
-        *("log.witness", "log.rotate", "log.succeed"),
-        *("payee_account.confirm", "payee_account.refuse", "payee_account.replace"),
-    }
-)
-"""Actions that belong to no subject or area; the district's auditors see them."""
 
 
 class Attribution(NamedTuple):

@@ -1,5 +1,6 @@
 """Permissions for notifications and following."""
 
+from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import ANYONE, SIGNED_IN, role
 
 ACTS = {
@@ -9,4 +10,11 @@ ACTS = {
     "letters.unfollow": SIGNED_IN,
     "letters.dispute": ANYONE,  # a signed-out phone or a voting code also proves whose record it is
     "letters.answer_dispute": role("affairs", "district", "auditor"),
+}
+
+AUDIT_LABELS = {
+    "letters.answer_dispute": N_("答复对记录的反映"),
+    "letters.dispute": N_("声明记录不实"),
+    "letters.follow": N_("关注"),
+    "letters.unfollow": N_("停止关注"),
 }

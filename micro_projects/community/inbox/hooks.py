@@ -18,6 +18,7 @@ from micro_projects.community.inbox.models import Notification
 from micro_projects.community.next_steps import hookspecs as next_step_hookspecs
 from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.kernel.actor import UNREAD, Actor
+from micro_projects.kernel.disclosure import disclosure_kinds
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.i18n.messages import Sentence, build_message
@@ -29,7 +30,7 @@ ON_NOTICE = N_("您关注的“%(title)s”有新的公示。如有不同意见�
 
 def notify_of_disclosure(ref: Subject, kind: str, sentence: Sentence, now: datetime) -> None:
     """Send the summary of a new public log entry to its subject's followers, if it is news for them."""
-    if kind in milestones.FOLLOWED_DISCLOSURES:
+    if disclosure_kinds[kind].is_news:
         # Authors cannot supervise their own project, so the call is not for them.
         excluded_ids = interested_parties.in_any([ref]) if kind == "supervision.open" else ()
         actions.send_to_followers(ref, sentence, now, told=excluded_ids)

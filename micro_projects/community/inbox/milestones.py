@@ -27,24 +27,8 @@ ROUTINE_TRANSITIONS = frozenset(
     }
 )
 """A proposal's followers hear of the decision, and of whatever stops or delays it."""
-FOLLOWED_DISCLOSURES = frozenset(
-    {
-        "supervision.open",
-        "project.start",
-        "project.activities",
-        "project.date_announced",
-        "project.suspend",
-        "project.resume",
-        "project.variation",
-        "project.termination_proposed",
-        "project.termination_lost",
-        "project.terminated",
-        "finding.raised",
-    }
-)
-"""A project's followers hear of its start, of chances to take part, and of trouble."""
 FOLLOWED_NOTICES = frozenset({"D3", "E3"})
-"""Of the ordinary notices, they hear of the decision and the acceptance."""
+"""Of the ordinary notices, followers hear of the decision and the acceptance."""
 
 
 def find_milestones(notice_kind: str, subjects: Sequence[Subject]) -> dict[int, Milestone]:

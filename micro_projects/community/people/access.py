@@ -2,6 +2,7 @@
 
 from micro_projects.community.people.appointments.rules import CONFIRMERS
 from micro_projects.community.people.leave import rules as leave_rules
+from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import ANYONE, SIGNED_IN, THE_CLOCK, role
 
 ACTS = {
@@ -45,4 +46,60 @@ ACTS = {
     "people.remove_from_roll": role("worker", "admin"),
     "people.add_resident": role("worker", "admin"),
     "people.mend_resident": role("worker", "admin"),
+}
+
+AUDIT_LABELS = {
+    "people.activate": N_("凭激活单开通账号"),
+    "people.add_account": N_("开设账号"),
+    "people.add_person": N_("登记人员"),
+    "people.add_resident": N_("登记一名居民"),
+    "people.admit": N_("确认居民加入或找回账号"),
+    "people.ask_counter": N_("申请到窗口核对本人资料"),
+    "people.change_password": N_("更改密码"),
+    "people.change_phone": N_("更换手机号"),
+    "people.close_account": N_("注销本人账号"),
+    "people.close_account_for": N_("注销已故或已离开人员的账号"),
+    "people.confirm_role": N_("确认任职"),
+    "people.confirmed_request": N_("确认居民的申请"),
+    "people.decline_role": N_("退回任职申请"),
+    "people.end_leave": N_("销假"),
+    "people.end_sign_ins": N_("退出其他设备"),
+    "people.enter_numbers": N_("输入申请人的核对号"),
+    "people.forget_contacts": N_("删除本人联系方式"),
+    "people.forget_person": N_("销毁已离开多年人员的个人信息"),
+    "people.give_role": N_("登记任职"),
+    "people.import_roll": N_("导入名册"),
+    "people.invite": N_("创建邀请码"),
+    "people.join": N_("合并重复登记的人员"),
+    "people.lapsed_request": N_("居民的申请撤回或过期"),
+    "people.link_wechat": N_("绑定微信账号"),
+    "people.mend_resident": N_("更正居民资料"),
+    "people.open_by_identity": N_("凭统一身份认证开通账号"),
+    "people.open_resident_account": N_("为居民开设账号"),
+    "people.print_slip": N_("打印激活单"),
+    "people.record_leave": N_("登记任职人员请假"),
+    "people.redeem_invitation": N_("凭邀请码加入名册"),
+    "people.redeem_sms_code": N_("使用短信验证码"),
+    "people.refused_request": N_("退回居民的申请"),
+    "people.remove_from_roll": N_("移出名册"),
+    "people.renew_password": N_("本人设置新密码"),
+    "people.request_role": N_("提交任职申请"),
+    "people.reset_password": N_("重设密码"),
+    "people.revoke_invitations": N_("作废全部未使用的邀请码"),
+    "people.send_code": N_("发送账号激活码"),
+    "people.set_password": N_("设置密码"),
+    "people.sign_in": N_("登录"),
+    "people.spend_invitation": N_("邀请码转为加入申请"),
+    "people.stop_two_step": N_("停用两步验证"),
+    "people.two_step": N_("开启两步验证"),
+    "people.unlink_wechat": N_("解除微信绑定"),
+    "people.vouch": N_("核实管理员的重设密码申请"),
+    "substitution.appoint": N_("指定代理人"),
+    "substitution.end": N_("提前结束代理"),
+    "substitution.expire": N_("代理到期"),
+}
+
+AUDIT_TOPICS = {
+    "people.": N_("人员和账号"),
+    "substitution.": N_("请假和代理"),
 }

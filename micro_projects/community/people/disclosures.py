@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from micro_projects.community.people.rules import ROLES, ROLL_WAYS
-from micro_projects.kernel.disclosure import DisclosureKind
+from micro_projects.kernel.disclosure import DisclosureKind, Fact
 from micro_projects.kernel.refusal import N_
 
 KINDS = (
@@ -12,12 +12,14 @@ KINDS = (
         N_("名册人数"),
         N_("录入名册时公开人数，不公开姓名。"),
         "people.import_roll",
+        facts={"size": Fact(N_("名册现有人数"))},
     ),
     DisclosureKind(
         "roll.grown",
         N_("名册增加情况"),
         N_("居民列入名册时，公开人数、列入方式和经办人员，不公开居民姓名。"),
         "people.add_resident",
+        facts={"roll_way": Fact(N_("加入方式")), "size": Fact(N_("名册现有人数"))},
     ),
     DisclosureKind(
         "people.holders",
@@ -30,18 +32,21 @@ KINDS = (
         N_("岗位任职"),
         N_("人员到任时，公开姓名、岗位和任期。"),
         "people.give_role",
+        facts={"name": Fact(N_("姓名"))},
     ),
     DisclosureKind(
         "people.substitute_named",
         N_("岗位代理"),
         N_("因事项无人办理而指定代理人时，公开代理人、岗位、期限、原因和指定人。"),
         "substitution.appoint",
+        facts={"name": Fact(N_("姓名"))},
     ),
     DisclosureKind(
         "people.role_ended",
         N_("岗位卸任"),
         N_("人员卸任时，公开姓名、岗位和最后任职日期。"),
         "people.end_role",
+        facts={"name": Fact(N_("姓名"))},
     ),
     DisclosureKind(
         "people.death_confirmed",
@@ -68,3 +73,5 @@ CODES = {
     "roll_way": ROLL_WAYS,
 }
 """Display labels for the codes in these disclosures, by fact key (see `kernel.disclosure.Codes`)."""
+
+FACTS = {"added": Fact(N_("本次录入人数")), "place": Fact(N_("辖区"))}

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from micro_projects.deliberation.council.disputes.rules import OUTCOMES as DISPUTE_OUTCOMES
 from micro_projects.deliberation.council.seats import disclosures as seat_disclosures
-from micro_projects.kernel.disclosure import DisclosureKind
+from micro_projects.kernel.disclosure import DisclosureKind, Fact
 from micro_projects.kernel.refusal import N_
 
 KINDS = (
@@ -14,6 +14,7 @@ KINDS = (
         N_("改为开会商议"),
         N_("召集人或三分之一的成员要求开会商议小额提案时公开。"),
         "deliberation.request_session",
+        chapter="D2",
     ),
     DisclosureKind(
         "session.called",
@@ -21,6 +22,7 @@ KINDS = (
         N_("召集会议时公开时间、地点、议题和材料校验值。"),
         "session.convene",
         days="convene_days",
+        facts={"left_out": Fact(N_("本次未列入的事项"))},
     ),
     DisclosureKind(
         "session.disputed",
@@ -33,6 +35,7 @@ KINDS = (
         N_("纸面记录核查结果"),
         N_("纸面记录核查完毕后，公开核查结果和核查人。"),
         "session.decide_dispute",
+        facts={"dispute_outcome": Fact(N_("核查结果"))},
     ),
     DisclosureKind(
         "session.supplemented",
@@ -52,6 +55,7 @@ KINDS = (
         N_("会议休会"),
         N_("会议因到会人数不足休会，或超过一天仍未结束而自动休会时公开。"),
         "session.adjourn",
+        facts={"present": Fact(N_("到会人数"))},
     ),
     DisclosureKind(
         "session.unrecorded",
@@ -65,6 +69,19 @@ KINDS = (
         N_("会议纪要生效时公开全文、每项表决的票数和更正意见。"),
         "minutes.stood",
         days="minutes_days",
+        facts={
+            "choice": Fact(N_("表决结论")),
+            "corrections": Fact(N_("更正")),
+            "note": Fact(N_("处理说明")),
+            "paragraph": Fact(N_("段落编号")),
+            "recused": Fact(N_("回避人数")),
+            "reservation": Fact(N_("签署人是否有保留意见")),
+            "signer_rotation": Fact(N_("纪要签署轮值表")),
+            "signers": Fact(N_("签署")),
+            "unsigned_by": Fact(N_("到期未签的成员")),
+        },
+        chapter="minutes",
+        completes_chapter=True,
     ),
     DisclosureKind(
         "session.required",
@@ -132,3 +149,28 @@ CODES = {
     "session.state": {"open": N_("待处理"), "accepted": N_("已采纳"), "rejected": N_("不成立")},
 }
 """Display labels for the codes in these entries' facts, by fact key (see `kernel.disclosure.Codes`)."""
+
+FACTS = {
+    "agenda": Fact(N_("议题")),
+    "base": Fact(N_("应到人数（扣除回避）")),
+    "chosen": Fact(N_("产生办法")),
+    "decided": Fact(
+        N_("表决结果"),
+        labels={"text": N_("表决事项"), "code": N_("对象编号")},
+        order=(
+            *("text", "choice", "yes", "no", "abstain", "needed"),
+            *("entitled", "quorum", "base", "recused", "item", "purpose"),
+            *("code",),
+        ),
+    ),
+    "entitled": Fact(N_("有权表决人数")),
+    "lot_number": Fact(N_("公开号码")),
+    "members": Fact(N_("应到成员数")),
+    "needed": Fact(N_("所需人数")),
+    "papers": Fact(N_("材料校验值")),
+    "required_by": Fact(N_("要求方")),
+    "reservation": Fact(N_("保留意见说明"), "prose"),
+    "seat_kind": Fact(N_("席位类别")),
+    "signed": Fact(N_("联名人数")),
+    "since_on": Fact(N_("起始日期")),
+}

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from micro_projects.deliberation.moderation.rules import GROUNDS, REVIEWERS
 from micro_projects.deliberation.moderation.rules import KINDS as SAID
-from micro_projects.kernel.disclosure import DisclosureKind
+from micro_projects.kernel.disclosure import DisclosureKind, Fact
 from micro_projects.kernel.refusal import N_
 
 KINDS = (
@@ -14,6 +14,7 @@ KINDS = (
         N_("隐藏居民发言时公开类别、理由、决定方和申诉期限，不含发言内容和作者。"),
         "conduct.decide",
         days="report_days",
+        facts={"ground": Fact(N_("理由")), "reason": Fact(N_("说明"))},
     ),
     DisclosureKind(
         "conduct.suspended",
@@ -21,6 +22,7 @@ KINDS = (
         N_("内容在复核前被先行隐藏时，公开其类别、隐藏理由、决定方、复核方和复核期限，不公开原文和作者。"),
         "conduct.hide",
         days="report_days",
+        facts={"ground": Fact(N_("理由")), "reason": Fact(N_("说明"))},
     ),
     DisclosureKind(
         "conduct.released",
@@ -28,6 +30,7 @@ KINDS = (
         N_("内容经复核恢复显示时，公开决定方和理由。"),
         "conduct.decide",
         days="report_days",
+        facts={"reason": Fact(N_("说明"))},
     ),
     DisclosureKind(
         "conduct.appeal_decided",
@@ -35,6 +38,7 @@ KINDS = (
         N_("作者对发言被隐藏提出申诉的，处理后公开结果和理由。申诉成立则恢复显示，不成立则维持隐藏。"),
         "conduct.decide_appeal",
         days="report_days",
+        facts={"reason": Fact(N_("说明"))},
     ),
     DisclosureKind(
         "conduct.overdue",
@@ -54,3 +58,5 @@ CODES = {
     "conduct.step": {"report": N_("举报"), "appeal": N_("申诉"), "hold": N_("先审后发")},
 }
 """Display labels for the codes in these entries' facts (see `kernel.disclosure.Codes`)."""
+
+FACTS = {"review": Fact(N_("举报处理编号")), "words": Fact(N_("发言类别"))}

@@ -14,8 +14,7 @@ from typing import Any
 from flask_babel import gettext as _
 
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
-from micro_projects.disclosure.facts.context_labels import COLUMNS
-from micro_projects.disclosure.facts.key_types import BOOLEANS, MAPS, MONEY
+from micro_projects.disclosure.facts.key_types import BOOLEANS, MAPS
 from micro_projects.disclosure.facts.redactable_parts import RedactedText
 from micro_projects.disclosure.facts.values import (
     DATE,
@@ -23,9 +22,10 @@ from micro_projects.disclosure.facts.values import (
     FactContext,
     FormattedFact,
     format_fact,
+    get_format,
     label,
 )
-from micro_projects.kernel.disclosure import disclosure_codes
+from micro_projects.kernel.disclosure import disclosure_codes, disclosure_facts
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.payee_codes import get_official_code, is_reimbursement
 from micro_projects.kernel.refusal import N_
@@ -251,7 +251,7 @@ def _get_fact_sort_key(key: str, context: FactContext) -> tuple[int, str]:
     """Return the sort key that orders a log entry's fact for display: the column order set for the entry kind or
     parent key in `context`, then common keys, the rest alphabetically, and hashes last.
     """
-    columns = COLUMNS.get(context.named, ())
+    columns = disclosure_facts.order_at.get(context.named, ())
     if key in columns:
         return columns.index(key) - len(columns), key
     if key in FIRST:
@@ -313,7 +313,7 @@ def _format_map_value(key: str, value: Any, context: FactContext) -> FormattedFa
     """
     if isinstance(value, bool) and key in BOOLEANS:
         return FormattedFact(_(BOOLEANS[key][0 if value else 1]))
-    return format_fact("fen" if key in MONEY else key, value, context)
+    return format_fact("fen" if get_format(key) == "money" else key, value, context)
 
 
 def _append_table_or_blocks(
@@ -346,7 +346,7 @@ def table(key: str, rows: Sequence[Mapping[str, Any]], at: FactContext = NOWHERE
         key=lambda column: _get_fact_sort_key(column, row_context),
     )
     kinds = [
-        "money" if column in MONEY else "number" if _is_integer_column(column, rows) else "text"
+        "money" if get_format(column) == "money" else "number" if _is_integer_column(column, rows) else "text"
         for column in keys
     ]
     cells = [[_format_cell(column, row.get(column), row_context) for column in keys] for row in rows]

@@ -10,11 +10,10 @@ from typing import Any
 
 from flask_babel import gettext as _
 
-from micro_projects.disclosure.facts.context_labels import CHANGES, ENDS, LABELS_AT, SHARES, TENTHS
-from micro_projects.disclosure.facts.key_types import LABELS, LONG, MONEY
+from micro_projects.disclosure.facts.key_types import CHANGES
 from micro_projects.disclosure.facts.part_labels import part_name
 from micro_projects.disclosure.facts.redactable_parts import RedactedText
-from micro_projects.kernel.disclosure import disclosure_codes
+from micro_projects.kernel.disclosure import disclosure_codes, disclosure_facts
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.formatting import ZONE, change, day, last_minute, moment, month
@@ -68,9 +67,12 @@ def label(key: str, at: FactContext = NOWHERE) -> str:
     """Return the translated label of a key in a log entry's facts, preferring one specific to the entry kind or
     parent key in `at`. An unknown key is returned with spaces for underscores.
     """
-    if key in LABELS_AT.get(at.named, ()):
-        return str(_(LABELS_AT[at.named][key]))
-    return _(LABELS[key]) if key in LABELS else key.replace("_", " ")
+    found = disclosure_facts.labels_at.get(at.named, {}).get(key) or disclosure_facts.labels.get(key)
+    return str(_(found)) if found else key.replace("_", " ")
+
+
+def get_format(key: str) -> str:
+    return disclosure_facts.formats.get(key, "")
 
 
 def format_fact(key: str, value: Any, at: FactContext = NOWHERE) -> FormattedFact:
@@ -82,7 +84,7 @@ def format_fact(key: str, value: Any, at: FactContext = NOWHERE) -> FormattedFac
             return FormattedFact(change(Money(value)), "money")
         return (
             FormattedFact(str(Money(value)), "money")
-            if key in MONEY
+            if get_format(key) == "money"
             else FormattedFact(_format_number(key, value), "number")
         )
     if value is None:
@@ -92,9 +94,9 @@ def format_fact(key: str, value: Any, at: FactContext = NOWHERE) -> FormattedFac
 
 def _format_number(key: str, value: int) -> str:
     """Format a non-money integer as a percentage, tenths or a plain number, according to its key."""
-    if key in SHARES:
+    if get_format(key) == "percent":
         return f"{value / 100:g}%"
-    return f"{value / 10:.1f}" if key in TENTHS else str(value)
+    return f"{value / 10:.1f}" if get_format(key) == "tenths" else str(value)
 
 
 def _format_string(key: str, value: str, context: FactContext) -> FormattedFact:
@@ -108,7 +110,7 @@ def _format_string(key: str, value: str, context: FactContext) -> FormattedFact:
         return FormattedFact(f"{_(SUBJECTS.get(kind, kind))} {code}")
     if key == "parts":
         return FormattedFact(part_name(value))
-    if key in LONG:
+    if get_format(key) == "prose":
         return FormattedFact(value, "prose")
     if HASH.fullmatch(value):
         return FormattedFact(value, "hash")
@@ -118,7 +120,9 @@ def _format_string(key: str, value: str, context: FactContext) -> FormattedFact:
         if INSTANT.fullmatch(value) and key == "received_at":  # of a letter, only the day is known
             return FormattedFact(day(datetime.fromisoformat(value).astimezone(ZONE).date()))
         if INSTANT.fullmatch(value):
-            return FormattedFact((last_minute if key in ENDS else moment)(datetime.fromisoformat(value)))
+            return FormattedFact(
+                (last_minute if get_format(key) == "deadline" else moment)(datetime.fromisoformat(value))
+            )
         if DATE.fullmatch(value):
             return FormattedFact(day(datetime.fromisoformat(value).date()))
         if key == "month" and MONTH.fullmatch(value):

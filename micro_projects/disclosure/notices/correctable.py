@@ -18,13 +18,14 @@ from micro_projects.disclosure.corrections import clerical_rules
 from micro_projects.disclosure.corrections.records import Assessment, Correctable, Edit, Field
 from micro_projects.disclosure.corrections.rules import SUMMARY
 from micro_projects.disclosure.extensions import actions as extension_actions
-from micro_projects.disclosure.facts.key_types import LABELS, LONG
+from micro_projects.disclosure.facts.values import get_format
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import LogEntry, Notice, PostingReport
 from micro_projects.disclosure.masks.rules import has_placeholder
 from micro_projects.disclosure.notices import correction_rules, current_text, display, page_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.disclosure import disclosure_facts
 from micro_projects.kernel.next_steps import Link
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.web.i18n.locale import force_chinese
@@ -34,7 +35,7 @@ MAX_TEXT = 5000
 MAX_FIELDS = 900
 """Keeps the form of a very large batch below Flask's limit of 1,000 parts."""
 _LINE_LENGTH = 18  # what a phone shows in one line
-_TYPED_KEYS = LONG | {"title", "location", "maintainer"}
+_TYPED_KEYS = frozenset({"title", "location", "maintainer"})
 _FIXED_KEYS = frozenset({"pack", "period", "projects", "motion"})
 """Frozen rules, counted results and what was put to the vote."""
 _QUOTED_KEYS = frozenset({"comments", "opinions"})
@@ -88,14 +89,14 @@ class NoticeText(Correctable):
         originals = {path: text for path, _key, _about, text in _iter_texts(page_queries.facts_of(parts))}
         for path, key, about, text in _iter_texts(facts):
             if (
-                key in LABELS
+                key in disclosure_facts.labels
                 and not has_placeholder(text)
-                and (key in _TYPED_KEYS or originals.get(path) in typed)
+                and (get_format(key) == "prose" or key in _TYPED_KEYS or originals.get(path) in typed)
             ):
                 fields.append(
                     Field(
                         path,
-                        LABELS[key],
+                        disclosure_facts.labels[key],
                         "text" if len(text) > _LINE_LENGTH or "\n" in text else "line",
                         text,
                         about,
@@ -105,7 +106,15 @@ class NoticeText(Correctable):
                     )
                 )
         if facts and "days_late" in facts:
-            fields.append(Field("days_late", LABELS["days_late"], "count", facts["days_late"], derived=True))
+            fields.append(
+                Field(
+                    "days_late",
+                    disclosure_facts.labels["days_late"],
+                    "count",
+                    facts["days_late"],
+                    derived=True,
+                )
+            )
         fields += _iter_copied_fields(facts or {})
         return fields if entry.sentence_facts and not has_placeholder(summary) else fields[1:]
 
@@ -223,7 +232,12 @@ def _iter_copied_fields(facts: Mapping[str, Any]) -> Iterator[Field]:
     for index, row in enumerate(facts.get("projects", ())):
         if row.get("title"):
             yield Field(
-                f"projects-{index}-title", LABELS["title"], "line", row["title"], row["code"], derived=True
+                f"projects-{index}-title",
+                disclosure_facts.labels["title"],
+                "line",
+                row["title"],
+                row["code"],
+                derived=True,
             )
 
 

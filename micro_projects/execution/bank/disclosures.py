@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from micro_projects.kernel.disclosure import DisclosureKind
+from micro_projects.kernel.disclosure import DisclosureKind, Fact
 from micro_projects.kernel.refusal import N_
 
 KINDS = (
@@ -11,5 +11,14 @@ KINDS = (
         N_("银行对账"),
         N_("每月公开账簿和银行流水各自的收支合计，以及差异的笔数和金额。"),
         "bank.reconcile",
+        facts={
+            "bank_paid": Fact(N_("银行流水支出"), "money"),
+            "bank_received": Fact(N_("银行流水收入"), "money"),
+            "ledger_paid": Fact(N_("账面支出"), "money"),
+            "ledger_received": Fact(N_("账面收入"), "money"),
+            "not_in_bank": Fact(N_("账簿已记、银行未记")),
+            "not_in_ledger": Fact(N_("银行已记、账簿未记")),
+            "statements_until": Fact(N_("对账单截止日期")),
+        },
     ),
 )

@@ -1,5 +1,6 @@
 """Permissions for the ledger. Anyone may read it; money moves only as a result of a business command."""
 
+from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import ANYONE, THE_CLOCK, role
 
 ACTS = {
@@ -17,4 +18,58 @@ ACTS = {
     "funds.confirm_freeze": role("district", "finance"),
     "funds.record_top_up": role("district", "finance"),
     "funds.confirm_top_up": role("district", "finance"),
+}
+
+AUDIT_LABELS = {
+    "funds.agree": N_("登记出资约定"),
+    "funds.ask_freeze": N_("登记冻结资金"),
+    "funds.bring": N_("上年结转入账"),
+    "funds.carry": N_("结转下年"),
+    "funds.charge": N_("导入的已办结项目"),
+    "funds.close_year": N_("公开年度资金决算"),
+    "funds.commit": N_("预留项目资金"),
+    "funds.contract": N_("合同入账"),
+    "funds.contribute": N_("居民和社会出资入账"),
+    "funds.correct": N_("更正合同金额"),
+    "funds.cut": N_("资金调减"),
+    "funds.decline_strike": N_("退回冲销申请"),
+    "funds.disclose_month": N_("公开当月账目"),
+    "funds.end_pledge": N_("撤销出资约定"),
+    "funds.open": N_("设立年度资金"),
+    "funds.opening": N_("导入项目的期初余额"),
+    "funds.overshoot": N_("超出投票预算的部分入账"),
+    "funds.pay": N_("付款入账"),
+    "funds.penalty": N_("逾期违约金入账"),
+    "funds.propose_strike": N_("提出冲销"),
+    "funds.reclaim": N_("收回款项入账"),
+    "funds.record_top_up": N_("登记资金调整"),
+    "funds.reduce": N_("变更核减入账"),
+    "funds.release": N_("退还投票预算余额"),
+    "funds.release_retention": N_("退还质保金入账"),
+    "funds.remit": N_("登记结余退回财政"),
+    "funds.replace": N_("更换承接单位入账"),
+    "funds.reserve": N_("预留投票预算"),
+    "funds.return": N_("余款退回"),
+    "funds.reverse": N_("冲回付款入账"),
+    "funds.settle": N_("结余入账"),
+    "funds.strike": N_("冲销入账"),
+    "funds.supplement": N_("变更追加入账"),
+    "funds.terminate": N_("终止项目的余款入账"),
+    "funds.top_up": N_("追加拨款入账"),
+    "funds.transfer_in": N_("其他批次转入"),
+    "funds.transfer_out": N_("转给其他批次"),
+    "funds.unspent": N_("转为未使用结余"),
+    "money_freeze.ask_thaw": N_("登记解冻资金"),
+    "money_freeze.confirm": N_("确认冻结资金"),
+    "money_freeze.decline": N_("不予冻结资金"),
+    "money_freeze.keep": N_("不予解冻资金"),
+    "money_freeze.thaw": N_("确认解冻资金"),
+    "top_up.confirm": N_("确认资金调整"),
+    "top_up.decline": N_("退回资金调整"),
+}
+
+AUDIT_TOPICS = {
+    "funds.": N_("资金账目"),
+    "money_freeze.": N_("依法冻结的资金"),
+    "top_up.": N_("追加拨款"),
 }

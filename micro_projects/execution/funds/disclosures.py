@@ -7,7 +7,7 @@ from micro_projects.execution.funds.freezes.rules import GROUNDS
 from micro_projects.execution.funds.pledges.rules import PARTIES
 from micro_projects.execution.funds.rules import ACCOUNTS, ACT_WORDS
 from micro_projects.execution.funds.two_person_rule import OFFICES
-from micro_projects.kernel.disclosure import DisclosureKind
+from micro_projects.kernel.disclosure import DisclosureKind, Fact
 from micro_projects.kernel.refusal import N_
 
 KINDS = (
@@ -40,6 +40,7 @@ KINDS = (
         N_("其他批次转入"),
         N_("收到同年度其他批次转入的资金时，公开转出批次的账目序号和本批账目。"),
         "round.freeze",
+        facts={"other_posting": Fact(N_("对方账目序号"))},
     ),
     DisclosureKind(
         "money.reserve",
@@ -64,36 +65,44 @@ KINDS = (
         N_("资金预留"),
         N_("项目立项、预留资金时公开账目。"),
         "proposal.decide",
+        chapter="approval",
     ),
     DisclosureKind(
         "money.pledged",
         N_("出资约定"),
         N_("单位或居民约定为项目出资时，公开出资方名称、金额、条件和协议编号。"),
         "funds.agree",
+        facts={"number": Fact(N_("出资约定序号")), "on_condition": Fact(N_("出资条件"), "prose")},
     ),
     DisclosureKind(
         "money.pledge_ended",
         N_("出资约定撤销"),
         N_("出资约定在到账前撤销时，公开理由。"),
         "funds.agree",
+        facts={"number": Fact(N_("出资约定序号"))},
     ),
     DisclosureKind(
         "money.contribute",
         N_("居民和社会出资到账"),
         N_("公共资金以外的出资到账时，公开出资方、金额、银行回单号和账目。"),
         "funds.contribute",
+        facts={"number": Fact(N_("出资约定序号"))},
     ),
     DisclosureKind(
         "money.refund_sent",
         N_("退款支付"),
         N_("财务未通过付款单而直接向出资人退还余款时，公开金额、方式和日期。"),
         "project.record_sending",
+        facts={"number": Fact(N_("出资约定序号"))},
     ),
     DisclosureKind(
         "money.contract",
         N_("支出安排"),
         N_("签订合同或凭票报销时，公开金额、经办方和付款安排。"),
         "project.contract",
+        facts={"number": Fact(N_("合同编号"))},
+        chapter="contract",
+        completes_chapter=True,
     ),
     DisclosureKind(
         "money.pay",
@@ -101,12 +110,16 @@ KINDS = (
         N_("财务拨付时，公开金额、发票号、核对人、拨付人和账目。"),
         "project.release_payment",
         days="pay_days",
+        facts={"kind": Fact(N_("款项类别")), "number": Fact(N_("付款申请序号"))},
+        chapter="payments",
+        completes_chapter=True,
     ),
     DisclosureKind(
         "money.supplement",
         N_("变更追加金额"),
         N_("变更追加金额生效时公开账目。"),
         "project.take_effect",
+        chapter="contract",
     ),
     DisclosureKind(
         "money.reduce",
@@ -119,6 +132,7 @@ KINDS = (
         N_("更正合同金额"),
         N_("登记有误的合同金额经两人确认更正后，公开差额账目。"),
         "correction.decide",
+        chapter="contract",
     ),
     DisclosureKind(
         "money.replace",
@@ -131,6 +145,7 @@ KINDS = (
         N_("结余退回"),
         N_("决算结余或冲回后无需再付的款项退回各出资方时，公开账目。"),
         "project.settle",
+        chapter="settlement",
     ),
     DisclosureKind(
         "money.terminate",
@@ -149,12 +164,16 @@ KINDS = (
         N_("追回款项"),
         N_("收回未完成部分的预付款，或按发现事项追回款项时公开账目。"),
         "project.record_reclaim",
+        facts={"reference": Fact(N_("银行回单号"))},
+        chapter="payments",
     ),
     DisclosureKind(
         "money.release_retention",
         N_("支付质保金"),
         N_("质保期满、支付质保金时公开账目。"),
         "project.release_payment",
+        facts={"kind": Fact(N_("款项类别")), "number": Fact(N_("付款申请序号"))},
+        chapter="payments",
     ),
     DisclosureKind(
         "money.reverse",
@@ -162,12 +181,15 @@ KINDS = (
         N_("已拨付款项因银行退回或错付而退回账户时，公开原因、两名经手人和冲回账目。"),
         "project.confirm_reversal",
         days="verify_days",
+        facts={"cause": Fact(N_("冲回原因")), "number": Fact(N_("付款申请序号"))},
+        chapter="payments",
     ),
     DisclosureKind(
         "money.strike",
         N_("冲销错误登记"),
         N_("出资到账、收回预付款或追加拨款因登记有误被冲销时，公开理由、两名经手人、原账目序号和冲销账目。"),
         "funds.confirm_strike",
+        facts={"struck": Fact(N_("被冲销的账目序号"))},
     ),
     DisclosureKind(
         "money.unspent",
@@ -210,24 +232,43 @@ KINDS = (
         N_("上年结转到账"),
         N_("以前年度的结转余款转入年度资金时，公开来源年度和账目。"),
         "cycle.open",
+        facts={"carried_from": Fact(N_("结转来源年度"))},
     ),
     DisclosureKind(
         "money.year",
         N_("批次账簿结账"),
         N_("年度结账时，公开各批次按事由和项目汇总的金额及各科目余额。"),
         "cycle.end",
+        facts={
+            "back": Fact(N_("退回"), "money"),
+            "by_act": Fact(N_("按事由合计"), order=("act", "fen", "from", "to")),
+            "by_project": Fact(
+                N_("按项目合计"),
+                labels={"back": N_("累计退回"), "paid": N_("已拨付")},
+                order=("project", "public", "others", "paid", "retention", "back"),
+            ),
+            "others": Fact(N_("居民和单位出资"), "money"),
+            "public": Fact(N_("公共资金"), "money"),
+        },
     ),
     DisclosureKind(
         "money.year_account",
         N_("全年决算"),
         N_("各批次均已结账或更正以往决算时，公开全年合计和未结清的款项。"),
         "cycle.end",
+        facts={
+            "batches": Fact(N_("批次")),
+            "figure": Fact(N_("款项")),
+            "figures": Fact(N_("全年合计"), order=("figure", "fen")),
+            "open_items": Fact(N_("未结清的款项"), order=("project", "figure", "fen")),
+        },
     ),
     DisclosureKind(
         "money.month",
         N_("月度账目"),
         N_("每月公开上月全部账目和各科目余额。"),
         "funds.disclose_month",
+        facts={"balances_at": Fact(N_("余额截至"))},
     ),
 )
 
@@ -241,3 +282,17 @@ CODES = {
     "money.party": PARTIES,
 }
 """Labels for the codes in log facts, by fact key (see `kernel.disclosure.Codes`)."""
+
+FACTS = {
+    "balances": Fact(N_("各科目余额"), "money"),
+    "given_back": Fact(N_("退回出资人"), labels={"number": N_("出资约定序号")}),
+    "invoice": Fact(N_("发票"), labels={"number": N_("发票号码")}, order=("issuer", "number")),
+    "issuer": Fact(N_("开票单位")),
+    "kept_from": Fact(N_("暂扣质保金的发票")),
+    "other_batch": Fact(N_("对方批次")),
+    "released": Fact(N_("放行人")),
+    "released_by": Fact(N_("放行人")),
+    "requested": Fact(N_("付款申请人")),
+    "verified": Fact(N_("核对人")),
+    "verified_by": Fact(N_("核对人")),
+}

@@ -3,7 +3,7 @@
 from micro_projects.cycles.ruleset.definition import KINDS as PROJECT_KINDS
 from micro_projects.execution.imported.rules import GROUNDS, SOURCES, STAGES
 from micro_projects.execution.project.machine import STATES
-from micro_projects.kernel.disclosure import DisclosureKind
+from micro_projects.kernel.disclosure import DisclosureKind, Fact
 from micro_projects.kernel.refusal import N_
 
 KINDS = (
@@ -27,6 +27,7 @@ KINDS = (
         ),
         "project.review_import",
         days="notice_days.D3",
+        facts={"import_grounds": Fact(N_("须复核的原因")), "import_source": Fact(N_("资金来源"))},
     ),
     DisclosureKind(
         "money.charge",
@@ -39,6 +40,7 @@ KINDS = (
         N_("导入项目的期初余额"),
         N_("期初余额经另一人确认后，公开原合同、此前已付金额和账目。"),
         "project.confirm_opening",
+        facts={"number": Fact(N_("合同编号"))},
     ),
 )
 CODES = {

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from micro_projects.execution.sending import rules as sending_rules
 from micro_projects.execution.settlement.rules import DECIDED, DRAFT_STATES, FAULTS, POINTS
-from micro_projects.kernel.disclosure import DisclosureKind
+from micro_projects.kernel.disclosure import DisclosureKind, Fact
 from micro_projects.kernel.refusal import N_
 
 KINDS = (
@@ -13,6 +13,7 @@ KINDS = (
         N_("整改合格"),
         N_("不合格项全部完成整改、复验合格并签署后公开。"),
         "project.cosign",
+        chapter="acceptance",
     ),
     DisclosureKind(
         "project.account_drafted",
@@ -20,6 +21,15 @@ KINDS = (
         N_("验收公示期满时公开决算草案，包括合同、变更、已付金额、逾期天数、违约金及承接单位的核对期限。"),
         "project.begin_settling",
         days="settle_days",
+        facts={
+            "paid": Fact(N_("拨付和暂扣合计")),
+            "planned": Fact(N_("按合同及变更应付承接单位金额"), "money"),
+            "variations": Fact(
+                N_("变更"),
+                labels={"days": N_("工期变化（天）"), "fen": N_("金额变化"), "number": N_("变更序号")},
+            ),
+        },
+        chapter="settlement",
     ),
     DisclosureKind(
         "project.account_reply",
@@ -27,12 +37,22 @@ KINDS = (
         N_("承接单位对决算草案的意见及街道的答复、裁定，均在作出时公开。"),
         "project.reply_account",
         days="settle_days",
+        facts={
+            "answer": Fact(N_("答复"), "prose"),
+            "disagreements": Fact(
+                N_("不同意见"),
+                labels={"about": N_("意见所涉事项"), "answer": N_("街道答复"), "text": N_("承接单位陈述")},
+            ),
+            "how": Fact(N_("办结方式")),
+        },
+        chapter="settlement",
     ),
     DisclosureKind(
         "project.penalty_waived",
         N_("减免违约金"),
         N_("街道减免逾期违约金时，公开原金额、减免后金额和理由。"),
         "project.waive_penalty",
+        facts={"penalty_was": Fact(N_("原违约金"), "money")},
     ),
     DisclosureKind(
         "project.firm_heard",
@@ -46,6 +66,8 @@ KINDS = (
         N_("支付情况"),
         N_("已拨付款项完成支付、支付失败、暂缓或解除暂缓时，公开金额、方式和日期。"),
         "project.record_sending",
+        facts={"number": Fact(N_("付款申请序号")), "on_hold": Fact(N_("暂缓支付"))},
+        chapter="payments",
     ),
     DisclosureKind(
         "project.debt_written_off",
@@ -59,6 +81,7 @@ KINDS = (
         N_("承接单位未按期修复、改由其他单位代修时，公开缺陷、单位、费用上限和理由。"),
         "project.order_mending",
         days="defect_days",
+        facts={"defect": Fact(N_("未修复的缺陷"))},
     ),
 )
 CODES = {

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from micro_projects.kernel.disclosure import DisclosureKind
+from micro_projects.kernel.disclosure import DisclosureKind, Fact
 from micro_projects.kernel.refusal import N_
 
 KINDS = (
@@ -11,6 +11,7 @@ KINDS = (
         N_("共建协议签订"),
         N_("辖区单位与社区签订共建协议时，公开单位名称、约定事项和起止日期。"),
         "partner.sign",
+        facts={"from_on": Fact(N_("起始日期")), "until_on": Fact(N_("到期日（当日起失效）"))},
     ),
     DisclosureKind(
         "partner.ended",

@@ -21,6 +21,7 @@ from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.purchases.models import PurchaseReceipt
 from micro_projects.extensions import db
+from micro_projects.kernel.disclosure import disclosure_kinds
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.conditions.models import WrittenPromise
 from micro_projects.proposals.prior_review.models import PriorReview
@@ -53,8 +54,8 @@ def load_sections(project: Project) -> dict[str, Section]:
         sections["contract"].title = N_("报销额度")
     notices = db.session.scalars(select(Notice).where(Notice.id.in_(_select_notices(project)))).all()
     for entry in _list_entries(project, notices):
-        if not entry.kind.startswith(rules.ROUTINE):
-            sections[rules.choose_chapter(entry.kind)].entries.append(entry)
+        if chapter := disclosure_kinds[entry.kind].chapter:
+            sections[chapter].entries.append(entry)
     documented = _add_photos(project, notices, sections) | _find_posted_without_photo(notices)
     imported = select(ImportedProject.stage).where(ImportedProject.project_id == project.id)
     stage = "" if project.proposal_id else db.session.scalar(imported) or ""
@@ -66,7 +67,7 @@ def load_sections(project: Project) -> dict[str, Section]:
     }
     for key, section in sections.items():
         if not present.get(
-            key, any(log_entry.kind.startswith(rules.CHAPTERS[key].main) for log_entry in section.entries)
+            key, any(disclosure_kinds[entry.kind].completes_chapter for entry in section.entries)
         ):
             section.status = rules.explain_absence(key, project.state, urgent=urgent, imported_at_state=stage)
         elif key in ("D1", "D2", "D3") and key not in documented:
@@ -151,7 +152,8 @@ def _add_photos(project: Project, notices: Sequence[Notice], sections: dict[str,
             continue
         posted = [notice for file_id, notice in postings if file_id == file.id]
         for notice in posted:
-            sections[rules.choose_chapter(f"notice.{notice.kind}")].photos.append(Photo(file, notice.code))
+            chapter = disclosure_kinds[f"notice.{notice.kind}"].chapter or "other"
+            sections[chapter].photos.append(Photo(file, notice.code))
         if not posted:
             key = {project.id: "progress", project.proposal_id: "proposal"}.get(file.subject_id, "other")
             sections[key].photos.append(Photo(file))

@@ -1,4 +1,4 @@
-"""The chapters of a dossier, which log entries belong in each, and when a chapter counts as missing."""
+"""The chapters of a dossier, and when a chapter counts as missing."""
 
 from __future__ import annotations
 
@@ -16,61 +16,27 @@ PROGRESS = (
 
 
 class Chapter(NamedTuple):
-    """A chapter of the dossier. `main` and `also` are prefixes of log entry kinds."""
+    """A chapter of the dossier. Each `DisclosureKind` names its own."""
 
     title: str
     due_from: str
     """The project state from which it must be complete; empty if it is optional."""
-    main: tuple[str, ...] = ()
-    """The entries of which one makes it complete."""
-    also: tuple[str, ...] = ()
 
 
 CHAPTERS = {
-    "proposal": Chapter(
-        N_("提案"), "approved", also=("proposal.opinion", "proposal.condition", "risk.", "prior_review.")
-    ),
-    "minutes": Chapter(N_("会议纪要"), "approved", ("session.minutes",)),
-    "D1": Chapter(N_("提议公开"), "approved", ("notice.D1",)),
-    "D2": Chapter(N_("商议公开"), "approved", ("notice.D2",), ("deliberation.session_required",)),
-    "D3": Chapter(N_("决议公开"), "approved", ("notice.D3",)),
-    "approval": Chapter(N_("立项"), "approved", ("proposal.approved", "notice.E8"), ("money.commit",)),
-    "procurement": Chapter(
-        N_("采购"),
-        "contracted",
-        ("notice.E1", "project.receipts"),
-        ("project.invite", "project.opened", "project.award", "project.quotation"),
-    ),
-    "contract": Chapter(
-        N_("合同"),
-        "contracted",
-        ("money.contract",),
-        ("notice.E6", "project.variation", "money.correct", "money.supplement"),
-    ),
-    "progress": Chapter(
-        N_("实施过程和照片"),
-        "acceptance",
-        also=(
-            "notice.E2",
-            "project.start",
-            "project.date_announced",
-            "project.activities",
-            "project.delivered",
-            "project.milestone",
-            "project.suspend",
-            "project.resume",
-            "inspection",
-        ),
-    ),
-    "payments": Chapter(
-        N_("付款"),
-        "settled",
-        ("money.pay",),
-        ("money.reverse", "money.reclaim", "money.release_retention", "project.sending"),
-    ),
-    "acceptance": Chapter(N_("验收"), "accepted", ("notice.E3",), ("project.acceptance", "project.rectif")),
-    "settlement": Chapter(N_("决算"), "settled", ("notice.E4",), ("project.account", "money.settle")),
-    "evaluation": Chapter(N_("评价"), "closed", ("notice.E5",), ("library.",)),
+    "proposal": Chapter(N_("提案"), "approved"),
+    "minutes": Chapter(N_("会议纪要"), "approved"),
+    "D1": Chapter(N_("提议公开"), "approved"),
+    "D2": Chapter(N_("商议公开"), "approved"),
+    "D3": Chapter(N_("决议公开"), "approved"),
+    "approval": Chapter(N_("立项"), "approved"),
+    "procurement": Chapter(N_("采购"), "contracted"),
+    "contract": Chapter(N_("合同"), "contracted"),
+    "progress": Chapter(N_("实施过程和照片"), "acceptance"),
+    "payments": Chapter(N_("付款"), "settled"),
+    "acceptance": Chapter(N_("验收"), "accepted"),
+    "settlement": Chapter(N_("决算"), "settled"),
+    "evaluation": Chapter(N_("评价"), "closed"),
     "other": Chapter(N_("监督、异议和其他记录"), ""),
 }
 BEFORE_APPROVAL = ("minutes", "D1", "D2", "D3")
@@ -83,15 +49,6 @@ _UNDER_WAY = {
     "evaluation": ("evaluating",),
 }
 """The project states in which a chapter has begun, and may still lack its main record."""
-ROUTINE = (
-    "lot.",
-    "evaluation.asked",
-    "notice.released",
-    "notice.letter_box",
-    "notice.posted",
-    "supervision.population",
-)
-"""Entries that only the evidence bundle needs."""
 
 STATUSES = {
     "complete": (N_("已归档"), "done"),
@@ -121,13 +78,6 @@ _OMITTED_IF_ZERO = (
 )
 MAX_NAME_BYTES = 150
 """Keeps an unpacked attachment's name within what file systems allow."""
-
-
-def choose_chapter(kind: str) -> str:
-    """Return the key of the chapter for a kind of log entry."""
-    return next(
-        (key for key, chapter in CHAPTERS.items() if kind.startswith(chapter.main + chapter.also)), "other"
-    )
 
 
 def explain_absence(key: str, state: str, *, urgent: bool = False, imported_at_state: str = "") -> str:

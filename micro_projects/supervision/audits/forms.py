@@ -11,8 +11,8 @@ from wtforms.fields import SelectChoice
 from wtforms.validators import InputRequired, NumberRange, Optional
 
 from micro_projects.community.files.forms import UploadField
+from micro_projects.kernel.audit_labels import AUDIT_TOPICS
 from micro_projects.supervision.audits import rules
-from micro_projects.supervision.audits.action_labels import catalogue as action_label_catalogue
 from micro_projects.supervision.audits.population_queries import POPULATIONS
 from micro_projects.web.converters import LARGEST
 from micro_projects.web.forms import (
@@ -168,7 +168,7 @@ class Filter(Form):
         validate_choice=False,
         choices=lambda: [
             ("", _("全部")),
-            *((prefix, _(label)) for prefix, label in action_label_catalogue.TOPICS.items()),
+            *((prefix, _(label)) for prefix, label in AUDIT_TOPICS.items()),
         ],
     )
     code = StringField(_l("项目名称或编号"), [at_most(60)])

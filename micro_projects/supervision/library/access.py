@@ -2,6 +2,7 @@
 draft.
 """
 
+from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import ANYONE, ON_ROLL, role
 
 ACTS = {
@@ -9,3 +10,10 @@ ACTS = {
     "library.write_lesson": role("worker"),
     "library.copy": ON_ROLL,
 }
+
+AUDIT_LABELS = {
+    "library.copy": N_("参照以往项目起草提案"),
+    "library.write_lesson": N_("撰写项目经验"),
+}
+
+AUDIT_TOPICS = {"library.": N_("以往项目")}

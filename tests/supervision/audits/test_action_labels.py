@@ -9,8 +9,8 @@ from collections.abc import Iterator
 
 from flask import Flask
 
+from micro_projects.kernel.audit_labels import AUDIT_LABELS, AUDIT_TOPICS
 from micro_projects.kernel.state_machine import Machine
-from micro_projects.supervision.audits.action_labels.catalogue import TOPICS, WORDS
 from support.code import ROOT, nodes
 
 ACT = re.compile(r"[a-z_]+\.[a-z_]+")
@@ -40,16 +40,16 @@ def test_every_audited_action_has_a_label(app: Flask) -> None:
     acts = {*find_audited_actions(), *find_transition_actions()}
     assert len(acts) > 150
     assert "proposal.ratify" in acts
-    assert sorted(acts - WORDS.keys()) == [], "Add these to WORDS in supervision/audits/action_labels/"
+    assert sorted(acts - AUDIT_LABELS.keys()) == [], "Add these to AUDIT_LABELS in the package's access.py"
 
 
-def test_every_audited_action_belongs_to_a_topic() -> None:
+def test_every_audited_action_belongs_to_a_topic(app: Flask) -> None:
     silent = ("delivery.", "letters.", "places.", "requirement.")
-    assert [a for a in WORDS if not a.startswith((*TOPICS, *silent))] == [], (
-        "Add their prefix to TOPICS in supervision/audits/action_labels/"
+    assert [a for a in AUDIT_LABELS if not a.startswith((*AUDIT_TOPICS, *silent))] == [], (
+        "Add their prefix to AUDIT_TOPICS in the package's access.py"
     )
 
 
-def test_labels_of_actions_subdistrict_may_also_take_do_not_name_council() -> None:
+def test_labels_of_actions_subdistrict_may_also_take_do_not_name_council(app: Flask) -> None:
     either = "cycle.carry cycle.drop cycle.replan variation.carry variation.lose project.termination_decided"
-    assert [act for act in either.split() if "议事会" in WORDS[act]] == []
+    assert [act for act in either.split() if "议事会" in AUDIT_LABELS[act]] == []

@@ -12,7 +12,7 @@ from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.places import queries as place_queries
 from micro_projects.extensions import db
-from micro_projects.supervision.audits.action_labels.catalogue import WORDS
+from micro_projects.kernel.audit_labels import AUDIT_LABELS
 from micro_projects.supervision.audits.flags import audit_trail_queries
 
 pytestmark = pytest.mark.essential  # most of these guard who gets an account
@@ -354,7 +354,7 @@ def test_audit_trail_names_applicants_as_residents(app, staff):
     with app.app_context():
         rows = audit_trail_queries.list_entries([place_queries.place(PLACE).path], 0, 6, act="people.")
     assert {row.unnamed for row in rows if row.person_id is None} == {"未登录的居民"}
-    assert {row.act for row in rows} <= WORDS.keys()
+    assert {row.act for row in rows} <= AUDIT_LABELS.keys()
 
 
 def test_interrupted_invitation_continues_only_in_its_browser_until_staff_confirm_another(app):

@@ -1,1 +1,0 @@
-"""Display labels for audit-trail actions. `catalogue.py` merges the other modules' tables."""
