@@ -8,8 +8,8 @@ from support import durations, tiers
 from support.code import ROOT
 from support.rotation import Part
 
-T = 224
-"""Seconds that `make test` of release 1.4.0 takes in a fresh clone on the reference machine."""
+FAST_BUDGET_SECONDS = 101
+CI_BUDGET_SECONDS = 30 * 60
 WORKERS = 2
 FAST_START_SECONDS = 25
 """Installing, compiling and collecting."""
@@ -27,7 +27,7 @@ def recorded():
 
 def test_the_fast_tier_fits_its_budget(recorded):
     seconds = sum(groups["fast"] for groups in recorded.values())
-    assert FAST_START_SECONDS + seconds / WORKERS <= 0.45 * T, ADVICE
+    assert FAST_START_SECONDS + seconds / WORKERS <= FAST_BUDGET_SECONDS, ADVICE
 
 
 @pytest.mark.parametrize("number", range(1, PARTS + 1))
@@ -37,4 +37,4 @@ def test_each_part_of_the_rotation_fits_its_budget(recorded, number):
     seconds = UNRECORDED_FILE_SECONDS * len(unrecorded)
     for file, groups in recorded.items():
         seconds += groups["fast"] + groups["essential"] + (0 if file in resting else groups["rotating"])
-    assert OTHER_CI_SECONDS + seconds / WORKERS <= 8 * T, ADVICE
+    assert OTHER_CI_SECONDS + seconds / WORKERS <= CI_BUDGET_SECONDS, ADVICE
