@@ -68,7 +68,7 @@ def before_beginning(pooled: Any, *, write: bool, shared: bool = False) -> None:
 
 
 def checkpoint(engine: Engine) -> None:
-    """Checkpoint a large WAL after the write lock is released, so that the next writer need not wait.
+    """Checkpoint a large WAL. Hold the write lock: SQLite up to 3.51.2 can lose pages if a write races this.
 
     Errors are ignored: the write is already committed, and the next one retries.
     """

@@ -47,8 +47,8 @@ def write_transaction(session: Session, *, shared: bool = False) -> Iterator[Non
         except BaseException:
             session.rollback()
             raise
-    if engine.dialect.name == "sqlite" and not shared:
-        sqlite.checkpoint(engine)
+        if engine.dialect.name == "sqlite" and not shared:
+            sqlite.checkpoint(engine)
 
 
 def _begin_write(session: Session, engine: Engine, shared: bool) -> Connection:

@@ -37,6 +37,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.clock import is_rehearsal
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.ops import migrations, pg_dump, rehearsal, startup
+from micro_projects.ops.damage import find_damage
 from micro_projects.web import hookspecs as web_hookspecs
 from micro_projects.web.transactions import CLOCK_LEAPT, begin_write, measure_clock_jump
 
@@ -46,6 +47,14 @@ NOTHING_THERE = Refusal(
     "nothing_to_back_up",
     N_("数据库为空，未执行备份。"),
     N_("请核对 MICRO_PROJECTS_HOME 和 MICRO_PROJECTS_DATABASE_URL，两者须与运行中系统的设置一致。"),
+)
+FOLDER_USED = Refusal(
+    "backup_folder_used", N_("该文件夹中已有备份，未执行备份。"), N_("每次备份请使用新的文件夹。")
+)
+DAMAGED = Refusal(
+    "database_damaged",
+    N_("数据库已损坏，本次备份不能用于恢复：%(what)s"),
+    N_("请保留以往的备份，并运行 micro-projects doctor。损坏的副本保存在 %(file)s。"),
 )
 NOT_WHOLE = Refusal("not_whole", N_("备份不完整，未执行恢复：%(what)s"), N_("请改用其他备份。"))
 
@@ -68,34 +77,42 @@ KINDS = (SQLITE, POSTGRES)
 
 
 def back_up(app: Flask, folder: Path) -> None:
-    """Copy the database and stored files into `folder`. The database copy gets its final name only on success.
+    """Copy the database and stored files into `folder`. Raises `Refused` if that is in use or the database is empty.
 
-    A failed backup is cleaned up, because it may share a disk with the live database. Raises `Refused` if the
-    database is empty.
+    Only a complete, undamaged copy gets the name that `restore` and the off-site job look for. A damaged one is kept
+    for salvage; a failed one is removed, because it may share a disk with the live database.
     """
     engine = db.engine
     is_new_folder = not folder.exists()
     require(not migrations.is_empty(engine), NOTHING_THERE)
+    require(is_new_folder or not any(any(folder.glob(name)) for name in ("database.*", "files")), FOLDER_USED)
     if engine.dialect.name == "sqlite":
         startup.check_database()  # a database that was moved to PostgreSQL is stale
     folder.mkdir(parents=True, exist_ok=True)
     backup_file = folder / (SQLITE if engine.dialect.name == "sqlite" else POSTGRES)
     unfinished = backup_file.with_name(f"{backup_file.name}.part")
-    unfinished.unlink(missing_ok=True)
     try:
-        if engine.dialect.name == "sqlite":
-            with closing(_open_sqlite(engine)) as source, closing(sqlite3.connect(unfinished)) as target:
-                source.backup(target)
-                target.execute("PRAGMA journal_mode=DELETE")  # a single file, readable on any medium
-        else:
-            pg_dump.dump(engine, unfinished)
+        damage = _copy_database(engine, unfinished)
         _copy_files(storage.store(), Folder(folder / "files"), engine)
     except BaseException:
         unfinished.unlink(missing_ok=True)
-        if is_new_folder:
-            shutil.rmtree(folder, ignore_errors=True)
+        shutil.rmtree(folder if is_new_folder else folder / "files", ignore_errors=True)
         raise
+    if damage:
+        raise Refused(DAMAGED, what=damage[0], file=str(unfinished.replace(f"{backup_file}.damaged")))
     unfinished.replace(backup_file)
+
+
+def _copy_database(engine: Engine, file: Path) -> list[str]:
+    """Copy the live database and return its damage. A dump cannot be checked without loading it, so its source is."""
+    if engine.dialect.name == "postgresql":
+        pg_dump.dump(engine, file)
+        return find_damage(engine)
+    with closing(_open_sqlite(engine)) as source, closing(sqlite3.connect(file)) as target:
+        source.backup(target)
+        target.execute("PRAGMA journal_mode=DELETE")  # a single file, readable on any medium
+    with _open_copy(file) as copy:
+        return find_damage(copy)
 
 
 def find_restore_fault(folder: Path) -> str:
@@ -292,6 +309,8 @@ def _open_copy(backup_file: Path) -> Iterator[Engine]:
 def _restore_sqlite(engine: Engine, backup_file: Path) -> None:
     """Verify a SQLite backup in place, read-only, then copy its files and database."""
     with _open_copy(backup_file) as copy:
+        if damage := find_damage(copy):
+            raise Refused(UNREADABLE, what=damage[0])
         _check_log(copy)
         rehearsal.require_no_conflict(current_app.extensions["settings"], copy)
         _restore_files(backup_file, copy)

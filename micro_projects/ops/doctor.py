@@ -12,6 +12,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 from flask import Flask
+from sqlalchemy.exc import DatabaseError
 
 from micro_projects import registry
 from micro_projects.community.files import integrity as file_integrity
@@ -22,6 +23,7 @@ from micro_projects.kernel.check_result import Finding
 from micro_projects.monitoring import health
 from micro_projects.monitoring.health import LEAST_FREE as LEAST_FREE
 from micro_projects.ops import going_live, migrations, rehearsal, schema
+from micro_projects.ops.damage import find_damage
 from micro_projects.ops.stuck_records import check_stuck_records
 from micro_projects.settings import Settings, misspelt
 from micro_projects.web import sole_community
@@ -37,7 +39,13 @@ def examine(app: Flask, *, files: bool = False) -> list[Finding]:
 
     With `files`, also verify every stored file's hash.
     """
-    findings = list(_check_installation(app))
+    findings = [Finding("damage", what) for what in find_damage(db.engine)]
+    try:
+        findings += _check_installation(app)
+    except DatabaseError:
+        if findings:
+            return findings
+        raise
     if any(finding.check == "schema" for finding in findings):
         return findings
     sole_community.load()

@@ -23,6 +23,10 @@ _REMEDIES = {
     "administrator": "Appoint an administrator (docs/admin/accounts.md).",
     "channels": "Read the provider's error at /delivery, correct the settings and send a test message.",
     "clock": "Run micro-projects clock and compare it with a clock you trust (docs/admin/monitoring.md).",
+    "damage": (
+        "Stop the service, copy the database aside and check the disk. If only indexes are named, run REINDEX in "
+        "the database; otherwise restore the last good backup (docs/admin/backup-and-restore.md)."
+    ),
     "database": "Correct the database's configuration, then restart (docs/admin/postgresql.md).",
     "files": "Check MICRO_PROJECTS_STORAGE_URL. Recover missing or damaged files from a backup.",
     "founded": "If a district was already set up, check MICRO_PROJECTS_HOME and MICRO_PROJECTS_DATABASE_URL.",

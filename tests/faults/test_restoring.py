@@ -109,13 +109,13 @@ def test_backup_on_full_disk_reports_error_and_removes_partial_output(copy, envi
     assert not (tmp_path / "tonight").exists()
 
 
-def test_backup_failing_to_copy_files_leaves_no_database_dump(copy, inside, tmp_path):
+def test_backup_failing_to_copy_files_leaves_its_folder_empty(copy, inside, tmp_path):
     folder = tmp_path / "tonight"
     folder.mkdir()
-    (folder / "files").touch()
-    with pytest.raises(FileExistsError):
+    storage.write(storage.new_token(), {"document": bytes(size := (copy / backup.SQLITE).stat().st_size * 2)})
+    with limit_file_size(size - 1), pytest.raises(OSError, match="too large"):
         backup.back_up(inside, folder)
-    assert [path.name for path in folder.iterdir()] == ["files"]
+    assert list(folder.iterdir()) == []
 
 
 def test_backup_skips_upload_deleted_concurrently(copy, inside, tmp_path):
@@ -352,23 +352,22 @@ def test_restore_prefers_intact_file_over_damaged_copy(named, copy, emptied, cap
     assert str(backup_file) in capsys.readouterr().err
 
 
-def test_repeated_backup_does_not_overwrite_intact_file_with_damaged_copy(named, copy, inside):
+def test_backup_refuses_a_used_folder_and_leaves_it_intact(named, copy, inside):
     (backup_file,) = copy.rglob(f"{named[0]}/document")
     original = backup_file.read_bytes()
     storage.part(named[0], "document").write_bytes(b"damaged")
-    backup.back_up(inside, copy)
+    with pytest.raises(Refused, match="backup_folder_used"):
+        backup.back_up(inside, copy)
     assert backup_file.read_bytes() == original
 
 
-def test_backup_and_restore_keep_longer_copy_of_unhashed_file(copy, inside, emptied):
+def test_restore_keeps_longer_copy_of_unhashed_file(copy, emptied):
     (token,) = storage.tokens()
     (backup_file,) = copy.rglob("document")
     backup_file.write_bytes(b"%P")
     with emptied() as app:
         backup.restore(app, copy)
     assert storage.read(token, "document") == b"%PDF"
-    backup.back_up(inside, copy)
-    assert backup_file.read_bytes() == b"%PDF"
 
 
 def test_restore_reports_damaged_file_without_intact_copy(named, copy, environment, tmp_path):
