@@ -57,7 +57,6 @@ PACKAGES = {
     "front": "portal",
 }
 """Maps each package's short name, used in endpoints and disclosures, to its import path; lowest layer first."""
-_RENAMED_SUBMODULES = {"checks": "integrity", "desk": "tasks"}  # as released programs ask for them
 
 
 def package_of(module: str) -> str:
@@ -69,7 +68,6 @@ def package_of(module: str) -> str:
 @cache  # the scheduler calls this on every pass, and failed module lookups are slow
 def modules(name: str) -> tuple[ModuleType, ...]:
     """Import and return the submodule `name` of every package that has one, lowest layer first."""
-    name = _RENAMED_SUBMODULES.get(name, name)
     module_names = (f"micro_projects.{package}.{name}" for package in PACKAGES.values())
     return tuple(import_module(full) for full in module_names if find_spec(full))
 

@@ -17,7 +17,6 @@ from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import display
 from micro_projects.disclosure.notices.actions import report_posted
 from micro_projects.disclosure.notices.joint_posting import suggest_board
-from micro_projects.disclosure.notices.repeated_posting import is_repeated_posting
 from micro_projects.disclosure.task_queries import list_board_tasks
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
@@ -83,7 +82,5 @@ class PostingTable(BulkTable[Notice]):
 
     def save_row(self, record: Notice, form: RowForm, now: datetime) -> None:
         """Report the notice as posted."""
-        if is_repeated_posting(self.by, record, self.shared.board.data, now):
-            return
         photo_id = self.attach(self.shared.photo, self.shared.photo_alt.data, now, public=True)
         report_posted(self.by, record, self.shared.board.data, photo_id, now)

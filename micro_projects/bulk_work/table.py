@@ -52,7 +52,7 @@ class RowForm(Form):
     skipped: Sequence[str] = ()
     """Fields that turned out not to apply when the row was saved. The preview leaves them out."""
     unasked: Sequence[str] = ()
-    """Fields whose answer is known. The page leaves them out, and older clients may still send them."""
+    """Fields whose answer is known. The page leaves them out."""
     unfolded: Sequence[str] = ()
     """Fields that their column folds, but that this row probably needs."""
 

@@ -256,17 +256,6 @@ def _select_communities_without_cycle(place_ids: Sequence[int], year: int, *, an
     return query.order_by(Place.code)
 
 
-def in_state(state: str) -> Sequence[Cycle]:
-    """Return all cycles in the given state."""
-    return db.session.scalars(*_select_in_state(state)).all()
-
-
-@built_once
-def _select_in_state(state: str) -> Executable:
-    """Build the query for all cycles in the given state."""
-    return select(Cycle).where(Cycle.state == state).order_by(Cycle.id)
-
-
 def past_proposing(now: datetime, waits: Sequence[ColumnElement[bool]]) -> Sequence[tuple[int, datetime]]:
     """Return (id, end of proposing) for open cycles past their proposing window.
 

@@ -19,7 +19,6 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.formatting import ZONE
 
-HERE = f"/c/{COMMUNITY}/bank"
 OWN = "4000000000000000888"
 NUMBERS = {login: f"75590000000000{n}0001" for n, login in enumerate(FIRMS, 1)}
 CONTRIBUTOR = "7559000000000900002"

@@ -96,21 +96,6 @@ def decide_all(stage: Stage, code: str, wish: Wish, debate: Debate | None = None
             vote(stage, code, page, wish)
 
 
-def put_first(stage: Stage, code: str, said: int = 6) -> None:
-    """Demo step: open the first agenda item, call its vote and record `said` yes votes without declaring the
-    result.
-    """
-    moderator = stage.by("moderator")
-    page = moderator.get(f"/sessions/{code}/chair")
-    for start, end in (("items", "/open"), ("motions", "/call")):
-        action = first(page, f"/sessions/{code}/{start}/", end)
-        assert action is not None, page.text
-        page = moderator.send(page, action)
-    votes_url = first(page, f"/sessions/{code}/motions/", "/votes")
-    assert votes_url is not None, page.text
-    moderator.send(page, votes_url, member=list_unrecorded(page)[:said], choice="yes")
-
-
 def go_on(stage: Stage, code: str, wish: Wish, dice: str = "254163") -> None:
     """Demo step: finish a session in progress: vote on the remaining items, close it and sign the minutes."""
     chair = f"/sessions/{code}/chair"

@@ -20,8 +20,6 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.tasks import MOST
 
-ENTER_NUMBERS = ("moderator", "worker", "affairs", "officer")
-
 
 class BoardTask(NamedTuple):
     """A notice and the worker's task for it.

@@ -72,7 +72,7 @@ def found_command(
         raise click.UsageError("give a FILE, or --template FILE.xlsx for an empty one")
     require_own_key()
     with file.open("rb") as stream:
-        book = read_workbook(stream.read(LARGEST + 1), file.name)
+        book = read_workbook(stream.read(LARGEST + 1))
     choices = read_command_choices(COLUMNS, columns)
     choices = replace(choices, meanings={**choices.meanings, administrator.KEY: {"": admin}})
     with explain_refusal(COLUMNS):

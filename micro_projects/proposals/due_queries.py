@@ -52,19 +52,6 @@ class WaitingProposal(NamedTuple):
     cycle: Cycle
 
 
-def past_window(states: Sequence[str], now: datetime) -> list[WaitingProposal]:
-    """Return the proposals in `states` whose proposal period has ended; `since` is that end."""
-    query = (
-        select(Proposal.id, Phase.ends_at, Cycle)
-        .join(SubjectRow, SubjectRow.id == Proposal.id)
-        .join(Cycle, Cycle.id == SubjectRow.cycle_id)
-        .join(Phase, (Phase.cycle_id == Cycle.id) & (Phase.name == "proposing"))
-        .where(Proposal.state.in_(states), Phase.ends_at <= now)
-        .order_by(Proposal.id)
-    )
-    return [WaitingProposal(row[0], row[1], row[2]) for row in db.session.execute(query) if row[1]]
-
-
 def list_drafts_before(limit: datetime) -> list[tuple[int, datetime, datetime]]:
     """Return (id, cut-off of its cycle, time created) for the drafts where both are no later than `limit`."""
     query = (

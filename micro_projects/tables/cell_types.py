@@ -38,11 +38,9 @@ NOT_AMOUNT = N_(
     "“%(column)s”中的“%(typed)s”不是有效金额。请按 1200.50 或 1,200.50 的格式填写，最多两位小数。"
 )
 OTHER_UNIT = N_("“%(column)s”的单位为“%(typed)s”，无法读取。请将金额换算为人民币元，单位填写“元”。")
-NOT_WHOLE = N_("“%(column)s”中的“%(typed)s”不是整数。")
 NOT_NAME = N_("“%(column)s”中的“%(typed)s”含有不能用于姓名的符号。")
 NAME_REMARK = N_("“%(column)s”为“%(typed)s”，括号内的内容无法识别。请只填写姓名。")
 _SEVERAL_NAMES = N_("“%(column)s”中的“%(typed)s”不止一个姓名，请每人单独填写。")
-NOT_ACCOUNT = N_("“%(column)s”中的“%(typed)s”不是有效账号。")
 NOT_CHOICE = N_("“%(column)s”中的“%(typed)s”无效，只能填写：%(choices)s。")
 
 _APOSTROPHES = "'\u2019\u2018`"
@@ -258,20 +256,6 @@ def _parse_amount(value: Value, column_format: ColumnFormat) -> Money | None:
     return money(value, column_format.heading)
 
 
-def _parse_integer(value: Value, _: ColumnFormat) -> int:
-    """Parse a non-negative integer. Raises `CellError` if it is invalid or a spreadsheet corrupted it."""
-    cell_text = compact(value).lstrip(_APOSTROPHES)
-    if isinstance(value, date) or _LIKE_DATE.fullmatch(cell_text):
-        raise CellError(BECAME_DATE, _format_date(value) if isinstance(value, date) else cell_text)
-    if EXPONENT.fullmatch(cell_text):
-        raise CellError(LOST, cell_text)
-    _require_single_number(value, NOT_WHOLE)
-    match = _DECIMAL_NUMBER.fullmatch(cell_text)
-    if not match or (match[2] or "").strip("0") or isinstance(value, bool):
-        raise CellError(NOT_WHOLE, cell_text)
-    return int(match[1].replace(",", ""))
-
-
 def _parse_household(value: Value, column_format: ColumnFormat) -> str:
     """Parse a household number. Raises `CellError` if a spreadsheet turned it into a date."""
     if isinstance(value, str):  # 1 1101 is not 11 101
@@ -293,15 +277,6 @@ def _parse_name(value: Value, _: ColumnFormat) -> str:
     if not _NAME.fullmatch(name):
         raise CellError(NAME_REMARK if re.search(r"[(（\[【]", name) else NOT_NAME, cell_text)
     return name
-
-
-def _parse_account(value: Value, column_format: ColumnFormat) -> str:
-    """Parse a bank account number, removing dashes. Raises `CellError` if it is invalid."""
-    stripped, _ = _read_identifier_text(value, column_format)
-    number = stripped.replace("-", "").removesuffix(".0")
-    if not re.fullmatch(r"[0-9A-Za-z*]{4,40}", number):
-        raise CellError(NOT_ACCOUNT, stripped)
-    return number
 
 
 def _parse_text(value: Value, _: ColumnFormat) -> str:
@@ -391,10 +366,8 @@ IDENTITY = Kind(_parse_id_number, merges=False, looks=is_national_id)
 PHONE = Kind(_parse_phone, looks=_is_usual_phone)
 DAY = Kind(_parse_date, None, looks=_DATE.fullmatch)
 AMOUNT = Kind(_parse_amount, None, merges=False)
-WHOLE = Kind(_parse_integer, None)
 HOUSEHOLD = Kind(_parse_household)
 NAME = Kind(_parse_name, looks=is_usual_name)
-ACCOUNT = Kind(_parse_account)
 TEXT = Kind(_parse_text)
 YES_NO = choice(
     {

@@ -19,10 +19,8 @@ from micro_projects.tables.columns import (
     other_unit,
     without_limit,
 )
-from micro_projects.tables.workbook import TOP_ROWS, Sheet, Value, Workbook
+from micro_projects.tables.workbook import Sheet, Value, Workbook
 
-WITHIN = TOP_ROWS
-"""Number of leading rows searched for headings."""
 _NUMBER = re.compile(r"[0-9]{3}")
 _NOT_HEADING = re.compile(r"^[^(（]*[:：]|[0-9]{3}(?![0-9]?年)|^[0-9.]+$")  # zh only
 _MONEY = re.compile(MONEY_UNIT)

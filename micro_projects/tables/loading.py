@@ -15,8 +15,8 @@ from micro_projects.tables.workbook import (
 )
 
 
-def read_workbook(data: bytes, name: str = "", *, with_formats: bool = False) -> Workbook:
-    """Load XLSX, XLS, ODS, CSV, TSV or an HTML table, detected by content (`name` is unused).
+def read_workbook(data: bytes, *, with_formats: bool = False) -> Workbook:
+    """Load XLSX, XLS, ODS, CSV, TSV or an HTML table, detected by content.
 
     `with_formats` also loads number formats, which is slower.
     Raises `Refused` if the file is empty, too big or of another type.

@@ -128,11 +128,6 @@ def is_collecting() -> bool:
     return _collected.get() is not None
 
 
-def is_unneeded_confirmation() -> bool:
-    """Return whether the request confirms an optional preview that nobody asked for, as older clients do."""
-    return SEEN in request.form and WANTED not in request.form
-
-
 def digest_of(would: tuple[WouldPublish, ...]) -> str:
     """Return the SHA-256 hex digest of the disclosures, which the confirmation must submit."""
     return hashlib.sha256(canonical.dump([disclosure.told() for disclosure in would])).hexdigest()

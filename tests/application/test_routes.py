@@ -70,7 +70,6 @@ BY_SLIP_OR_ROLL = {
     "people.withdraw_application",
     "people.register",
     "people.register_address",
-    "people.register_password",
 }
 """First sign-in, which requires an activation code or a match on the roll."""
 BY_WHOEVER_SEES_IT = {

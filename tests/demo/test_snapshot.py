@@ -14,11 +14,11 @@ from flask import Flask
 from micro_projects.app import TICK_MARK, create_app
 from micro_projects.cli.main import cli
 from micro_projects.cycles import queries as cycle_queries
-from micro_projects.demo import batches, carrying_out, filling, guide, phases, positions
+from micro_projects.demo import batches, filling, guide, phases, positions
 from micro_projects.demo.casting import GUIYUAN, LIANHUA, MEILIN
-from micro_projects.demo.stage import Stage
 from micro_projects.disclosure.extensions import uptime_actions
 from micro_projects.disclosure.signing.signer import sign_due
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.ops import doctor
@@ -69,10 +69,11 @@ def test_demo_guide_opens_a_working_page_for_every_community(app: Flask) -> None
         cycle = cycle_queries.cycle(LIANHUA.code, 2025)
         assert phases.locate_batch(cycle, context.now()).phase == "ended"
         code = next(one.code for one in proposal_queries.of_cycle(cycle.id) if one.state == "approved")
-    stage = Stage(app, app.extensions["clock"], lambda: filling.browser(app), "", lambda line: None)
-    work = carrying_out.recalled(stage, code)
-    assert work.contract == work.advance + work.parts[0] + work.parts[1]
-    assert work.payments
+        project = project_queries.project(code)
+        contract = project_queries.newest_contract(project.id)
+        first, last = project_queries.milestones(contract.id)
+        assert contract.amount == contract.advance + first.amount + last.amount
+        assert project_queries.payments(project.id)
 
 
 def test_snapshot_has_second_batch_and_project_pool(app: Flask) -> None:

@@ -47,7 +47,7 @@ class ScannedYear(Year):
 
     def submit(self, role, path, end="", files=None, **fields):
         if end == "/paper":
-            printed = self.staff[role].client.get(path.replace("/paper", "/sign-in-sheet")).content
+            printed = self.staff[role].client.get(path.replace("/paper", "/sign-in-sheet.pdf")).content
             page = pypdfium2.PdfDocument(printed)[0]
             heading = page.get_textpage().get_text_range().replace(" ", "").partition("签到表")[0]
             assert f"年{self.today.month}月{self.today.day}日" in heading

@@ -58,11 +58,3 @@ def test_printable_pdfs_contain_expected_text_regardless_of_language(inside, cli
         if name not in ("minutes.pdf", "visit.pdf"):  # those are offered where the minutes and the visit are
             assert f"/{code}/{name}" in page, name
     assert client.get(f"/{URL_PREFIXES[kind]}/none/{EXPECTED_PDFS[kind][0][0]}").status_code == 404
-
-
-def test_old_print_urls_redirect_to_pdfs(client, inside) -> None:
-    code = db.session.scalars(select(SubjectRow.code).where(SubjectRow.kind == "session")).first()
-    for old, new in (("minutes/sheet", "minutes.pdf"), ("sign-in-sheet", "sign-in-sheet.pdf")):
-        answer = client.get(f"/sessions/{code}/{old}")
-        assert answer.status_code == 301
-        assert answer.headers["Location"].endswith(f"/sessions/{code}/{new}")

@@ -2,7 +2,7 @@
 
 import pytest
 
-from micro_projects.onboarding.handover.rules import find_passing_duties
+from micro_projects.onboarding.handover.rules import find_passing_holders
 from micro_projects.onboarding.wizard.rules import find_similar_names
 
 
@@ -16,7 +16,8 @@ from micro_projects.onboarding.wizard.rules import find_similar_names
     ],
 )
 def test_duty_waits_until_its_successor_is_relieved_of_a_clashing_one(ready, passing):
-    assert find_passing_duties(ready, {1: {"worker"}, 2: {"finance"}}) == passing
+    holders = find_passing_holders(list(ready.items()), {1: {"worker"}, 2: {"finance"}})
+    assert [role for role, _person_id in holders] == passing
 
 
 @pytest.mark.parametrize(

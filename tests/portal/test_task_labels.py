@@ -36,7 +36,7 @@ def read_sources(word):
     for path in sorted(ROOT.rglob("*.py")):
         parts = path.relative_to(ROOT.parent).with_suffix("").parts
         source = path.read_text(encoding="utf-8")
-        if re.search(word, source) and not {"compat", "api"} & set(parts):
+        if re.search(word, source) and "api" not in parts:
             yield import_module(".".join(parts)), ast.parse(source)
 
 

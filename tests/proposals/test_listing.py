@@ -7,15 +7,16 @@ from builders.objections import Objecting, latest_notice
 from builders.problem_reports import Neighbourhood
 from micro_projects.extensions import db
 from micro_projects.proposals import integrity
+from micro_projects.proposals.listing.card_queries import ProposalFilter, list_cards
 from micro_projects.proposals.listing.queries import counts_and_stopped
-from micro_projects.proposals.proposal import page_queries, queries
+from micro_projects.proposals.proposal import queries
 from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 
 
 def listed_codes(story, states=(), after=0, limit=10):
-    return [line.code for line in page_queries.listing(story.cycle_id, states, "", "", after, limit)]
+    return [line.code for line in list_cards(story.cycle_id, ProposalFilter(states), after, limit)]
 
 
 def test_listing_and_counts_track_state_of_submitted_proposals(story):

@@ -17,7 +17,7 @@ from micro_projects.disclosure.log.writer import current_log
 from micro_projects.disclosure.redactions import actions as redaction_actions
 from micro_projects.execution.funds.models import LedgerAccount
 from micro_projects.extensions import db
-from micro_projects.reports.compliance.queries import list_compliance
+from micro_projects.reports.compliance.queries import load_report
 from micro_projects.reports.scope import load_scope
 from micro_projects.supervision.audits.actions import open_audit
 from micro_projects.supervision.audits.models import Unmasking
@@ -65,7 +65,7 @@ def test_the_overview_sorts_and_filters(client):
 
 
 def test_a_regular_year_is_compliant_and_every_cell_has_evidence(inside, client, clock):
-    rows = list_compliance(load_scope("QH", 2026), clock.now())
+    rows = load_report(load_scope("QH", 2026), clock.now()).rows
     checks = {check for row in rows for cell in row.cells for check in cell.checks.values()}
     assert len(rows) >= 5
     assert [check for check in checks if not check.passed] == []
@@ -88,7 +88,7 @@ def test_an_altered_notice_fails_its_check(inside, clock, trigger, change):
     index = log_queries.notice("FT-LH-2026-D2").log_index
     sql(f"DROP TRIGGER {trigger}")
     sql(f'UPDATE {change} "index" = {index}')
-    row = list_compliance(load_scope("QH", 2026), clock.now())[0]
+    row = load_report(load_scope("QH", 2026), clock.now()).rows[0]
     assert (row.exceptions, row.cells[3].failures) == (1, [("日志核验未通过", f"/disclosures/QH/{index}")])
 
 

@@ -188,10 +188,7 @@ def test_price_list_footers_are_skipped(rows):
 
 @pytest.mark.parametrize("cell", ["10²", "10⁵", "1200①", "①200", "1½", "1.²", "¹²"])
 def test_superscript_or_footnote_mark_is_not_read_as_digit(cell):
-    assert (cell_error(cell_types.AMOUNT, cell), cell_error(cell_types.WHOLE, cell)) == (
-        cell_types.NOT_AMOUNT,
-        cell_types.NOT_WHOLE,
-    )
+    assert cell_error(cell_types.AMOUNT, cell) == cell_types.NOT_AMOUNT
 
 
 def test_circled_number_is_not_merged_into_door_number_or_date():
@@ -202,10 +199,7 @@ def test_circled_number_is_not_merged_into_door_number_or_date():
 
 @pytest.mark.parametrize("cell", ["1200\n300", "200\n300", "1200 300", "12 5", "１２　５０"])
 def test_cell_with_two_numbers_is_refused(cell):
-    assert (cell_error(cell_types.AMOUNT, cell), cell_error(cell_types.WHOLE, cell)) == (
-        cell_types.NOT_AMOUNT,
-        cell_types.NOT_WHOLE,
-    )
+    assert cell_error(cell_types.AMOUNT, cell) == cell_types.NOT_AMOUNT
 
 
 @pytest.mark.parametrize("cell", ["1 200 300", "¥ 1 200 300.00\n", "1\u00a0200\u00a0300 元"])

@@ -212,13 +212,11 @@ def test_pasted_tab_separated_rows_are_read():
         (cell_types.AMOUNT, "-1200.5元", Money(-120050)),
         (cell_types.AMOUNT, 1200.1, Money(120010)),
         (cell_types.AMOUNT, "1.2万元", Money(1200000)),
-        (cell_types.WHOLE, "12.0", 12),
         (cell_types.HOUSEHOLD, "１－１０１", "1-101"),
         (cell_types.HOUSEHOLD, 101.0, "101"),
         (cell_types.NAME, "陈　一", "陈一"),
         (cell_types.NAME, "张莲（户主）", "张莲"),
         (cell_types.NAME, "𬱖一", "𬱖一"),
-        (cell_types.ACCOUNT, "7559 0000 0000 0111 11", "755900000000011111"),
         (cell_types.YES_NO, "是", True),
         (cell_types.YES_NO, "0.0", False),
     ],
@@ -245,9 +243,7 @@ def test_cells_are_parsed_by_column_type(kind, cell, value):
         (cell_types.DAY, "2026-02-30", cell_types.NOT_DAY),
         (cell_types.AMOUNT, "10,00", cell_types.NOT_AMOUNT),
         (cell_types.AMOUNT, "1.234", cell_types.NOT_AMOUNT),
-        (cell_types.WHOLE, date(2026, 3, 7), cell_types.BECAME_DATE),
         (cell_types.NAME, "张莲（已迁出）", cell_types.NAME_REMARK),
-        (cell_types.ACCOUNT, "7.559E+17", cell_types.LOST),
     ],
 )
 def test_cells_mangled_by_spreadsheet_give_specific_errors(kind, cell, why):

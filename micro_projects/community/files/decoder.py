@@ -128,8 +128,6 @@ def _apply_landlock() -> None:
 def decode_image(stream: IO[bytes], job: dict[str, Any]) -> tuple[dict[str, Any], list[bytes]]:
     """Decode the image; return the JSON header (EXIF, size or error) and one JPEG for each of the job's widths."""
     with Image.open(stream, formats=(job["format"],)) as image:
-        if not job["widths"]:
-            return {"exif": _read_exif(image)}, []
         if image.width * image.height > job["max_pixels"]:
             return {"error": "too_many_pixels"}, []
         exif = _read_exif(image)

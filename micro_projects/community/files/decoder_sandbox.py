@@ -76,12 +76,6 @@ def decode_photo(body: bytes) -> DecodedPhoto:
         raise _report_failure(repr(error)) from error
 
 
-def read_exif(body: bytes) -> Mapping[str, Any]:
-    """Return a photo's raw EXIF time and position, read in the sandbox without decoding its pixels."""
-    exif = _decode_in_sandbox(body, ())[0].get("exif")
-    return exif if isinstance(exif, dict) else {}
-
-
 def _decode_in_sandbox(body: bytes, widths: Sequence[int]) -> tuple[dict[str, Any], bytes]:
     """Run the sandboxed image decoder and return its JSON header and the concatenated JPEG files, one per width.
 

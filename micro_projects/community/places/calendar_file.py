@@ -30,8 +30,6 @@ CALENDAR = Table(
     ),
     most=10_000,
 )
-COLUMNS = CALENDAR.headings
-NEEDED = CALENDAR.needed
 SAMPLE = CALENDAR.sample
 ANNOUNCED = 11
 """An official announcement lists at least this many days of a year; fewer count as a supplement."""

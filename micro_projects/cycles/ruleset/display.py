@@ -26,7 +26,7 @@ _PER_BALLOT = N_("每张选票 %(n)s 分")
 """The minimum share when scores are points: 1% of the ballots is 0.01 point per ballot."""
 SHENZHEN = N_("深圳市2015—2016年的公开指引")
 """The published guidance behind the defaults listed in `definition.SOURCE`."""
-OWN, GUIDANCE, DEFAULT = ORIGINS = (N_("本社区自定"), N_("公开的政府指引"), N_("系统默认"))
+OWN, GUIDANCE, DEFAULT = N_("本社区自定"), N_("公开的政府指引"), N_("系统默认")
 """Labels for a rule's source, in display order."""
 
 

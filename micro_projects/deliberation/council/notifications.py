@@ -9,7 +9,6 @@ DRAFTED = N_("会议%(session)s的纪要已起草，请核对。如有出入，�
 SIGN = N_("经抽签，您被选为会议%(session)s纪要的签署人，请在%(until)s前核对并签署。")
 SIGN_IN_TURN = N_("按轮值顺序，会议%(session)s的纪要由您签署，请在%(until)s前核对并签署。")
 REQUIRED = N_("五分之一以上议事会成员要求开会，请在%(until)s前召集。")
-MINUTES_STOOD = N_("会议%(session)s的纪要已经公开。")
 THIRD = N_("%(place)s连续两次会议人数不足，可由街道召集第三次会议，届时过半数成员到会即可开会。")
 REQUIRED_BY_RESIDENTS = N_("居民联名要求议事会开会，请在%(until)s前召集。")
 SUPPLEMENTED = N_("议事会会议%(session)s补充了议题，请查看补充的材料。")

@@ -48,12 +48,6 @@ def render_deliberation(proposal: Proposal, actor: Actor | None, now: datetime) 
     )
 
 
-def render_section(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
-    """Render a proposal's assessments and discussion as one block."""
-    sections = render_deliberation(proposal, actor, now)
-    return Markup().join((sections.assessments, sections.discussion))
-
-
 def _render_discussion(
     proposal: Proposal,
     actor: Actor | None,

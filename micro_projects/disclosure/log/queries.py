@@ -398,11 +398,6 @@ def entries_below(path: str, before: int, limit: int) -> Sequence[LogEntry]:
     ).all()
 
 
-def find_draw(code: str) -> RandomDraw | None:
-    """Return the random draw with this code, or None."""
-    return db.session.scalar(select(RandomDraw).where(RandomDraw.code == code))
-
-
 def draws_sharing_number(lot: RandomDraw) -> Sequence[RandomDraw]:
     """Return the area's other pending draws with the same purpose, number source and due time."""
     query = select(RandomDraw).where(

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from flask import Response, current_app, redirect, request, url_for
+from flask import Response, current_app, request
 from flask.typing import ResponseReturnValue
 
 from micro_projects.disclosure.blueprint import bp
@@ -39,13 +39,6 @@ def poster(code: str) -> ResponseReturnValue:
 def large(code: str) -> ResponseReturnValue:
     """Serve a notice's large-print PDF."""
     return _serve_notice_pdf(code, "large", f"{code}-large")
-
-
-@bp.get("/notices/<code>/print")
-@allow("notice.read")
-def sheet_before(code: str) -> ResponseReturnValue:
-    """Redirect the former print page URL to the notice's PDF."""
-    return redirect(url_for("notices.sheet", code=code), 301)
 
 
 def _serve_notice_pdf(code: str, form: str, name: str) -> Response:

@@ -29,7 +29,6 @@ from micro_projects.tables.reading import NO_ROWS, PASSED, list_mapping_notes, r
 from micro_projects.tables.rows import Fault, Row, format_rows
 
 AMOUNTS = ("budget", "contracted", "paid")
-LEAST_IN_YUAN = amounts.LEAST_IN_YUAN
 MOST = Money.yuan(100_000_000)
 LONGEST_TEXT = 120
 

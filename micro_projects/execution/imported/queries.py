@@ -66,17 +66,6 @@ def list_waiting(paths: Sequence[str], limit: int, *, for_person: int = 0) -> Se
     return db.session.scalars(query.order_by(row.id).limit(limit)).all()
 
 
-def find_open_cycle(row: ImportedProject) -> Cycle | None:
-    """Return the cycle in which a project would continue: its own year's if that is open, else the newest."""
-    query = (
-        select(Cycle)
-        .join(SubjectRow, SubjectRow.id == Cycle.id)
-        .where(SubjectRow.place_id == row.place_id, Cycle.state == "open")
-        .order_by(Cycle.year != row.year, Cycle.year.desc(), Cycle.batch.desc())
-    )
-    return db.session.scalar(query.limit(1))
-
-
 def list_contractors() -> Sequence[Contractor]:
     """Return the registered contractors by name."""
     return db.session.scalars(

@@ -54,12 +54,6 @@ class TimelineRow(NamedTuple):
         """Whether the milestone was submitted after its due date and is not yet verified."""
         return self.days_late > 0 and self.milestone.state in SUBMITTED
 
-    @property
-    def was_submitted_in_time(self) -> bool:
-        """Whether the contractor's latest submission met the due date."""
-        at = self.milestone.completed_at
-        return at is not None and not count_days_late(self.milestone.due_on, at)
-
 
 class Plan(NamedTuple):
     """The timeline: its date range, today's position and one row per milestone."""

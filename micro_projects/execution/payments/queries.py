@@ -4,14 +4,13 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Sequence
-from datetime import date, datetime
+from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import BigInteger, ColumnElement, Select, exists, func, or_, select, text, type_coerce
+from sqlalchemy import BigInteger, ColumnElement, Select, exists, func, select, text, type_coerce
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.db.query_cache import built_once, get_alias
-from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.payments.mistaken_payments import not_owed
@@ -19,15 +18,12 @@ from micro_projects.execution.payments.models import AdvanceOwed, PaymentRequest
 from micro_projects.execution.procurement.models import BidderTie, Procurement
 from micro_projects.execution.project import queries
 from micro_projects.execution.project.machine import KEPT
-from micro_projects.execution.project.models import Project, ProjectTask
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.execution.project.rules import compute_advance_limit
-from micro_projects.execution.settlement.models import RepairOrder, Termination
-from micro_projects.execution.warranty import queries as warranty_queries
+from micro_projects.execution.settlement.models import Termination
 from micro_projects.extensions import db
-from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.web.formatting import ZONE
 
 
 class InvoiceUse(NamedTuple):
@@ -172,37 +168,6 @@ def advance_owed(project_id: int, contract_id: int | None = None) -> AdvanceOwed
     return db.session.scalar(query.order_by(AdvanceOwed.contract_id).limit(1))
 
 
-def has_claim(project: Project, person_id: int, today: date, now: datetime | None = None) -> bool:
-    """Return whether a person's company, though not the current contractor, may still request payment.
-
-    It may be owed money for verified work, a repair order or its retention.
-    """
-    contractor_ids = select(Contractor.id).where(Contractor.person_id == person_id)
-    repair_ids = select(RepairOrder.id).where(
-        RepairOrder.project_id == project.id, RepairOrder.contractor_id.in_(contractor_ids)
-    )
-    replaced = select(Contract.id).where(
-        Contract.project_id == project.id,
-        Contract.ended_at.is_not(None),
-        Contract.contractor_id.in_(contractor_ids),
-    )
-    request_ids = select(PaymentRequest.id).where(PaymentRequest.contract_id.in_(replaced))
-    open_tasks = select(ProjectTask.id).where(
-        ProjectTask.project_id == project.id,
-        ProjectTask.met_at.is_(None),
-        ((ProjectTask.what == "ask_rest") & ProjectTask.ref_id.in_(replaced))
-        | ((ProjectTask.what == "request_again") & ProjectTask.ref_id.in_(request_ids)),
-    )
-    due = project.retention_until is not None and project.retention_until <= today
-    claim_queries = (open_tasks, replaced) if due else (open_tasks,)
-    query = select(or_(*(claim_query.exists() for claim_query in claim_queries)), repair_ids.exists())
-    has_open_claim, is_repairer = db.session.execute(query).one()
-    if has_open_claim or not is_repairer:
-        return bool(has_open_claim)
-    statuses = warranty_queries.repair_statuses(project.id, now or midnight(today, ZONE))
-    return any(statuses[repair_id].to_ask for repair_id in db.session.scalars(repair_ids))
-
-
 def was_involved(person_id: int | None, request: PaymentRequest, made: Reversal) -> bool:
     """Return whether a person requested or released the payment or proposed its reversal `made`, and so may not
     confirm or reject that reversal.
@@ -223,16 +188,6 @@ def _select_tied_to_payee(request_id: int) -> Select[Any]:
     a contractor that was replaced.
     """
     return select_tied_to_payee(request_id)
-
-
-def tied_to(person_id: int, request_ids: Sequence[int]) -> frozenset[int]:
-    """Return the ids of those payment requests whose payee is a replaced contractor with which the person has a
-    conflict of interest.
-    """
-    query = _select_payee_conflicts(PaymentRequest.id).where(
-        PaymentRequest.id.in_(request_ids), BidderTie.person_id == person_id
-    )
-    return frozenset(db.session.scalars(query))
 
 
 def select_tied_to_payee(request_id: Any) -> Select[Any]:

@@ -11,7 +11,6 @@ from datetime import date, datetime, timedelta
 
 from sqlalchemy import ColumnElement, Select, exists, or_, select, union
 
-from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people import matching
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.matching import fold_name
@@ -26,7 +25,7 @@ from micro_projects.execution.payments.models import PAYEE_CODE, PaymentRequest
 from micro_projects.execution.payments.queries import tied_to_payee
 from micro_projects.execution.procurement.models import Award, BidderTie, Quotation
 from micro_projects.execution.procurement.rules import Bidder, Overseer, Tie, ties
-from micro_projects.execution.project import award_queries, parties, queries, refusals
+from micro_projects.execution.project import award_queries, parties, refusals
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require
@@ -131,31 +130,6 @@ def barred_from(project: Project, request: PaymentRequest, now: datetime) -> set
         return tied_to_payee(request.id)
     contractor = award_queries.contractor(request.invoice_issuer)
     return {tie.person for tie in with_overseers(project, contractor, now) if tie.person is not None}
-
-
-def find_barred_repair_requests(person_id: int, request_ids: Sequence[int], now: datetime) -> set[int]:
-    """Return the given repair payment requests from which a conflict of interest bars this staff member.
-
-    Runs three queries, plus more per request only for people in a council's register of interests.
-    """
-    has_declared_interest = exists().where(
-        Interest.place_id == SubjectRow.place_id, Interest.person_id == person_id
-    )
-    query = (
-        select(PaymentRequest, Contractor, has_declared_interest)
-        .join(Contractor, Contractor.credit_code == PaymentRequest.invoice_issuer)
-        .join(SubjectRow, SubjectRow.id == PaymentRequest.project_id)
-        .where(PaymentRequest.id.in_(request_ids))
-    )
-    rows = db.session.execute(query).all()
-    overseer = Overseer(person_id, "", matching.marks_of([person_id])[person_id])
-    tied_ids = {tie.firm for tie in ties(bidders([row[1] for row in rows], now), [overseer])}
-    return {
-        request.id
-        for request, contractor, in_register in rows
-        if contractor.id in tied_ids
-        or (in_register and person_id in barred_from(queries.by_id(request.project_id), request, now))
-    }
 
 
 def found_tied(person_id: int) -> ColumnElement[bool]:

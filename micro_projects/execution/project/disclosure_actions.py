@@ -75,27 +75,6 @@ MOVED = {
     "begin_evaluation": N_("项目%(code)s“%(title)s”开始居民评价：请居民说说问题解决了没有。"),
 }
 """Log messages for transitions that no other entry announces."""
-TOLD_BY = {
-    "fund": "money.commit",
-    **dict.fromkeys(("import_funded", "import_contracted", "import_executing"), "money.opening"),
-    "procure": "project.invite",
-    "withdraw_invitation": "project.quotations_void",
-    "contract": "money.contract",
-    "purchase": "money.contract",
-    "start": "project.start",
-    "suspend": "project.suspend",
-    "resume": "project.resume",
-    "request_acceptance": "project.acceptance_requested",
-    "rectify": "project.rectify",
-    "rectified": "project.rectified",
-    "begin_settling": "project.account_drafted",
-    "accept": "notice.E3",
-    "settle": "notice.E4",
-    "close": "notice.E5",
-    "close_with_reservations": "notice.E5",
-    "terminate": "project.terminated",
-}
-"""The log entry kind that announces each other transition (`money.terminate` if money is returned)."""
 
 
 def transition_and_disclose(project: Project, act: str, *, by: Actor, at: datetime, **facts: Any) -> None:

@@ -24,7 +24,7 @@ from micro_projects.execution.project import interest_queries, queries, rules
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.notifications import ALL_APART, url
 from micro_projects.execution.project.rules import ASKS as ASKS
-from micro_projects.execution.project.step_rules import STEPS, list_checked_people
+from micro_projects.execution.project.step_rules import list_checked_people
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
 from micro_projects.web.formatting import ZONE
@@ -50,8 +50,6 @@ PAYING = ("verify_payment", "release_payment")
 OF_PAYMENTS = (*PAYING, "confirm_reversal")
 """Tasks also closed to administrators and to anyone with a conflict with a replaced or repairing payee."""
 OF_OFFICES = ("purchase", "contract", "verify", "vary_officer", "replace_finance", "accept", *OF_PAYMENTS)
-APART = tuple(what for what, rule in STEPS.items() if rule.impartial)
-"""Tasks closed to anyone with a conflict of interest (`parties.require_no_conflict_of_interest`)."""
 
 
 def end_of(day: date) -> datetime:

@@ -6,7 +6,6 @@ from sqlalchemy import select
 
 from micro_projects.community.files.models import File
 from micro_projects.execution.invoices import use_queries
-from micro_projects.execution.invoices.identity import Identity
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.purchases.models import PurchaseReceipt
@@ -40,18 +39,6 @@ def list_uses(receipt: Receipt, except_id: int | None = None) -> list[use_querie
     """Return the reimbursements and contractors' payments, in any project, that already use this receipt."""
     uses = use_queries.list_uses(receipt.identity, db.session.get_one(File, receipt.file_id))
     return [use for use in uses if use.receipt is None or use.receipt.id != except_id]
-
-
-def find_claim_by_number(seller: str, number: str) -> PaymentRequest | None:
-    """Return the reimbursement that includes this seller's numbered invoice, or None."""
-    return next(
-        (use.payment for use in use_queries.list_uses(Identity(number, seller), None) if use.receipt), None
-    )
-
-
-def find_earlier_use(receipt: Receipt) -> PaymentRequest | None:
-    """Return the first request that already uses this receipt, or None."""
-    return next((use.payment for use in list_uses(receipt)), None)
 
 
 def compute_reimbursed(receipt: PurchaseReceipt) -> Money:

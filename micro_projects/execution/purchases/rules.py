@@ -7,7 +7,7 @@ from datetime import date
 from typing import NamedTuple
 
 from micro_projects.execution.invoices.identity import Identity
-from micro_projects.execution.payments.rules import AFTER_SETTLEMENT, Condition, invoice_number
+from micro_projects.execution.payments.rules import AFTER_SETTLEMENT, Condition
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal
 
@@ -17,8 +17,6 @@ BEFORE_REPAIR = N_("施工前的照片")
 AFTER_REPAIR = N_("完工后的照片")
 RECORD_DAYS = 30
 """The working days from approval to record a purchase, until a date is announced."""
-NATIONAL_NUMBER_LENGTH = 20
-"""An electronic invoice's number has this length and is unique whoever issued it."""
 
 NOT_SMALL = Refusal(
     "not_small_purchase",
@@ -199,11 +197,6 @@ def split_reimbursement(charges: Sequence[Money], reimbursed: Money) -> list[Mon
         parts.append(min(charge, reimbursed))
         reimbursed -= parts[-1]
     return parts
-
-
-def is_same_seller(one: str, other: str, number: str) -> bool:
-    """Return whether two documents with this number come from one seller, however its name is spaced."""
-    return len(number) == NATIONAL_NUMBER_LENGTH or invoice_number(one) == invoice_number(other)
 
 
 def check_notice_cleared(state: str) -> Condition:

@@ -37,7 +37,7 @@ class SendingForm(Form):
 
 
 class ReleaseForm(Form):
-    """The same while releasing, in a community that does not use banking. Older clients omit both fields."""
+    """The same while releasing, in a community that does not use banking."""
 
     sent_via = RadioField(
         _l("付款方式"),

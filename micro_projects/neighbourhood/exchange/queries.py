@@ -326,11 +326,6 @@ def describe_resident(need: Need) -> list[str]:
     return [detail for detail in (name, entry.household if entry else None, phone) if detail]
 
 
-def list_failures(partner_id: int) -> list[tuple[NeedTurn, Need]]:
-    """Return the latest occasions on which a partner took a need and did not meet it."""
-    return split_unmet_needs(partner_id)[0]
-
-
 def split_unmet_needs(partner_id: int) -> tuple[list[tuple[NeedTurn, Need]], list[tuple[NeedTurn, Need]]]:
     """Return a partner's latest failures, and the needs that residents withdrew soon after it took them."""
     claim = get_alias(NeedTurn, "claim")

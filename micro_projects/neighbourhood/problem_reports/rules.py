@@ -81,9 +81,6 @@ NOT_URGENT = Refusal(
     N_("质保期内的问题由承接单位维修，其他问题请按居民反映事项办理。"),
     409,
 )
-NO_WORKER = Refusal(
-    "matter_no_worker", N_("本社区尚未登记社区工作者，无人经办。"), N_("请先联系管理员登记。"), 409
-)
 NOT_REQUESTED = Refusal("urgent_not_requested", N_("暂无待批准的应急申请。"), N_("请刷新页面。"))
 UNFUNDED = ("dispatched", "costly")
 """The states in which a problem can become an urgent project."""

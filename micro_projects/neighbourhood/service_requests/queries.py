@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, String, and_, cast, exists, func, or_, select, true
+from sqlalchemy import ColumnElement, Select, String, and_, cast, exists, func, or_, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.audit_trail.models import SubjectRow
@@ -445,26 +445,3 @@ def is_not_hidden() -> ColumnElement[bool]:
     neighbour = get_alias(ServiceRequest, "neighbour")
     joined = select(neighbour.id).where(neighbour.joined_id == ServiceRequest.id, neighbour.id.not_in(hidden))
     return ServiceRequest.id.not_in(hidden) | joined.correlate(ServiceRequest).exists()
-
-
-def list_awaiting_review(offices: Sequence[tuple[str, str]], limit: int) -> Sequence[ServiceRequest]:
-    """Return the service requests with unreviewed text that these (role, area path) pairs may review."""
-    holdings = tuple(Holding(role, 0, path) for role, path in offices if role in ("worker", "moderator"))
-    return (
-        db.session.scalars(*_select_awaiting_review(Actor(0, "", holdings), limit)).all() if holdings else []
-    )
-
-
-@built_once
-def _select_awaiting_review(actor: Actor, limit: int) -> Select[ServiceRequest]:
-    """Build the query for service requests with unreviewed text that the actor may review."""
-    seen_by = {"worker": ServiceRequest.topic != "honesty", "moderator": true()}
-    conditions = [
-        and_(seen_by[holding.role], starts_with(SubjectRow.path, holding.path)) for holding in actor.holdings
-    ]
-    query = (
-        select(ServiceRequest)
-        .join(SubjectRow, SubjectRow.id == ServiceRequest.id)
-        .where(has_unreviewed_text(), or_(*conditions))
-    )
-    return query.order_by(ServiceRequest.id).limit(limit)

@@ -96,11 +96,6 @@ def list_duties(*, is_top_area: bool) -> Sequence[str]:
     return tuple(ALL_DUTIES) if is_top_area else _COMMUNITY_DUTIES
 
 
-def find_passing_duties(ready: Mapping[str, int], held: Mapping[int, Collection[str]]) -> list[str]:
-    """Return the duties that can pass now, given one activated successor for each."""
-    return [role for role, _person_id in find_passing_holders(list(ready.items()), held)]
-
-
 def find_passing_holders(
     ready: Sequence[tuple[str, int]], held: Mapping[int, Collection[str]]
 ) -> list[tuple[str, int]]:

@@ -480,17 +480,6 @@ def require_opened(cycle: Cycle) -> None:
     require(cycle.pack_hash is not None, rules.CYCLE_CLOSED)
 
 
-def require_time_left(cycle: Cycle, now: datetime) -> None:
-    """Raise `Refused` if the cycle is not open or its proposal period is over.
-
-    Drafting before the period is allowed.
-    """
-    require(cycle.state == "open", rules.CYCLE_CLOSED)
-    phase = cycle_queries.phases(cycle.id)["proposing"]
-    over = phase.ends_at is not None and phase.ends_at <= now
-    require(not over, rules.PROPOSING_OVER, ends=phase.ends_at)
-
-
 def _require_window(cycle: Cycle, now: datetime) -> None:
     """Raise `Refused` unless the proposal period is open and the cycle rules (C1) have taken effect."""
     require(cycle.state == "open", rules.CYCLE_CLOSED)

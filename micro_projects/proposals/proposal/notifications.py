@@ -15,20 +15,15 @@ from micro_projects.web.i18n.messages import build_message
 
 SUBMITTED = N_("提案《%(title)s》已收到，编号%(code)s。请在%(until)s前邀请%(needed)d人附议。")
 SECONDED_FOR_YOU = N_("工作人员已代您附议提案《%(title)s》。如非您本人意愿，请打开页面取消。")
-SECONDED = N_("提案《%(title)s》附议人数已达标，接下来由街道初审。")
 NOT_SECONDED = N_("提案《%(title)s》附议人数不足，未进入本批次初审。欢迎您在下一批再次提出。")
-SCREENED_IN = N_("提案《%(title)s》已通过初审，将在提议公开环节公示。")
 SCREENED_OUT = N_("提案《%(title)s》未通过初审，理由见提案页。您可以向议事会申诉一次。")
 WITHOUT_SECONDERS = N_("居委会提案《%(title)s》已收到，编号%(code)s。该提案无须附议，将直接进入初审。")
-AWAITS_REVIEW = N_("提案《%(title)s》通过初审，将在征集结束后与同批提案一并提交前置审议。")
-FORWARDED = N_("%(body)s已审议并同意提交提案《%(title)s》，该提案将在提议公开环节公示。")
 RETURNED = N_("提案《%(title)s》被%(body)s退回，理由见提案页。您可以在提议公开期满前向议事会申诉一次。")
 TELL_OF_RETURN = N_(
     "提案《%(title)s》在前置审议中被退回，提案人无法接收消息。请告知本人：提议公开期满前可申诉一次，窗口可以代办。"
 )
 READMITTED = N_("提案《%(title)s》的申诉成立，结果改为初审通过，并将补充公示。")
 NOT_READMITTED = N_("提案《%(title)s》的申诉不成立，维持原结果。")
-BEGUN = N_("提案《%(title)s》开始商议，请留意居民的提问，尽快答复。")
 AMEND = N_("对提案《%(title)s》的异议成立，请修改文本；修改后会补充公示。")
 AMEND_FOR_VOTE = N_("对提案《%(title)s》的异议成立，请修改文本。修改后须重新征求意见，才能再交议事会表决。")
 AMEND_DEFERRED = N_("对提案《%(title)s》的异议成立，请修改文本。修改后提案仍然顺延，不重新表决。")

@@ -10,7 +10,6 @@ from sqlalchemy import (
     CTE,
     ColumnElement,
     CompoundSelect,
-    Executable,
     Select,
     Text,
     case,
@@ -32,21 +31,17 @@ from micro_projects.community.places.models import CalendarVersion, Place
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once
-from micro_projects.db.text_search import match_words
 from micro_projects.disclosure.extensions.queries import unaccounted
 from micro_projects.disclosure.extensions.uptime_models import Outage
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import db
 from micro_projects.kernel.batch import Slug, slug_to_ordinal
-from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.due_queries import (
     has_missed_vote,
     select_referral_deadline,
     select_result_release_time,
 )
-from micro_projects.proposals.listing.models import ProposalNumber
-from micro_projects.proposals.listing.queries import STOPPED
 from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.proposal import (
     authorship,
@@ -170,32 +165,6 @@ def refused(place_id: int) -> Sequence[Proposal]:
     return db.session.scalars(query.order_by(Proposal.id)).all()
 
 
-class ProposalListRow(NamedTuple):
-    """One row of a cycle's proposal list."""
-
-    number: int
-    code: str
-    title: str
-    kind: str
-    estimate: Money
-    seconds: int
-    state: str
-    photo: str | None = None
-    """The token of its first picture."""
-
-
-def newest_and_stopped(person_id: int, most: int = 10) -> Sequence[tuple[Proposal, bool]]:
-    """Return a person's newest proposals, each with whether it is an urgent order stopped by an objection."""
-    return [(row[0], bool(row[1])) for row in db.session.execute(*_select_newest_by_author(person_id, most))]
-
-
-@built_once
-def _select_newest_by_author(person_id: int, most: int) -> Executable:
-    """Build the query for a person's newest proposals with their stopped flag."""
-    query = select(Proposal, STOPPED).where(Proposal.author_id == person_id)
-    return query.order_by(Proposal.id.desc()).limit(most)
-
-
 def submitted_from(draft_code: str, person_id: int) -> str | None:
     """Return the public code that a person's draft received on submission; None if unsubmitted or not theirs."""
     own_ids = select(Proposal.id).where(
@@ -211,37 +180,6 @@ def submitted_from(draft_code: str, person_id: int) -> str | None:
         )
     )
     return db.session.scalar(query)
-
-
-def listing(
-    cycle_id: int, states: Sequence[str], kind: str, words: str, after: int, limit: int
-) -> list[ProposalListRow]:
-    """Return a page of a cycle's submitted proposals numbered above `after`, filtered by states, kind and title or
-    code.
-    """
-    query, params = _select_listing(cycle_id, after, limit)
-    if states:
-        query = query.where(Proposal.state.in_(states))
-    if kind:
-        query = query.where(Proposal.kind == kind)
-    if words:
-        query = query.where(match_words(words, Proposal.title, SubjectRow.code))
-    return [ProposalListRow(*row) for row in db.session.execute(query, params)]
-
-
-@built_once
-def _select_listing(cycle_id: int, after: int, limit: int) -> Select[*tuple[Any, ...]]:
-    """Build the unfiltered query for one page of a cycle's proposal list."""
-    columns = (Proposal.title, Proposal.kind, Proposal.estimate, Proposal.seconds, Proposal.state)
-    return (
-        select(ProposalNumber.number, SubjectRow.code, *columns, photo_queries.first(Proposal.id))
-        .select_from(ProposalNumber)
-        .join(Proposal, Proposal.id == ProposalNumber.proposal_id)
-        .join(SubjectRow, SubjectRow.id == Proposal.id)
-        .where(ProposalNumber.cycle_id == cycle_id, ProposalNumber.number > after)
-        .order_by(ProposalNumber.number)
-        .limit(limit)
-    )
 
 
 class ProposalPage(NamedTuple):

@@ -47,11 +47,6 @@ NOT_FOR_COMMITTEE = Refusal(
     N_("此类提案须经实施细则允许，并由有权提出的人员本人提交。如代居民填写，请取消勾选。"),
     422,
 )
-PROPOSING_OVER = Refusal(
-    "proposing_over",
-    N_("本批次提案征集已于%(ends)s截止。"),
-    N_("下一批开始征集时，名册上的居民都会收到通知。如急需维修，可到社区页面“反映问题”。"),
-)
 CYCLE_CLOSED = Refusal(
     "cycle_closed", N_("本批次目前不接受提案。"), N_("请在社区主页查看当前批次和征集时间。")
 )

@@ -37,33 +37,6 @@ BY_OFFICE = STEPPED | {
     "ask_district": N_("议事会应到不足五人，由街道代为决定：提案%(code)s《%(title)s》提请区里复议。"),
 }
 """Log messages for when the sub-district decided in the council's place."""
-TOLD_BY = {
-    "submit": "notice.D1",
-    "pool": "notice.D1",
-    "admit": "notice.D1",
-    "second": "notice.D1",
-    "fail_seconding": "notice.D1",
-    "screen_in": "notice.D1",
-    "screen_out": "notice.D1",
-    "readmit": "notice.D1",
-    "skip_seconding": "notice.D1",
-    "send_back": "prior_review.recorded",
-    "advance": "notice.D2",
-    "not_advance": "session.minutes",
-    "refer": "session.minutes",
-    "ballot": "round.frozen",
-    "select": "round.counted",
-    "not_fund": "round.counted",
-    "void": "round.voided",
-    "approve": "proposal.approved",
-    "refuse": "proposal.refused",
-    "withdraw": "proposal.withdrawn",
-    "urge": "notice.E8",
-    "stop": "objection.decided",
-    "ratify": "session.minutes",
-    "not_ratify": "session.minutes",
-}
-"""Transitions reported by another public entry, with that entry's kind."""
 QUIET = (
     ("draft", "withdraw"),
     ("draft", "lapse"),

@@ -62,11 +62,6 @@ class ComplianceReport(NamedTuple):
     departures: Sequence[Departure] = ()
 
 
-def list_compliance(scope: Scope, now: datetime) -> list[ComplianceRow]:
-    """Check every project of the year and return those with the most exceptions first."""
-    return list(load_report(scope, now).rows)
-
-
 def load_report(scope: Scope, now: datetime) -> ComplianceReport:
     """Check the year's projects and notices. Exceptions come first, then what could not be checked."""
     verified = verify_entries(_match_entries(scope))

@@ -11,7 +11,6 @@ DRAWN = N_(
 INVITED = N_("邀请您评价项目“%(title)s”是否解决了问题。共两道题，请在%(at)s前回答。只公布汇总结果。")
 REMINDED = N_("您尚未评价项目“%(title)s”，请在%(at)s前回答。此后不再提醒。")
 ANSWERED_FOR_YOU = N_("工作人员已代您登记对项目“%(title)s”的评价。如与您的意见不符，可在截止前自行重新评价。")
-WRITTEN_DOWN = N_("工作人员已代您登记对项目“%(title)s”的评价。如您未作过评价，请立即向居务监督委员会反映。")
 
 
 def build_answer_url(project: Project) -> str:

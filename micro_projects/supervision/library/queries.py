@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
@@ -10,11 +9,9 @@ from sqlalchemy import Select, func, select
 from sqlalchemy.orm import undefer
 
 from micro_projects.community.audit_trail.models import SubjectRow
-from micro_projects.community.files.models import File
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.queries import find_for_new_proposal
-from micro_projects.db.expressions import in_or_below
 from micro_projects.db.query_cache import built_once
 from micro_projects.db.text_search import match_words
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
@@ -24,7 +21,6 @@ from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.settlement.models import Settlement
 from micro_projects.extensions import db
-from micro_projects.kernel import tasks
 from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.proposals.similar import queries as similar_queries
@@ -70,35 +66,6 @@ def newest(kind: str, place_id: int | None, before: int, limit: int) -> list[Lib
         query = query.where(PastProject.project_id < before)
     rows = db.session.execute(query.order_by(PastProject.project_id.desc()).limit(limit))
     return [LibraryEntry(*row) for row in rows]
-
-
-class CompletedProject(NamedTuple):
-    """A recently completed project with its code and a photo of the result."""
-
-    past: PastProject
-    code: str
-    photo: File | None
-
-
-def newly_done(place_id: int, limit: int) -> list[CompletedProject]:
-    """Return a community's newest past projects with their photos."""
-    return [
-        CompletedProject(*row) for row in db.session.execute(*_select_recently_completed(place_id, limit))
-    ]
-
-
-@built_once
-def _select_recently_completed(place_id: int, limit: int) -> Select[PastProject, str, File]:
-    """Build the query for a community's newest past projects with their acceptance photos."""
-    photo = select(func.max(Acceptance.after_file_id)).where(Acceptance.project_id == PastProject.project_id)
-    return (
-        select(PastProject, SubjectRow.code, File)
-        .join(SubjectRow, SubjectRow.id == PastProject.project_id)
-        .outerjoin(File, File.id == photo.scalar_subquery())
-        .where(PastProject.place_id == place_id)
-        .order_by(PastProject.project_id.desc())
-        .limit(limit)
-    )
 
 
 def search(words: str, kind: str = "", place_id: int | None = None) -> list[LibraryEntry]:
@@ -228,18 +195,3 @@ def evaluated(project_id: int) -> Evaluation | None:
     """Return a project's newest closed evaluation, or None."""
     query = select(Evaluation).where(Evaluation.project_id == project_id, Evaluation.closed_at.is_not(None))
     return db.session.scalar(query.order_by(Evaluation.number.desc()).limit(1))
-
-
-def without_lesson(paths: Sequence[str]) -> list[tuple[str, str]]:
-    """Return (code, title) of evaluated projects in the areas that have no lesson yet."""
-    return [(row[0], row[1]) for row in db.session.execute(*_select_without_lesson(paths))]
-
-
-@built_once
-def _select_without_lesson(below: Sequence[str]) -> Select[str, str]:
-    """Build the query for (code, title) of evaluated projects that have no lesson yet."""
-    query = select(SubjectRow.code, PastProject.title).join(
-        SubjectRow, SubjectRow.id == PastProject.project_id
-    )
-    query = query.where(in_or_below(PastProject.path, below), PastProject.asked, PastProject.lesson == "")
-    return query.order_by(PastProject.project_id).limit(tasks.MOST)

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
-from dataclasses import replace
 from datetime import date, time, timedelta
 
 from micro_projects.kernel import text
@@ -16,21 +15,9 @@ from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.tables import Column, Kind, ParsedTable, Table, cell_types, read, read_workbook
 from micro_projects.tables.columns import CellError, ColumnFormat
 from micro_projects.tables.reading import TOO_MANY_ROWS
-from micro_projects.tables.spreadsheet import BROKEN as NOT_A_TABLE
-from micro_projects.tables.spreadsheet import MEMBERS, SMALL, TOO_MUCH, UNPACKED
 from micro_projects.tables.workbook import Value
 from micro_projects.voting.paper.rules import BY_KEY, WRONG_SERIAL
 
-__all__ = [
-    "BESIDE",
-    "MEMBERS",
-    "NOT_A_TABLE",
-    "TOO_FORMATTED",
-    "UNPACKED",
-]  # Re-exported for backward compatibility.
-
-BESIDE = SMALL
-TOO_FORMATTED = replace(TOO_MUCH, code="table_too_formatted")
 LARGEST = 2 * 1024 * 1024
 ROWS = 5000
 LONGEST = 2000

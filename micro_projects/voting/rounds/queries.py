@@ -14,7 +14,6 @@ from sqlalchemy import (
     and_,
     bindparam,
     exists,
-    false,
     func,
     literal,
     select,
@@ -25,7 +24,6 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
-from micro_projects.db.expressions import in_or_below
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.log.models import Notice, NoticeSubject, RandomDraw
 from micro_projects.extensions import db
@@ -57,7 +55,6 @@ from micro_projects.voting.rounds.models import (
     RoundVoter,
     SealedBallot,
     Tally,
-    VoidRequest,
 )
 from micro_projects.voting.rounds.rules import CHANNELS, COUNTED, NO_ROUND, RUNNING
 from micro_projects.voting.rounds.void_queries import needs_consent as needs_consent
@@ -415,25 +412,6 @@ def select_to_vote(entry_ids: Sequence[int], now: datetime) -> Select[Round]:
         .where(Round.state == "open", Round.closes_at > now, ~marked)
     )
     return query.order_by(Round.closes_at)
-
-
-def list_for_tasks(
-    paths: Sequence[str], since: datetime | None = None
-) -> Sequence[tuple[Round, VoidRequest | None]]:
-    """Return (round, pending motion to void) for rounds under these area paths that are running or were voided
-    after `since`.
-    """
-    recently_voided = (Round.state == "void") & (Round.state_since > since) if since else false()
-    query = (
-        select(Round, VoidRequest)
-        .join(SubjectRow, SubjectRow.id == Round.id)
-        .outerjoin(VoidRequest, and_(VoidRequest.round_id == Round.id, VoidRequest.carried.is_(None)))
-        .where(
-            Round.state.in_(RUNNING) | recently_voided, ~Round.imported, in_or_below(SubjectRow.path, paths)
-        )
-        .order_by(Round.id)
-    )
-    return [(row[0], row[1]) for row in db.session.execute(query)]
 
 
 def need_not_vote(round_id: int, entries: Sequence[int]) -> set[int]:

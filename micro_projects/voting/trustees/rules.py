@@ -10,7 +10,6 @@ from micro_projects.voting.trustees.mnemonics import LENGTH, NEEDED, SHARES
 
 SEATS = {"moderator": N_("议事会召集人"), "affairs": N_("居务监督委员会"), "auditor": N_("审计员")}
 """The trustee seats in share order: a role held in the community or above it → its label."""
-ROLES = frozenset(SEATS)
 ASKED = 2
 """How many words a trustee types to confirm a share."""
 RETURN_DAYS = 3

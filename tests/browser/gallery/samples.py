@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import UTC, date, datetime
+from datetime import UTC, datetime
 from typing import Any
 
 from werkzeug.datastructures import MultiDict
@@ -179,9 +179,7 @@ def samples() -> dict[str, Any]:
         "events": EVENTS,
         "desk": DESK,
         "photo_sample": PHOTO,
-        "posted": date(2026, 11, 23),
         "ends": datetime(2026, 12, 1, tzinfo=UTC),
-        "gate": datetime(2026, 12, 1, 12, tzinfo=UTC),
         "changed": changes(
             "在 3 栋至 6 栋楼道两侧加装扶手，由物业管养。",
             "在 3 栋至 7 栋楼道两侧加装扶手，夜间有荧光条，由物业管养。",

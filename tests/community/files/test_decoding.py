@@ -26,7 +26,7 @@ linux_only = pytest.mark.skipif(sys.platform != "linux", reason="relies on Linux
 
 def read_decoder_report(body):
     """Return what a replaced decoder reports in place of the EXIF values."""
-    return decoder_sandbox._decode_in_sandbox(body, ())[0]["exif"]
+    return decoder_sandbox._decode_in_sandbox(body, (8,))[0]["exif"]
 
 
 @pytest.fixture

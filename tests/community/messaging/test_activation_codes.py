@@ -161,7 +161,7 @@ def test_account_recovery_needs_latest_code_sent_to_phone_on_roll(client, app, r
     identity = {"name": "周一", "national_id": "11010519491231002X", "phone": "13900000001"}
     page = client.post("/register", data=identity, follow_redirects=True)
     assert "已发送至您登记的手机" in page.text
-    assert client.get("/register/password").status_code != 200, "knowing it all is not enough"
+    assert client.get("/activate/password").status_code != 200, "knowing it all is not enough"
     send_queued(app)
     first = code_in(provider, "13900000001")
     client.post("/register", data=identity)

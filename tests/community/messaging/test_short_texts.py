@@ -16,7 +16,6 @@ from micro_projects.disclosure.log.notifications import RECEIVED, REJECTED
 from micro_projects.execution.activities.notifications import CANCELLED, MOVED
 from micro_projects.execution.bank.notifications import ENTERED
 from micro_projects.kernel.sms_templates import TEMPLATES
-from micro_projects.supervision.evaluations.notifications import WRITTEN_DOWN
 from micro_projects.voting.rounds.notifications import HELD, NEWER
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
@@ -85,6 +84,5 @@ def test_a_later_batch_is_announced_like_the_first(msgid):
     assert describe(name_batch(2, first)) == ("proposing", describe(first)[1])
 
 
-@pytest.mark.parametrize("msgid", [ENTERED, WRITTEN_DOWN])
-def test_an_act_in_the_recipients_name_outranks_other_news(msgid):
-    assert describe(build_message(REJECTED, due=DUE), build_message(msgid))[0] == "alert"
+def test_an_act_in_the_recipients_name_outranks_other_news():
+    assert describe(build_message(REJECTED, due=DUE), build_message(ENTERED))[0] == "alert"

@@ -95,7 +95,7 @@ def test_author_is_notified_of_required_answer_without_deadline(story, person, p
     proposal = story.propose("长者饭堂", 40_000)
     before = len(deliver_and_list_sms(story, provider))
     for send, msgid, expected_count in (
-        (proposal_notifications.send, proposal_notifications.SCREENED_IN, 0),
+        (proposal_notifications.send, proposal_notifications.RATIFIED, 0),
         (proposal_notifications.send, proposal_notifications.SCREENED_OUT, 1),
         (proposal_notifications.send, proposal_notifications.AMEND, 1),
         (proposal_notifications.send, proposal_notifications.TAKEN_BACK, 1),

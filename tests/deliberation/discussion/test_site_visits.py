@@ -110,7 +110,7 @@ def test_visit_report_is_due_until_disclosed_once(story: Story) -> None:
         actions.join(story.as_("resident05"), visit, proposal, now)
     found = VisitFindings("路灯有三盏不亮。", [story.as_("resident05").id], ["街道市政科工作人员", " "])
     refused("visit_not_yet", lambda now: actions.report(worker, visit, proposal, found, now))
-    assert queries.owed_by(worker, story.now, 9) == []
+    assert list_owed_reports(worker, story.now) == []
     story.clock.forward(SOON)
     refused("visit_started", lambda now: actions.join(story.as_("resident07"), visit, proposal, now))
     refused("visit_started", lambda now: actions.leave(story.as_("resident05"), visit, proposal, now))
@@ -129,7 +129,7 @@ def test_visit_report_is_due_until_disclosed_once(story: Story) -> None:
     assert list_package_tasks("deliberation", story.as_("resident05"), story.now) == []
     with begin_write() as now:
         actions.report(worker, visit, proposal, found, now)
-    assert queries.owed_by(worker, story.now, 9) == []
+    assert list_owed_reports(worker, story.now) == []
     [entry] = db.session.scalars(sa.select(LogEntry).where(LogEntry.kind == "visit.reported"))
     part = db.session.get_one(ContentPart, (entry.log_id, entry.index, "facts"))
     facts = json.loads(part.body or b"")
@@ -313,7 +313,7 @@ def test_visit_report_task_ends_with_planners_role(story: Story) -> None:
 
     def owed() -> list[int]:
         logins = ("moderator", "resident01", "worker1")
-        return [len(queries.owed_by(story.as_(who), story.now, 9)) for who in logins]
+        return [len(list_owed_reports(story.as_(who), story.now)) for who in logins]
 
     assert owed() == [1, 1, 2]
     office = sa.select(RoleHolding).filter_by(person_id=story.as_("moderator").id, role="moderator")
@@ -321,3 +321,10 @@ def test_visit_report_task_ends_with_planners_role(story: Story) -> None:
         end_role(story.as_("admin"), story.founded.place(), db.session.scalars(office).one(), now.date(), now)
     story.pass_days(2)
     assert owed() == [0, 1, 2]
+
+
+def list_owed_reports(actor, now):
+    tasks = list_package_tasks("deliberation", actor, now)
+    return [
+        task for task in tasks if task.what in (next_steps.REPORT, next_steps.REPORT_LATE) and not task.waits
+    ]

@@ -5,16 +5,13 @@ from io import BytesIO
 
 import pytest
 from pypdf import PdfReader
-from sqlalchemy import select
 
 from builders.cycles import opened
 from builders.page_navigation import Person
 from micro_projects.cycles.ruleset.definition import Ruleset
-from micro_projects.disclosure.log.models import PostingReport
 from micro_projects.disclosure.printouts.pdf_generation import make_due
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
-from micro_projects.web.preview import SEEN
 
 pytestmark = [pytest.mark.founded, pytest.mark.not_posted, pytest.mark.integration]
 NOTICE, TABLE = "/notices/FT-LH-2026-C1", "/bulk/FT-LH-2026/posting"
@@ -51,12 +48,3 @@ def test_photo_is_required_unless_the_rules_waive_it(inside, clock, founded, opt
     worker = Person(inside, "worker1")
     worker.press(TABLE, "登记并公开", status, board="东门")
     assert ("东门" in worker.open(NOTICE).text) == optional
-
-
-def test_posting_table_followed_by_the_former_confirmation_records_once(inside, clock, founded):
-    opened(founded, clock.now(), Ruleset(posting_photo_optional=True))
-    print_notices(inside)
-    worker, sent = Person(inside, "worker1"), {"rows": "FT-LH-2026-C1", "board": "东门"}
-    for extra in ({}, {SEEN: "0" * 64}):
-        assert worker.client.post(TABLE, data=sent | extra).status_code == 303
-    assert db.session.scalars(select(PostingReport.board)).all() == ["东门"]

@@ -444,9 +444,6 @@ def test_notice_page_links_each_print_format_with_file_size(story, client) -> No
     for form, row in stored(code).items():
         assert ADDRESS[form].format(code) in page
         assert f"{round(len(row.pdf or b'') / 1024)} KB" in page
-    old = client.get(f"/notices/{code}/print")
-    assert old.status_code == 301
-    assert old.headers["Location"].endswith(f"/notices/{code}.pdf")
     assert client.get("/notices/none.pdf").status_code == 404
 
 

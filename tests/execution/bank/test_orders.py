@@ -220,7 +220,8 @@ def test_order_task_inherits_release_deadline(bank: Bank) -> None:
     lift_freeze(bank, number)
     due = get_pending_step(bank, "release_payment").due_at
     Visits(bank.app, bank.clock).sends("finance", f"/projects/{bank.code}/payments/1/release")
-    assert [task.due for task in list_named_steps("bank", bank.as_("finance"), "bank.order")] == [due]
+    steps = list_named_steps("bank", bank.as_("finance"), "bank.order", "bank.open_account")
+    assert [step.due for step in steps] == [due]
 
 
 @pytest.mark.each_database

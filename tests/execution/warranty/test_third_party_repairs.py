@@ -194,7 +194,7 @@ def test_task_query_count_does_not_grow_with_repairs(works: Works, pages: Projec
     leave_defect_unrepaired(works, "resident11", "扶手生锈脱落")
     assign_repair(pages, 3, 100)
     request_repair_payment(pages, 3, 100)
-    assert count_queries(2) == baseline == 15
+    assert count_queries(2) == baseline == 13
 
 
 def test_mistake_reversal_cannot_take_retention_reserved_for_repair(

@@ -26,7 +26,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.neighbourhood.problem_reports.rules import suggests_danger
 from micro_projects.proposals.proposal import queries as proposal_queries
-from micro_projects.reports.compliance.queries import list_compliance
+from micro_projects.reports.compliance.queries import load_report
 from micro_projects.reports.scope import load_scope
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.checks.gate import _check_urgent_payments
@@ -65,7 +65,7 @@ def list_bundle_faults(app, place, folder):
 
 
 def is_notice_compliant(place, now):
-    (row,) = list_compliance(load_scope(place, 2026), now)
+    (row,) = load_report(load_scope(place, 2026), now).rows
     return row.cells[-1].checks["on_time"].passed
 
 

@@ -34,6 +34,7 @@ from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import actions as round_actions
 from micro_projects.voting.rounds import announcements, keys, notifications, queries, roots
 from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.rounds.void_queries import open_void_request
 from micro_projects.web.formatting import last_minute, moment
 from micro_projects.web.i18n.messages import format_message
 from micro_projects.web.transactions import begin_write
@@ -357,7 +358,7 @@ def test_pending_void_motion_cannot_void_adopted_result(voting: VotingScenario) 
     assert refused.value.refusal.code == "round_over"
     assert voting.round.state == "adopted"
     assert hooks.voids_due(voting.round.place_id, voting.clock.now()) == []
-    assert not [request for _, request in queries.list_for_tasks([voting.round.path]) if request]
+    assert open_void_request(voting.round.id) is None
 
 
 def test_void_request_needs_procedural_ground_and_permitted_role(voting: VotingScenario) -> None:

@@ -113,13 +113,6 @@ def _load_submitted_identity() -> Newcomer:
     return Newcomer(*json.loads(pending_files.load_pending_file(session.get(SAID, ""), "register")))
 
 
-@bp.route("/register/password", methods=["GET", "POST"])
-@allow("people.register")
-def register_password() -> ResponseReturnValue:
-    """Earlier releases set a password here without proof of identity; the URL now leads to the next valid step."""
-    return redirect(url_for("people.register_address" if SAID in session else "people.register"), 303)
-
-
 @bp.route("/register/address", methods=["GET", "POST"])
 @allow("people.register")
 def register_address() -> ResponseReturnValue:

@@ -27,12 +27,6 @@ TOO_MANY = Refusal(
     N_("请 %(minutes)d 分钟后再试。如急需办理，请带身份证到社区服务窗口当场办理。"),
     429,
 )
-PROOF_NEEDED = Refusal(
-    "identity_proof_needed",
-    N_("仅凭姓名、证件号码和手机号，无法开通账号或重设密码。"),
-    N_("请带身份证到社区服务窗口领取激活单。"),
-    403,
-)
 FULL = Refusal(
     "requests_full",
     N_("待社区核对的申请已达 %(most)d 份上限，您的申请未能提交。"),

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime
 
 from micro_projects import tables
-from micro_projects.community.people.roll import rules, sheet_reader, table_list, typed_list
+from micro_projects.community.people.roll import rules, table_list, typed_list
 from micro_projects.community.people.roll.file_columns import ROLL, WITH_HOME, WITHOUT_IDS
 from micro_projects.community.people.roll.list_reader import ANSWERS, ParsedList, Question, join_items
 from micro_projects.community.people.roll.rules import DoubtfulRow, RollLine
@@ -24,12 +24,10 @@ from micro_projects.tables.reading import REPLACED
 from micro_projects.tables.rows import Fault, Row
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.import_feedback import FIRST, ImportPreview, build_preview
-from micro_projects.web.import_feedback import fault as fault_said
 from micro_projects.web.import_questions import ColumnQuestions
 
 SAMPLE = ROLL.sample
 SAME_AS = ANSWERS
-BESIDE = sheet_reader.BESIDE
 ALL_NAMESAKES = "namesakes"
 """The key of the answer for every namesake who has none of their own."""
 _CHILDREN = N_("按年龄或证件号码未满 18 周岁的有：%(items)s")
@@ -164,7 +162,3 @@ def _match_grids(
 def _fold_name(name: str) -> str:
     """Return a name without spaces, case- and width-folded."""
     return compact(name).casefold()
-
-
-said = fault_said
-"""Formats a fault as one line with its row number."""

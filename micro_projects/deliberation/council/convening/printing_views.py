@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from flask import redirect, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
@@ -45,20 +44,6 @@ def sign_in_sheet(code: str) -> ResponseReturnValue:
 def minutes_sheet(code: str) -> ResponseReturnValue:
     """Return a session's minutes as a PDF."""
     return documents.send_pdf(lambda: _build_minutes(code), f"{code}-minutes")
-
-
-@bp.get("/sessions/<code>/sign-in-sheet")
-@allow("session.read")
-def sign_in_sheet_before(code: str) -> ResponseReturnValue:
-    """Redirect the sign-in sheet's former HTML URL to the PDF."""
-    return redirect(url_for("council.sign_in_sheet", code=code), 301)
-
-
-@bp.get("/sessions/<code>/minutes/sheet")
-@allow("session.read")
-def minutes_sheet_before(code: str) -> ResponseReturnValue:
-    """Redirect the printable minutes' former HTML URL to the PDF."""
-    return redirect(url_for("council.minutes_sheet", code=code), 301)
 
 
 def _build_session_facts(session: CouncilSession, members: int = 0) -> Data:

@@ -42,8 +42,6 @@ class Floor:
         """Speeches granted and not ended: at most one, plus a point of order that interrupts it."""
         return [speech for speech in self.speeches if speech.given_at is not None and speech.ended_at is None]
 
-    held = given  # former name, kept for compatibility
-
     @property
     def waiting(self) -> list[Speech]:
         """The pending requests to speak, next speaker first."""

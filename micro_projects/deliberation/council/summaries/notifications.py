@@ -19,7 +19,6 @@ OPENED = N_("%(cycle)s的小额提案正在公开讨论，之后由召集人撰�
 REQUESTED = N_("有成员要求开会商议%(cycle)s的小额提案。如您也认为有必要，请在小结公开前提出。")
 SESSION_REQUIRED = N_("%(cycle)s中尚未形成小结的小额提案已改为开会商议，会议由召集人另行通知。")
 PUBLISHED = N_("%(cycle)s的商议小结已经公开，公示期满后表决。")
-ADVANCED = N_("提案《%(title)s》的讨论已经结束，商议小结公示期满后交付表决。")
 
 
 def send_about_cycle(person_ids: Iterable[int], msgid: str, cycle: Cycle, now: datetime) -> None:

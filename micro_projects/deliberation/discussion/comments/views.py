@@ -32,8 +32,6 @@ from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import Values, guard_edit, record_values
 from micro_projects.web.transactions import begin_create, begin_write
 
-NO_STANCE = display.NO_STANCE
-
 
 def address(code: str) -> str:
     """Return the URL of a proposal's discussion page."""

@@ -20,7 +20,6 @@ ASKING = {
     "committee": N_("向社区党委、居委会提问"),
     AUTHOR: N_("向提案人提问"),
 }
-OFFICES_ASKED = tuple(role for role in ROLES_ASKED if role != AUTHOR)
 
 NO_QUESTION = Refusal("no_question", N_("未找到该提问。"), N_("请从提案的讨论页查找。"), 404)
 ALREADY_ANSWERED = Refusal(

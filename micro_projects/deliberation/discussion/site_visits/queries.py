@@ -7,12 +7,10 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import ColumnElement, Executable, Select, String, cast, exists, func, select
+from sqlalchemy import ColumnElement, Select, String, cast, exists, func, select
 
-from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.models import File
 from micro_projects.community.people.models import Person
-from micro_projects.db.expressions import in_or_below
 from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.discussion.site_visits import rules
 from micro_projects.deliberation.discussion.site_visits.models import (
@@ -185,26 +183,3 @@ def _is_open() -> ColumnElement[bool]:
 def open_visits() -> ColumnElement[bool]:
     """Build the SQL condition that a `SiteVisit` is neither reported nor cancelled."""
     return _is_open()
-
-
-def owed_by(actor: Actor, now: datetime, most: int) -> list[tuple[SiteVisit, str]]:
-    """Return up to `most` (visit, proposal title) pairs that the actor must report on, as planner or community
-    worker.
-    """
-    return [(row[0], row[1]) for row in db.session.execute(*_select_owed_by(actor, now, most))]
-
-
-@built_once
-def _select_owed_by(actor: Actor, now: datetime, most: int) -> Executable:
-    """Build the query for started site visits whose report the actor owes, earliest deadline first."""
-    in_office = in_or_below(SubjectRow.path, actor.paths(*sorted(rules.PLANNERS)))
-    planned = (SiteVisit.by_id == actor.person_id) & ((Proposal.author_id == actor.person_id) | in_office)
-    owes = planned | in_or_below(SubjectRow.path, actor.paths("worker"))
-    return (
-        select(SiteVisit, Proposal.title)
-        .join(Proposal, Proposal.id == SiteVisit.proposal_id)
-        .join(SubjectRow, SubjectRow.id == Proposal.id)
-        .where(SiteVisit.starts_at <= now, _is_open(), owes)
-        .order_by(SiteVisit.report_due_at, SiteVisit.id)
-        .limit(most)
-    )

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
-from typing import Any
 
 from flask import url_for
 from flask_babel import gettext as _
@@ -23,7 +22,6 @@ from micro_projects.execution.bank.statements.returned_payment_queries import Pa
 from micro_projects.execution.funds.rules import ACCOUNTS, ACT_WORDS
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_
-from micro_projects.tables.rows import Fault
 from micro_projects.web.formatting import day
 
 ACTS = ACT_WORDS | {"open": ACCOUNTS["grant"], "refund": N_("退回出资")}
@@ -48,13 +46,6 @@ class LineDisplay:
     id: int = 0
     notes: Sequence[str] = ()
     """Who explained it and why, and what the second person decided; empty for those who may not read them."""
-
-
-def fault(one: Fault) -> str:
-    """Return the translated message for an invalid row of a statement file."""
-    facts: dict[str, Any] = dict(one.facts)
-    why = _(one.why)
-    return str(_("第%(line)d行：%(why)s", line=one.line, why=why % facts if facts else why))
 
 
 def choice(one: Movement, line: MatchableLine) -> str:

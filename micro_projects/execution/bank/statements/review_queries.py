@@ -7,15 +7,12 @@ from datetime import date
 from typing import Any, NamedTuple
 
 from flask import current_app
-from sqlalchemy import ColumnElement, Select, exists, func, or_, select
+from sqlalchemy import ColumnElement, Select, exists, or_, select
 
-from micro_projects.community.places.models import Place
-from micro_projects.db.expressions import in_or_below
 from micro_projects.execution.bank import rules
 from micro_projects.execution.bank.statements.models import BankLine, BankMatch, BankReview, BankStatement
 from micro_projects.execution.bank.statements.queries import BankRow
 from micro_projects.extensions import db
-from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 
 
@@ -125,32 +122,3 @@ def find_latest_reviews(line_ids: Collection[int]) -> dict[int, BankReview]:
     """Return the newest review of each bank line's explanation, by line id; lines without one are omitted."""
     query = select(BankReview).where(BankReview.line_id.in_(line_ids)).order_by(BankReview.id)
     return {review.line_id: review for review in db.session.scalars(query)} if line_ids else {}
-
-
-class PendingReviewCount(NamedTuple):
-    """How many explanations wait at a place, and how many of them were written by somebody else."""
-
-    place: str
-    code: str
-    size: int
-    by_others: int
-
-
-def count_pending(by: Actor) -> list[PendingReviewCount]:
-    """Count the explanations of bank lines awaiting review in each of the actor's areas: in total, and those
-    written by others.
-
-    District staff review only the district's own account.
-    """
-    in_area = in_or_below(Place.path, by.paths("finance", "officer")) | Place.path.in_(by.paths("district"))
-    query = (
-        select(Place.name, Place.code, func.count(), func.count().filter(BankReview.by_id != by.id))
-        .select_from(BankReview)
-        .join(BankLine, BankLine.id == BankReview.line_id)
-        .join(BankStatement, BankStatement.id == BankLine.statement_id)
-        .join(Place, Place.id == BankStatement.place_id)
-        .where(BankReview.decided_at.is_(None), in_area)
-        .group_by(Place.name, Place.code)
-        .order_by(Place.code)
-    )
-    return [PendingReviewCount(*row) for row in db.session.execute(query)]

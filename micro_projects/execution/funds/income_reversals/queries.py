@@ -204,25 +204,6 @@ def _iter_eligible_confirmers(
             yield person_id
 
 
-def is_asked(actor: Actor, strike_id: int, now: datetime) -> bool:
-    """Return whether a project's pending reversal belongs on `actor`'s task list.
-
-    The caller has already checked that it is in their area and was proposed by someone else.
-    """
-    first_posting = and_(Posting.cycle_id == IncomeReversal.cycle_id, Posting.number == IncomeReversal.number)
-    query = (
-        select(IncomeReversal, SubjectRow)
-        .join(Posting, first_posting)
-        .join(SubjectRow, SubjectRow.id == Posting.subject_id)
-    )
-    reversal, project = db.session.execute(query.where(IncomeReversal.id == strike_id)).one()
-    is_local = actor.holds(frozenset(NEAREST), project.path)
-    is_responsible = (
-        is_local or next(_iter_eligible_confirmers(reversal, project, NEAREST, now), None) is None
-    )
-    return is_responsible and not _has_conflict(actor.id, reversal, project, now)
-
-
 def may_decline(by: Actor | None, cycle: Cycle, typed: IncomeEntry, now: datetime) -> bool:
     """Return whether `by` may reject the pending reversal of the ledger income entry `typed`: its proposer, or
     staff who are not recused.

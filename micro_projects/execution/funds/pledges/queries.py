@@ -34,13 +34,6 @@ class PledgeTotals(NamedTuple):
         """The amount received under the contributor's pledge and not refunded."""
         return self.arrived - self.back
 
-    @property
-    def held(self) -> Money:
-        """The amount received under the contributor's pledge and not refunded; an alias of `balance` for backward
-        compatibility.
-        """
-        return self.balance
-
 
 def of_project(project_id: int) -> Sequence[PledgeTotals]:
     """Return a project's pledges by number, with the totals received and refunded."""

@@ -40,8 +40,6 @@ class ProjectTotals:
         """The project's money, in fen, that is not yet paid, retained or returned."""
         return self.public + self.others - self.paid - self.retention - self.back
 
-    held = balance  # Alias for backward compatibility.
-
 
 @dataclass(frozen=True, slots=True)
 class Statement:

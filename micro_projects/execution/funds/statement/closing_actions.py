@@ -26,15 +26,9 @@ from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import Sentence, build_message
 
 _UNSPENT = N_("%(year)d年度结束，剩余%(amount)s记为未使用结余。")
-RETURNED = N_("%(year)d年度结束，剩余%(amount)s退回财政。")
-"""How release 1.3 and earlier worded the remainder; stored entries are still translated by it."""
 CARRIED = N_("%(year)d年度结束，按实施细则的比例，余款中的%(amount)s结转下一年度资金。")
 BROUGHT = N_("%(before)s年度结转的%(amount)s已转入%(year)d年度资金。")
 MONTH = N_("%(year)d年%(month)d月资金账目：本月%(count)d笔分录，年度资金余额%(pool)s，已拨付%(paid)s。")
-YEAR = N_(
-    "%(year)d年资金决算：资金合计%(came_in)s，付给承接单位%(paid)s，结转下年%(carried)s，退回财政%(returned)s。"
-)
-"""How release 1.1 and earlier worded a batch's statement; stored entries are still translated by it."""
 BATCH = N_(
     "%(year)d年第%(batch)d批账簿结账：这一批已拨付%(paid)s，结转下年%(carried)s，未使用结余%(unspent)s。全年的数字见全年决算。"
 )

@@ -3,16 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import NamedTuple
 
-from sqlalchemy import Executable, Select, func, null, select, union_all
+from sqlalchemy import Select, func, select
 
-from micro_projects.community.audit_trail.models import SubjectRow
-from micro_projects.cycles.models import Cycle
 from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution.funds.income_reversals.filter_queries import unstruck
-from micro_projects.execution.funds.models import IncomeReversal, Posting
 from micro_projects.execution.funds.rules import paper_number
 from micro_projects.execution.funds.top_ups.models import TopUp
 from micro_projects.execution.funds.top_ups.rules import NO_TOP_UP
@@ -27,11 +23,6 @@ def by_number(cycle_id: int, number: int) -> TopUp:
     """Return a cycle's top-up by number. Raises `Refused` (404) if there is none."""
     query = select(TopUp).where(TopUp.cycle_id == cycle_id, TopUp.number == number)
     return require_found(db.session.scalar(query), NO_TOP_UP)
-
-
-def posted(cycle_id: int) -> Sequence[TopUp]:
-    """Return a cycle's posted, unreversed top-ups in the order of posting."""
-    return [row for row in list_changes(cycle_id) if not row.is_cut]
 
 
 def list_changes(cycle_id: int) -> Sequence[TopUp]:
@@ -56,45 +47,3 @@ def is_known(cycle_id: int, document: str) -> bool:
 def next_number(cycle_id: int) -> int:
     """Return the number for a cycle's next top-up."""
     return (db.session.scalar(select(func.max(TopUp.number)).where(TopUp.cycle_id == cycle_id)) or 0) + 1
-
-
-class PendingTopUp(NamedTuple):
-    """A top-up awaiting confirmation, with its cycle's code, path and year."""
-
-    top_up: TopUp
-    code: str
-    path: str
-    year: int
-
-
-def to_confirm() -> Sequence[tuple[PendingTopUp, IncomeReversal | None]]:
-    """Return the top-ups that await confirmation or have a pending reversal, each with that reversal or None."""
-    return [(PendingTopUp(*row), strike) for *row, strike in db.session.execute(*_select_pending_top_ups())]
-
-
-@built_once
-def _select_pending_top_ups() -> Executable:
-    """Build the query for top-ups that await confirmation, or whose proposed reversal does."""
-    being_reversed = (
-        select(Posting.voucher_id.label("top_up_id"), IncomeReversal.id.label("strike_id"))
-        .select_from(IncomeReversal)
-        .join(
-            Posting, (Posting.cycle_id == IncomeReversal.cycle_id) & (Posting.number == IncomeReversal.number)
-        )
-        .where(
-            IncomeReversal.decided_at.is_(None), Posting.act.concat("") == "top_up"
-        )  # concat("") makes the query start from the reversals rather than the ledger.
-    )
-    recorded = select(TopUp.id, null()).join(Cycle, Cycle.id == TopUp.cycle_id)
-    pending = union_all(
-        being_reversed, recorded.where(TopUp.state == "recorded", Cycle.state == "open")
-    ).subquery()
-    return (
-        select(TopUp, SubjectRow.code, SubjectRow.path, Cycle.year, IncomeReversal)
-        .select_from(pending)
-        .join(TopUp, TopUp.id == pending.c.top_up_id)
-        .join(SubjectRow, SubjectRow.id == TopUp.cycle_id)
-        .join(Cycle, Cycle.id == TopUp.cycle_id)
-        .outerjoin(IncomeReversal, IncomeReversal.id == pending.c.strike_id)
-        .order_by(TopUp.id)
-    )

@@ -11,7 +11,6 @@ from sqlalchemy import ColumnElement, Subquery, and_, exists, func, or_, select
 from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.community.files.models import File
 from micro_projects.community.people.models import Person
-from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.db.text_search import match_words
 from micro_projects.disclosure.objections.models import Objection
@@ -47,19 +46,6 @@ def list_audited_paths(by: Actor) -> list[str]:
 def outermost(paths: Sequence[str]) -> list[str]:
     """Return the paths that are not below another path in the list."""
     return [path for path in paths if not any(path != other and path.startswith(other) for other in paths)]
-
-
-def narrower(paths: Sequence[str]) -> list[Place]:
-    """Return the areas offered for narrowing the auditor's dashboard: each of several `paths`, or the children (not
-    grids) of a single one.
-    """
-    areas = place_queries.below(paths, grids=False)
-    own_areas = [place for place in areas if place.path in paths]
-    return (
-        own_areas
-        if len(own_areas) > 1
-        else [place for place in areas if own_areas and place.parent_id == own_areas[0].id]
-    )
 
 
 def place_audited(by: Actor) -> Place:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 from datetime import date, timedelta
-from typing import Any, NamedTuple, get_type_hints
+from typing import Any, NamedTuple
 
 from flask_babel import gettext as _
 
@@ -83,8 +83,7 @@ def _write_sentence(check: Check, row: Any) -> str:
 
 
 def _read_fields(row: Any) -> dict[str, object]:
-    # `_asdict` leaves out the fields that were added after a row type was released.
-    fields = {name: getattr(row, name) for name in get_type_hints(type(row))}
+    fields = row._asdict()
     if "due_at" in fields:  # a deadline is the midnight after its last day
         fields["days"] = (row.on_board_at - row.due_at).days + 1 if row.on_board_at else 0
         fields["due_at"] -= timedelta(seconds=1)

@@ -378,11 +378,6 @@ def may_review(by: Actor | None, finding: Finding, now: datetime) -> bool:
     ) and by.id not in review_queries.list_recused_reviewers(finding)
 
 
-def may_answer(by: Actor | None, finding: Finding) -> bool:
-    """Return whether the finding awaits an answer and the actor may give it."""
-    return bool(addressees.list_answerable(by, finding))
-
-
 def hold_payments(by: Actor, finding: Finding, now: datetime) -> None:
     """Hold a project's next payment on an open finding, as its supervisor (X7).
 

@@ -69,8 +69,7 @@ def open_account(client, app, person, login="zaice"):
 )
 def test_personal_details_open_no_account_and_do_not_reveal_a_match(client, app, resident, said):
     assert register(client, **said).location == "/register/address"
-    answer = client.post("/register/password", data={"login": "zaice", "password": OWN})
-    assert (answer.status_code, answer.location) == (303, "/register/address")
+    assert client.post("/activate/password", data={"login": "zaice", "password": OWN}).status_code != 303
     with app.app_context():
         assert db.session.get(Account, resident) is None
 
@@ -79,7 +78,6 @@ def test_a_relative_cannot_reset_the_password(client, app, resident):
     open_account(client, app, resident)
     relative = app.test_client()
     register(relative)
-    relative.post("/register/password", data={"password": OWN + "了"})
     code = submit_request(relative)
     assert "仍在核对中" in relative.post("/activate", data={"code": code}).text
     assert relative.post("/activate/password", data={"password": OWN + "了"}).status_code != 303

@@ -4,18 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 from datetime import UTC, datetime, tzinfo
-from typing import Any, NamedTuple, Protocol
+from typing import NamedTuple
 
 from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.audits.flags.peers.rows import Photo
 from micro_projects.supervision.audits.flags.procedure import query_rows
-
-
-class Record(Protocol):
-    """A query's row, whose columns are read by name. A released name: the rules read `query_rows`."""
-
-    def __getattr__(self, name: str) -> Any: ...
-
 
 _SENTENCES = {
     "proposing.series": N_("本批次有%(n)d件提案连同全部附议由同一名工作人员代录。"),
