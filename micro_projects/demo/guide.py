@@ -23,7 +23,7 @@ from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.requests import applicant_phone
 from micro_projects.community.people.sign_in.resident_rules import NO_PASSWORD
-from micro_projects.community.people.sign_in.resident_views import sign_out_everybody
+from micro_projects.community.people.sign_in.sessions import sign_out
 from micro_projects.community.people.sign_in.two_step_views import complete_sign_in
 from micro_projects.community.places import queries as place_queries
 from micro_projects.demo import casting, english, journey, moving, phases, positions
@@ -325,7 +325,7 @@ def confirm_applicant() -> ResponseReturnValue:
         if (held := applicant_phone.find_held()) and held.waits:
             joining.confirm_application(held.application, at)
     if session.get(_STORY) == "joining":
-        return sign_out_everybody(url_for("people.show_application"))
+        return sign_out(url_for("people.show_application"))
     return redirect(url_for("people.show_application"), 303)
 
 

@@ -8,6 +8,7 @@ from flask import Response, render_template, url_for
 from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people.data_retention import actions
+from micro_projects.community.people.sign_in import sessions
 from micro_projects.kernel.refusal import N_, Refused
 from micro_projects.portal import personal_data
 from micro_projects.portal.blueprint import bp
@@ -16,7 +17,6 @@ from micro_projects.web.context import get_actor, now
 from micro_projects.web.downloads import save_as
 from micro_projects.web.errors import translate_refusal
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.logout_marker import sign_out_and_redirect
 from micro_projects.web.preview import ask_first
 
 
@@ -71,4 +71,4 @@ def close_account() -> ResponseReturnValue:
 
 def _sign_out() -> ResponseReturnValue:
     """Sign the user out and redirect to the home page."""
-    return sign_out_and_redirect(url_for("front.home"))
+    return sessions.sign_out(url_for("front.home"))

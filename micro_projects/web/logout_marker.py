@@ -9,40 +9,29 @@ from __future__ import annotations
 import re
 from datetime import timedelta
 
-from flask import current_app, redirect, request, session
-from flask_login import current_user, logout_user
+from flask import after_this_request, current_app, redirect, request, session
 from werkzeug.wrappers import Response
 
-from micro_projects.web.context import get_actor_or_none
-from micro_projects.web.remembered_phone import forget_user
-
 _COOKIE = "left"
-
-
-def sign_out_and_redirect(address: str) -> Response:
-    """Sign out, clear the session, increment the sign-out counter and redirect to `address`.
-
-    The phone forgets its people only if the user was one of them.
-    """
-    if get_actor_or_none() and current_user.until:
-        forget_user()
-    logout_user()
-    return clear_session_and_redirect(address)
 
 
 def clear_session_and_redirect(address: str) -> Response:
     """Leave nothing of this session, such as a receipt or an open form, to the browser's next user."""
     session.clear()
-    response = redirect(address, 303)
-    response.set_cookie(
-        _COOKIE,
-        str(_read_sign_out_count() + 1),
-        max_age=timedelta(days=365),
-        httponly=True,
-        secure=bool(current_app.config["SESSION_COOKIE_SECURE"]),
-        samesite="Lax",
-    )
-    return response
+
+    @after_this_request
+    def count(response: Response) -> Response:
+        response.set_cookie(
+            _COOKIE,
+            str(_read_sign_out_count() + 1),
+            max_age=timedelta(days=365),
+            httponly=True,
+            secure=bool(current_app.config["SESSION_COOKIE_SECURE"]),
+            samesite="Lax",
+        )
+        return response
+
+    return redirect(address, 303)
 
 
 def get_sign_out_prefix() -> str:

@@ -53,21 +53,6 @@ def read_tokens() -> PhoneCookie | None:
     return PhoneCookie(tuple(tokens), datetime.fromtimestamp(renewed_at, UTC))
 
 
-def remember_user(user_id: str) -> None:
-    """Store a Flask-Login id in this browser as 1.4.0 did. The next request exchanges it for a token."""
-    _store_value(_build_signer().dumps(user_id))
-
-
-def read_remembered_user() -> str:
-    """Return the Flask-Login id that 1.4.0 stored in this browser, or "". The id itself says when it expires."""
-    if not (value := _read_value()):
-        return ""
-    try:
-        return str(_build_signer().loads(value))
-    except BadSignature:
-        return ""
-
-
 def forget_user() -> None:
     """Make this browser remember nobody."""
     if _read_value():
@@ -111,8 +96,3 @@ def _build_token_signer() -> URLSafeSerializer:
     Its key comes from the personal-data key, which a restored site keeps. That key opens nothing without a token.
     """
     return URLSafeSerializer(current_app.extensions["vault"].index("cookie", _COOKIE), salt="phone-tokens")
-
-
-def _build_signer() -> URLSafeSerializer:
-    """Return the serializer that signed the id in 1.4.0."""
-    return URLSafeSerializer(str(current_app.secret_key), salt="remembered-phone")

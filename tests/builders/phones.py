@@ -30,6 +30,15 @@ def open_with_cookie(app: Flask, value: str, name: str = "remembered") -> FlaskC
     return phone
 
 
+def copy_browser(browser: FlaskClient) -> FlaskClient:
+    """Return a new browser with copies of the cookies that can sign somebody in."""
+    copy = browser.application.test_client()
+    for name in ("login", "remembered"):
+        if value := read_cookie(browser, name):
+            copy.set_cookie(name, value, domain=_get_host(browser))
+    return copy
+
+
 def close_browser(phone: FlaskClient) -> None:
     """Drop the session cookie, as closing the browser does."""
     phone.delete_cookie("login", domain=_get_host(phone))

@@ -31,6 +31,7 @@ from micro_projects.community.inbox.models import Notification
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people.encrypted_field_queries import vault
 from micro_projects.community.people.sign_in import sessions
+from micro_projects.community.people.sign_in.tokens import issue_token
 from micro_projects.community.people.vault import Vault
 from micro_projects.community.places import queries as place_queries
 from micro_projects.db import sqlite
@@ -197,18 +198,19 @@ def test_restore_command_succeeds_and_prints_new_log_code(
 
 
 def test_post_backup_session_is_invalid_when_person_id_is_reused(copy, founded, emptied):
-    def newcomer(name: str, login: str) -> tuple[int, int]:
+    def newcomer(name: str, login: str) -> tuple[int, str]:
         with begin_write() as now:
             by, place = founded.actor("admin", now), place_queries.place("FT-LH")
             account = people_actions.open_account(by, place, name, login, "hash", now, in_full=True)
-        return account.person_id, account.epoch
+            token = issue_token(account.person_id, account.epoch)
+        return account.person_id, f"{account.person_id}:{account.epoch}:::{token}"
 
-    number, epoch = newcomer("张三", "first")
-    assert sessions.load(f"{number}:{epoch}") is not None
+    number, session_id = newcomer("张三", "first")
+    assert sessions.load(session_id) is not None
     with emptied() as app:
         backup.restore(app, copy)
         assert newcomer("李四", "second")[0] == number
-        assert sessions.load(f"{number}:{epoch}") is None
+        assert sessions.load(session_id) is None
 
 
 def test_restore_notifies_finance_to_check_bank_payments(inside, settings, founded, clock, emptied, tmp_path):

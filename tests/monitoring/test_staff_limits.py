@@ -53,7 +53,7 @@ def test_staff_session_from_before_the_setting_ends(app, client, settings):
     assert client.get("/account").status_code == 302
 
 
-@pytest.mark.parametrize("login", ["resident01", "moderator"])
+@pytest.mark.parametrize("login", ["resident01", "contractor1"])
 def test_residents_and_volunteers_have_no_limits(client, clock, login):
     sign_in(client, login)
     clock.forward(timedelta(hours=5))
@@ -61,7 +61,10 @@ def test_residents_and_volunteers_have_no_limits(client, clock, login):
     assert (page.status_code, "办公网络" in page.text) == (200, False)
 
 
-@pytest.mark.parametrize(("login", "path"), [("admin", "/people"), ("auditor", "/audit/journal")])
+@pytest.mark.parametrize(
+    ("login", "path"),
+    [("admin", "/people"), ("auditor", "/audit/journal"), ("moderator", "/c/FT-LH/conversations/new")],
+)
 def test_staff_roles_apply_only_on_allowed_networks(client, login, path):
     sign_in(client, login)
     for address in ("10.9.0.1", "2001:db9::1", "unknown"):

@@ -6,7 +6,7 @@ from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people.appointments.warnings import warn_of_last_confirmer
 from micro_projects.community.people.leave.tasks import list_tasks
 from micro_projects.community.people.requests.join_actions import forget_phones
-from micro_projects.community.people.sign_in.phones import delete_sign_ins
+from micro_projects.community.people.sign_in.tokens import delete_sign_ins
 from micro_projects.web import hookspecs as web_hookspecs
 
 BINDINGS = (

@@ -12,6 +12,7 @@ from sqlalchemy import (
     Date,
     Executable,
     Integer,
+    LargeBinary,
     Select,
     and_,
     func,
@@ -40,6 +41,8 @@ from micro_projects.community.people.models import (
     SignInAttempt,
 )
 from micro_projects.community.people.rules import NO_ENTRY, NO_HOLDING, NO_PERSON, typed_login
+from micro_projects.community.people.sign_in.token_models import SignInToken
+from micro_projects.community.people.sign_in.tokens import IS_LIVE, hash_token
 from micro_projects.community.people.term_queries import RoleTerm as RoleTerm
 from micro_projects.community.people.term_queries import open_holding as open_holding
 from micro_projects.community.people.term_queries import terms_in as terms_in
@@ -62,12 +65,14 @@ def actor(person_id: int, now: datetime) -> Actor | None:
     return _build_actor(person_id, db.session.execute(*_prepare_actor_query(person_id, now)).all())
 
 
-def signed_in(person_id: int, epoch: int, now: datetime, *, alone: bool = False) -> Actor | None:
-    """Load the `Actor` for a session, or return None if the account is closed or `epoch` is outdated.
+def signed_in(
+    person_id: int, epoch: int, now: datetime, *, token: str | None = None, alone: bool = False
+) -> Actor | None:
+    """Load the `Actor` for a sign-in; None if the account is closed, `epoch` is outdated or `token` was ended.
 
     With `alone`, the query runs outside a transaction, for requests that only write afterwards.
     """
-    statement = _prepare_actor_query(person_id, now)
+    statement = _prepare_actor_query(person_id, now, token)
     rows = read_alone(*statement) if alone else db.session.connection().execute(*statement).all()
     return _build_actor(person_id, rows) if any(row[0] == "-" and row[3] == epoch for row in rows) else None
 
@@ -90,19 +95,24 @@ def _build_actor(person_id: int, rows: Sequence[Any]) -> Actor | None:
     )
 
 
-def _prepare_actor_query(person_id: int, now: datetime) -> tuple[Executable, dict[str, Any]]:
+def _prepare_actor_query(
+    person_id: int, now: datetime, token: str | None = None
+) -> tuple[Executable, dict[str, Any]]:
     """Return the cached statement and parameters that load an actor."""
-    today = now.astimezone(ZONE).date()
-    return _compile_actor_query(db.engine.dialect.name), {"person_id": person_id, "today": today}
+    values: dict[str, Any] = {"person_id": person_id, "today": now.astimezone(ZONE).date()}
+    if token is not None:
+        values["token_hash"] = hash_token(token)
+    return _compile_actor_query(db.engine.dialect.name, token is not None), values
 
 
 @cache
-def _compile_actor_query(dialect: str) -> Executable:
+def _compile_actor_query(dialect: str, by_token: bool) -> Executable:
     """Return the query that loads a person with their roles and roll entry, precompiled for the database dialect."""
-    return as_text(_select_actor, db.engine.dialect, person_id=Integer(), today=Date())
+    token = {"token_hash": LargeBinary()} if by_token else {}
+    return as_text(_select_actor, db.engine.dialect, person_id=Integer(), today=Date(), **token)
 
 
-def _select_actor(person_id: int, today: date) -> CompoundSelect[Any]:
+def _select_actor(person_id: int, today: date, token_hash: bytes | None = None) -> CompoundSelect[Any]:
     """Select a person, their roles and their roll entry as one UNION; the first column marks the row type."""
     roles = (
         select(
@@ -120,6 +130,8 @@ def _select_actor(person_id: int, today: date) -> CompoundSelect[Any]:
         .where(RollEntry.person_id == person_id, RollEntry.removed_at.is_(None))
     )
     epoch = select(Account.epoch).where(Account.person_id == person_id, Account.closed_at.is_(None))
+    if token_hash is not None:
+        epoch = epoch.join(SignInToken, IS_LIVE).where(SignInToken.token_hash == token_hash)
     person = select(literal("-"), Person.id, Person.public_name, epoch.scalar_subquery()).where(
         Person.id == person_id
     )

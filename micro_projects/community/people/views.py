@@ -17,7 +17,6 @@ from micro_projects.community.people.sign_in.resident_views import (
     ask_for_password,
     get_phone_limit,
     lacks_password,
-    sign_out_everybody,
 )
 from micro_projects.community.places import queries as place_queries
 from micro_projects.extensions import db
@@ -110,7 +109,7 @@ def sign_out() -> ResponseReturnValue:
     """
     next_page = same_site(request.form.get("next"), url_for("front.home"))
     question = None if request.form.get("anyway") else ask_for_password(next_page)
-    return question or sign_out_everybody(next_page)
+    return question or sessions.sign_out(next_page)
 
 
 @bp.route("/account", methods=["GET", "POST"])
@@ -136,7 +135,7 @@ def account() -> ResponseReturnValue:
             new_hash = actions.hash_password(form.new.data)
             with begin_write() as at:
                 actions.change_password(get_actor(), own_account, new_hash, at)
-            sessions.renew_session(own_account.epoch)
+            sessions.renew_session(own_account.epoch, current_user.two_steps)
             return redirect(url_for("people.account", changed=1), 303)
     holdings = queries.holdings(get_actor().id, now())
     page = render_template(

@@ -8,6 +8,7 @@ from typing import Any
 from flask import redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 
+from micro_projects.community.people.sign_in import sessions
 from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.service_requests import (
@@ -27,7 +28,6 @@ from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.logout_marker import sign_out_and_redirect
 from micro_projects.web.optimistic_lock import require_unchanged
 from micro_projects.web.transactions import begin_write
 
@@ -61,7 +61,7 @@ def follow_post() -> ResponseReturnValue:
 def leave() -> ResponseReturnValue:
     """Forget the tracking code on a shared device; for an anonymous visitor, clear the whole session."""
     if get_actor_or_none() is None:
-        return sign_out_and_redirect(url_for("neighbourhood.follow"))
+        return sessions.sign_out(url_for("neighbourhood.follow"))
     guest_reporters.forget_reporter()
     return redirect(url_for("neighbourhood.follow"), 303)
 

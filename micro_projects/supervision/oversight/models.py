@@ -5,7 +5,7 @@ Re-exports the subpackages' models.
 
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
+from sqlalchemy import CheckConstraint, ForeignKey, Index, Integer, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from micro_projects.community.audit_trail.models import HasState
@@ -30,7 +30,8 @@ class Supervision(Base):
 
     __tablename__ = "supervision"
 
-    project_id: Mapped[int] = mapped_column(ForeignKey("project.id"), primary_key=True)
+    # Typed here, because the tables that refer to it may be imported before `project` is.
+    project_id: Mapped[int] = mapped_column(Integer, ForeignKey("project.id"), primary_key=True)
     opened_at: Mapped[datetime]
     consent_until: Mapped[datetime]
     lot_due_at: Mapped[datetime | None] = mapped_column(index=True)

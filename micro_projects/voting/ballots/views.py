@@ -66,11 +66,11 @@ def review(code: str) -> ResponseReturnValue:
     return ballot_pages.handle_ballot_step(round_, BallotForm(), _build_channel_context(round_))
 
 
-def _cast_ballot(code: str, submission: SubmittedBallot, by: Actor, epoch: int | None = None) -> Response:
+def _cast_ballot(code: str, submission: SubmittedBallot, by: Actor, token: str = "") -> Response:
     """Cast the signed-in voter's ballot and respond with its receipt, by redirect for a browser."""
     word = submission.own_word()
     receipt, at = write_in_group(
-        actions.BallotSubmission(by, code, submission.ballot, word, submission.page.sheet, epoch),
+        actions.BallotSubmission(by, code, submission.ballot, word, submission.page.sheet, token),
         actions.cast_all,
     )
     if by_browser():
@@ -89,9 +89,9 @@ def _try_fast_cast(code: str) -> Response | None:
     identity = sessions.read_unverified_user_id()
     if identity is None or submission.change:
         return None
-    person_id, epoch = identity
+    person_id, token = identity
     try:
-        return _cast_ballot(code, submission, Actor(person_id, "", (), ()), epoch)
+        return _cast_ballot(code, submission, Actor(person_id, "", (), ()), token)
     except Refused:
         return None
 

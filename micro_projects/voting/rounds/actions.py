@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import delete
 
 from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.people.sign_in.tokens import find_live
 from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -27,7 +28,7 @@ from micro_projects.voting.rounds import (
     receipts,
     rules,
 )
-from micro_projects.voting.rounds.casting_queries import with_epochs
+from micro_projects.voting.rounds.casting_queries import get_voter_statuses
 from micro_projects.voting.rounds.households import IN_HOUSEHOLDS
 from micro_projects.voting.rounds.models import Round, SealedBallot
 from micro_projects.voting.rounds.outage_extension import after_outages
@@ -77,8 +78,8 @@ class BallotSubmission(NamedTuple):
     read: Callable[[str], Ballot]
     word: str
     sheet: str
-    epoch: int | None = None
-    """The session epoch, if the sign-in has yet to be verified."""
+    token: str = ""
+    """The sign-in's token, if it has yet to be verified."""
 
 
 def cast_all(sent: Sequence[BallotSubmission], now: datetime) -> list[receipts.Receipt | Refused | None]:
@@ -87,10 +88,13 @@ def cast_all(sent: Sequence[BallotSubmission], now: datetime) -> list[receipts.R
     """
     rounds = {code: queries.casting_of(code) for code in {submission.code for submission in sent}}
     voters = {
-        code: with_epochs(round_.id, {submission.by.id for submission in sent if submission.code == code})
+        code: get_voter_statuses(
+            round_.id, {submission.by.id for submission in sent if submission.code == code}
+        )
         for code, round_ in rounds.items()
         if round_
     }
+    live_tokens = find_live([submission.token for submission in sent if submission.token])
     results: list[receipts.Receipt | Refused | None] = []
     sealed: list[casting.Sealed] = []
     audit_entries: list[tuple[Actor, str, Subject]] = []
@@ -98,8 +102,8 @@ def cast_all(sent: Sequence[BallotSubmission], now: datetime) -> list[receipts.R
         try:
             round_ = require_found(rounds[submission.code], rules.NO_ROUND)
             permit(submission.by, "ballot.cast", round_.place_id, round_.path)
-            voter_status, epoch = voters[submission.code].get(submission.by.id, (NOBODY, None))
-            require(submission.epoch in (None, epoch), NOT_ALLOWED)
+            voter_status = voters[submission.code].get(submission.by.id, NOBODY)
+            require(not submission.token or submission.token in live_tokens, NOT_ALLOWED)
             ballot = submission.read(round_.form)
             sealed.append(
                 casting.seal(

@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import Executable, bindparam, select
 
 from micro_projects.community.audit_trail.models import SubjectRow
-from micro_projects.community.people.models import Account, RollEntry
+from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.money import Money
@@ -120,19 +120,9 @@ def get_voter_status(round_id: int, person_id: int | None) -> VoterStatus:
 
 def get_voter_statuses(round_id: int, person_ids: Iterable[int]) -> dict[int, VoterStatus]:
     """Return the voting status of several people by person id, omitting those not on the round's roll."""
-    return {person_id: status for person_id, (status, _epoch) in with_epochs(round_id, person_ids).items()}
-
-
-def with_epochs(round_id: int, person_ids: Iterable[int]) -> dict[int, tuple[VoterStatus, int | None]]:
-    """Map each person on the round's roll to (voting status, session epoch); the epoch is None without an open
-    account.
-    """
     params = {"round_id": round_id, "person_ids": list(person_ids)}
     rows = db.session.connection().execute(_STATUS_BY_PEOPLE, params)
-    return {
-        person_id: (VoterStatus(True, channel, entry_id), epoch)
-        for entry_id, channel, person_id, epoch in rows
-    }
+    return {person_id: VoterStatus(True, channel, entry_id) for entry_id, channel, person_id in rows}
 
 
 def voter_of(round_id: int, person_id: int) -> int | None:
@@ -156,7 +146,6 @@ _STATUS_WITH_ROLL = _VOTER_STATUS.join(
     RollEntry, row_of(bindparam("round_id"), RollEntry.id) == RoundVoter.entry_id
 )
 _STATUS_BY_PERSON = _STATUS_WITH_ROLL.where(RollEntry.person_id == bindparam("person_id"))
-_EPOCH = select(Account.epoch).where(Account.person_id == RollEntry.person_id, Account.closed_at.is_(None))
-_STATUS_BY_PEOPLE = _STATUS_WITH_ROLL.add_columns(
-    RollEntry.person_id, _EPOCH.correlate(RollEntry).scalar_subquery()
-).where(RollEntry.person_id.in_(bindparam("person_ids", expanding=True)))
+_STATUS_BY_PEOPLE = _STATUS_WITH_ROLL.add_columns(RollEntry.person_id).where(
+    RollEntry.person_id.in_(bindparam("person_ids", expanding=True))
+)

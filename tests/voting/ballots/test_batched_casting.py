@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 from sqlalchemy import event
 
+from builders.phones import copy_browser
 from micro_projects.community.people import queries as people_queries
 from micro_projects.extensions import db
 from micro_projects.voting.counting import Ballot
@@ -128,6 +129,11 @@ def test_ballot_from_revoked_session_is_not_counted(voting: VotingScenario, clie
 
     assert cast("resident01", epoch=7) == "/sign-in"  # another password since
     assert cast("resident02", closed_at=voting.clock.now()) == "/sign-in"
+    sign_in("resident04")
+    copy = copy_browser(client)
+    client.post("/sign-out")
+    answer = copy.post(f"/rounds/{voting.round.code}/ballot", data={"choices": voting.codes[0]})
+    assert answer.location.startswith("/sign-in")
     assert queries.turnout(voting.round.id) == {}
     assert cast("resident03") == f"/rounds/{voting.round.code}/ballot"
     assert queries.turnout(voting.round.id) == {"web": 1}

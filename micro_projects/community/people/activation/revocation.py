@@ -26,8 +26,8 @@ from micro_projects.community.people.activation.rules import ADDRESSES
 from micro_projects.community.people.models import Account, PersonSecret
 from micro_projects.community.people.requests.join_models import JoinApplication
 from micro_projects.community.people.requests.rules import NEW_PHONE_WAIT
-from micro_projects.community.people.sign_in.phone_models import PhoneSignIn
 from micro_projects.community.people.sign_in.resident_queries import rests_on_phone
+from micro_projects.community.people.sign_in.token_models import SignInToken
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.web.i18n.messages import build_message
@@ -127,12 +127,17 @@ def _clear_staff_set_password(person_id: int, now: datetime) -> bool:
 def _clear_password(person_id: int) -> None:
     """Make an account wait for activation. Its sign-ins end, except on its phones, which are limited from now on."""
     account = db.session.get_one(Account, person_id)
-    for phone_link in (PhoneSignIn, JoinApplication):  # an application signs its phone in on its first return
-        db.session.execute(
-            update(phone_link)
-            .filter_by(person_id=person_id, epoch=account.epoch)
-            .values(epoch=account.epoch + 1)
-        )
+    db.session.execute(
+        update(SignInToken)
+        .filter_by(person_id=person_id, epoch=account.epoch)
+        .where(SignInToken.phone.is_not(None))
+        .values(epoch=account.epoch + 1)
+    )
+    db.session.execute(  # an application signs its phone in on its first return
+        update(JoinApplication)
+        .filter_by(person_id=person_id, epoch=account.epoch)
+        .values(epoch=account.epoch + 1)
+    )
     account.password_hash = ""
     account.epoch = account.epoch + 1
 

@@ -19,6 +19,7 @@ from micro_projects.community.people.invitations import queries as invitation_qu
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.requests import queries as request_queries
 from micro_projects.community.people.requests.models import PersonRequest
+from micro_projects.community.people.sign_in import sessions
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.web.access import allow
@@ -54,7 +55,7 @@ def activate() -> ResponseReturnValue:
             if is_anothers_invitation(slip):  # the joining form asks whose it is
                 store_secret(INVITATION, form.code.data, now())
                 return redirect(url_for("people.join", next=request.args.get("next")), 303)
-            session.clear()
+            sessions.clear_session()
             session[NEXT] = request.args.get("next", "")
             # the servers' clocks may differ
             session[TICKET] = [slip.id, max(now(), slip.issued_at).isoformat()]

@@ -18,7 +18,7 @@ from micro_projects.community.people.requests.actions import VISITOR
 from micro_projects.community.people.requests.join_models import JoinApplication
 from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.people.requests.queries import decrypt_form_data
-from micro_projects.community.people.sign_in import phones, resident_views
+from micro_projects.community.people.sign_in import phones, resident_views, sessions
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.web import remembered_phone
@@ -160,4 +160,4 @@ def join_for_another() -> ResponseReturnValue:
     """Sign out, so that somebody of another flat can join, or use their confirmed application, on this phone."""
     token = request.form.get("applicant")
     next_page = url_for("people.show_application", applicant=token) if token else url_for("people.join")
-    return resident_views.ask_for_password(next_page) or resident_views.sign_out_everybody(next_page)
+    return resident_views.ask_for_password(next_page) or sessions.sign_out(next_page)

@@ -20,7 +20,7 @@ from micro_projects.community.people.requests import queries as request_queries
 from micro_projects.community.people.requests import rules
 from micro_projects.community.people.requests.forms import AddressForm, IdentityForm
 from micro_projects.community.people.rules import WINDOW, compute_wait_minutes
-from micro_projects.community.people.sign_in import sms_actions, sms_views
+from micro_projects.community.people.sign_in import sessions, sms_actions, sms_views
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -57,7 +57,7 @@ def register() -> ResponseReturnValue:
             extra = format_refusal_lines(refused)
             status = refused.refusal.status
         else:
-            session.clear()
+            sessions.clear_session()
             person_id = request_queries.confirmed_by_roll(identity, now())
             if person_id is not None and activation_queries.reached_by([person_id], ["sms"]):
                 return _send_code(person_id, identity)

@@ -6,18 +6,18 @@ else is on the phone, so an older copy of the cookie gains nobody and is just as
 
 from __future__ import annotations
 
-import hashlib
 import secrets
 from dataclasses import dataclass
 from datetime import timedelta
 
 from flask import request
-from sqlalchemy import delete, select, update
+from sqlalchemy import select, update
 
 from micro_projects.community.people import queries
 from micro_projects.community.people.models import Account, RollEntry
-from micro_projects.community.people.sign_in.phone_models import PhoneSignIn
 from micro_projects.community.people.sign_in.resident_rules import MOST_ON_PHONE, NO_PASSWORD
+from micro_projects.community.people.sign_in.token_models import SignInToken
+from micro_projects.community.people.sign_in.tokens import end_tokens, hash_token, issue_token
 from micro_projects.extensions import db
 from micro_projects.web import remembered_phone
 from micro_projects.web.context import now
@@ -86,21 +86,21 @@ def load_phone() -> Phone:
 
 def _query_phone(tokens: tuple[str, ...]) -> Phone:
     """Load the phone of these tokens. It follows its first person: whoever is no longer of their flat is left out."""
-    tokens_by_hash = {_hash_token(token): token for token in tokens}
-    keys = select(PhoneSignIn.phone).where(PhoneSignIn.token_hash.in_(tokens_by_hash)).correlate(None)
-    is_on_roll = (RollEntry.person_id == PhoneSignIn.person_id) & RollEntry.removed_at.is_(None)
+    tokens_by_hash = {hash_token(token): token for token in tokens}
+    keys = select(SignInToken.phone).where(SignInToken.token_hash.in_(tokens_by_hash)).correlate(None)
+    is_on_roll = (RollEntry.person_id == SignInToken.person_id) & RollEntry.removed_at.is_(None)
     rows = db.session.execute(
         select(
-            *PhoneSignIn.__table__.columns,
-            ((Account.epoch != PhoneSignIn.epoch) | Account.closed_at.is_not(None)).label("is_ended"),
+            *SignInToken.__table__.columns,
+            ((Account.epoch != SignInToken.epoch) | Account.closed_at.is_not(None)).label("is_ended"),
             Account.password_hash,
             RollEntry.place_id,
             RollEntry.household,
         )
-        .join(Account, Account.person_id == PhoneSignIn.person_id)
+        .join(Account, Account.person_id == SignInToken.person_id)
         .outerjoin(RollEntry, is_on_roll)
-        .where(PhoneSignIn.phone.in_(keys))
-        .order_by(PhoneSignIn.id)
+        .where(SignInToken.phone.in_(keys))
+        .order_by(SignInToken.id)
     ).all()
     everybody = [
         Member(
@@ -128,10 +128,6 @@ def _query_phone(tokens: tuple[str, ...]) -> Phone:
 
 def _may_share(first: Member, person_id: int, flat: tuple[int, str] | None) -> bool:
     return person_id == first.person_id or (flat is not None and flat == first.flat)
-
-
-def _hash_token(token: str) -> bytes:
-    return hashlib.sha256(token.encode()).digest()
 
 
 def list_people() -> list[PhonePerson]:
@@ -171,17 +167,14 @@ def keep_only(staying: list[Member]) -> list[str]:
     """Delete everybody else's sign-ins on this phone, in the caller's transaction; return the remaining tokens."""
     phone = load_phone()
     if phone.key:
-        is_leaving = PhoneSignIn.id.not_in([member.row_id for member in staying])
-        db.session.execute(delete(PhoneSignIn).where(PhoneSignIn.phone == phone.key, is_leaving))
+        is_leaving = SignInToken.id.not_in([member.row_id for member in staying])
+        end_tokens(SignInToken.phone == phone.key, is_leaving)
     return [member.token for member in sorted(staying, key=lambda row: row != phone.last) if member.token]
 
 
-def issue_token(person_id: int, epoch: int, key: bytes = b"") -> str:
-    """Return a new token for a person on the phone `key`, by default this one, in the caller's transaction."""
-    token = secrets.token_urlsafe(32)
-    phone = key or load_phone().key or secrets.token_bytes(32)
-    db.session.add(PhoneSignIn(token_hash=_hash_token(token), phone=phone, person_id=person_id, epoch=epoch))
-    return token
+def add_member(person_id: int, epoch: int) -> str:
+    """Return a new token for a person on this phone, in the caller's transaction."""
+    return issue_token(person_id, epoch, load_phone().key or secrets.token_bytes(32))
 
 
 def make_current(member: Member) -> None:
@@ -199,14 +192,10 @@ def renew_cookie() -> None:
 
 def mark_told(letter_id: int) -> None:
     """Record that this phone has shown its people's notifications up to this one, in the caller's transaction."""
-    db.session.execute(update(PhoneSignIn).filter_by(phone=load_phone().key).values(told_up_to=letter_id))
+    db.session.execute(update(SignInToken).filter_by(phone=load_phone().key).values(told_up_to=letter_id))
 
 
-def end_tokens(person_id: int) -> None:
-    """End a person's sign-ins on every phone, but not their sessions, in the caller's transaction."""
-    db.session.execute(update(PhoneSignIn).filter_by(person_id=person_id).values(epoch=_NO_EPOCH))
-
-
-def delete_sign_ins(person_id: int) -> None:
-    """Take a person off every phone, in the caller's transaction."""
-    db.session.execute(delete(PhoneSignIn).where(PhoneSignIn.person_id == person_id))
+def retire_phones(person_id: int) -> None:
+    """End a person's sign-ins on every phone, in the caller's transaction. The rows stay, to explain why."""
+    is_theirs = (SignInToken.person_id == person_id) & SignInToken.phone.is_not(None)
+    db.session.execute(update(SignInToken).where(is_theirs).values(epoch=_NO_EPOCH))

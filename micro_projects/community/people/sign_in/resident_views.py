@@ -30,7 +30,7 @@ from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, get_actor_or_none
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.logout_marker import clear_session_and_redirect, sign_out_and_redirect
+from micro_projects.web.logout_marker import clear_session_and_redirect
 from micro_projects.web.security import same_site
 from micro_projects.web.transactions import begin_write
 
@@ -40,13 +40,6 @@ _CHECKING = frozenset({"people.change_phone", "people.two_step"})
 bp.add_app_template_global(remembered_phone.is_shared, "is_shared_browser")
 bp.add_app_template_global(sessions.explain_lost_sign_in)
 bp.add_app_template_global(phones.list_people, "list_phone_people")
-
-
-@bp.before_app_request
-def _exchange_old_cookie() -> None:
-    if request.blueprint is not None and not request.path.startswith("/api/"):
-        with suppress(Refused):  # while writes are paused, a later request does it
-            sessions.exchange_old_cookie()
 
 
 def sign_in_resident(account: Account, now: datetime, *, shown_policy: str = "") -> None:
@@ -77,7 +70,7 @@ def remember_resident(account: Account, now: datetime, *, shown_policy: str = ""
         actor = queries.signed_in(account.person_id, epoch, at)
         if not (actor and is_by_phone and phones.fits_beside(members, actor.id)):
             return False
-        tokens = [*phones.keep_only(members), phones.issue_token(actor.id, epoch)]
+        tokens = [*phones.keep_only(members), phones.add_member(actor.id, epoch)]
         actions.record_sign_in(actor, at)
         hookspecs.settle_policy(actor, shown_policy, at)
     remembered_phone.store_tokens(tokens, at)
@@ -93,15 +86,8 @@ def switch_person() -> ResponseReturnValue:
     members = {str(member.person_id): member for member in phones.load_phone().members if member.token}
     member = require_found(members.get(request.form.get("person", "")), resident_rules.NOT_ON_PHONE)
     phones.make_current(member)
+    sessions.clear_session()
     return clear_session_and_redirect(same_site(request.form.get("next"), url_for("front.home")))
-
-
-def sign_out_everybody(next_page: str) -> Response:
-    """Sign out. If the phone remembers the user, it forgets all its people, and copies of its cookie stop working."""
-    if current_user.is_authenticated and current_user.until:
-        with suppress(Refused), begin_write():  # signing out must work even while writes are paused
-            phones.keep_only([])
-    return sign_out_and_redirect(next_page)
 
 
 @bp.app_template_global()
@@ -168,8 +154,8 @@ def set_password() -> ResponseReturnValue:
     def go_on(saved: Account) -> ResponseReturnValue:
         """Sign out, or stay signed in under the new password."""
         if leaving:
-            return sign_out_and_redirect(next_page or url_for("front.home"))
-        sessions.renew_session(saved.epoch)
+            return sessions.sign_out(next_page or url_for("front.home"))
+        sessions.renew_session(saved.epoch, current_user.two_steps)
         return next_page or url_for("people.account", changed="set")
 
     return handle_form(
@@ -198,5 +184,5 @@ def end_other_sign_ins() -> ResponseReturnValue:
     """Sign the user out everywhere but here."""
     with begin_write() as at:
         account = resident_actions.end_own_sign_ins(get_actor(), current_user.epoch, at)
-    sessions.renew_session(account.epoch)
+    sessions.renew_session(account.epoch, current_user.two_steps)
     return redirect(url_for("people.account", changed="ended"), 303)

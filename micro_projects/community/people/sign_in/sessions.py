@@ -3,21 +3,28 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
 
 from flask import current_app, g, has_request_context, request, session
-from flask_login import UserMixin, current_user, login_user
+from flask_login import UserMixin, current_user, login_user, logout_user
+from sqlalchemy import update
+from werkzeug.wrappers import Response
 
 from micro_projects.community.people import hookspecs, queries
 from micro_projects.community.people.activation.queries import ties
-from micro_projects.community.people.sign_in import phone_limits, phones, staff_limits
+from micro_projects.community.people.requests.join_models import JoinApplication
+from micro_projects.community.people.sign_in import phone_limits, phones, staff_limits, tokens
 from micro_projects.community.people.sign_in.resident_queries import was_recovered_after
-from micro_projects.community.people.sign_in.two_step_rules import OFFICES, WORKING_DAY
+from micro_projects.community.people.sign_in.token_models import SignInToken
+from micro_projects.community.people.sign_in.two_step_rules import OFFICES, STAFF_ROLES, WORKING_DAY
+from micro_projects.db.transactions import write_transaction
+from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.web import remembered_phone
 from micro_projects.web.access import Limit
 from micro_projects.web.context import now
 from micro_projects.web.converters import parse_integer
+from micro_projects.web.logout_marker import clear_session_and_redirect
 from micro_projects.web.security_notes import get_security_notes
 from micro_projects.web.transactions import begin_write
 
@@ -29,21 +36,23 @@ BORROWED_FOR = timedelta(hours=1)
 _PHONE_USER = "phone_user"
 """Session key for the id of the remembered person whose forms and receipt the session holds."""
 _RECHECKED_AFTER = timedelta(hours=1)
-"""How long the session of a phone's only user lasts before the phone's token is checked again."""
+"""How long the session of a phone's only user lasts before it is checked whether others have joined them."""
+_LONG_AGO = datetime.fromtimestamp(0, UTC)
 
 
 class SignedIn(UserMixin):  # type: ignore[misc]
-    """The Flask-Login user. Its id is ``person:epoch``, so that a password change invalidates older sessions.
+    """The Flask-Login user. Its id is ``person:epoch:two_steps:until:token``, and counts while the token does.
 
-    After two-step verification, its Unix time (`two_steps`) is appended. If verification is required but missing,
-    the roles in `two_step_rules.OFFICES` are `resting` in `actor`, as are staff roles outside the allowed networks;
-    `full` always has all roles. A remembered resident's id ends with the Unix time at which the phone's token must be
-    checked again (`until`). A household's phone and a new role holder's have a `limit`.
+    Without a required two-step verification, or outside the allowed networks, staff roles are `resting` in `actor`;
+    `full` always has all roles. Only a remembered resident has `until`, the Unix time at which their phone must be
+    loaded again. A household's phone and a new role holder's have a `limit`.
     """
 
     limit: Limit | None = None
 
-    def __init__(self, actor: Actor, epoch: int, two_steps: int | None, until: int | None = None) -> None:
+    def __init__(
+        self, actor: Actor, epoch: int, two_steps: int | None, until: int | None = None, token: str = ""
+    ) -> None:
         """Wrap `actor` as the Flask-Login user, suspending roles that need two-step verification until it is done.
 
         `epoch` is the person's session version; `two_steps` is the Unix time of that verification, or None.
@@ -54,16 +63,14 @@ class SignedIn(UserMixin):  # type: ignore[misc]
         self.until = until
         self.held_back = two_steps is None and _needs_two_step(actor)
         self.outside_networks = staff_limits.is_outside_networks(actor)
-        if self.outside_networks:
-            self.actor = _suspend_roles(actor, staff_limits.STAFF_ROLES)
-        else:
-            self.actor = _suspend_roles(actor, OFFICES) if self.held_back else actor
-        self.id = f"{actor.person_id}:{epoch}:{two_steps or ''}:{until or ''}".rstrip(":")
+        is_suspended = self.held_back or self.outside_networks
+        self.actor = _suspend_roles(actor, STAFF_ROLES) if is_suspended else actor
+        self.id = f"{actor.person_id}:{epoch}:{two_steps or ''}:{until or ''}:{token}"
 
 
 def _needs_two_step(actor: Actor) -> bool:
     """Return whether the actor's roles require two-step verification on this installation."""
-    return current_app.extensions["settings"].two_step and bool(actor.roles & OFFICES)
+    return current_app.extensions["settings"].two_step and bool(actor.roles & STAFF_ROLES)
 
 
 def _suspend_roles(actor: Actor, roles: frozenset[str]) -> Actor:
@@ -76,18 +83,18 @@ def _suspend_roles(actor: Actor, roles: frozenset[str]) -> Actor:
 
 
 def load(session_id: str) -> SignedIn | None:
-    """Load the user for a Flask-Login id; None if it is malformed, invalidated or expired.
+    """Load the user for a Flask-Login id; None if it is malformed, ended or expired.
 
     A remembered resident's session is void while they hold a role; `resume_remembered` then limits the phone.
     """
-    person_id, epoch, two_steps, until = _split_id(session_id)
+    person_id, epoch, two_steps, until, token = _split_id(session_id)
     if parse_integer(person_id) is None or parse_integer(epoch) is None or _has_expired(until):
         return None
     if has_request_context() and _has_expired(str(session.get(BORROWED_UNTIL, ""))):
         return None
     at = now()
     is_post = has_request_context() and request.method == "POST"
-    actor = queries.signed_in(int(person_id), int(epoch), at, alone=is_post)
+    actor = queries.signed_in(int(person_id), int(epoch), at, token=token, alone=is_post)
     verified_at = int(two_steps or 0) or None
     if actor is None or (
         verified_at and _needs_two_step(actor) and at.timestamp() - verified_at > WORKING_DAY.total_seconds()
@@ -101,12 +108,12 @@ def load(session_id: str) -> SignedIn | None:
         return None
     staff_limits.note_activity(actor)
     get_security_notes().account = actor.person_id
-    return SignedIn(actor, int(epoch), verified_at, int(until or 0) or None)
+    return SignedIn(actor, int(epoch), verified_at, int(until or 0) or None, token)
 
 
 def _split_id(session_id: str) -> list[str]:
-    """Return the four parts of a `SignedIn` id; missing ones are empty."""
-    return [*session_id.split(":"), "", "", ""][:4]
+    """Return the five parts of a `SignedIn` id; missing ones are empty."""
+    return [*session_id.split(":"), "", "", "", ""][:5]
 
 
 def _has_expired(until: str) -> bool:
@@ -143,7 +150,7 @@ def enter_phone_session(member: phones.Member) -> SignedIn | None:
     if actor is None:
         return None
     until = int((now() + _RECHECKED_AFTER).timestamp())
-    user = SignedIn(_suspend_roles(actor, actor.roles), member.epoch, None, until)
+    user = SignedIn(_suspend_roles(actor, actor.roles), member.epoch, None, until, member.token)
     if actor.holdings or (member.awaits_activation and ties([actor.id], now())[actor.id].roles):
         user.limit = phone_limits.NEW_ROLE
     elif phones.load_phone().is_shared:
@@ -167,17 +174,15 @@ def explain_lost_sign_in() -> str:
 
     Without the phone's cookie it costs no query.
     """
-    if cookie := remembered_phone.read_tokens():
-        phone = phones.load_phone()
-        if cookie.has_expired(now()):
-            return "expired"
-        if phone.last is None or phone.current:
-            return "" if phone.current else "ended"
-        return _explain_ending(phone.last.person_id, phone.last.epoch) if phone.last.is_ended else "moved"
-    person_id, epoch, _two_steps, until = _split_id(remembered_phone.read_remembered_user())
-    if not person_id:
+    cookie = remembered_phone.read_tokens()
+    if cookie is None:
         return ""
-    return "expired" if _has_expired(until) else _explain_ending(int(person_id), int(epoch))
+    if cookie.has_expired(now()):
+        return "expired"
+    phone = phones.load_phone()
+    if phone.last is None or phone.current:
+        return "" if phone.current else "ended"
+    return _explain_ending(phone.last.person_id, phone.last.epoch) if phone.last.is_ended else "moved"
 
 
 def _explain_ending(person_id: int, epoch: int) -> str:
@@ -186,45 +191,77 @@ def _explain_ending(person_id: int, epoch: int) -> str:
     return "recovered" if was_recovered_after(person_id, epoch) else "ended"
 
 
-def exchange_old_cookie() -> None:
-    """Replace a valid cookie of 1.4.0, which was signed with `SECRET_KEY`, by a token."""
-    old_id = remembered_phone.read_remembered_user()
-    person_id, epoch, _two_steps, until = _split_id(old_id)
-    if not until or _has_expired(until) or not queries.signed_in(int(person_id), int(epoch), now()):
-        return
-    with begin_write() as at:
-        # Copies of one cookie remain one phone.
-        token = phones.issue_token(int(person_id), int(epoch), queries.vault().index("phone", old_id))
-    remembered_phone.store_tokens([token], at)
-
-
 def enter_session(user: SignedIn) -> None:
-    """Make `user` the current user. If their sign-in has an expiry time, they alone get a new token on this phone."""
+    """Make `user` the current user until the browser closes."""
     login_user(user)
-    if user.until:
-        with begin_write() as at:
-            phones.keep_only([])
-            token = phones.issue_token(user.actor.id, user.epoch)
-        remembered_phone.store_tokens([token], at)
-    elif user.full.roles & OFFICES:
+    if user.full.roles & OFFICES:
         remembered_phone.mark_as_shared(keep_residents=True)
 
 
-def renew_session(epoch: int) -> None:
-    """Keep the current user signed in here after their other sign-ins were ended."""
-    enter_session(SignedIn(current_user.full, epoch, current_user.two_steps, current_user.until))
+def renew_session(epoch: int, two_steps: int | None) -> None:
+    """Keep the current user signed in here under a new token, after their credentials changed."""
+    actor, until = current_user.full, current_user.until
+    with begin_write() as at:
+        end_browser_token()
+        if until:
+            phones.keep_only([])
+        token = phones.add_member(actor.id, epoch) if until else tokens.issue_token(actor.id, epoch)
+    if until:
+        remembered_phone.store_tokens([token], at)
+    enter_session(SignedIn(actor, epoch, two_steps, until, token))
 
 
-def read_unverified_user_id() -> tuple[int, int] | None:
-    """Return the session cookie's unverified (person id, session version), for fast paths that verify them in their
-    own transaction.
+def end_browser_token() -> None:
+    """End the session's sign-in, even one that has timed out here, unless it is a phone's. Needs a transaction."""
+    if token := _read_browser_token():
+        tokens.end_tokens(SignInToken.token_hash == tokens.hash_token(token))
+
+
+def _read_browser_token() -> str:
+    *_, until, token = _split_id(str(session.get("_user_id", "")))
+    return "" if until else token
+
+
+def clear_session() -> None:
+    """Empty the session for another person or flow. A phone still remembers its people."""
+    if _read_browser_token():
+        with begin_write():
+            end_browser_token()
+    session.clear()
+
+
+def sign_out(next_page: str) -> Response:
+    """End this browser's sign-in for every copy of its cookies. A phone that remembers the user forgets everybody."""
+    token = _read_browser_token()
+    is_ending = SignInToken.token_hash == tokens.hash_token(token)
+    phone = phones.load_phone().key if current_user.is_authenticated and current_user.until else b""
+    if phone:
+        is_ending |= SignInToken.phone == phone
+        remembered_phone.forget_user()
+    logout_user()
+    response = clear_session_and_redirect(
+        next_page
+    )  # first, so that the browser is left even if the write fails
+    if token or phone:
+        with write_transaction(db.session()):  # it needs no time, so a jump of the clock must not stop it
+            person_ids = tokens.end_tokens(is_ending)
+            # A copy of an application's cookie must not pass for a retry of its first visit.
+            db.session.execute(
+                update(JoinApplication)
+                .where(JoinApplication.person_id.in_(person_ids), JoinApplication.signed_in_at.is_not(None))
+                .values(signed_in_at=_LONG_AGO)
+            )
+    return response
+
+
+def read_unverified_user_id() -> tuple[int, str] | None:
+    """Return the session cookie's unverified (person id, token), for fast paths that call `tokens.find_live` in
+    their own transaction.
 
     Returns None for anonymous users and for sessions with two steps, an idle timeout or a borrowed phone, whose
     validity depends on more.
     """
     if staff_limits.ACTIVE_AT in session or BORROWED_UNTIL in session:
         return None
-    person_id, epoch, two_steps, until = _split_id(str(session.get("_user_id", "")))
-    if parse_integer(person_id) is None or parse_integer(epoch) is None or two_steps or _has_expired(until):
-        return None
-    return int(person_id), int(epoch)
+    person_id, _epoch, two_steps, until, token = _split_id(str(session.get("_user_id", "")))
+    return None if not token or two_steps or _has_expired(until) else (int(person_id), token)

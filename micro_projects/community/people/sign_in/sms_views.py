@@ -12,7 +12,7 @@ from micro_projects.community.people.activation.views import TICKET
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.requests.actions import VISITOR
-from micro_projects.community.people.sign_in import sms_actions, sms_rules, two_step_views
+from micro_projects.community.people.sign_in import sessions, sms_actions, sms_rules, two_step_views
 from micro_projects.community.people.sign_in.phone_queries import list_people_by_phone
 from micro_projects.community.people.sign_in.sms_forms import EnterCodeForm, RequestCodeForm
 from micro_projects.kernel.refusal import Refusal, Refused, require
@@ -83,7 +83,7 @@ def _grant_access(access: Account | Activation, next_page: str) -> ResponseRetur
     """Sign in, or continue to the password page of an activation."""
     if isinstance(access, Account):
         return two_step_views.continue_sign_in(access, next_page)
-    session.clear()
+    sessions.clear_session()
     session[TICKET] = [access.id, max(now(), access.issued_at).isoformat()]
     session[NEXT] = next_page
     return redirect(url_for("people.choose_password"), 303)

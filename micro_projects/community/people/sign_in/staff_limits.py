@@ -4,13 +4,11 @@ from __future__ import annotations
 
 from flask import current_app, has_request_context, request, session
 
-from micro_projects.community.people.sign_in.two_step_rules import OFFICES
+from micro_projects.community.people.sign_in.two_step_rules import STAFF_ROLES
 from micro_projects.kernel.actor import Actor
 from micro_projects.web.context import real_now
 from micro_projects.web.security_notes import get_client_address
 
-STAFF_ROLES = OFFICES | {"auditor"}
-"""Council members, moderators, supervisors and contractors work from anywhere, on their own phones."""
 ACTIVE_AT = "active_at"
 """Session key for the Unix time of a staff member's last activity."""
 

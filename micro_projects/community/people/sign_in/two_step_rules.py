@@ -17,7 +17,9 @@ from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import N_, Refusal
 
 OFFICES = frozenset({"worker", "committee", "affairs", "officer", "district", "finance", "admin"})
-"""Roles that decide, pay, count or administer."""
+"""Roles whose browser is taken to be an office's, which others use too."""
+STAFF_ROLES = OFFICES | {"moderator", "auditor"}
+"""Roles that decide, pay, count, hide, audit or administer."""
 SECONDS = 30
 DRIFT = 1
 """Time steps of clock drift allowed (RFC 6238 §5.2)."""

@@ -19,18 +19,14 @@ from micro_projects.community.people.rules import WAIT, WINDOW, WRONG_SIGN_IN, c
 from micro_projects.community.people.sign_in import (
     phones,
     resident_rules,
+    sessions,
     staff_limits,
     two_step_actions,
     two_step_rules,
 )
-from micro_projects.community.people.sign_in.sessions import (
-    BORROWED_FOR,
-    BORROWED_UNTIL,
-    SignedIn,
-    enter_phone_session,
-    enter_session,
-)
+from micro_projects.community.people.sign_in.sessions import BORROWED_FOR, BORROWED_UNTIL, SignedIn
 from micro_projects.community.people.sign_in.sessions import POLICY_DUE as POLICY_DUE
+from micro_projects.community.people.sign_in.tokens import issue_token
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hostnames import readable
@@ -129,6 +125,8 @@ def start_session(
         assert actor is not None
         require(account.epoch == epoch, WRONG_SIGN_IN)
         tokens, is_remembered = _settle_phone(actor, account, is_confirmed=remember_from is not None)
+        sessions.end_browser_token()
+        token = "" if is_remembered else issue_token(actor.id, epoch)
         has_others = bool(phones.list_staying(actor.id, by_password=True))
         actions.record_sign_in(actor, at)
         is_policy_due = people_hookspecs.settle_policy(
@@ -140,10 +138,10 @@ def start_session(
     remembered_phone.store_tokens(tokens, at)
     if is_remembered:
         member = phones.load_phone().current
-        signed_in = require_found(enter_phone_session(member) if member else None, WRONG_SIGN_IN)
+        signed_in = require_found(sessions.enter_phone_session(member) if member else None, WRONG_SIGN_IN)
     else:
-        signed_in = SignedIn(actor, epoch, two_steps)
-        enter_session(signed_in)
+        signed_in = SignedIn(actor, epoch, two_steps, token=token)
+        sessions.enter_session(signed_in)
         staff_limits.note_activity(actor)
         if has_others:  # WeChat keeps a session for days, and the others pick the phone up
             session[BORROWED_UNTIL] = int((at + BORROWED_FOR).timestamp())
@@ -168,13 +166,13 @@ def _settle_phone(actor: Actor, account: Account, *, is_confirmed: bool) -> tupl
         require(not is_counter or (account.password_hash and not actor.holdings), resident_rules.HOLDS_ROLE)
     elif actor.holdings:
         last = phones.load_phone().last
-        phones.end_tokens(actor.id)  # the password activates the role
+        phones.retire_phones(actor.id)  # the password activates the role
         if not staying and last and last.person_id == actor.id:
             return [last.token], False  # the dead token lets this phone say why it needs the password
     is_wanted = is_confirmed or (_asks_to_be_remembered() and not actor.holdings)
     if is_wanted and fits and not is_counter:
         tokens = phones.keep_only(staying)
-        return [phones.issue_token(actor.id, account.epoch), *tokens], True
+        return [phones.add_member(actor.id, account.epoch), *tokens], True
     if staying and not actor.holdings:  # a password session does not take its user off the household's phone
         staying = list(phones.load_phone().members)
     return phones.keep_only(staying), False
@@ -196,12 +194,13 @@ def _get_shown_policy() -> str | None:
 
 def ask_code(account: Account, next_page: str) -> ResponseReturnValue:
     """Record in the session that the first factor passed, and redirect to the code page."""
+    pending = [account.person_id, account.epoch, now().isoformat()]
     shown_policy = _get_shown_policy()
     remember = _asks_to_be_remembered()
-    session.clear()
+    sessions.clear_session()
     session[_REMEMBER] = remember
     session[POLICY] = shown_policy
-    session[HALF] = [account.person_id, account.epoch, now().isoformat()]
+    session[HALF] = pending
     return redirect(url_for("people.sign_in_code", next=next_page or None), 303)
 
 
@@ -268,9 +267,7 @@ def two_step() -> ResponseReturnValue:
             except Refused as refused:
                 form.code.errors = format_refusal_lines(refused)
             else:
-                enter_session(
-                    SignedIn(current_user.full, account.epoch, int(at.timestamp()), current_user.until)
-                )
+                sessions.renew_session(account.epoch, int(at.timestamp()))
                 store_secret(url_for("people.spare_codes"), recovery_codes, at)
                 return redirect(url_for("people.spare_codes"), 303) if by_browser() else spare_codes()
     issuer = urlsplit(readable(current_app.extensions["settings"].base_url)).hostname or ""
@@ -301,5 +298,5 @@ def stop_two_step() -> ResponseReturnValue:
     _verify_code(get_actor().id, StopTwoStep().code.data or "")
     with begin_write() as at:
         two_step_actions.stop(get_actor(), at)
-    enter_session(SignedIn(current_user.full, current_user.epoch, None, current_user.until))
+    sessions.renew_session(current_user.epoch, None)
     return redirect(url_for("people.account"), 303)

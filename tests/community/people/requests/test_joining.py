@@ -193,13 +193,17 @@ def test_recovery_voids_a_confirmation_that_was_not_used_yet(app, staff):
     assert not is_signed_in(impostor)
 
 
-def test_copied_application_cookie_is_useless_after_the_sign_in(app, staff, clock):
+@pytest.mark.parametrize("signs_out", [False, True])
+def test_copied_application_cookie_is_useless_after_the_sign_in(app, staff, clock, signs_out):
     browser, line = apply(app, "刘芳", "6栋302")
     copy = open_browser(app)
     copy.client.cookies.set("applied", browser.client.cookies.get("applied"))
     confirm(staff, [line])
     assert is_signed_in(browser)
-    clock.forward(timedelta(minutes=3))
+    if signs_out:
+        browser.submit(browser.submit(browser.get("/account"), "/sign-out"), "/sign-out")
+    else:
+        clock.forward(timedelta(minutes=3))
     assert not is_signed_in(copy)
 
 

@@ -15,8 +15,8 @@ from micro_projects.community.people.data_retention.actions import close_account
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll.actions import remove_from_roll
 from micro_projects.community.people.sign_in import phone_limits, resident_actions
-from micro_projects.community.people.sign_in.phone_models import PhoneSignIn
 from micro_projects.community.people.sign_in.resident_views import remember_resident
+from micro_projects.community.people.sign_in.token_models import SignInToken
 from micro_projects.community.places import queries as place_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -213,7 +213,7 @@ def test_closing_or_erasing_an_account_deletes_its_tokens(inside, family, ending
             close_account(queries.actor(family[1], at), at)
         else:
             forget_person(CLOCK_ACTOR, family[1], at)
-    assert db.session.scalars(select(PhoneSignIn.person_id)).all() == family[:1]
+    assert db.session.scalars(select(SignInToken.person_id)).all() == family[:1]
     assert find_user(phone) is None
     switch(phone, family[0])
     assert find_user(phone) == family[0]

@@ -8,7 +8,6 @@ from urllib.parse import urlsplit
 
 import pytest
 from flask import url_for
-from itsdangerous import URLSafeSerializer
 from sqlalchemy import select
 
 from builders.phones import admit_phone, close_browser, open_with_cookie, read_cookie
@@ -17,8 +16,8 @@ from micro_projects.community.people import actions, queries
 from micro_projects.community.people.activation import actions as activation_actions
 from micro_projects.community.people.activation.queries import last_code, without_password
 from micro_projects.community.people.sign_in import resident_actions
-from micro_projects.community.people.sign_in.phone_models import PhoneSignIn
 from micro_projects.community.people.sign_in.resident_queries import rests_on_phone
+from micro_projects.community.people.sign_in.token_models import SignInToken
 from micro_projects.community.places import queries as place_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -74,36 +73,11 @@ def test_phone_needs_no_secret_key_and_the_stored_hash_opens_nothing(inside, res
     cookie = read_cookie(admit_phone(inside, resident_id))
     monkeypatch.setitem(inside.config, "SECRET_KEY", "the key of a restored site")
     assert is_signed_in(open_with_cookie(inside, cookie))
-    stored = db.session.scalars(select(PhoneSignIn)).one()
+    stored = db.session.scalars(select(SignInToken)).one()
     with inside.test_request_context():  # a backup's reader has the database and the personal-data key
         remembered_phone.store_tokens([stored.token_hash.hex(), stored.phone.hex()], now())
         forged = inside.process_response(inside.response_class()).headers["Set-Cookie"]
     assert not is_signed_in(open_with_cookie(inside, forged.split(";")[0].partition("=")[2]))
-
-
-def make_old_cookie(app, days_left=30):
-    """Return resident01's cookie as 1.4.0 wrote it."""
-    account = queries.account("resident01")
-    until = int((now() + timedelta(days=days_left)).timestamp())
-    signer = URLSafeSerializer(app.secret_key, salt="remembered-phone")
-    return signer.dumps(f"{account.person_id}:{account.epoch}::{until}")
-
-
-def test_old_cookie_is_exchanged_on_first_use(inside, clock, monkeypatch):
-    phone = open_with_cookie(inside, make_old_cookie(inside))
-    assert is_signed_in(phone)
-    monkeypatch.setitem(inside.config, "SECRET_KEY", "the key of a restored site")
-    clock.forward(timedelta(days=300))
-    assert is_signed_in(phone)
-
-
-def test_old_cookie_is_not_exchanged_once_it_has_expired_or_was_ended(inside, resident_id):
-    expired = open_with_cookie(inside, make_old_cookie(inside, days_left=-1))
-    assert not is_signed_in(expired)
-    assert "登录已过期" in expired.get("/").text
-    ended = open_with_cookie(inside, make_old_cookie(inside))
-    admit_phone(inside, resident_id)
-    assert not is_signed_in(ended)
 
 
 @pytest.mark.parametrize("cookie", ["x", "WzFd.x", "..", "中"])

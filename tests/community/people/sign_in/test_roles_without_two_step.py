@@ -36,23 +36,30 @@ def test_role_without_two_step_grants_no_permissions(visits):
     visits.sees("admin", "/people/FT-LH", 403)
 
 
-@pytest.mark.parametrize("two_step", [False, True])
-def test_dormant_role_still_blocks_auditing_own_area(visits, two_step):
+@pytest.mark.parametrize("login", ["moderator", "auditor"])
+def test_moderators_and_auditors_need_two_step_too(visits, founded, login):
+    assert login in {holding.role for holding in actor_without_two_step(visits, founded, login).resting}
+
+
+def test_dormant_role_still_blocks_auditing_own_area(visits):
     counter.grant_role(visits, "finance", "auditor", "QH")
-    counter.override_settings(visits, two_step=two_step)
     assert NOT_INDEPENDENT.why in visits.sends("finance", "/audits/new", NOT_INDEPENDENT.status, **AUDIT)
     visits.sends("auditor", "/audits/new", **AUDIT)
+    counter.override_settings(visits, two_step=True)
+    assert read_refusal(visits.sends("finance", "/audits/new", 403, **AUDIT)) == "not_allowed"
 
 
 def test_dormant_role_still_blocks_unmasking_in_audit(visits, founded):
     counter.grant_role(visits, "finance", "auditor", "QH")
     visits.sends("auditor", "/audits/new", **AUDIT)
     person = counter.person_of("resident05")
-    with pytest.raises(Refused) as refused, begin_write() as now:
-        unmask_actions.unmask_person(
-            actor_without_two_step(visits, founded, "finance"), founded.place(), person, "核对", now
-        )
-    assert refused.value.refusal is NOT_INDEPENDENT
+    for actor, code in (
+        (founded.actor("finance", visits.clock.now()), NOT_INDEPENDENT.code),
+        (actor_without_two_step(visits, founded, "finance"), "not_allowed"),
+    ):
+        with pytest.raises(Refused) as refused, begin_write() as now:
+            unmask_actions.unmask_person(actor, founded.place(), person, "核对", now)
+        assert refused.value.refusal.code == code
 
 
 def test_dormant_role_still_blocks_reading_hidden_content(visits, founded, clock):

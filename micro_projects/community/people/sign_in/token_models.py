@@ -1,4 +1,4 @@
-"""The tokens by which phones remember residents."""
+"""The sign-ins that are in force."""
 
 from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
@@ -6,16 +6,19 @@ from sqlalchemy.orm import Mapped, mapped_column
 from micro_projects.extensions import Base
 
 
-class PhoneSignIn(Base):
-    """One person on one phone. It has no times, so it says nothing about when anybody used the phone."""
+class SignInToken(Base):
+    """One person's sign-in in one browser, however they proved who they are. Deleting the row ends it.
 
-    __tablename__ = "phone_sign_in"
+    It has no times, so it says nothing about when anybody used the site.
+    """
+
+    __tablename__ = "sign_in"
 
     id: Mapped[int] = mapped_column(primary_key=True)
     token_hash: Mapped[bytes] = mapped_column(unique=True)
-    """SHA-256 of a random token that only the phone has."""
-    phone: Mapped[bytes] = mapped_column(index=True)
-    """The same for everybody on a phone. It opens nothing."""
+    """SHA-256 of a random token that only the browser has."""
+    phone: Mapped[bytes | None] = mapped_column(index=True)
+    """The same for everybody whom a phone remembers; None if the sign-in ends with the browser. It opens nothing."""
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
     epoch: Mapped[int]
     """The row counts only while this is the account's session version."""
