@@ -12,7 +12,7 @@ from sqlalchemy import select
 from micro_projects.bulk_work.table import BulkTable, Row, RowForm
 from micro_projects.disclosure.boards.queries import boards
 from micro_projects.disclosure.extensions.queries import load_last_extension_times
-from micro_projects.disclosure.forms import build_posting_form
+from micro_projects.disclosure.forms import ReportPosted
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import display
 from micro_projects.disclosure.notices.actions import report_posted
@@ -39,7 +39,7 @@ class PostingTable(BulkTable[Notice]):
     def build_sections(self) -> Mapping[str, Form]:
         """Create the form for the board and photo, suggesting the board used last."""
         self.boards = boards(self.cycle.place_id)
-        self.shared = build_posting_form(self.cycle.pack, suggest_board(self.boards))
+        self.shared = ReportPosted(board=suggest_board(self.boards))
         del self.shared["together"]  # the rows are the choice
         return {_("共用内容"): self.shared}
 

@@ -206,7 +206,7 @@ class ScreeningTable(BaseConditionTable):
             ),
         ]
         wanted = {
-            "merge_into": ruleset.streamlined and len(form.merge_into.choices) > 1,
+            "merge_into": len(form.merge_into.choices) > 1,
             "kind": "kind" in open_fields,
             "estimate": "estimate" in open_fields,
             "price": may_be_small and "estimate" not in open_fields,

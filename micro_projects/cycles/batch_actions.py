@@ -18,9 +18,16 @@ from micro_projects.web.formatting import ZONE
 LONGEST_WINDOW = timedelta(days=180)
 
 
-def find_first_day(previous: Cycle, now: datetime, *, needs_notice: bool = True) -> date:
+def needs_notice(previous: Cycle) -> bool:
+    """Return whether the rules of the batch after this one must go on notice before it collects proposals."""
+    return previous.pack.for_new_batch() != previous.pack or hookspecs.find_reusable_notice(previous) is None
+
+
+def find_first_day(previous: Cycle, now: datetime) -> date:
     """Return the day on which a batch opened now starts collecting: after any notice and the previous cut-off."""
-    notice_ends = place_queries.due_after(now, previous.pack.notice_days["C1"]) if needs_notice else now
+    notice_ends = (
+        place_queries.due_after(now, previous.pack.notice_days["C1"]) if needs_notice(previous) else now
+    )
     return max(notice_ends, queries.phases(previous.id)["proposing"].ends_at or now).astimezone(ZONE).date()
 
 
@@ -32,7 +39,7 @@ def open_next_batch(by: Actor, place: Place, year: int, cut_off: date, now: date
     """
     permit(by, "cycle.open_batch", place.id, place.path)
     previous = actions.get_latest_batch(place, year, now)
-    starts = find_first_day(previous, now, needs_notice=hookspecs.find_reusable_notice(previous) is None)
+    starts = find_first_day(previous, now)
     first = starts + rules.LEAST_LEFT
     last = starts + LONGEST_WINDOW
     require(first <= cut_off <= last, rules.WRONG_CUT_OFF, first=first.isoformat(), last=last.isoformat())
@@ -45,9 +52,8 @@ def open_next_batch(by: Actor, place: Place, year: int, cut_off: date, now: date
     dates["proposing"] = (midnight(starts, ZONE), ends)
 
     number = queries.get_next_batch_number(place.id, year)
-    cycle = actions.save_plan(
-        by, place, year, batch=number, pack_json=previous.pack_json, dates=dates, now=now
-    )
+    pack_json = previous.pack.for_new_batch().frozen().decode()
+    cycle = actions.save_plan(by, place, year, batch=number, pack_json=pack_json, dates=dates, now=now)
     audit_trail.apply_transition(cycle, rules.MACHINE, "repeat", by=by, at=now, rules_of=previous.code)
     audit_trail.apply_transition(cycle, rules.MACHINE, "open_batch", by=by, at=now)
     actions.start_cycle(by, cycle, now)

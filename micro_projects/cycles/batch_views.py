@@ -8,7 +8,7 @@ from flask import render_template, url_for
 from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places import queries as place_queries
-from micro_projects.cycles import actions, batch_actions, hookspecs, queries
+from micro_projects.cycles import actions, batch_actions, queries
 from micro_projects.cycles.blueprint import bp
 from micro_projects.cycles.forms import NextBatch
 from micro_projects.cycles.models import Cycle
@@ -31,8 +31,7 @@ def next_batch(place: str, year: int) -> ResponseReturnValue:
     actor = get_actor()
     require(may(actor, "cycle.open_batch", community.id, community.path), NOT_ALLOWED)
     previous = actions.get_latest_batch(community, year, now())
-    needs_notice = hookspecs.find_reusable_notice(previous) is None
-    first_day = batch_actions.find_first_day(previous, now(), needs_notice=needs_notice)
+    first_day = batch_actions.find_first_day(previous, now())
     form = NextBatch(cut_off=first_day + DEFAULT_WINDOW)
     return handle_form(
         form,
@@ -42,7 +41,7 @@ def next_batch(place: str, year: int) -> ResponseReturnValue:
             form=form,
             place=community,
             previous=previous,
-            needs_notice=needs_notice,
+            needs_notice=batch_actions.needs_notice(previous),
             first_day=first_day,
             slug=make_slug(year, queries.get_next_batch_number(community.id, year)),
             may_plan=may(actor, "cycle.plan", community.id, community.path),

@@ -26,7 +26,7 @@ from wtforms.widgets import CheckboxInput, ListWidget
 
 from micro_projects.cycles import schedule
 from micro_projects.cycles.presets import refit_limits
-from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.cycles.ruleset.definition import ALWAYS_ON, Ruleset
 from micro_projects.cycles.ruleset.display import format_fault
 from micro_projects.cycles.ruleset.groups import ENTRIES
 from micro_projects.cycles.ruleset.rule_spec import LINES, MONEY, ONE, SEVERAL, SHARE, TEXT, YES, RuleSpec
@@ -125,6 +125,8 @@ QUESTIONS = {
     "resolve_by": N_("一般项目由谁决定？"),
 }
 """The rules that the plan asks outright, instead of folding them away."""
+CHOICES = [entry for name, entry in ENTRIES.items() if name not in ALWAYS_ON]
+"""The rules that a plan chooses."""
 
 
 def inputs(entry: RuleSpec) -> list[Input]:
@@ -187,7 +189,7 @@ class PlanCycle(Form):
 
     def pack(self) -> Ruleset:
         """Build the cycle rules (`Ruleset`) from the submitted planning form."""
-        return Ruleset(**{name: self._rule(entry) for name, entry in ENTRIES.items()})
+        return Ruleset(**{entry.name: self._rule(entry) for entry in CHOICES}).for_new_batch()
 
     def follow_budget(self) -> None:
         """After the budget or a reserve was changed, refit the limits that were left as suggested."""
@@ -229,7 +231,7 @@ class PlanCycle(Form):
         return schedule.build_phases(self.data)
 
 
-for _entry in ENTRIES.values():
+for _entry in CHOICES:
     for _rule_input in inputs(_entry):
         setattr(PlanCycle, _rule_input.name, _build_rule_field(_rule_input))
 
@@ -259,7 +261,7 @@ def build_initial_data(
 
 def ruleset_to_form_data(pack: Ruleset) -> Iterator[tuple[str, Any]]:
     """Yield (field name, value) pairs that prefill the planning form with the cycle rules `pack`."""
-    for entry in ENTRIES.values():
+    for entry in CHOICES:
         value = getattr(pack, entry.name)
         for rule_input in inputs(entry):
             number = value[rule_input.part] if rule_input.part else value

@@ -9,12 +9,12 @@ from typing import Any
 from flask import get_template_attribute
 from flask_babel import gettext as _
 
-from micro_projects.cycles.forms import QUESTIONS, Input, PlanCycle, inputs, ruleset_to_form_data
+from micro_projects.cycles.forms import CHOICES, QUESTIONS, Input, PlanCycle, inputs, ruleset_to_form_data
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.presets import build_ruleset
-from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.cycles.ruleset.definition import ALWAYS_ON, Ruleset
 from micro_projects.cycles.ruleset.display import amount, format_value, usual_source
-from micro_projects.cycles.ruleset.groups import ENTRIES, GROUPS
+from micro_projects.cycles.ruleset.groups import GROUPS
 from micro_projects.cycles.ruleset.rule_spec import LINES, MONEY, ONE, SEVERAL, SHARE, TEXT, YES, RuleSpec
 from micro_projects.web.i18n.locale import get_wording_key
 
@@ -65,7 +65,7 @@ def build_field_groups(form: PlanCycle, before: Cycle | None) -> list[FieldGroup
             _build_field_help(form, rule_input, previous)
             for entry in group.entries
             for rule_input in inputs(entry)
-            if entry.name not in ("pool", "carry_over", *QUESTIONS)
+            if entry.name not in ("pool", "carry_over", *QUESTIONS, *ALWAYS_ON)
         ]
         has_errors = any(form[line.name].errors for line in lines)
         groups.append(FieldGroup(_(group.title), _(group.says), lines, has_errors))
@@ -108,9 +108,7 @@ def _get_default_help(wording: str) -> dict[str, FieldHelp]:
     Cached per `wording`.
     """
     return {
-        rule_input.name: _build_default_help(rule_input)
-        for entry in ENTRIES.values()
-        for rule_input in inputs(entry)
+        rule_input.name: _build_default_help(rule_input) for entry in CHOICES for rule_input in inputs(entry)
     }
 
 

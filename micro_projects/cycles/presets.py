@@ -19,19 +19,7 @@ class Preset:
     pack: Ruleset
 
 
-_BASE = Ruleset(
-    open_discussion=True,
-    by_kind=True,
-    committee_proposals=True,
-    posting_photo_optional=True,
-    skip_repeated_notice=True,
-    supervisor_panel=True,
-    evaluation_by_roll=True,
-    small_repairs=True,
-    urgent_start=True,
-    streamlined=True,
-)
-"""What every preset switches on."""
+_BASE = Ruleset().for_new_batch()
 
 PRESETS = {
     "simplified": Preset(

@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
 from datetime import timedelta
+from typing import Any
 
-from micro_projects.demo import proposing
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.demo import notice_stops, proposing
 from micro_projects.demo.ideas import Idea
 from micro_projects.demo.stage import Stage
 from micro_projects.web.formatting import ZONE
+from micro_projects.web.transactions import begin_write
 
 SECOND_BATCH = (
     Idea(
@@ -53,6 +58,14 @@ def build_money_rules(yuan: int) -> dict[str, str]:
     return {name: str(amount) for name, amount in amounts.items()}
 
 
+def store_plan_without(stage: Stage, place: str, rules: Iterable[str]) -> None:
+    """Store a community's newest plan without some of the rules that every plan has, like one in older data."""
+    with stage.app.app_context(), begin_write():
+        cycle = cycle_queries.of_place(place_queries.community(place).id)[0]
+        lacking: dict[str, Any] = dict.fromkeys(rules, False)
+        cycle.pack_json = replace(cycle.pack, **lacking).frozen().decode()
+
+
 def fill_pool(stage: Stage, base: str, ideas: Sequence[Idea]) -> None:
     """Demo step: propose after the cut-off, and collect support in the project pool (P2)."""
     for n, idea in enumerate(ideas):
@@ -66,6 +79,7 @@ def open_second_batch(stage: Stage, base: str) -> None:
     cut_off = min(today + WINDOW, today.replace(month=12, day=31))
     page = stage.by("moderator").submit(f"{base}/batches/new", cut_off=f"{cut_off:%Y-%m-%d}")
     stage.step("C1", "沿用规则开启第2批", page)
+    notice_stops.post(stage, "-".join(page.path.split("/")[2:]) + "-C1")
 
 
 def close_year(stage: Stage, base: str) -> None:

@@ -44,11 +44,10 @@ MONEY = {"pool": "350000", "cap_works": "300000", "carry_over": "20"}
 """Amounts in yuan, too small to fund every proposal. 20% of the remainder is carried over."""
 
 
-_STANDARD_RULES = {
-    "procedure": "standard",
-    **dict.fromkeys(("open_discussion", "supervisor_panel", "evaluation_by_roll", "by_kind"), ""),
-}
-SIMPLIFIED_RULES = {**dict.fromkeys(_STANDARD_RULES, "y"), "procedure": "simplified"}
+_STANDARD_RULES = {"procedure": "standard"}
+SIMPLIFIED_RULES = {"procedure": "simplified"}
+_EARLIER_RULES = ("supervisor_panel", "evaluation_by_roll", "by_kind")
+"""What the script of the standard procedure lacks: it draws each project's supervisors, and treats all as works."""
 _VOTES = ((16, 0, 0), (12, 3, 1), (14, 0, 2), (13, 3, 0), (15, 1, 0), (12, 2, 2))
 
 FIT = "要件齐全，不在负面清单内。"
@@ -126,6 +125,8 @@ class Year:
             **days,
         )
         page = stage.by("moderator").send(plan, confirm="1")
+        if self.rules is _STANDARD_RULES:
+            batches.store_plan_without(stage, self.place, _EARLIER_RULES)
         stage.step("C1", "年度方案提交议事会", page)
 
     def propose(self, ideas: tuple[Idea, ...], every: int = 1) -> None:

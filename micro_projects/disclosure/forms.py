@@ -22,7 +22,6 @@ from wtforms.validators import Optional
 from wtforms.widgets import CheckboxInput, ListWidget
 
 from micro_projects.community.files.forms import AltField, PhotoField
-from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.web.forms import (
     Form,
     at_most,
@@ -122,7 +121,7 @@ class Appeal(Form):
 
 
 class ReportPosted(Form):
-    """The form for reporting where a printed notice was posted, with a photo."""
+    """The form for reporting where a printed notice was posted."""
 
     board = StringField(
         _l("张贴地点"),
@@ -137,21 +136,9 @@ class ReportPosted(Form):
         widget=ListWidget(prefix_label=False),
         option_widget=CheckboxInput(),
     )
-    photo = PhotoField(_l("张贴后的照片"), [required(_l("请上传一张张贴后的照片。"))])
+    photo = PhotoField(_l("张贴后的照片"))
     photo_alt = AltField(of="photo")
     submit = SubmitField(_l("登记已张贴并公开"))
-
-
-class OptionalPhotoPostingForm(ReportPosted):
-    """The posting form under rules that make the photo optional."""
-
-    photo = PhotoField(_l("张贴后的照片"))
-    photo_alt = AltField(of="photo")  # declared again, to stay after the photo
-
-
-def build_posting_form(ruleset: Ruleset, board: str = "") -> ReportPosted:
-    """Return the posting form that suits a batch's rules."""
-    return (OptionalPhotoPostingForm if ruleset.posting_photo_optional else ReportPosted)(board=board)
 
 
 class DamageReportForm(Form):

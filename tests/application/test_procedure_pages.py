@@ -8,7 +8,7 @@ import pytest
 
 from micro_projects.community.people.rules import ROLES
 from micro_projects.cycles.presets import build_ruleset
-from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.cycles.ruleset.definition import ALWAYS_ON, Ruleset
 from micro_projects.cycles.ruleset.groups import ENTRIES
 from micro_projects.cycles.ruleset.rule_spec import WORKING_DAYS
 from support.code import ROOT
@@ -29,7 +29,7 @@ def parse_default(cell):
 
 
 def test_documented_defaults_equal_default_ruleset(suffix):
-    documented = {"name": Ruleset().name}
+    documented = {"name": Ruleset().name, **ALWAYS_ON}
     rows = re.findall(r"^\| `(\w+)\.?(\w*)` \|.*\| (.+) \|$", read_page("default-rules", suffix), re.M)
     for rule, part, cell in rows:
         if part:

@@ -255,7 +255,7 @@ class Council:
 
     def draw(self, number: str = "352164") -> None:
         """Draw the signers of the minutes, with two people entering the dice roll, unless they rotate."""
-        if queries.is_streamlined(self.session):
+        if queries.rotates_signers(self.session):
             self.clock.forward(timedelta(minutes=6))
             return
         with begin_write() as now:

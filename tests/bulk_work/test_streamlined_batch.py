@@ -174,11 +174,11 @@ def test_one_tick_keeps_what_an_amendment_during_d1_leaves_true(batch):
     assert price(seats.id) == Money.yuan(8_500)
 
 
-def test_earlier_rules_keep_their_two_days_and_their_questions(inside, clock, founded):
+def test_earlier_rules_keep_their_two_days_and_gain_the_permissions(inside, clock, founded):
     batch = DiscussedBatch(inside, clock, founded).begin(replace(build_ruleset(), streamlined=False))
     tea = batch.review()
     batch.close_window()
-    assert (may_amend(tea), may_merge(tea), unmet(tea)) == (False, False, ["risk", "consent", "maintainer"])
+    assert (may_amend(tea), may_merge(tea), unmet(tea)) == (True, True, ["risk", "consent"])
     batch.clear_notice(tea, "D1")
     assert batch.list_statuses() == ["running"]
     batch.pass_days(2)

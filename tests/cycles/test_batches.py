@@ -1,5 +1,6 @@
 """Opening further batches of a year, and closing the year."""
 
+from dataclasses import replace
 from datetime import timedelta
 
 import pytest
@@ -11,7 +12,7 @@ from builders.visitors import Visits
 from micro_projects.community.audit_trail.actions import apply_transition
 from micro_projects.cycles import actions, queries
 from micro_projects.cycles.rules import MACHINE
-from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.cycles.ruleset.definition import ALWAYS_ON, Ruleset
 from micro_projects.execution.funds.statement import closing_actions
 from micro_projects.execution.funds.year.queries import find_available, load_year_totals
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -48,7 +49,8 @@ def end_batch(story):
 def test_next_batch_reuses_rules_without_granting_budget_again(story, visits):
     assert visits.sends("worker1", FORM, cut_off="2026-04-30") == "/c/FT-LH/2026B2"
     second = queries.cycle("FT-LH", "2026B2")
-    assert (second.state, second.pack_hash) == ("open", story.cycle.pack_hash)
+    assert (second.state, second.pack) == ("open", replace(story.cycle.pack, **ALWAYS_ON))
+    assert findings() == []
     assert load_totals(story).total == BUDGET
     assert "2026年第2批" in visits.sees("", "/notices/FT-LH-2026B2-C1")
     visits.sends("moderator", FORM, 422, cut_off="2026-04-30")  # a colleague had the same idea
@@ -75,6 +77,8 @@ def test_changed_rules_go_to_the_council_and_cannot_change_the_budget(visits):
     assert visits.sends("moderator", url, **values) == "/c/FT-LH/2026B2"
     second = queries.cycle("FT-LH", "2026B2")
     assert (second.state, second.pack.seconders) == ("planned", 3)
+    assert values.keys().isdisjoint(ALWAYS_ON)
+    assert all(getattr(second.pack, name) for name in ALWAYS_ON)
     visits.sends("moderator", url, 409, **values)
 
 

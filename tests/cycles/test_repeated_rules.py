@@ -1,6 +1,7 @@
 """A batch under rules that are already in effect is logged, and starts without posting or waiting."""
 
 import io
+from dataclasses import replace
 
 import pytest
 
@@ -27,7 +28,7 @@ from support.statements import SIGNED_IN, record_statements
 
 pytestmark = pytest.mark.founded
 NOTICE = "FT-LH-2026B2-C1"
-RULES = Ruleset(skip_repeated_notice=True)
+RULES = Ruleset().for_new_batch()
 
 
 @pytest.fixture
@@ -66,8 +67,12 @@ def test_rules_still_on_notice_get_a_full_period_again(story):
     assert log_queries.notice(NOTICE).ends_at is not None
 
 
-def test_older_rules_keep_their_period_and_doctor_finds_a_skipped_one(story):
-    cycle = open_batch(story.begin()).cycle
+@pytest.mark.parametrize("lacking", ["skip_repeated_notice", "urgent_start"])
+def test_batch_that_gains_a_rule_gets_a_period_and_doctor_finds_a_skipped_one(story, lacking):
+    story.begin(replace(RULES, **{lacking: False})).pass_days(30)
+    assert "公示期满后，项目库" in Visits(story.app, story.clock).sees("worker1", "/c/FT-LH/2026/batches/new")
+    cycle = open_batch(story).cycle
+    assert cycle.pack == RULES
     assert log_queries.notice(NOTICE).ends_at is not None
     with begin_write() as now:
         summary = build_message("测试公示")

@@ -13,12 +13,13 @@ from flask import Flask
 
 from micro_projects.cycles.forms import PlanCycle, build_initial_data, inputs
 from micro_projects.cycles.ruleset import display, validation
-from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.cycles.ruleset.definition import ALWAYS_ON, Ruleset
 from micro_projects.cycles.ruleset.groups import ENTRIES, GROUPS
 from micro_projects.cycles.ruleset.rule_spec import LINES, MONEY, ONE, SEVERAL, SHARE, TEXT, YES, RuleSpec
 from support.code import ROOT
 
 RULES = [f.name for f in fields(Ruleset) if f.name != "name"]
+CHOSEN = [name for name in RULES if name not in ALWAYS_ON]
 
 
 def non_default_value(entry: RuleSpec) -> tuple[str, Any]:
@@ -38,7 +39,7 @@ def non_default_value(entry: RuleSpec) -> tuple[str, Any]:
     return {MONEY: f"{other / 100:.2f}", SHARE: f"{other / 100:g}%"}.get(entry.unit, str(other)), other
 
 
-@pytest.mark.parametrize("name", RULES)
+@pytest.mark.parametrize("name", CHOSEN)
 def test_every_rule_can_be_set_in_planning_form(app: Flask, name: str) -> None:
     entry, standard = ENTRIES[name], Ruleset()
     typed, wanted = non_default_value(entry)
@@ -54,7 +55,7 @@ def test_every_rule_can_be_set_in_planning_form(app: Flask, name: str) -> None:
         assert not form[field.name].errors
         ruleset = form.pack()
     value = {**getattr(standard, name), field.part: wanted} if entry.parts else wanted
-    assert ruleset == replace(standard, **{name: value})
+    assert ruleset == replace(standard, **{name: value}, **ALWAYS_ON)
 
 
 READ = re.compile(r"(?:pack|ruleset)(?:(?:_of)?\((?:[^()]|\([^()]*\))*\))?\.(\w+)|\"(\w+_days)\"")
@@ -65,7 +66,7 @@ def test_every_rule_is_read_by_enforcing_code() -> None:
     read |= {name for match in READ.findall(_code()) for name in match}
     if re.search(r"\.for_procedure\(\w+\)\.get_notice_days\(", _code()):
         read |= {"notice_days", *re.findall(r"self\.(\w+)", inspect.getsource(Ruleset.for_procedure))}
-    assert set(RULES) <= read
+    assert set(CHOSEN) <= read
 
 
 def _code() -> str:

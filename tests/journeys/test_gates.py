@@ -11,6 +11,7 @@ from datetime import timedelta
 import pytest
 
 from micro_projects.demo import deliberating, executing, meeting, proposing, resolving
+from micro_projects.demo.batches import store_plan_without
 from micro_projects.demo.founding import COMMUNITY
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.visitor import Page, Stuck
@@ -208,11 +209,10 @@ def _plan_cycle(stage: Stage, year: Year) -> None:
         year="2026",
         preview="1",
         **MONEY,
-        supervisor_panel="",
-        evaluation_by_roll="",
         **{name: f"{year._day(n):%Y-%m-%d}" for name, n in FIRST_DAYS.items()},
     )
     stage.by("moderator").send(plan, confirm="1")
+    store_plan_without(stage, COMMUNITY, ("supervisor_panel", "evaluation_by_roll"))
 
 
 def _check_in_members(stage: Stage, code: str, total: int) -> None:

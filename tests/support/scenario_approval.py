@@ -14,6 +14,7 @@ from builders import conditions
 from builders.proposals import TEXT, Story
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.demo import meeting, resolving
+from micro_projects.demo.batches import store_plan_without
 from micro_projects.demo.founding import COMMUNITY, again
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.extensions import db
@@ -38,11 +39,7 @@ PHASES = {
     "executing_from": 56,
 }
 RULESET = {
-    "supervisor_panel": "",
-    "evaluation_by_roll": "",
-    "open_discussion": "",
     "procedure": "standard",
-    "by_kind": "",
     "pool": "800000",
     "carry_over": "20",
     "seconders": "1",
@@ -89,6 +86,7 @@ def _open_cycle(stage: Stage) -> None:
         f"/c/{COMMUNITY}/cycles/new", year="2026", channels=["web"], preview="1", **RULESET, **dates
     )
     moderator.send(page, confirm="1")
+    store_plan_without(stage, COMMUNITY, ("supervisor_panel", "evaluation_by_roll", "by_kind"))
     meeting.hold(stage, COMMUNITY, lambda text: (14, 1, 1))
     stage.by("officer").submit(f"/c/{COMMUNITY}/2026/open")
     stage.go(begins[0])

@@ -15,7 +15,7 @@ from micro_projects.deliberation.moderation import queries as moderation_queries
 from micro_projects.deliberation.moderation.rules import GROUNDS
 from micro_projects.disclosure.masks.rules import has_placeholder
 from micro_projects.proposals.prior_review import queries as prior_review_queries
-from micro_projects.proposals.proposal import authorship, display
+from micro_projects.proposals.proposal import display
 from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS, list_grounds
 from micro_projects.proposals.proposal.page_queries import ProposalPage
 
@@ -83,9 +83,7 @@ class ProposalOutcomes(Schema):
 def load_outcomes(page: ProposalPage, screening_reason: str | None) -> dict[str, Any]:
     """Return the values of `ProposalOutcomes`. `screening_reason` has been redacted and corrected."""
     return {
-        "supporters_needed": page.cycle.pack.seconders
-        if authorship.needs_seconders(page.proposal, page.cycle)
-        else 0,
+        "supporters_needed": page.cycle.pack.seconders if not page.proposal.by_committee else 0,
         "due_at": display.deadline(page),
         "screening": _present_screening(page, screening_reason),
         "prior_review_decision": _load_prior_review(page),

@@ -51,6 +51,19 @@ _OMITTED: dict[str, Any] = {
     "vote_check": False,
 }
 """Later rules. Each is left out of the frozen rules while it has this value, so that earlier hashes stay valid."""
+ALWAYS_ON: dict[str, Any] = {
+    "by_kind": True,
+    "committee_proposals": True,
+    "evaluation_by_roll": True,
+    "open_discussion": True,
+    "posting_photo_optional": True,
+    "skip_repeated_notice": True,
+    "small_repairs": True,
+    "streamlined": True,
+    "supervisor_panel": True,
+    "urgent_start": True,
+}
+"""Rules that every new batch has. A stored batch without one keeps the draws, holds and periods that it promised."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -175,6 +188,10 @@ class Ruleset:
     small_council: bool = False
     evaluation_for_all: bool = False
     vote_check: bool = False
+
+    def for_new_batch(self) -> Ruleset:
+        """Return the rules with which a new batch repeats these."""
+        return replace(self, **ALWAYS_ON)
 
     def is_small(self, cost: Money) -> bool:
         """Return whether a project of this cost qualifies for the simplified procedure."""

@@ -70,7 +70,7 @@ REASON_NEEDED = Refusal(
     "reason_needed", N_("不同意合并须说明理由。"), N_("请简要说明，方便其他提案人了解分歧。"), 422
 )
 MERGEABLE = ("screened_in", "deliberating")
-"""The states in which an offer to merge stays open. Only streamlined rules allow one in the first."""
+"""The states in which an offer to merge stays open."""
 NOT_SCREENED = Refusal(
     "merge_not_screened",
     N_("建议合并的提案须属于同一批次，且均已通过初审。"),

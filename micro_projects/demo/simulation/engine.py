@@ -176,11 +176,7 @@ class Engine:
             self._answered_calls.add(call)
             step, logins, wanted = _CALLS[row.step]
             if step == "supervision.volunteer":  # projects approved together share one call
-                self._answered_calls.update(
-                    (row.step, other.code, row.time)
-                    for other in board
-                    if "supervisor_panel" not in world.scenario.rules
-                )
+                self._answered_calls.update((row.step, other.code, row.time) for other in board)
                 wanted += world.rng.randrange(2)
             for player in map(
                 world.get_player, filter(world.is_present, world.rng.sample(logins, len(logins)))

@@ -19,12 +19,6 @@ LARGE_IDEAS = (
 )
 """Proposals above the simplified limit, which go to a contractor."""
 _OPTIONAL_RULES = (
-    {"open_discussion": ""},
-    {"supervisor_panel": ""},
-    {"small_repairs": ""},
-    {"evaluation_by_roll": ""},
-    {"posting_photo_optional": ""},
-    {"skip_repeated_notice": ""},
     {"prior_review_body": "社区党委"},
     {"simplified_resolve_by": "residents"},
     {"supervisor_load": "2"},

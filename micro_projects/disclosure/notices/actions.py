@@ -181,7 +181,7 @@ def _build_period_facts(
 def report_posted(by: Actor, notice: Notice, board: str, file_id: int | None, now: datetime) -> None:
     """Record that a worker posted the printed notice on a board, and publish the hashes of the PDF and photo.
 
-    A late or repeated posting may extend the period. Raises `Refused` if the PDF or a required photo is missing.
+    A late or repeated posting may extend the period. Raises `Refused` if the PDF is missing.
     """
     permit(by, "notice.report_posted", notice.place_id, notice.path)
     sheet_hash = printout_queries.hash_of(notice.id)
@@ -190,8 +190,6 @@ def report_posted(by: Actor, notice: Notice, board: str, file_id: int | None, no
     if is_outdated(notice):
         sheet_hash = sha256(typeset_current(notice, "a4")).digest()
     photo_hash = printout_queries.photo_hash(file_id)
-    is_waived = file_id is None and cycle_queries.by_id(notice.cycle_id).pack.posting_photo_optional
-    require(photo_hash is not None or is_waived, printout_rules.NO_PHOTO)
     photo = {"photo": photo_hash.hex()} if photo_hash else {}
     is_first = not extension_queries.reported(notice.id)
     down_since = board_queries.down_since(notice)

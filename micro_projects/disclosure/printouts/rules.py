@@ -14,9 +14,6 @@ NOT_SIGNED_YET = Refusal(
     N_("该公开记录尚未签名，暂时无法打印。"),
     N_("签名通常在几秒内完成，请稍后刷新。"),
 )
-NO_PHOTO = Refusal(
-    "no_photo", N_("登记张贴须附照片。"), N_("请拍摄已张贴的公示，照片须能看清周围环境。"), 422
-)
 WITHHELD = Refusal(
     "sheet_withheld",
     N_("该打印文件含有依法遮盖的内容，不再提供下载。"),

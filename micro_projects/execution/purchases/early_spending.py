@@ -16,7 +16,6 @@ from micro_projects.community.places.calendar_rules import take_working_days
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
 from micro_projects.disclosure.departures.actions import disclose_departure
 from micro_projects.disclosure.departures.queries import list_departures
-from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.disclosure_actions import to_date_argument
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.services_and_goods.models import DeliveryLine
@@ -56,8 +55,8 @@ _NOT_EARLY = Refusal(
 
 
 def find_vote_time(project: Project) -> datetime | None:
-    """Return when the council met to fund the project, if its rules accept spending from then on."""
-    if project.proposal_id is None or not get_ruleset(project).streamlined:
+    """Return when the council met to fund the project, if it did. Spending is accepted from then on."""
+    if project.proposal_id is None:
         return None
     query = (
         select(func.max(CouncilSession.opened_at))
@@ -77,7 +76,7 @@ def find_vote_day(project: Project) -> date | None:
 
 def find_earliest_day(project: Project) -> date | None:
     """Return the first day of accepted early spending, if there is one."""
-    if not (project.urgent_start and get_ruleset(project).streamlined):
+    if not project.urgent_start:
         return find_vote_day(project)
     day_end = take_working_days(project.born_at, _DAYS_BEFORE_ORDER, place_queries.calendar())
     return day_end.astimezone(ZONE).date() - timedelta(days=1)

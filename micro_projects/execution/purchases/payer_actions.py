@@ -26,7 +26,6 @@ from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.procurement.actions import require_not_suspended
 from micro_projects.execution.project import award_queries, parties, refusals
-from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import url
 from micro_projects.execution.providers.actions import enter_paper
@@ -77,7 +76,6 @@ def get_personal_payee(person_id: int, now: datetime) -> Contractor:
 
 def resolve_payer(by: Actor, project: Project, payee: rules.Payee, now: datetime) -> str:
     """Return the code of the other person who paid, and enter their account. The caller checks permission."""
-    require(get_ruleset(project).streamlined, rules.NO_DIRECT_PAYMENT)
     require(payee.reason.strip(), rules.PAYER_NEEDED)
     found = directory.find_typed(place_queries.by_id(project.place_id), payee.payer, with_former=True)
     person = require_found(found, rules.UNKNOWN_PAYER, name=payee.payer)

@@ -106,12 +106,6 @@ NOT_AS_SETTLED = Refusal(
     422,
 )
 CLAIMED = Refusal("already_claimed", N_("报销单已提交。"), N_("如票据填写有误，请先退回原报销单。"))
-NO_DIRECT_PAYMENT = Refusal(
-    "no_direct_payment",
-    N_("本批次的实施细则只允许付给报销人。"),
-    N_("请由报销人先向商家或垫付人付清，再选择付给报销人。"),
-    422,
-)
 SEVERAL_SELLERS = Refusal(
     "several_sellers",
     N_("直接付给商家时，所有票据须来自同一商家。"),

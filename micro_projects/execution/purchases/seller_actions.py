@@ -23,7 +23,6 @@ from micro_projects.execution.contractors.rules import LOCAL_PREFIX, Registratio
 from micro_projects.execution.procurement.actions import require_not_suspended
 from micro_projects.execution.procurement.conflict_queries import is_tied
 from micro_projects.execution.project import award_queries, parties
-from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.execution.purchases import payer_actions, queries, rules, seller_queries
@@ -47,7 +46,6 @@ def resolve_payee(
     earlier_code = earlier.direct_payee if earlier and earlier.pays_seller else None
     if not (payee.is_seller if payee else earlier_code):
         return None
-    require(get_ruleset(project).streamlined, rules.NO_DIRECT_PAYMENT)
     if payee is None or not (payee.bank or payee.account_number):
         require(earlier_code and _has_same_seller(project, receipts), rules.SELLER_ACCOUNT_NEEDED)
         require(earlier and seller_queries.find_account_state(earlier), rules.SELLER_ACCOUNT_NEEDED)

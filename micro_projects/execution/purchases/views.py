@@ -22,7 +22,6 @@ from micro_projects.execution.payments import conditions
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project import award_queries, parties
 from micro_projects.execution.project import queries as project_queries
-from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.form_handling import (
     attach_project_file,
     handle_project_form,
@@ -96,7 +95,6 @@ def record_purchase(code: str) -> ResponseReturnValue:
         lede=_("请在项目完成后填写本表。经监督员查看、街道验收且公示期满后，由财务凭票付款。"),
         template="execution/purchases/record.html",
         earliest_day=early_spending.find_earliest_day(project),
-        may_pay_seller=get_ruleset(project).streamlined,
         files=True,
     )
 
@@ -150,7 +148,6 @@ def claim_receipts(code: str) -> ResponseReturnValue:
         lede=_("如某张票据不再报销，请清空对应各栏。如不更换照片，无需重新上传。"),
         template="execution/purchases/claim.html",
         earliest_day=early_spending.find_earliest_day(project),
-        may_pay_seller=get_ruleset(project).streamlined,
         files=True,
         claim=claim,
     )

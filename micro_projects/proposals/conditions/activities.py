@@ -1,4 +1,4 @@
-"""Under streamlined rules, a small activity gets one question about risk and none about maintenance."""
+"""A small activity gets one question about risk and none about maintenance."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ def may_be_activity(proposal: Proposal, ruleset: Ruleset) -> bool:
     """Return whether a proposal is a small activity, or could become one when screening sets its category."""
     cost = max(proposal.estimate, proposal.screened_price or proposal.estimate)
     is_small = proposal.simplified or cost.fen <= ruleset.simplified_limit
-    return ruleset.streamlined and ruleset.by_kind and is_small and proposal.kind in ("", "service")
+    return ruleset.by_kind and is_small and proposal.kind in ("", "service")
 
 
 def is_activity(proposal: Proposal, ruleset: Ruleset) -> bool:

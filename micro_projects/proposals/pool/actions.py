@@ -8,7 +8,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.proposals import hookspecs as proposal_hookspecs
-from micro_projects.proposals.proposal import actions, authorship, notifications, queries, rules
+from micro_projects.proposals.proposal import actions, notifications, queries, rules
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.transitions import transition_proposal
@@ -53,7 +53,7 @@ def admit_proposal(by: Actor, proposal: Proposal, cycle: Cycle, now: datetime) -
     actions.give_number(proposal, cycle, queries.next_number(cycle.id), now)
     transition_proposal(proposal, "admit", by=by, at=now, code=proposal.code, pool_code=pool_code)
     proposal_hookspecs.proposal_renumbered.emit(proposal, pool_code, now)
-    if not authorship.needs_seconders(proposal, cycle):
+    if proposal.by_committee:
         actions.skip_seconding(by, proposal, now)
         return
     if (lacking := ruleset.seconders - proposal.seconds) > 0:

@@ -170,7 +170,7 @@ def submit(by: Actor, proposal: Proposal, now: datetime, *, may_wait: bool = Fal
         draft=draft_code,
     )
     proposal_hookspecs.review_new_version(by, proposal, now)
-    if batch is not None and not authorship.needs_seconders(proposal, cycle):
+    if batch is not None and proposal.by_committee:
         skip_seconding(by, proposal, now)
     elif batch is not None:
         _notify_submitted(proposal, cycle, now)
@@ -320,7 +320,7 @@ def carry(
     for photo, caption in photos:
         add_photo(by, proposal, photo, caption, now)
     transfer_seconds([old], proposal, now)
-    if not authorship.needs_seconders(proposal, cycle):
+    if proposal.by_committee:
         skip_seconding(by, proposal, now)
         return proposal
     if proposal.seconds >= cycle.pack.seconders:

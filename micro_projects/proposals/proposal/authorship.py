@@ -30,7 +30,7 @@ def get_committee_roles() -> frozenset[str]:
 
 def may_propose_as_committee(actor: Actor, cycle: Cycle) -> bool:
     """Return whether the actor may make a proposal in the committee's name in this batch."""
-    return cycle.pack.committee_proposals and actor.holds(get_committee_roles(), cycle.path)
+    return actor.holds(get_committee_roles(), cycle.path)
 
 
 def is_author(actor: Actor, proposal: Proposal) -> bool:
@@ -38,11 +38,6 @@ def is_author(actor: Actor, proposal: Proposal) -> bool:
     if proposal.by_committee:
         return actor.holds(get_committee_roles(), proposal.path)
     return actor.person_id == proposal.author_id
-
-
-def needs_seconders(proposal: Proposal, cycle: Cycle) -> bool:
-    """Return False for the committee's proposals, unless they have moved to a batch without that rule."""
-    return not (proposal.by_committee and cycle.pack.committee_proposals)
 
 
 def build_author_facts(proposal: Proposal) -> dict[str, bool]:

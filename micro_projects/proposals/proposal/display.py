@@ -377,4 +377,4 @@ def _reword_for_local_rules(text: str, details: ProposalPage) -> str:
         return AWAITS_REVIEW
     if proposal.prior_review == "returned":
         return WHEN_RETURNED.get(text, text)
-    return text if authorship.needs_seconders(proposal, details.cycle) else WITHOUT_SECONDERS.get(text, text)
+    return WITHOUT_SECONDERS.get(text, text) if proposal.by_committee else text

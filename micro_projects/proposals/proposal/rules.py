@@ -44,7 +44,7 @@ NOT_LISTED = Refusal(
 NOT_FOR_COMMITTEE = Refusal(
     "not_for_committee",
     N_("该提案不能以居委会名义提出。"),
-    N_("此类提案须经实施细则允许，并由有权提出的人员本人提交。如代居民填写，请取消勾选。"),
+    N_("此类提案须由有权提出的人员本人提交。如代居民填写，请取消勾选。"),
     422,
 )
 CYCLE_CLOSED = Refusal(

@@ -12,7 +12,6 @@ from sqlalchemy import ColumnElement, Select, and_, exists, or_, select
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files import queries as file_queries
 from micro_projects.community.files.models import File
-from micro_projects.cycles.models import Cycle
 from micro_projects.deliberation.council.sessions.models import AgendaItem
 from micro_projects.disclosure.log.models import ContentPart, LogEntry, Notice, NoticeSubject, PostingReport
 from micro_projects.disclosure.objections.models import Objection
@@ -56,7 +55,8 @@ def load_sections(project: Project) -> dict[str, Section]:
     for entry in _list_entries(project, notices):
         if chapter := disclosure_kinds[entry.kind].chapter:
             sections[chapter].entries.append(entry)
-    documented = _add_photos(project, notices, sections) | _find_posted_without_photo(notices)
+    _add_photos(project, notices, sections)
+    documented = _find_posted_kinds(notices)
     imported = select(ImportedProject.stage).where(ImportedProject.project_id == project.id)
     stage = "" if project.proposal_id else db.session.scalar(imported) or ""
     urgent = any(notice.kind == "E8" for notice in notices)
@@ -142,8 +142,8 @@ def _list_entries(project: Project, notices: Sequence[Notice]) -> Sequence[LogEn
     return sorted(entries, key=lambda entry: (entry.log_id, entry.index))
 
 
-def _add_photos(project: Project, notices: Sequence[Notice], sections: dict[str, Section]) -> set[str]:
-    """Add the public photos to their sections, and return the kinds of notice whose posting was photographed."""
+def _add_photos(project: Project, notices: Sequence[Notice], sections: dict[str, Section]) -> None:
+    """Add the public photos to their sections."""
     by_id = {notice.id: notice for notice in notices}
     query = select(PostingReport.file_id, PostingReport.notice_id).where(PostingReport.notice_id.in_(by_id))
     postings = [(file_id, by_id[key]) for file_id, key in db.session.execute(query) if file_id]
@@ -157,15 +157,12 @@ def _add_photos(project: Project, notices: Sequence[Notice], sections: dict[str,
         if not posted:
             key = {project.id: "progress", project.proposal_id: "proposal"}.get(file.subject_id, "other")
             sections[key].photos.append(Photo(file))
-    return {notice.kind for _file_id, notice in postings}
 
 
-def _find_posted_without_photo(notices: Sequence[Notice]) -> set[str]:
-    """Return the kinds of notice that were posted under rules that ask for no photo."""
-    query = select(Notice.kind, Cycle).join(Cycle, Cycle.id == Notice.cycle_id)
-    query = query.join(PostingReport, PostingReport.notice_id == Notice.id)
-    rows = db.session.execute(query.where(Notice.id.in_(notice.id for notice in notices)))
-    return {kind for kind, cycle in rows if cycle.pack.posting_photo_optional}
+def _find_posted_kinds(notices: Sequence[Notice]) -> set[str]:
+    """Return the kinds of notice whose posting was reported."""
+    query = select(Notice.kind).join(PostingReport, PostingReport.notice_id == Notice.id)
+    return set(db.session.scalars(query.where(Notice.id.in_(notice.id for notice in notices))))
 
 
 def _match_files(project: Project) -> ColumnElement[bool]:

@@ -54,11 +54,11 @@ class JoinPanel(Consent):
 
 
 class NameStandIn(Form):
-    """The form that names a council member to supervise one project."""
+    """The form that names a council member to stand in as supervisor."""
 
     person = RadioField(_l("代任人"), [required(_l("请从列表中选择。"))], coerce=int, validate_choice=False)
     agreed = BooleanField(
-        _l("该成员已同意，并声明与本项目无利害关系。"), [required(_l("请先征得本人同意，再勾选。"))]
+        _l("该成员已同意，并承诺回避与其有利害关系的项目。"), [required(_l("请先征得本人同意，再勾选。"))]
     )
 
 

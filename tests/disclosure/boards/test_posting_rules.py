@@ -32,7 +32,7 @@ def read_pages_and_sheet(app):
 
 
 def test_pages_and_sheet_give_fifteen_days_that_restart_after_a_late_posting(inside, clock, founded):
-    opened(founded, clock.now(), Ruleset(posting_photo_optional=True))
+    opened(founded, clock.now())
     texts = read_pages_and_sheet(inside)
     assert all("须张贴至2026年3月18日" in text for text in texts)
     assert "公示截止：2026年3月9日" in texts[-1]
@@ -41,10 +41,9 @@ def test_pages_and_sheet_give_fifteen_days_that_restart_after_a_late_posting(ins
     assert all("须张贴至2026年3月21日" in text for text in read_pages_and_sheet(inside))
 
 
-@pytest.mark.parametrize(("optional", "status"), [(True, 200), (False, 422)])
-def test_photo_is_required_unless_the_rules_waive_it(inside, clock, founded, optional, status):
-    opened(founded, clock.now(), Ruleset(posting_photo_optional=optional))
+def test_photo_is_optional_whatever_the_stored_rules_say(inside, clock, founded):
+    opened(founded, clock.now(), Ruleset(posting_photo_optional=False))
     print_notices(inside)
     worker = Person(inside, "worker1")
-    worker.press(TABLE, "登记并公开", status, board="东门")
-    assert ("东门" in worker.open(NOTICE).text) == optional
+    worker.press(TABLE, "登记并公开", board="东门")
+    assert "东门" in worker.open(NOTICE).text

@@ -20,7 +20,7 @@ from micro_projects.disclosure.browser_verification import assets as browser_ver
 from micro_projects.disclosure.extensions import actions as extension_actions
 from micro_projects.disclosure.facts.redactable_parts import mark_user_text
 from micro_projects.disclosure.log.models import Notice, PostingReport
-from micro_projects.disclosure.notices import actions, page_queries
+from micro_projects.disclosure.notices import page_queries
 from micro_projects.disclosure.printouts import actions as printout_actions
 from micro_projects.disclosure.printouts import queries as printout_queries
 from micro_projects.disclosure.printouts.models import FORMS, NoticeSheet
@@ -320,7 +320,7 @@ def test_large_print_uses_22_points_and_a3_poster_scales_a4(story) -> None:
     assert all(big[word] / small[word] == pytest.approx(1.414, abs=0.02) for word in small)
 
 
-def test_posting_report_needs_photo_and_discloses_printout_and_photo_hashes(story, client) -> None:
+def test_posting_report_discloses_printout_and_photo_hashes(story, client) -> None:
     code = story.post("D1", story.subjects(1), **facts(1))
     sign_in(client, "worker1")
     report = f"/notices/{code}/report"
@@ -333,7 +333,7 @@ def test_posting_report_needs_photo_and_discloses_printout_and_photo_hashes(stor
     assert early.status_code == 409
     assert "尚未生成" in early.get_data(as_text=True)
     print_all(story)
-    for missing in ("board", "photo", "photo_alt"):
+    for missing in ("board", "photo_alt"):
         left = {name: value for name, value in form().items() if name != missing}
         refused = client.post(report, data=left)
         assert refused.status_code == 422
@@ -344,9 +344,6 @@ def test_posting_report_needs_photo_and_discloses_printout_and_photo_hashes(stor
     )
     assert (again.status_code, "photo-kept" in again.text) == (200, True)
     client.confirms = True
-    with pytest.raises(Refused) as refused, begin_write() as now:
-        actions.report_posted(story.actor("worker1"), story.notice(code), "公告栏", None, now)
-    assert refused.value.refusal.code == "no_photo"
     boards = set(db.session.scalars(select(PostingReport.board)))
     assert not boards & {"公告栏", "三号楼公告栏"}
     db.session.rollback()

@@ -41,11 +41,10 @@ def test_others_cannot_use_the_committees_name(batch):
         assert read_refusal(batch.propose_as_committee(login, 422)) == "not_for_committee"
 
 
-def test_earlier_rules_allow_no_committee_proposal(app, clock, founded, inside):
-    assert (
-        read_refusal(LocalBatch(app, clock, founded).begin().propose_as_committee(status=422))
-        == "not_for_committee"
-    )
+def test_committee_proposes_whatever_the_stored_rules_say(app, clock, founded, inside):
+    batch = LocalBatch(app, clock, founded).begin()
+    assert not batch.cycle.pack.committee_proposals
+    assert batch.propose_as_committee().by_committee
 
 
 def test_pooled_proposal_enters_the_next_batch_without_seconders(batch):

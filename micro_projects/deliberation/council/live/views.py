@@ -76,7 +76,7 @@ def chair_page(code: str, move: Move | None = None, extra: list[str] | None = No
     obstacles = find_item_obstacles(session, waiting, now()) if is_between_items else {}
     obstacles = {number: reason for number, reason in obstacles.items() if reason != INCOMPLETE}
     offline_ids = {person_id for person_id, row in session_state.here.items() if row.channel != "online"}
-    may_depart = now() < session.starts_at and queries.is_streamlined(session)
+    may_depart = now() < session.starts_at
     may_open_early = (
         may_depart and session.state == "checking_in" and session.starts_at - now() <= rules.OPEN_EARLY
     )
@@ -87,7 +87,7 @@ def chair_page(code: str, move: Move | None = None, extra: list[str] | None = No
         "deliberation/council/live/chair.html",
         early=EarlyOpening() if may_open_early else None,
         has_observers=may_open_early and bool(observers(session)),
-        reduction=ReductionForm() if may_reduce and queries.is_streamlined(session) else None,
+        reduction=ReductionForm() if may_reduce else None,
         decisions=decisions,
         summarise_outcomes=outcomes.summarise_outcomes,
         open_item=console.load_open_item(code, session_state) if session_state.current else None,

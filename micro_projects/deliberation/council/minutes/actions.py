@@ -96,7 +96,7 @@ def draft(by: Actor, session: CouncilSession, now: datetime) -> Minutes:
     people = [*session_state.came, session.chair_id]
     message = build_message(notifications.DRAFTED, session=session.code, until=minutes.due_at)
     inbox.send_notification(people, message, f"/sessions/{session.code}/minutes", now)
-    minutes.by_rotation = queries.is_streamlined(session)
+    minutes.by_rotation = queries.rotates_signers(session)
     if minutes.by_rotation:
         _appoint_signers(session, minutes, rotation.choose_signers(session_state, now), now)
     elif len(_list_eligible_signers(session_state, minutes)) <= rules.SIGNERS:

@@ -9,7 +9,6 @@ import json
 from datetime import datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
-from micro_projects.cycles import queries as cycle_queries
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.live.state_updates import in_session
 from micro_projects.deliberation.council.motions.actions import new_motion
@@ -61,10 +60,6 @@ def put_funding_motion(
     text = item.text
     facts = json.loads(item.text_facts)
     if reduction:
-        assert item.subject_id is not None
-        require(
-            cycle_queries.of_subjects([item.subject_id])[item.subject_id].pack.streamlined, _NOT_REDUCIBLE
-        )
         asked = facts["cost"]["money"]
         require(0 < reduction.fen < asked, _NOT_LESS, cost=Money(asked))
         require(reduction.scope.strip() and reduction.reason.strip(), refusals.EMPTY_REASON)

@@ -18,12 +18,10 @@ from micro_projects.deliberation.council.paper_records.models import PaperRecord
 from micro_projects.deliberation.council.seats.member_queries import members_of
 from micro_projects.deliberation.council.sessions.actions import url
 from micro_projects.deliberation.council.sessions.models import CouncilSession
-from micro_projects.deliberation.council.sessions.queries import is_streamlined
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import may, permit
-from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 
 ENTERED = N_("会议%(session)s的纸面记录已录入，请到会成员核对确认。如有出入，请退回。")
@@ -49,10 +47,7 @@ def enter_record(
         late_entry.resume(by, session, now)
     require(session.state in rules.RECORDABLE, rules.NOT_RECORDABLE)
     queries.require_unused_scan(session.id, scan_id)
-    if is_streamlined(session):
-        rules.check_end(started_at, ended_at, now)
-    else:
-        rules.check_times(session.starts_at, started_at, ended_at, now, ZONE)
+    rules.check_end(started_at, ended_at, now)
     require(proceedings.attendance.keys() - {by.id}, rules.NOBODY_ELSE)
     record = PaperRecord(
         session_id=session.id,

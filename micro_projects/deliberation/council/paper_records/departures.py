@@ -14,7 +14,6 @@ from micro_projects.deliberation.council.paper_records.timing_rules import Meeti
 from micro_projects.deliberation.council.seats.member_queries import names_in
 from micro_projects.deliberation.council.sessions.actions import disclose_real_start
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
-from micro_projects.deliberation.council.sessions.queries import is_streamlined
 from micro_projects.deliberation.council.sessions.state import SessionState
 from micro_projects.disclosure.departures.actions import disclose_departure
 from micro_projects.extensions import db
@@ -36,7 +35,6 @@ def apply_real_start(chair: Actor, session: CouncilSession, record: PaperRecord,
     if rules.is_as_announced(announced_at, record.started_at, ZONE):
         require(not proceedings.departure_reason, rules.NOT_MOVED)
         return
-    require(is_streamlined(session), rules.WRONG_START, starts=announced_at)
     require(record.started_at >= session.convened_at, rules.BEFORE_CALL, starts=session.convened_at)
     require(proceedings.departure_reason.strip(), rules.REASON_NEEDED, starts=announced_at)
     invited = names_in(session)
@@ -91,9 +89,6 @@ def _require_due(
 def needs_box_statement(agenda: Iterable[Readiness], started_at: datetime) -> bool:
     """Return whether a notice took effect after the meeting began, without anybody recording a look in the box."""
     return any(
-        readiness.streamlined
-        and readiness.is_released
-        and readiness.is_box_unchecked
-        and readiness.effective_at > started_at
+        readiness.is_released and readiness.is_box_unchecked and readiness.effective_at > started_at
         for readiness in agenda
     )

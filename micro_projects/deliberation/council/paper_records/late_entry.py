@@ -51,8 +51,8 @@ def list_entry_times(session: CouncilSession, kind: str) -> Sequence[datetime]:
 
 
 def is_in_grace(session: CouncilSession, now: datetime) -> bool:
-    """Return whether the batch's rules and the date allow a late record."""
-    return now <= session.starts_at + TIME_TO_RECORD + _GRACE and queries.is_streamlined(session)
+    """Return whether the date allows a late record."""
+    return now <= session.starts_at + TIME_TO_RECORD + _GRACE
 
 
 def has_lapsed(session: CouncilSession) -> bool:

@@ -29,12 +29,6 @@ NOT_RECORDABLE = Refusal(
     N_("本次会议已在系统中召开或已结束，无法补录。"),
     N_("如纪要有误，请在纪要页提出更正；未议决的事项请重新通知开会。"),
 )
-WRONG_START = Refusal(
-    "paper_wrong_start",
-    N_("开始时间须在会议通知所定日期当天，且不得早于%(starts)s。"),
-    N_("本批次实施细则不允许提前或改日开会。如时间无误，请登记为未召开，并重新通知开会。"),
-    422,
-)
 BEFORE_CALL = Refusal(
     "paper_before_call",
     N_("开始时间早于会议通知的发出时间（%(starts)s），当时议程尚未公开。"),
@@ -233,14 +227,6 @@ class Proceedings:
 
 def _read_vote(reduction: tuple[int, str, str] | None = None, **stored: Any) -> PaperVote:
     return PaperVote(**stored, reduction=Reduction(*reduction) if reduction else None)
-
-
-def check_times(
-    announced: datetime, started_at: datetime, ended_at: datetime, now: datetime, zone: tzinfo
-) -> None:
-    """Raise `Refused` unless the session was held when its notice said, and is over."""
-    require(is_as_announced(announced, started_at, zone), WRONG_START, starts=announced)
-    check_end(started_at, ended_at, now)
 
 
 def is_as_announced(announced: datetime, started_at: datetime, zone: tzinfo) -> bool:

@@ -7,7 +7,6 @@ from datetime import UTC, datetime
 
 from sqlalchemy import Select, case, exists, func, select
 
-from micro_projects.cycles.models import Cycle
 from micro_projects.deliberation.council.paper_records.queries import NOTICE_BEFORE
 from micro_projects.deliberation.council.paper_records.timing_rules import Readiness
 from micro_projects.deliberation.council.sessions.models import AgendaItem
@@ -30,7 +29,7 @@ def load_readiness(items: Iterable[AgendaItem], state: str = "waiting") -> dict[
     rows = db.session.execute(_select_notices(item_ids)).all() if item_ids else []
     conditions = load_conditions({row[1] for row in rows if row[0].purpose == "proposal.resolve"})
     readiness = {}
-    for item, proposal, notice, cycle, released_at, is_objected, objected_until in rows:
+    for item, proposal, notice, released_at, is_objected, objected_until in rows:
         on_notice, due = _STAGES[item.purpose]
         is_checked = notice.letter_box_at is not None
         effective_at = released_at or gate_at(
@@ -39,7 +38,6 @@ def load_readiness(items: Iterable[AgendaItem], state: str = "waiting") -> dict[
         if proposal.state in (on_notice, due) and notice.ends_at and effective_at:
             readiness[item] = Readiness(
                 notice=notice.code,
-                streamlined=cycle.pack.streamlined,
                 ends_at=min(notice.ends_at, effective_at),  # it can be extended for other proposals
                 effective_at=effective_at,
                 is_released=released_at is not None,
@@ -53,7 +51,7 @@ def load_readiness(items: Iterable[AgendaItem], state: str = "waiting") -> dict[
 
 def _select_notices(
     item_ids: Sequence[int],
-) -> Select[AgendaItem, Proposal, Notice, Cycle, datetime | None, bool, datetime]:
+) -> Select[AgendaItem, Proposal, Notice, datetime | None, bool, datetime]:
     """Select each item's binding notices, the newest last."""
     of_notice = Objection.notice_id == Notice.id
     last_closed = select(func.max(Objection.state_since)).where(of_notice, Objection.concerns(Proposal.id))
@@ -62,7 +60,6 @@ def _select_notices(
             AgendaItem,
             Proposal,
             Notice,
-            Cycle,
             NoticeSubject.released_at,
             exists().where(of_notice, Objection.holds(Proposal.id)),
             last_closed.scalar_subquery(),
@@ -70,7 +67,6 @@ def _select_notices(
         .join_from(AgendaItem, Proposal, Proposal.id == AgendaItem.subject_id)
         .join(NoticeSubject, NoticeSubject.subject_id == Proposal.id)
         .join(Notice, Notice.id == NoticeSubject.notice_id)
-        .join(Cycle, Cycle.id == Notice.cycle_id)
         .where(AgendaItem.id.in_(item_ids), NoticeSubject.gated)
         .where(Notice.kind == case(NOTICE_BEFORE, value=AgendaItem.purpose))
         .order_by(Notice.id)
@@ -88,7 +84,7 @@ def find_recordable_time(starts_at: datetime, agenda: Iterable[Readiness]) -> da
     effective_times = [
         readiness.effective_at
         for readiness in agenda
-        if readiness.streamlined and readiness.ends_at <= starts_at and not readiness.objected_until
+        if readiness.ends_at <= starts_at and not readiness.objected_until
     ]
     return max([starts_at, *effective_times])
 
@@ -98,9 +94,6 @@ def list_unchecked_notices(items: Iterable[AgendaItem], starts_at: datetime) -> 
     codes = {
         readiness.notice
         for readiness in load_readiness(items).values()
-        if readiness.streamlined
-        and readiness.ends_at <= starts_at
-        and readiness.is_box_unchecked
-        and not readiness.is_released
+        if readiness.ends_at <= starts_at and readiness.is_box_unchecked and not readiness.is_released
     }
     return sorted(codes)

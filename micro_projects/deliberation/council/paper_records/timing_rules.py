@@ -15,11 +15,6 @@ NOTICE_RUNNING = Refusal(
 )
 OBJECTED = Refusal("paper_objected", N_("针对该提案公示提出的异议，在开会时尚未办结。"), VOTED_TOO_EARLY.next)
 INCOMPLETE = Refusal("paper_incomplete", N_("开会时，该提案的表决条件尚未齐备。"), VOTED_TOO_EARLY.next)
-NOT_IN_EFFECT = Refusal(
-    "paper_not_in_effect",
-    N_("本批次实施细则规定，公示生效后方可表决。开会时公示虽已期满，但意见箱尚未核对，或未到生效时间。"),
-    VOTED_TOO_EARLY.next,
-)
 AWAITS_BOX = Refusal(
     "paper_awaits_box",
     N_("意见箱尚未核对，可先进行书面表决，待核对确认无异议后补录。"),
@@ -54,7 +49,6 @@ class Readiness:
     """When a proposal passed each step before the council's vote."""
 
     notice: str
-    streamlined: bool
     ends_at: datetime
     effective_at: datetime
     """When the notice took effect, or is expected to."""
@@ -77,7 +71,7 @@ def find_refusal(
 ) -> Refusal | None:
     """Return why a vote at this meeting cannot be recorded now, if its timing is the cause."""
     is_late = readiness.is_late_for(times)
-    if times.started_at < readiness.ends_at and (readiness.streamlined or is_late):
+    if times.started_at < readiness.ends_at:
         return NOTICE_RUNNING
     if not is_late and readiness.listed_at and readiness.listed_at <= times.ended_at:
         return None
@@ -86,10 +80,8 @@ def find_refusal(
     if readiness.complete_at and readiness.complete_at > times.ended_at:
         if readiness.complete_at <= now and not is_lost:
             return INCOMPLETE  # conditions met since the meeting must not give effect to its yes
-        if not is_late or (readiness.streamlined and readiness.is_released):
+        if not is_late or readiness.is_released:
             return None
-    if not readiness.streamlined:
-        return NOT_IN_EFFECT if is_late else VOTED_TOO_EARLY
     if not readiness.is_released:
         return AWAITS_BOX if readiness.is_box_unchecked else AWAITS_EFFECT
     # The list for a meeting may wait for other proposals until just before its announced start.

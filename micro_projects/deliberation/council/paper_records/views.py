@@ -96,7 +96,6 @@ def enter_record(code: str) -> ResponseReturnValue:
             is_outdated=refused is not None and refused.refusal is CHANGED,
             obstacles=obstacles,
             delays=DELAYS,
-            may_depart=session_queries.is_streamlined(session),
             is_moved=not rules.is_as_announced(session.starts_at, started_at, ZONE),
             asks_about_box=needs_box_statement(agenda.values(), started_at),
             recordable=may_resume or session.state in rules.RECORDABLE,

@@ -216,7 +216,6 @@ def _start_early(
 ) -> None:
     """Move the start to now, if that keeps no member or registered observer out."""
     announced_at = session.starts_at
-    require(queries.is_streamlined(session), refusals.NOT_YET_DUE, starts=announced_at)
     require(announced_at - now <= rules.OPEN_EARLY, refusals.NOT_ALL_HERE, starts=announced_at)
     session.starts_at = now
     count = state.load_session_state(session).count()

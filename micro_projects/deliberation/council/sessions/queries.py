@@ -91,8 +91,8 @@ def day_of(session: CouncilSession) -> date:
     return session.starts_at.astimezone(ZONE).date()
 
 
-def is_streamlined(session: CouncilSession) -> bool:
-    """Return whether the session's batch has the streamlined routine, even if this session is to open it."""
+def rotates_signers(session: CouncilSession) -> bool:
+    """Return whether members sign the minutes in turn; False in a batch that promised a draw."""
     return session.ruleset_json is not None and Ruleset.thawed(session.ruleset_json.encode()).streamlined
 
 

@@ -55,12 +55,8 @@ def may_merge(proposal: Proposal) -> bool:
 
 
 def _is_open_during_notice(proposal: Proposal) -> bool:
-    """Return whether streamlined rules let the text change already. D1 must first show the text that was screened."""
-    return (
-        proposal.state == "screened_in"
-        and proposal_queries.cycle_of(proposal).pack.streamlined
-        and log_queries.newest(proposal.id, "D1") is not None
-    )
+    """Return whether the text may change already. D1 must first show the text that was screened."""
+    return proposal.state == "screened_in" and log_queries.newest(proposal.id, "D1") is not None
 
 
 def amend(by: Actor, proposal: Proposal, words: Text, now: datetime) -> None:
@@ -133,7 +129,6 @@ def suggest_merge(by: Actor, survivor: Proposal, duplicates: Sequence[Proposal],
     """
     permit(by, "proposal.screen", survivor.place_id, survivor.path)
     cycle = proposal_queries.cycle_of(survivor)
-    require(cycle.pack.streamlined, rules.NOT_DELIBERATING)
     parts = [survivor, *duplicates]
     for proposal in parts:
         require(proposal.state == "screened_in" and proposal.cycle_id == cycle.id, rules.NOT_SCREENED)
@@ -245,8 +240,7 @@ def _merge_proposals(by: Actor, offer: Merge, now: datetime) -> None:
             _require_no_objections(proposal, survivor, now)
     offer.outcome = "agreed"
     offer.closed_at = now
-    is_same_text = words_of(offer) == proposal_queries.version(survivor.id, survivor.version).words
-    if not (is_same_text and proposal_queries.cycle_of(survivor).pack.streamlined):
+    if words_of(offer) != proposal_queries.version(survivor.id, survivor.version).words:
         proposal_actions.add_version(survivor, words_of(offer), survivor.author_id, now)
         proposal_hookspecs.review_new_version(by, survivor, now)
         audit_trail.write_audit_entry(by, "proposal.amend", survivor.ref, now, version=survivor.version)

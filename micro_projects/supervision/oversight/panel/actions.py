@@ -29,7 +29,6 @@ from micro_projects.supervision.oversight.panel import (
     naming_actions,
     queries,
     rules,
-    volunteering,
 )
 from micro_projects.supervision.oversight.panel.models import SupervisorPanel
 from micro_projects.supervision.oversight.supervisors import supervision_actions
@@ -55,7 +54,7 @@ def add_project(project: Project, by: Actor, now: datetime) -> None:
     supervision_actions.publish_call(project, call, sentence, by, now)
     assignments = oversight_rules.SEATS * len(queries.list_unfinished_projects(panel))
     panel.seats = max(panel.seats, rules.count_seats(assignments, load))
-    volunteering.request_review(panel, now)
+    panel.review_at = now
 
 
 def review_panel(by: Actor, panel: SupervisorPanel, now: datetime) -> None:
@@ -68,7 +67,7 @@ def review_panel(by: Actor, panel: SupervisorPanel, now: datetime) -> None:
         panel.review_at = None
         return
     naming_actions.extend_namings(by, panel, now)
-    if panel.formed_at is None and now < panel.call_until and cycle.pack.streamlined:
+    if panel.formed_at is None and now < panel.call_until:
         for project in projects:
             shortlist = assignment.find_shortlist(panel, project, now, stand_ins=True)
             assignment.record_vacancy(project, now, has_prospect=shortlist is not None)
@@ -121,7 +120,7 @@ def seat_drawn_panel(draw: RandomDraw, order: Sequence[int], by: Actor, now: dat
     panel = db.session.get_one(SupervisorPanel, draw.subject_id)
     _form_panel(by, panel, order, draw, now)
     assignment.assign_projects(by, panel, queries.list_unfinished_projects(panel), now)
-    volunteering.request_review(panel, now)
+    panel.review_at = now
 
 
 def _request_draw(batch_code: str, projects: Sequence[Project], now: datetime) -> None:

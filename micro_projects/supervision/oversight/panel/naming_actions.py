@@ -12,11 +12,9 @@ from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.household_queries import with_households
 from micro_projects.community.people.leave import queries as leave_queries
-from micro_projects.cycles import queries as cycle_queries
 from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.execution.procurement.conflict_queries import tied_to_winner
 from micro_projects.execution.project import parties
-from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.hook_queries import list_recused_people
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -40,8 +38,6 @@ def needs_stand_in(project: Project, now: datetime) -> bool:
     panel = oversight_queries.supervision(project.id).panel
     if panel is None or project.state in rules.FINISHED:
         return False
-    if panel.formed_at is None and not get_ruleset(project).streamlined:
-        return False
     serving = len(oversight_queries.serving(project.id))
     if serving >= SEATS or serving > len(assignment.list_silent_seats(project, now)):
         return False
@@ -61,7 +57,7 @@ def find_candidates(project: Project, appointer_id: int, now: datetime) -> set[i
 
 
 def name_stand_in(by: Actor, project: Project, person_id: int, now: datetime) -> None:
-    """Seat one of the candidates on this project and, if streamlined, on the rest of its batch."""
+    """Seat one of the candidates on this project and on the rest of its batch."""
     permit(by, "supervision.name_stand_in", project.place_id, project.path)
     parties.require_no_conflict_of_interest(by, project)
     require(needs_stand_in(project, now), messages.NO_STAND_IN_NEEDED)
@@ -73,12 +69,10 @@ def name_stand_in(by: Actor, project: Project, person_id: int, now: datetime) ->
 
 
 def extend_namings(by: Actor, panel: SupervisorPanel, now: datetime) -> None:
-    """Seat a streamlined batch's named members on its other unsupervised projects. The caller checks permission.
+    """Seat a batch's named members on its other unsupervised projects. The caller checks permission.
 
     Each project passes the checks of a naming of its own, for the member and for whoever named them.
     """
-    if not cycle_queries.by_id(panel.cycle_id).pack.streamlined:
-        return
     for appointer_id, person_id in _list_namings(panel):
         for project in queries.list_unfinished_projects(panel):
             if (

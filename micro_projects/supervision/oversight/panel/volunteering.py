@@ -5,7 +5,6 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
-from micro_projects.cycles import queries as cycle_queries
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -26,7 +25,7 @@ def join_panel(by: Actor, panel: SupervisorPanel, project: Project, now: datetim
         rank = len(queries.list_applications(panel)) + 1
         db.session.add(PanelVolunteer(panel_id=panel.cycle_id, person_id=by.id, rank=rank, at=now))
     audit_trail.write_audit_entry(by, "supervision.consent", project.ref, now)
-    request_review(panel, now)
+    panel.review_at = now
 
 
 def leave_panel(by: Actor, panel: SupervisorPanel, project: Project, now: datetime) -> None:
@@ -35,10 +34,4 @@ def leave_panel(by: Actor, panel: SupervisorPanel, project: Project, now: dateti
     require(volunteer.withdrawn_at is None, messages.NOT_JOINED)
     volunteer.withdrawn_at = now
     audit_trail.write_audit_entry(by, "supervision.withdraw", project.ref, now)
-    request_review(panel, now)
-
-
-def request_review(panel: SupervisorPanel, now: datetime) -> None:
-    """Have the scheduler review the panel when its first call is over or, if streamlined, at once."""
-    is_streamlined = cycle_queries.by_id(panel.cycle_id).pack.streamlined
-    panel.review_at = now if is_streamlined else max(now, panel.call_until)
+    panel.review_at = now

@@ -141,7 +141,7 @@ def test_invalid_paper_record_shows_error_and_keeps_input(council, waiting):
     hold_on_paper(council, "楼道照明")
     first_member = get_tokens(council, 1)
     for changes, error in [
-        ({"started_at": format_time(council, -1)}, "所定日期当天，且不得早于"),
+        ({"started_at": format_time(council, -1)}, "会议未按通知时间"),
         ({"ended_at": format_time(council, 5)}, "结束时间须在"),
         ({"item-1-no": get_tokens(council, 20)}, "第1项：.*不在到会名单"),
         ({"item-1-no": first_member, "item-1-away": first_member}, "第1项：.*被重复勾选"),

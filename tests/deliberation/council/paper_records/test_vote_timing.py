@@ -16,7 +16,6 @@ BEFORE = START - timedelta(hours=7)
 AFTER = START + timedelta(days=2)
 UNTICKED = Readiness(
     notice="FT-LH-2027-D2",
-    streamlined=True,
     ends_at=BEFORE,
     effective_at=AFTER,
     is_released=True,
@@ -39,8 +38,7 @@ UNTICKED = Readiness(
         ({"effective_at": BEFORE}, "paper_voted_too_early"),
         ({"is_released": False, "listed_at": None}, "paper_awaits_box"),
         ({"is_released": False, "listed_at": None, "is_box_unchecked": False}, "paper_awaits_effect"),
-        ({"streamlined": False}, "paper_not_in_effect"),
-        ({"streamlined": False, "effective_at": BEFORE, "listed_at": BEFORE}, None),
+        ({"effective_at": BEFORE, "listed_at": BEFORE}, None),
     ],
 )
 def test_vote_stands_only_if_nothing_but_the_notice_taking_effect_was_missing(changes, code):
