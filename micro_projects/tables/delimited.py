@@ -1,12 +1,13 @@
-"""Parsing of delimited text (CSV, TSV): encoding detection, delimiter detection and row splitting."""
+"""Parsing of delimited text (CSV, TSV): decoding, delimiter detection and row splitting."""
 
 from __future__ import annotations
 
-import codecs
 import csv
 import io
 import re
 from collections.abc import Iterator
+
+from charset_normalizer import from_bytes
 
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 
@@ -26,34 +27,20 @@ OPEN_QUOTE = Refusal(
     N_("请删除该双引号，或直接上传原表格文件（XLSX）。"),
     422,
 )
-_CONTROL = re.compile("[\0-\x08\x0e-\x19]")
+_ENCODINGS = ["utf_8", "gb18030", "utf_16"]
+_CONTROL = re.compile("[\x01-\x08\x0e-\x19]|\n\0|\0\n")
 _END = "\uffffend"
 _SEP_DECLARATION = re.compile(r"sep=(.)\r?\n", re.IGNORECASE)
 _FORMULA_TEXT = re.compile(r'="([^"]*)"')
 
 
 def decoded(data: bytes) -> str:
-    """Decode a file as UTF-16 (with or without BOM), UTF-8 or GB18030. Raises `Refused` (422) if it is not text."""
-    for encoding in _encodings(data):
-        try:
-            text = data.decode(encoding).replace("\0", "")
-        except UnicodeDecodeError:
-            continue
-        if not _CONTROL.search(text[:4096]):
-            return text
-    raise Refused(NOT_TEXT)
-
-
-def _encodings(data: bytes) -> tuple[str, ...]:
-    """Return the encodings to try, judging by the BOM and NUL bytes; empty for binary data."""
-    if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
-        return ("utf-16",)
-    start = data[:4096]
-    low = start[1::2].count(0)
-    high = start[::2].count(0)
-    if len(start) < 50 * max(low, high) > 100 * min(low, high):  # a few NULs are only cell padding
-        return ("utf-16-le",) if low > high else ("utf-16-be",)
-    return ("utf-8-sig", "gb18030") if len(start) >= 4 * start.count(0) else ()
+    """Decode a file of UTF-8, GB18030 or marked UTF-16. Raises `Refused` (422) if it is not such text."""
+    # An empty sample turns off guessing by style, which takes short UTF-8 with symbols for GB18030.
+    matches = from_bytes(data, cp_isolation=_ENCODINGS, steps=1, chunk_size=0, preemptive_behaviour=False)
+    text = str(matches.best() or "")
+    require(text.strip("\0") and not _CONTROL.search(text[:4096]), NOT_TEXT)
+    return text.replace("\0", "")  # some banks pad cells
 
 
 def detect_delimiters(text: str) -> list[str]:

@@ -220,7 +220,6 @@ def test_bank_statement_skips_totals_and_checks_account_number() -> None:
 
 def test_round_and_price_files_are_parsed() -> None:
     assert [row["费用"] for row in parse_file("round", ROUND).rows] == ["6000", "5000"]
-    assert parse_file("round", ROUND.encode("gb18030")).rows == parse_file("round", ROUND).rows
     assert parse_file("prices", "不锈钢扶手，米，12，380").rows[0]["合价"] == "4560.00"
 
 

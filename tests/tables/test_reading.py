@@ -64,7 +64,7 @@ def test_nul_padding_is_stripped_from_cells():
     assert cells(read_data(xlsx(*([f"{cell}_x0000__x0000_" for cell in row] for row in ROWS)))) == GOOD
 
 
-@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "gb18030", "utf-16", "utf-16-le", "utf-16-be"])
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "gb18030", "utf-16"])
 @pytest.mark.parametrize("mark", [",", "\t", ";", "，", "|"])
 def test_text_table_is_read_in_any_encoding_and_delimiter(encoding, mark):
     found = read_data(LINES.replace(",", mark).replace("\n", "\r\n").encode(encoding))
@@ -337,11 +337,20 @@ def test_table_over_row_limit_is_refused():
     assert refused.value.facts == {"rows": 2, "most": 1}
 
 
-def test_nul_padding_is_not_mistaken_for_utf16() -> None:
+def test_nul_padding_is_dropped_and_unmarked_utf16_refused() -> None:
     text = "姓名,户号\n" + "".join(f"张一{n},1-{n}\n" for n in range(40))
     assert decoded(text.encode().replace("张一1,".encode(), "张一1\0,".encode())) == text
     for encoding in ("utf-16-le", "utf-16-be"):  # 一 has a zero byte too
-        assert decoded(text.encode(encoding)) == text
+        with pytest.raises(Refused, match="not_csv"):  # unmarked, so it must not pass for padded GB18030
+            decoded(text.encode(encoding))
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "gb18030"])
+@pytest.mark.parametrize(
+    "text", ["*姓名,房号", "#账号：1", "姓名,房号\n（：,）：", "姓名,房号\n★×②,éü", "𬱖一"]
+)
+def test_short_text_with_symbols_is_decoded_exactly(text, encoding) -> None:
+    assert decoded(text.encode(encoding)) == text
 
 
 def test_hidden_and_struck_rows_are_skipped_in_ods_html_and_rich_text():

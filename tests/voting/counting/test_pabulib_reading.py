@@ -88,11 +88,11 @@ def test_irregular_file_is_counted_with_a_note(text: str, code: str) -> None:
     assert file.data().cast == 3
 
 
-@pytest.mark.parametrize(("encoding", "named"), [("gb18030", "GB18030"), ("utf-16", "UTF-16")])
-def test_non_utf8_file_is_read_with_encoding_note(encoding: str, named: str) -> None:
-    file = read(PLAIN.replace("Well", "水井").encode(encoding))
-    assert file.published[0].project.name == "水井"
-    assert [note.facts for note in file.notes] == [{"encoding": named}]
+@pytest.mark.parametrize(("encoding", "line"), [("gb18030", 10), ("utf-16", 1)])
+def test_non_utf8_file_is_refused_with_the_line(encoding: str, line: int) -> None:
+    with pytest.raises(Refused) as refused:
+        read(PLAIN.replace("Well", "水井").encode(encoding))
+    assert (refused.value.refusal.code, refused.value.facts["line"]) == ("pb_not_utf8", line)
 
 
 def test_comma_separated_file_gets_specific_error() -> None:

@@ -5,12 +5,12 @@ Document type declarations are rejected, which rules out entity expansion and ex
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from xml.parsers import expat
 
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
+from micro_projects.tables.delimited import decoded
 
 # The maximum nesting depth and number of elements.
 DEEPEST = 40
@@ -66,8 +66,7 @@ def parse(data: bytes) -> tuple[str, Element]:
     Raises `Refused` if it is malformed, too large, too deep or has a DOCTYPE.
     """
     require(data.count(b"</") + data.count(b"/>") <= MOST, TOO_MUCH)
-    data, encoding = _transcode_to_utf8(data)
-    reader = expat.ParserCreate(encoding, namespace_separator=" ")
+    reader = expat.ParserCreate(namespace_separator=" ")
     reader.buffer_text = True
     tree = _TreeBuilder(reader)
     reader.StartDoctypeDeclHandler = tree.refuse
@@ -75,22 +74,11 @@ def parse(data: bytes) -> tuple[str, Element]:
     reader.EndElementHandler = tree.end
     reader.CharacterDataHandler = tree.say
     try:
-        reader.Parse(data, True)
-    except (expat.ExpatError, LookupError, ValueError) as error:
+        reader.Parse(decoded(data), True)
+    except expat.ExpatError as error:
         raise Refused(NOT_XML, line=reader.CurrentLineNumber) from error
     assert tree.root is not None
     return tree.namespace, tree.root
-
-
-def _transcode_to_utf8(data: bytes) -> tuple[bytes, str | None]:
-    """Return (data, encoding override), transcoding GB-encoded XML to UTF-8 because Expat cannot read it."""
-    declared = re.match(rb"""<\?xml[^>]{0,80}encoding=["'](gb[\w\-]+)["']""", data, re.IGNORECASE)
-    if not declared:
-        return data, None
-    try:
-        return data.decode("gb18030").encode(), "utf-8"
-    except UnicodeDecodeError as error:
-        raise Refused(NOT_XML, line=1) from error
 
 
 class _TreeBuilder:

@@ -54,7 +54,6 @@ UNEVEN_POINTS = _define_refusal(
 )
 
 _BOM = N_("文件以字节顺序标记（BOM）开头，已忽略。")
-_ENCODING = N_("文件不是 UTF-8 编码，按 %(encoding)s 读取；请核对项目名称。")
 _WIDE_COMMAS = N_("选票中含有中文逗号，已按项目分隔符读取。")
 _COUNTS_DIFFER = N_("META 中的 %(key)s 为 %(value)s，文件中实际为 %(found)s。")
 _PROJECT_TWICE = N_(
@@ -90,7 +89,6 @@ def note(code: str, **facts: object) -> Note:
 
 NOTES = {
     "bom": _BOM,
-    "other_encoding": _ENCODING,
     "wide_commas": _WIDE_COMMAS,
     "counts_differ": _COUNTS_DIFFER,
     "project_twice": _PROJECT_TWICE,

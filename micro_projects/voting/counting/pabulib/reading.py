@@ -80,21 +80,11 @@ def _add_empty_ballots(
 
 
 def _decode_file(source: bytes) -> tuple[str, list[Note]]:
-    """Decode a file as UTF-16, UTF-8 or GB18030; return the text and warnings. Raises `Refused` if none fits."""
-    notes = []
-    if source.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
-        return source.decode("utf-16", "replace"), [note("other_encoding", encoding="UTF-16")]
+    """Return a file's text and warnings. Raises `Refused` unless it is UTF-8, as the format demands."""
     try:
-        text = source.decode("utf-8")
+        return source.decode("utf-8-sig"), [note("bom")] if source.startswith(codecs.BOM_UTF8) else []
     except UnicodeDecodeError as error:
-        try:
-            text = source.decode("gb18030")
-        except UnicodeDecodeError:
-            raise Refused(problems.NOT_UTF8, line=source.count(b"\n", 0, error.start) + 1) from None
-        notes.append(note("other_encoding", encoding="GB18030"))
-    if text.startswith("\ufeff"):
-        return text[1:], [note("bom")]
-    return text, notes
+        raise Refused(problems.NOT_UTF8, line=source.count(b"\n", 0, error.start) + 1) from None
 
 
 def _normalize_vote_commas(text: str, notes: list[Note]) -> str:
