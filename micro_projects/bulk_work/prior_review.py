@@ -16,7 +16,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.prior_review import actions, queries, rules
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.rules import LONGEST_TEXT
+from micro_projects.proposals.proposal.text_fields import LONGEST_TEXT
 from micro_projects.web.forms import Form, at_most, between, reject_personal_numbers, require_choice, required
 
 

@@ -26,7 +26,8 @@ from micro_projects.proposals.proposal.forms import EstimateField, ScreenForm, o
 from micro_projects.proposals.proposal.grounds import list_grounds
 from micro_projects.proposals.proposal.models import Proposal, Screening
 from micro_projects.proposals.proposal.redacted_text import redact_versions
-from micro_projects.proposals.proposal.rules import LONGEST_TEXT, list_open_fields
+from micro_projects.proposals.proposal.rules import list_open_fields
+from micro_projects.proposals.proposal.text_fields import LONGEST_TEXT
 from micro_projects.proposals.screening.forms import USUAL_REASON
 from micro_projects.web.access import may
 from micro_projects.web.errors import format_refusal

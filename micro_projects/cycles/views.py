@@ -20,13 +20,13 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.presets import DEFAULT_PRESET, build_ruleset, offer_new_rules
 from micro_projects.cycles.ruleset import display, validation
 from micro_projects.kernel.batch import Slug, make_slug
+from micro_projects.kernel.clock import YEARS
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.converters import parse_integer
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.forms import YEARS
 from micro_projects.web.optimistic_lock import guard_edit, record_values
 from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_write

@@ -16,6 +16,7 @@ from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.procurement import actions as procurement_actions
+from micro_projects.execution.project import award_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.formatting import ZONE
@@ -215,7 +216,7 @@ def awarded(stage: Stage, code: str) -> tuple[str, Money]:
     from micro_projects.extensions import db
 
     with stage.app.app_context():
-        award = project_queries.award(project_queries.project(code).id)
+        award = award_queries.award(project_queries.project(code).id)
         assert award is not None
         contractor = db.session.get_one(Contractor, award.contractor_id)
         return db.session.get_one(Account, contractor.person_id).login, award.amount

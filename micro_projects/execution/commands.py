@@ -18,7 +18,8 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import require_found
 from micro_projects.tables import LARGEST
 from micro_projects.web.context import now
-from micro_projects.web.import_commands import TOLD, explain_refusal, read_command_choices, report_reading
+from micro_projects.web.import_choices import TOLD, read_command_choices
+from micro_projects.web.import_commands import explain_refusal, report_reading
 from micro_projects.web.import_memory import remember_choices
 from micro_projects.web.transactions import begin_write
 

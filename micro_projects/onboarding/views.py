@@ -33,12 +33,10 @@ from micro_projects.web.context import get_actor, now
 from micro_projects.web.downloads import save_as
 from micro_projects.web.errors import format_refusal, format_refusal_lines
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.import_feedback import (
-    ColumnQuestions,
-    build_preview,
-    read_column_choices,
-)
+from micro_projects.web.import_choices import read_column_choices
+from micro_projects.web.import_feedback import build_preview
 from micro_projects.web.import_memory import remember_choices
+from micro_projects.web.import_questions import ColumnQuestions
 from micro_projects.web.transactions import begin_write
 
 _SETUP_KEY = "founding"

@@ -21,7 +21,6 @@ from micro_projects.db.transactions import begin_snapshot
 from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
 from micro_projects.monitoring import health
-from micro_projects.monitoring.health import LEAST_FREE as LEAST_FREE
 from micro_projects.ops import going_live, migrations, rehearsal, schema
 from micro_projects.ops.damage import find_damage
 from micro_projects.ops.stuck_records import check_stuck_records

@@ -5,9 +5,7 @@ from __future__ import annotations
 import re
 
 from micro_projects.kernel.chinese import to_simplified
-from micro_projects.kernel.search import MOST_ASKED as MOST_ASKED
-from micro_projects.kernel.search import MOST_WAYS as MOST_WAYS
-from micro_projects.kernel.search import SAME as SAME
+from micro_projects.kernel.search import MOST_ASKED
 from micro_projects.kernel.search import expand_query as expand_query
 from micro_projects.kernel.search import extract_topic as extract_topic
 from micro_projects.kernel.search import tokenize_query as tokenize_query

@@ -31,11 +31,10 @@ from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import db
 from micro_projects.proposals import hookspecs
 from micro_projects.proposals.listing.models import SOME, ProposalCount, ProposalNumber
-from micro_projects.proposals.notice_queries import approval_key as approval_key
-from micro_projects.proposals.notice_queries import get_result_release_time as get_result_release_time
-from micro_projects.proposals.notice_queries import has_full_notice as has_full_notice
-from micro_projects.proposals.notice_queries import select_result_release_time as select_result_release_time
-from micro_projects.proposals.notice_queries import was_notice_posted as was_notice_posted
+from micro_projects.proposals.notice_queries import (
+    approval_key,
+    select_result_release_time,
+)
 from micro_projects.proposals.prior_review.queries import IS_PENDING
 from micro_projects.proposals.proposal import deferral_queries, rules
 from micro_projects.proposals.proposal.models import Proposal, Rerun, ScreeningAppeal

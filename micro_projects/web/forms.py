@@ -24,7 +24,7 @@ from wtforms.validators import DataRequired, InputRequired, Length, StopValidati
 from wtforms.widgets import TextInput
 
 from micro_projects.kernel import pii, text
-from micro_projects.kernel.clock import YEARS as YEARS
+from micro_projects.kernel.clock import YEARS
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web import formatting

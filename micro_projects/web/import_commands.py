@@ -14,18 +14,8 @@ from micro_projects.tables import ParsedTable, Table
 from micro_projects.tables.reading import NO_HEADING
 from micro_projects.tables.rows import Fault
 from micro_projects.web.errors import format_refusal
-from micro_projects.web.import_choices import TOLD, read_command_choices
 from micro_projects.web.import_feedback import format_faults, note
 from micro_projects.web.import_questions import ColumnQuestions, build_column_questions
-
-__all__ = [
-    "TOLD",
-    "explain_refusal",
-    "read_command_choices",
-    "report_reading",
-    "stop_at_faults",
-    "suggest_flags",
-]
 
 MOST_LISTED = 20
 

@@ -27,8 +27,7 @@ from micro_projects.disclosure.open_data import queries as open_data_queries
 from micro_projects.execution.bank.differences import queries as difference_queries
 from micro_projects.execution.bank.orders import double_payment_queries
 from micro_projects.execution.bank.orders.double_payment_rules import Attempts
-from micro_projects.execution.bank.statements import explain_queries, returned_payment_queries
-from micro_projects.execution.bank.statements import queries as statement_queries
+from micro_projects.execution.bank.statements import explain_queries, ledger_queries, returned_payment_queries
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.procurement import conflict_queries
 from micro_projects.extensions import db
@@ -39,7 +38,7 @@ from micro_projects.neighbourhood.indicators import queries as indicator_queries
 from micro_projects.neighbourhood.mediation import jobs as mediation_jobs
 from micro_projects.neighbourhood.service_requests import data_erasure
 from micro_projects.proposals.proposal import page_queries as proposal_page_queries
-from micro_projects.proposals.proposal import queries as proposal_queries
+from micro_projects.proposals.proposal import seconding_queries
 from micro_projects.verification.evidence import queries as evidence_queries
 from micro_projects.voting import channel_steps
 from micro_projects.voting.codes import actions as code_actions
@@ -81,12 +80,12 @@ LOOKUPS = {
             )
         ],
     ),
-    "who of some seconds it": lambda: proposal_queries.seconding(1, [1, 2]),
-    "seconds to carry on": lambda: proposal_queries.seconding_entries(1, 3),
+    "who of some seconds it": lambda: seconding_queries.seconding(1, [1, 2]),
+    "seconds to carry on": lambda: seconding_queries.seconding_entries(1, 3),
     "a proposal's authors": lambda: proposal_page_queries.authors(1),
     "a community's notices": lambda: page_queries.listed("QH/FT/FT-LH/", now(), None, 30),
     "what a worker must hang": lambda: disclosure_task_queries.list_board_tasks(WORKER, now()),
-    "what the bank has not shown": lambda: statement_queries.movements("QH/FT/FT-LH/"),
+    "what the bank has not shown": lambda: ledger_queries.movements("QH/FT/FT-LH/"),
     "which refund may have come back": lambda: returned_payment_queries.refunds_out("QH/FT/FT-LH/", Money(1)),
     "what a payment that came back went out with": lambda: returned_payment_queries.went_out_with(
         SimpleNamespace(returned_id=1, booked_on=now().date())
@@ -101,7 +100,7 @@ LOOKUPS = {
     "which lines may be theirs": lambda: double_payment_queries._load_related_lines(
         "QH/FT/FT-LH/", [Attempts("P1", 1, Money(1), now().date(), {}, None)]
     ),
-    "what the bank may book as one sum": lambda: statement_queries.lump_sum_orders(1, []),
+    "what the bank may book as one sum": lambda: ledger_queries.lump_sum_orders(1, []),
     "what is withheld of a result": lambda: notice_queries.load_result_notice(
         SimpleNamespace(id=1, state="adopted")
     ),

@@ -7,7 +7,7 @@ from random import Random
 
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits.flags.money_rules import Bid
-from micro_projects.supervision.audits.flags.rules import Project
+from micro_projects.supervision.audits.flags.rows import Project
 
 WORKS = {
     "{n}号楼前坡道加装扶手": ("works", 36_000),

@@ -25,10 +25,10 @@ from micro_projects.execution.funds.freezes import actions as freeze_actions
 from micro_projects.execution.funds.freezes import queries as freeze_queries
 from micro_projects.execution.funds.income_reversals import actions as income_reversal_actions
 from micro_projects.execution.funds.income_reversals import queries as income_reversal_queries
-from micro_projects.execution.funds.models import TopUp
 from micro_projects.execution.funds.pledges import actions as pledge_actions
 from micro_projects.execution.funds.pledges import queries as pledge_queries
 from micro_projects.execution.funds.top_ups import actions as top_up_actions
+from micro_projects.execution.funds.top_ups.models import TopUp
 from micro_projects.execution.invoices import actions as invoice_actions
 from micro_projects.execution.invoices.rules import InvoiceDetails
 from micro_projects.execution.milestones import actions as milestone_actions
@@ -39,7 +39,7 @@ from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.procurement import award_actions, rescope_actions, withdrawal_actions
 from micro_projects.execution.procurement import opening_actions as procurement_opening_actions
-from micro_projects.execution.project import actions, parties, queries, refusals
+from micro_projects.execution.project import actions, award_queries, parties, queries, refusals
 from micro_projects.execution.purchases.actions import accept_purchase
 from micro_projects.execution.sending import actions as sending_actions
 from micro_projects.execution.sending.rules import SendingDetails
@@ -61,14 +61,14 @@ YUAN = (3_000, 7_000, 1_000, 4_000)
 
 def propose_representative(works: Works, by: Actor, now: datetime, n: int) -> None:
     """Propose the other colluder as the contractor's representative."""
-    representative_actions.propose(by, queries.contractor(credit(1)), "council01", WHY, now)
+    representative_actions.propose(by, award_queries.contractor(credit(1)), "council01", WHY, now)
 
 
 def on_representative_change(do: Callable[..., Any]) -> Attempt:
     """Build an attempt at deciding on a proposed representative."""
 
     def attempt(works: Works, by: Actor, now: datetime, n: int) -> None:
-        contractor = queries.contractor(credit(1))
+        contractor = award_queries.contractor(credit(1))
         do(
             by,
             contractor,
@@ -138,7 +138,7 @@ def invite(again: bool) -> Attempt:
 def award(w: Works, by: Actor, now: datetime, n: int) -> None:
     """Award the project to one of the bidders."""
     invitation = require_found(queries.procurement(w.project.id), refusals.NO_SUCH_PART)
-    contractor = pick(queries.quotations(invitation.id), n)[1]
+    contractor = pick(award_queries.quotations(invitation.id), n)[1]
     award_actions.award(by, w.project, contractor.id, WHY, now)
 
 

@@ -19,7 +19,7 @@ from micro_projects.neighbourhood.service_requests.actions import VISITOR
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.rules import Text
+from micro_projects.proposals.proposal.text_fields import Text
 from micro_projects.web.transactions import begin_write
 from support.state_cache import cached_state
 

@@ -20,7 +20,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import actions, queries
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.rules import Text
+from micro_projects.proposals.proposal.text_fields import Text
 from micro_projects.proposals.proposal.transitions import transition_proposal
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.server.scheduler import tick

@@ -26,6 +26,7 @@ from micro_projects.supervision.audits.flags.peers.rows import (
     Work,
 )
 from micro_projects.supervision.audits.flags.row_keys import list_codes
+from micro_projects.supervision.audits.flags.rows import Project
 
 LIMIT, CAP = 50_000_00, 400_000_00
 NOON = datetime(2025, 6, 2, 12, tzinfo=UTC)
@@ -162,7 +163,7 @@ class District:
         for name in ("bids", "prices", "steps", "photos"):
             setattr(records, name, [row for rows in getattr(self, name).values() for row in rows])
         projects = [
-            rules.Project(
+            Project(
                 w.code, w.title, w.kind, w.community.name, Money(w.approved), w.provider.id, w.provider.name,
                 Money(w.amount), w.day, Money(w.varied), int(w.varied > 0), 0, True, 20, round(20 - 20 * w.unsolved),
                 Money(LIMIT), compared=LIMIT not in w.limits,

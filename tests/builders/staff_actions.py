@@ -21,7 +21,7 @@ from micro_projects.execution.imported.opening_actions import OpeningTerms, conf
 from micro_projects.execution.imported.planning import plan_import
 from micro_projects.execution.imported.queries import list_waiting
 from micro_projects.execution.imported.review_actions import approve_import
-from micro_projects.execution.project import parties, queries
+from micro_projects.execution.project import award_queries, parties
 from micro_projects.execution.providers import actions as provider_actions
 from micro_projects.execution.purchases import actions as purchase_actions
 from micro_projects.execution.purchases.payer_actions import confirm_claim
@@ -61,11 +61,11 @@ def invite_provider(works, by, now, n):
 
 
 def issue_provider_code(works, by, now, n):
-    provider_actions.issue_activation_code(by, queries.contractor(credit(4)), now)
+    provider_actions.issue_activation_code(by, award_queries.contractor(credit(4)), now)
 
 
 def set_on_paper(works, by, now, n):
-    provider_actions.set_on_paper(by, queries.contractor(credit(1)), True, now)
+    provider_actions.set_on_paper(by, award_queries.contractor(credit(1)), True, now)
 
 
 def enter_paper(works, by, now, n):
@@ -87,7 +87,7 @@ def import_ledger(works, by, now, n):
 
 
 def confirm_opening(works, by, now, n):
-    terms = OpeningTerms(queries.contractor(credit(1)), "", works.today(), works.today())
+    terms = OpeningTerms(award_queries.contractor(credit(1)), "", works.today(), works.today())
     confirm_balances(by, pick(list_waiting([works.project.path], 1), n), terms, now, from_budget=True)
 
 

@@ -21,6 +21,7 @@ from micro_projects.cli.main import cli, register_commands
 from micro_projects.community.files import actions, integrity, queries, storage_backends
 from micro_projects.community.files import storage as file_storage
 from micro_projects.community.files.models import File
+from micro_projects.community.files.uploads import discard
 from micro_projects.demo.founding import Founded
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
@@ -67,7 +68,7 @@ def test_bucket_uploads_are_served_and_cleaned_up(
     shown_only = actions.prepare(BytesIO(PDF))
     assert queries.left_over(time.time() - 3600) == []
     assert queries.left_over(time.time() + 3600) == [shown_only.token]
-    actions.discard(shown_only)
+    discard(shown_only)
     assert set(file_storage.tokens()) == {photo.token, document.token}
     assert list(integrity.check_files_exist()) == []
 

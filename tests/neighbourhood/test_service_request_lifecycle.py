@@ -19,7 +19,12 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.neighbourhood.integrity import solved_by_reporter
-from micro_projects.neighbourhood.service_requests import handler_actions, queries, reply_actions
+from micro_projects.neighbourhood.service_requests import (
+    defect_queries,
+    handler_actions,
+    queries,
+    reply_actions,
+)
 from micro_projects.neighbourhood.service_requests.actions import FOLLOW_CODE, GuestReporter
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.supervision.evaluations import hookspecs as evaluation_hookspecs
@@ -368,7 +373,7 @@ def test_project_evaluated_as_unsolved_opens_one_service_request(in_use: Service
     assert was_notified(in_use, "officer", "请您予以关注")
     service_request = in_use.solved(in_use.answer(service_requests[0], "worker1"), "resident01")
     assert service_request.state == "solved"
-    assert queries.open_defects(in_use.project.id) == []
+    assert defect_queries.open_defects(in_use.project.id) == []
 
 
 def test_signed_in_reports_are_rate_limited(in_use: ServiceRequestScenario) -> None:

@@ -14,6 +14,7 @@ from builders.council import Council
 from builders.cycles import opened
 from builders.visitors import Visits
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people import term_queries
 from micro_projects.community.people.actions import add_person
 from micro_projects.community.places import queries as place_queries
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -48,7 +49,7 @@ def test_reimport_does_not_reappoint_dismissed_staff(inside, clock, founded, ter
     assert "1 项任职和席位已登记" in import_staff_member(visits, term)
     held = next(
         holding
-        for holding in people_queries.terms_in(founded.subdistrict, clock.now())
+        for holding in term_queries.terms_in(founded.subdistrict, clock.now())
         if holding.name == counter.NAME
     )
     visits.sends("admin", "/people/FT/end", **{"ending-holding": held.id, "ending-on": ends})

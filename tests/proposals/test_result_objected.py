@@ -23,7 +23,7 @@ from micro_projects.disclosure.open_data.tables import proposal_rows
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
-from micro_projects.proposals import due_queries, hooks
+from micro_projects.proposals import due_queries, hooks, notice_queries
 from micro_projects.proposals.proposal import actions, queries
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.screening import decision_actions
@@ -433,7 +433,7 @@ def test_timely_paper_objection_to_earlier_notice_blocks_approval(year: VotingSc
     assert "街道暂时不能审定" in visits.sees("", f"/proposals/{code}")
     year.pass_days(2)
     visits.sends("worker2", f"{at}/withdraw")
-    assert due_queries.get_result_release_time(proposal.id) == year.clock.now()
+    assert notice_queries.get_result_release_time(proposal.id) == year.clock.now()
     voids.approve(year, code)
 
 

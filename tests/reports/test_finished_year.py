@@ -20,7 +20,7 @@ from micro_projects.extensions import db
 from micro_projects.reports.compliance.queries import load_report
 from micro_projects.reports.scope import load_scope
 from micro_projects.supervision.audits.actions import open_audit
-from micro_projects.supervision.audits.models import Unmasking
+from micro_projects.supervision.audits.flags.unmask_models import Unmasking
 from micro_projects.web.formatting import money
 from micro_projects.web.transactions import begin_write
 from support import axe

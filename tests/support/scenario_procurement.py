@@ -12,6 +12,7 @@ from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.procurement import actions as procurement_actions
+from micro_projects.execution.project import award_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.web.formatting import ZONE
@@ -238,7 +239,7 @@ def contract(stage: Stage, one: SimulatedProject, amount: int, advance: int, par
         **rows,
     )
     with stage.app.app_context():
-        award_row = project_queries.award(project_queries.project(one.code).id)
+        award_row = award_queries.award(project_queries.project(one.code).id)
         assert award_row is not None
         contractor = db.session.get_one(Contractor, award_row.contractor_id)
         one.contractor = db.session.get_one(Account, contractor.person_id).login

@@ -88,7 +88,7 @@ def _add_pending_items(stage: Stage, going: list[str]) -> None:
     from micro_projects.demo.founding import again
     from micro_projects.proposals.proposal import actions
     from micro_projects.proposals.proposal import queries as proposal_queries
-    from micro_projects.proposals.proposal.rules import Text
+    from micro_projects.proposals.proposal.text_fields import Text
     from micro_projects.web.context import now
     from micro_projects.web.transactions import begin_write
 

@@ -35,7 +35,7 @@ from micro_projects.proposals.locations.rules import Location
 from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.photos import rules as photo_rules
 from micro_projects.proposals.photos.actions import add_photo, remove_photo
-from micro_projects.proposals.proposal import actions, hidden_text, rules
+from micro_projects.proposals.proposal import actions, hidden_text, rules, text_fields
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.forms import AppealForm, ProposalTextForm
 from micro_projects.proposals.proposal.models import Proposal
@@ -67,7 +67,7 @@ class ProposalEdit(Body):
 class NewAppeal(Body):
     """Why the council should readmit a proposal."""
 
-    text = fields.String(required=True, **describe_text(rules.LONGEST_TEXT, "Becomes public."))
+    text = fields.String(required=True, **describe_text(text_fields.LONGEST_TEXT, "Becomes public."))
 
 
 def _get_own_proposal(code: str) -> Proposal:

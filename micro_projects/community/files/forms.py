@@ -13,6 +13,7 @@ from flask_wtf.file import FileField
 from werkzeug.datastructures import FileStorage
 from wtforms import StringField
 from wtforms.utils import unset_value
+from wtforms.validators import StopValidation
 
 from micro_projects.community.files import rules, storage
 from micro_projects.community.files.uploads import (
@@ -26,7 +27,7 @@ from micro_projects.community.files.uploads import (
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web import preview
 from micro_projects.web.errors import format_refusal
-from micro_projects.web.forms import StopValidation, at_most, reject_personal_numbers
+from micro_projects.web.forms import at_most, reject_personal_numbers
 
 
 class UploadField(FileField):  # type: ignore[misc]

@@ -6,11 +6,8 @@ from collections.abc import Mapping
 from functools import partial
 
 from micro_projects.community.messaging import mail, sms, weixin
-from micro_projects.community.messaging.mail import NO_STARTTLS
-from micro_projects.community.messaging.transport import PATIENCE, Message, Send, SendError
+from micro_projects.community.messaging.transport import PATIENCE, Send
 from micro_projects.settings import Settings
-
-__all__ = ["NO_STARTTLS", "PATIENCE", "Message", "Send", "SendError", "configured"]
 
 
 def configured(settings: Settings, timeout: float = PATIENCE) -> Mapping[str, Send]:

@@ -32,8 +32,8 @@ from micro_projects.community.messaging import (
     short_texts,
     template_rules,
 )
-from micro_projects.community.messaging.adapters import Message, Send, SendError
 from micro_projects.community.messaging.models import Dispatch
+from micro_projects.community.messaging.transport import Message, Send, SendError
 from micro_projects.community.people.activation import message_actions
 from micro_projects.community.people.activation.rules import GROUP
 from micro_projects.extensions import db

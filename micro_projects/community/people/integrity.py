@@ -18,7 +18,7 @@ from micro_projects.community.people import double_queries, merge_actions, queri
 from micro_projects.community.people.leave import rules as leave_rules
 from micro_projects.community.people.leave.models import Substitution
 from micro_projects.community.people.models import PersonKey, RoleHolding, RollEntry
-from micro_projects.community.people.vault import KEY_LOST as KEY_LOST
+from micro_projects.community.people.vault import KEY_LOST
 from micro_projects.community.places.models import Place
 from micro_projects.db.triggers import MACHINES
 from micro_projects.extensions import db

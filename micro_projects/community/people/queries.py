@@ -43,9 +43,6 @@ from micro_projects.community.people.models import (
 from micro_projects.community.people.rules import NO_ENTRY, NO_HOLDING, NO_PERSON, typed_login
 from micro_projects.community.people.sign_in.token_models import SignInToken
 from micro_projects.community.people.sign_in.tokens import IS_LIVE, hash_token
-from micro_projects.community.people.term_queries import RoleTerm as RoleTerm
-from micro_projects.community.people.term_queries import open_holding as open_holding
-from micro_projects.community.people.term_queries import terms_in as terms_in
 from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import as_text, built_once, get_alias
 from micro_projects.db.transactions import read_alone

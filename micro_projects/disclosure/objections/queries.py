@@ -18,11 +18,6 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.log.models import LogEntry, Notice, NoticeSubject, RandomDraw
 from micro_projects.disclosure.objections import conflict_queries
-from micro_projects.disclosure.objections.filing_queries import by_code_in_notice as by_code_in_notice
-from micro_projects.disclosure.objections.filing_queries import filed_since as filed_since
-from micro_projects.disclosure.objections.filing_queries import in_notice as in_notice
-from micro_projects.disclosure.objections.filing_queries import next_number as next_number
-from micro_projects.disclosure.objections.filing_queries import open_of_person as open_of_person
 from micro_projects.disclosure.objections.models import (
     Objection,
     ObjectionAppeal,

@@ -12,7 +12,7 @@ from flask import current_app
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
-from micro_projects.disclosure.open_data import catalogs, export, queries
+from micro_projects.disclosure.open_data import catalogs, export, file_generators, queries
 from micro_projects.disclosure.open_data.feeds import atom, calendars
 from micro_projects.disclosure.open_data.queries import LogVersion
 from micro_projects.disclosure.open_data.refusals import NO_FILE
@@ -59,7 +59,7 @@ def sizes(place: Place, year: Slug, state: LogVersion | None = None) -> dict[str
     place_ref = _UnkeyedPlace(place)
     files = {
         name: _generate_file(key, place_ref, name)
-        for name in export.names(_load_cycle_dataset(key, place_ref))
+        for name in file_generators.names(_load_cycle_dataset(key, place_ref))
     }
     return {name: len(data_file.body) for name, data_file in files.items() if data_file is not None}
 
@@ -96,7 +96,7 @@ def _generate_file(key: _CacheKey, place_ref: _UnkeyedPlace, name: str) -> File 
     """Generate and cache a cycle's data file `name`; None if there is no such file."""
     with acquire_slot():
         data = _load_cycle_dataset(key, place_ref)
-        body = export.make(data, name)
+        body = file_generators.make(data, name)
     return None if body is None else File(body, hashlib.sha256(body).hexdigest(), data.newest)
 
 

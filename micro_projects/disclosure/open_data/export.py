@@ -12,24 +12,12 @@ from micro_projects.cycles.rules import NO_CYCLE
 from micro_projects.disclosure.log.notice_kinds import KINDS
 from micro_projects.disclosure.open_data import queries
 from micro_projects.disclosure.open_data.feeds import calendars
-from micro_projects.disclosure.open_data.file_generators import MAKERS, Make, make, names
+from micro_projects.disclosure.open_data.file_generators import make, names
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.input_types import DatasetScope, Disclosure
 from micro_projects.kernel.batch import Slug, split_slug
 from micro_projects.kernel.refusal import require_found
 from micro_projects.settings import Settings
-
-__all__ = [
-    "MAKERS",
-    "Make",
-    "build_scope",
-    "dataset",
-    "files",
-    "files_of_project",
-    "make",
-    "names",
-    "of_place",
-]
 
 
 def files(

@@ -9,7 +9,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.execution.budget_codes import queries
 from micro_projects.execution.budget_codes.models import BudgetCode
 from micro_projects.execution.budget_codes.rules import Codes
-from micro_projects.execution.funds.models import TopUp
+from micro_projects.execution.funds.top_ups.models import TopUp
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db

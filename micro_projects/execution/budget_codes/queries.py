@@ -25,7 +25,8 @@ from micro_projects.cycles.queries import select_year_ids
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.budget_codes.models import BudgetCode
 from micro_projects.execution.budget_codes.rules import Codes
-from micro_projects.execution.funds.models import LedgerAccount, Posting, TopUp
+from micro_projects.execution.funds.models import LedgerAccount, Posting
+from micro_projects.execution.funds.top_ups.models import TopUp
 from micro_projects.execution.funds.top_ups.queries import STANDS
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project

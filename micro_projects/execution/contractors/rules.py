@@ -6,8 +6,6 @@ from dataclasses import dataclass
 from unicodedata import normalize
 
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.payee_codes import LOCAL_PREFIX as LOCAL_PREFIX
-from micro_projects.kernel.payee_codes import STAFF_PREFIX as STAFF_PREFIX
 from micro_projects.kernel.refusal import N_, Refusal
 
 _CREDIT_CODE_ALPHABET = "0123456789ABCDEFGHJKLMNPQRTUWXY"

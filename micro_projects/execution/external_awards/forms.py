@@ -21,11 +21,12 @@ from wtforms.validators import NumberRange
 
 from micro_projects.community.files.forms import UploadField
 from micro_projects.execution.contractors import rules as contractor_rules
-from micro_projects.execution.contractors.rules import KINDS, LOCAL_PREFIX, PAYEE_KINDS, Registration
+from micro_projects.execution.contractors.rules import KINDS, PAYEE_KINDS, Registration
 from micro_projects.execution.external_awards.rules import SOURCES, AwardRecord, Bid
 from micro_projects.execution.project.refusals import WRONG_CREDIT_CODE
 from micro_projects.execution.services_and_goods.forms import MAX_ROWS, Row, pad_rows
 from micro_projects.kernel.money import ZERO
+from micro_projects.kernel.payee_codes import LOCAL_PREFIX
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.errors import format_refusal
 from micro_projects.web.forms import (

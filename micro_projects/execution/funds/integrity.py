@@ -13,15 +13,11 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.db.types import to_money
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.execution.funds import queries
-from micro_projects.execution.funds.models import (
-    IncomeReversal,
-    LedgerAccount,
-    Pledge,
-    PledgeMove,
-    Posting,
-    TopUp,
-)
+from micro_projects.execution.funds.income_reversals.models import IncomeReversal
+from micro_projects.execution.funds.models import LedgerAccount, Posting
+from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.funds.rules import FLOWS
+from micro_projects.execution.funds.top_ups.models import TopUp
 from micro_projects.execution.funds.year.integrity import check_shared_budget
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical

@@ -9,12 +9,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, tex
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, add_trigger, append_only, never_deleted
-from micro_projects.execution.funds.freezes.models import MoneyFreeze
-from micro_projects.execution.funds.income_reversals.models import IncomeReversal
-from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.funds.rules import ACCOUNTS, FLOWS, OF_PROJECT, SOURCES
-from micro_projects.execution.funds.statement.closing_models import Closing
-from micro_projects.execution.funds.top_ups.models import TopUp
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
@@ -151,14 +146,3 @@ add_check_trigger(
         "FROM round r JOIN subject s ON s.id = r.id WHERE s.cycle_id = NEW.cycle_id AND r.state = 'adopted'), 0)"
     ),
 )
-
-__all__ = [
-    "Closing",
-    "IncomeReversal",
-    "LedgerAccount",
-    "MoneyFreeze",
-    "Pledge",
-    "PledgeMove",
-    "Posting",
-    "TopUp",
-]

@@ -5,9 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import date, datetime
 
-from micro_projects.kernel.clock import midnight
+from micro_projects.kernel.clock import YEARS, midnight
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.forms import YEARS
 
 CYCLES = 4096
 """The number of cycles whose months are cached; the scheduler visits every cycle on each run."""

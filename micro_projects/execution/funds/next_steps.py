@@ -17,9 +17,11 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.funds.freezes import queries as freeze_queries
+from micro_projects.execution.funds.income_reversals.models import IncomeReversal
 from micro_projects.execution.funds.income_reversals.queries import NEAREST
-from micro_projects.execution.funds.models import IncomeReversal, Posting, TopUp
+from micro_projects.execution.funds.models import Posting
 from micro_projects.execution.funds.step_people import Assigner, is_wanted
+from micro_projects.execution.funds.top_ups.models import TopUp
 from micro_projects.execution.funds.two_person_rule import OFFICES
 from micro_projects.execution.funds.year.next_steps import list_account_steps
 from micro_projects.execution.funds.year.queries import list_unspent

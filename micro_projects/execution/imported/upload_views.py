@@ -22,13 +22,10 @@ from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.import_feedback import (
-    build_column_questions,
-    build_preview,
-    format_faults,
-    read_column_choices,
-)
+from micro_projects.web.import_choices import read_column_choices
+from micro_projects.web.import_feedback import build_preview, format_faults
 from micro_projects.web.import_memory import remember_choices
+from micro_projects.web.import_questions import build_column_questions
 
 PURPOSE = "project_ledger"
 MOST_SHOWN = 100

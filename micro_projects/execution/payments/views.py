@@ -20,6 +20,7 @@ from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.debts.warnings import warn_of_debts
 from micro_projects.execution.invoices import queries as invoice_queries
 from micro_projects.execution.invoices.contents import load_contents
+from micro_projects.execution.invoices.forms import RequestPayment
 from micro_projects.execution.payments import actions
 from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.payments import queries as payment_queries
@@ -36,7 +37,7 @@ from micro_projects.execution.project import (
     task_actions,
 )
 from micro_projects.execution.project.form_handling import attach_project_file, handle_project_form
-from micro_projects.execution.project.forms import Reason, RequestPayment
+from micro_projects.execution.project.forms import Reason
 from micro_projects.execution.project.machine import PAYMENT_KINDS, PAYMENT_STATES
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.step_rules import require_other_person

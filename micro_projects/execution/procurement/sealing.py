@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import Any
 
 from flask import current_app
+from nacl.exceptions import CryptoError
 
 from micro_projects.db.transactions import after_commit
 from micro_projects.execution.procurement.receipt import QuotationContent
@@ -33,7 +34,7 @@ def unseal(key: sealing.PrivateKey, sealed: bytes, receipt: str) -> QuotationCon
     try:
         value: Any = canonical.load(sealing.unseal(key, sealed))
         quoted = QuotationContent(**value)
-    except (sealing.CryptoError, canonical.NotCanonical, TypeError):
+    except (CryptoError, canonical.NotCanonical, TypeError):
         return None
     return quoted if quoted.receipt() == receipt else None
 

@@ -29,7 +29,6 @@ from micro_projects.community.files.forms import (
 )
 from micro_projects.community.files.uploads import StoredUpload, prepare_with_exif
 from micro_projects.execution.contractors.rules import Registration, credit_code
-from micro_projects.execution.invoices.forms import RequestPayment as RequestPayment
 from micro_projects.execution.procurement.rules import PAPERS
 from micro_projects.execution.procurement.sealing import MOST_TEXT
 from micro_projects.web.formatting import ZONE

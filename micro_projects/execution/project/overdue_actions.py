@@ -96,7 +96,7 @@ def disclose_overdue(by: Actor, project: Project, wait: ProjectTask, now: dateti
     permit(by, "project.disclose_overdue", project.place_id, project.path)
     if wait.met_at is not None or wait.due_at is None or wait.due_at > now:
         return
-    if wait.what in task_actions.ASKS:
+    if wait.what in rules.ASKS:
         _handle_missed_claim_deadline(by, project, wait, now)
         return
     if wait.what in HEARINGS and _extend_for_new_holidays(by, project, wait, now):

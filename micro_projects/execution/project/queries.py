@@ -18,14 +18,8 @@ from micro_projects.execution.milestones.models import Evidence, Milestone
 from micro_projects.execution.payments.mistaken_payments import not_owed
 from micro_projects.execution.payments.models import PaymentRequest, Reversal
 from micro_projects.execution.procurement.models import Procurement
-from micro_projects.execution.project.award_queries import award as award
-from micro_projects.execution.project.award_queries import contractor as contractor
 from micro_projects.execution.project.award_queries import contractor_of as contractor_of
-from micro_projects.execution.project.award_queries import get_representative_id as get_representative_id
-from micro_projects.execution.project.award_queries import own_quotation as own_quotation
 from micro_projects.execution.project.award_queries import procurement as procurement
-from micro_projects.execution.project.award_queries import quotations as quotations
-from micro_projects.execution.project.award_queries import was_awarded as was_awarded
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.refusals import NO_PROJECT, NO_SUCH_PART
 from micro_projects.execution.settlement.models import Settlement, Termination

@@ -23,7 +23,7 @@ from micro_projects.execution.procurement.conflict_queries import barred_from, w
 from micro_projects.execution.project import interest_queries, queries, rules
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.notifications import ALL_APART, url
-from micro_projects.execution.project.rules import ASKS as ASKS
+from micro_projects.execution.project.rules import ASKS
 from micro_projects.execution.project.step_rules import list_checked_people
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight

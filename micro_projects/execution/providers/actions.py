@@ -20,7 +20,7 @@ from micro_projects.execution.contractors import queries as contractor_queries
 from micro_projects.execution.contractors.log_names import name_in_summary
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contractors.representative_actions import WORKS_ELSEWHERE
-from micro_projects.execution.contractors.rules import LOCAL_PREFIX, Registration, is_credit_code
+from micro_projects.execution.contractors.rules import Registration, is_credit_code
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.procurement.conflict_queries import require_untied
 from micro_projects.execution.project import parties, refusals
@@ -33,6 +33,7 @@ from micro_projects.execution.providers.origin_queries import load_origins
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.kernel.money import Money
+from micro_projects.kernel.payee_codes import LOCAL_PREFIX
 from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import NOT_ALLOWED, permit
 from micro_projects.web.formatting import ZONE

@@ -21,7 +21,6 @@ from micro_projects.execution.bank.accounts.actions import enter_seller_account
 from micro_projects.execution.bank.accounts.encryption import AccountDetails
 from micro_projects.execution.bank.accounts.queries import usable_or_pending
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contractors.rules import STAFF_PREFIX
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.procurement.actions import require_not_suspended
@@ -33,6 +32,7 @@ from micro_projects.execution.purchases import rules
 from micro_projects.execution.purchases.payee_queries import build_payee_facts, get_payee
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.payee_codes import STAFF_PREFIX
 from micro_projects.kernel.refusal import N_, Refusal, require, require_found
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.kernel.text import is_masked

@@ -19,7 +19,7 @@ from micro_projects.execution.bank.accounts import actions as account_actions
 from micro_projects.execution.bank.accounts.encryption import AccountDetails, number_index
 from micro_projects.execution.contractors.actions import store_details
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contractors.rules import LOCAL_PREFIX, Registration
+from micro_projects.execution.contractors.rules import Registration
 from micro_projects.execution.procurement.actions import require_not_suspended
 from micro_projects.execution.procurement.conflict_queries import is_tied
 from micro_projects.execution.project import award_queries, parties
@@ -29,6 +29,7 @@ from micro_projects.execution.purchases import payer_actions, queries, rules, se
 from micro_projects.execution.purchases.rules import Payee, Receipt
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.payee_codes import LOCAL_PREFIX
 from micro_projects.kernel.refusal import require
 
 

@@ -24,8 +24,7 @@ from micro_projects.execution.project.notifications import ACCOUNT_DRAFTED, TO_A
 from micro_projects.execution.project.obstacle_queries import require_unblocked
 from micro_projects.execution.settlement import claims, reply_actions, rules
 from micro_projects.execution.settlement import queries as settlement_queries
-from micro_projects.execution.settlement.claims import earned
-from micro_projects.execution.settlement.claims import owed as owed
+from micro_projects.execution.settlement.claims import earned, owed
 from micro_projects.execution.settlement.models import Settlement, SettlementDraft
 from micro_projects.execution.settlement.queries import Penalty
 from micro_projects.extensions import db

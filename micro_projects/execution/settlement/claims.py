@@ -21,7 +21,7 @@ from micro_projects.execution.payments.rules import AFTER_SETTLEMENT
 from micro_projects.execution.project import queries, rules
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.models import Project, ProjectTask
-from micro_projects.execution.project.task_actions import ASKS
+from micro_projects.execution.project.rules import ASKS
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money

@@ -23,15 +23,10 @@ from micro_projects.web.context import get_actor, get_actor_or_none
 from micro_projects.web.downloads import save_as
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.import_feedback import (
-    ColumnQuestions,
-    ImportPreview,
-    build_column_questions,
-    build_preview,
-    format_faults,
-    read_column_choices,
-)
+from micro_projects.web.import_choices import read_column_choices
+from micro_projects.web.import_feedback import ImportPreview, build_preview, format_faults
 from micro_projects.web.import_memory import remember_choices
+from micro_projects.web.import_questions import ColumnQuestions, build_column_questions
 from micro_projects.web.preview import SEEN, PreviewRequired, publish
 
 MOST_FAULTS = 100

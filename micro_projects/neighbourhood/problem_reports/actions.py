@@ -6,7 +6,7 @@ from datetime import datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.audit_trail.actions import apply_transition
-from micro_projects.community.files.actions import StoredUpload
+from micro_projects.community.files.uploads import StoredUpload
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import map_queries
 from micro_projects.community.places import queries as place_queries

@@ -8,7 +8,8 @@ from typing import Any, NamedTuple
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.audit_trail.actions import apply_transition
 from micro_projects.community.audit_trail.models import SubjectRow
-from micro_projects.community.files.actions import StoredUpload, attach_file
+from micro_projects.community.files.actions import attach_file
+from micro_projects.community.files.uploads import StoredUpload
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.activation.queries import logins

@@ -9,7 +9,8 @@ from sqlalchemy import update
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.audit_trail.actions import apply_transition
 from micro_projects.community.files import queries as file_queries
-from micro_projects.community.files.actions import StoredUpload, attach_file
+from micro_projects.community.files.actions import attach_file
+from micro_projects.community.files.uploads import StoredUpload
 from micro_projects.community.people import queries as people_queries
 from micro_projects.deliberation.moderation import queries as moderation_queries
 from micro_projects.execution.project import award_queries

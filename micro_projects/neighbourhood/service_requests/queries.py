@@ -25,14 +25,6 @@ from micro_projects.execution.contractors.models import Contractor
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.kernel.refusal import require_found
-from micro_projects.neighbourhood.service_requests.defect_queries import (
-    count_contractor_defects as count_contractor_defects,
-)
-from micro_projects.neighbourhood.service_requests.defect_queries import (
-    defects_passed_on as defects_passed_on,
-)
-from micro_projects.neighbourhood.service_requests.defect_queries import open_defect_rows as open_defect_rows
-from micro_projects.neighbourhood.service_requests.defect_queries import open_defects as open_defects
 from micro_projects.neighbourhood.service_requests.merge_queries import joinable
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest, ServiceRequestEvent
 from micro_projects.neighbourhood.service_requests.rules import MACHINE, NO_MATTER, OFFICES

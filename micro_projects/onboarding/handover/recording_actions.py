@@ -9,7 +9,8 @@ from datetime import date, datetime
 from flask_babel import gettext as _
 
 from micro_projects.community.audit_trail import actions as audit_trail
-from micro_projects.community.files.actions import StoredUpload, attach_file
+from micro_projects.community.files.actions import attach_file
+from micro_projects.community.files.uploads import StoredUpload
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import directory, office_queries
 from micro_projects.community.people import hookspecs as people_hookspecs

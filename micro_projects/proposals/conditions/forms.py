@@ -7,7 +7,7 @@ from typing import Any
 from flask_babel import lazy_gettext as _l
 from wtforms import BooleanField, DateField, FormField, RadioField, SelectField, StringField, TextAreaField
 from wtforms.fields import SelectChoice
-from wtforms.validators import Optional
+from wtforms.validators import Optional, StopValidation
 
 from micro_projects.community.files.forms import UploadField
 from micro_projects.disclosure.redactions.redacted_columns import or_blank
@@ -26,7 +26,6 @@ from micro_projects.proposals.conditions.rules import (
 from micro_projects.web.forms import (
     Form,
     MoneyField,
-    StopValidation,
     at_most,
     reject_personal_numbers,
     require_choice,

@@ -44,8 +44,8 @@ from micro_projects.proposals.proposal import (
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal, ProposalDraft, ProposalVersion, Second
 from micro_projects.proposals.proposal.page_queries import authors
-from micro_projects.proposals.proposal.rules import Text
 from micro_projects.proposals.proposal.second_transfer import transfer_seconds
+from micro_projects.proposals.proposal.text_fields import Text
 from micro_projects.proposals.proposal.transitions import (
     is_worker,
     require_author,

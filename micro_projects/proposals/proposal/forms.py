@@ -26,7 +26,7 @@ from micro_projects.cycles.ruleset.definition import KINDS, Ruleset
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.spoken_money import parse_estimate
-from micro_projects.proposals.proposal import rules
+from micro_projects.proposals.proposal import text_fields
 from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS, NEGATIVE_LIST, list_grounds
 from micro_projects.proposals.proposal.text_fields import FIELD_SPECS, NEEDED, OPEN_TO_STAFF, Text
 from micro_projects.web import sole_community
@@ -190,7 +190,7 @@ class PrepareForm(OpenFieldsForm):
             *(SelectChoice(code, _l(label)) for code, label in NEGATIVE_LIST.items()),
         ],
     )
-    note = TextAreaField(_l("核对情况"), [required(), at_most(rules.LONGEST_TEXT)])
+    note = TextAreaField(_l("核对情况"), [required(), at_most(text_fields.LONGEST_TEXT)])
 
 
 class ScreenForm(OpenFieldsForm):
@@ -211,7 +211,7 @@ class ScreenForm(OpenFieldsForm):
     )
     reason = TextAreaField(
         _l("理由"),
-        [required(), at_most(rules.LONGEST_TEXT), reject_personal_numbers],
+        [required(), at_most(text_fields.LONGEST_TEXT), reject_personal_numbers],
         description=_l(
             "请仅说明材料是否齐全、是否符合规定，不评价提案优劣。内容将公开，请勿填写个人姓名、电话、住址。"
         ),
@@ -228,7 +228,7 @@ class AppealForm(Form):
 
     text = TextAreaField(
         _l("申诉理由"),
-        [required(), at_most(rules.LONGEST_TEXT), reject_personal_numbers],
+        [required(), at_most(text_fields.LONGEST_TEXT), reject_personal_numbers],
         description=_l("内容将转交议事会成员并公开。"),
     )
 

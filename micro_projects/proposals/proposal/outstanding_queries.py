@@ -11,7 +11,7 @@ from micro_projects.community.audit_trail.models import DueWork, SubjectRow
 from micro_projects.db.expressions import starts_with
 from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
-from micro_projects.proposals.due_queries import approval_key
+from micro_projects.proposals.notice_queries import approval_key
 from micro_projects.proposals.proposal.models import Proposal
 
 

@@ -37,11 +37,8 @@ from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import db
 from micro_projects.kernel.batch import Slug, slug_to_ordinal
 from micro_projects.kernel.refusal import require_found
-from micro_projects.proposals.due_queries import (
-    has_missed_vote,
-    select_referral_deadline,
-    select_result_release_time,
-)
+from micro_projects.proposals.due_queries import has_missed_vote, select_referral_deadline
+from micro_projects.proposals.notice_queries import select_result_release_time
 from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.proposal import (
     authorship,
@@ -65,7 +62,8 @@ from micro_projects.proposals.proposal.models import (
     ScreeningAppeal,
     Second,
 )
-from micro_projects.proposals.proposal.queries import carry_until, seconded_by
+from micro_projects.proposals.proposal.queries import carry_until
+from micro_projects.proposals.proposal.seconding_queries import seconded_by
 from micro_projects.proposals.proposal.status_labels import DECIDING, NOT_VOTED_ON, OFFICE, STEPS
 
 

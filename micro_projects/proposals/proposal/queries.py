@@ -26,7 +26,7 @@ from micro_projects.kernel.batch import PER_YEAR
 from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.listing.models import ProposalNumber
 from micro_projects.proposals.listing.queries import IS_URGENT_ORDER
-from micro_projects.proposals.proposal import outage_extensions, rules
+from micro_projects.proposals.proposal import outage_extensions, rules, text_fields
 from micro_projects.proposals.proposal.models import (
     DisclosedText,
     Proposal,
@@ -36,11 +36,6 @@ from micro_projects.proposals.proposal.models import (
     Screening,
     ScreeningAppeal,
 )
-from micro_projects.proposals.proposal.seconding_queries import has_seconded as has_seconded
-from micro_projects.proposals.proposal.seconding_queries import seconded_by as seconded_by
-from micro_projects.proposals.proposal.seconding_queries import seconders as seconders
-from micro_projects.proposals.proposal.seconding_queries import seconding as seconding
-from micro_projects.proposals.proposal.seconding_queries import seconding_entries as seconding_entries
 from micro_projects.proposals.proposal.text_fields import FIELD_SPECS
 
 
@@ -198,13 +193,13 @@ def _select_current_versions(ids: Sequence[int]) -> Select[ProposalVersion]:
     return query.where(Proposal.id.in_(ids), ProposalVersion.number == Proposal.version)
 
 
-def read_original_text(version: ProposalVersion) -> rules.Text:
+def read_original_text(version: ProposalVersion) -> text_fields.Text:
     """Return the text that a version's hash covers, even if it is hidden or redacted. Never show it."""
     originals: dict[str, Any] = {name: mask_queries.read_original(version, name) for name in FIELD_SPECS}
     return replace(version.words, **originals)
 
 
-def text_of(version: ProposalVersion | ProposalDraft) -> rules.Text:
+def text_of(version: ProposalVersion | ProposalDraft) -> text_fields.Text:
     """Return the text of a version or draft as a `Text`."""
     return version.words
 

@@ -7,9 +7,7 @@ from datetime import datetime, timedelta
 
 from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import N_, Refusal
-from micro_projects.proposals.proposal.text_fields import LONGEST_TEXT as LONGEST_TEXT
-from micro_projects.proposals.proposal.text_fields import NEEDED, OPEN_TO_STAFF
-from micro_projects.proposals.proposal.text_fields import Text as Text
+from micro_projects.proposals.proposal.text_fields import NEEDED, OPEN_TO_STAFF, Text
 
 SURVEY_ANSWERS = 50
 """Answers a needs survey must have when an organisation proposes a service (P2)."""

@@ -7,7 +7,7 @@ from wtforms import RadioField, TextAreaField
 from wtforms.validators import Optional
 
 from micro_projects.proposals.proposal.forms import ScreenForm, yes_no
-from micro_projects.proposals.proposal.rules import LONGEST_TEXT
+from micro_projects.proposals.proposal.text_fields import LONGEST_TEXT
 from micro_projects.web.forms import MoneyField, ValidationError, at_most, reject_personal_numbers
 
 USUAL_REASON = "必填材料齐全，不属于不得使用本资金的事项。"  # zh only

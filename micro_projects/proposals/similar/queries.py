@@ -12,7 +12,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.extensions import db
 from micro_projects.proposals.listing.queries import STOPPED
 from micro_projects.proposals.proposal.models import Proposal, ProposalDraft, ProposalVersion
-from micro_projects.proposals.proposal.queries import seconded_by
+from micro_projects.proposals.proposal.seconding_queries import seconded_by
 from micro_projects.proposals.similar import rules
 from micro_projects.proposals.similar.models import SimilarTerm
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from datetime import date, datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.people.independence import NOT_INDEPENDENT
 from micro_projects.community.people.queries import vault
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
@@ -196,5 +197,5 @@ def require_independent(by: Actor, path: str) -> None:
     """Raise `Refused` if the actor also holds an operational role in the audited area."""
     require(
         rules.independent(path, [(holding.role, holding.path) for holding in by.bound_by]),
-        rules.NOT_INDEPENDENT,
+        NOT_INDEPENDENT,
     )

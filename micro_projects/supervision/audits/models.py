@@ -10,7 +10,6 @@ from micro_projects.db.indexes import index_where
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.db.user_text import CopiedText, UserText
 from micro_projects.extensions import Base
-from micro_projects.supervision.audits.flags.unmask_models import Unmasking
 from micro_projects.supervision.audits.machine import AUDIT
 
 
@@ -211,14 +210,3 @@ for _table in ("audit_sample", "audit_paper"):
         when="INSERT",
         sqlite_if="NOT EXISTS (SELECT 1 FROM audit a WHERE a.id = NEW.audit_id AND a.state = 'open')",
     )
-
-__all__ = [
-    "Audit",
-    "AuditFinding",
-    "AuditItem",
-    "AuditPaper",
-    "AuditResponse",
-    "AuditSample",
-    "FollowUp",
-    "Unmasking",
-]

@@ -20,6 +20,7 @@ from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.kernel.refusal import require_found
 from micro_projects.supervision.audits import rules
 from micro_projects.supervision.audits.flags.scope import overlapping, within
+from micro_projects.supervision.audits.flags.unmask_models import Unmasking
 from micro_projects.supervision.audits.models import (
     Audit,
     AuditFinding,
@@ -28,7 +29,6 @@ from micro_projects.supervision.audits.models import (
     AuditResponse,
     AuditSample,
     FollowUp,
-    Unmasking,
 )
 from micro_projects.supervision.oversight.models import Finding
 
@@ -114,7 +114,7 @@ def get_auditee_ids(audit: Audit, today: date) -> set[int]:
 def find_auditee_role(by: Actor, audit: Audit) -> Holding | None:
     """Return the role holding that makes the actor one of the audited staff, or None."""
     offices = (holding for holding in by.holdings if holding.role in rules.HEARD_ARE)
-    return next((holding for holding in offices if rules.overlap(audit.path, holding.path)), None)
+    return next((holding for holding in offices if independence.overlap(audit.path, holding.path)), None)
 
 
 def is_independent_auditor(by: Actor | None, audit: Audit) -> bool:

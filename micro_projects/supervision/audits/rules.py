@@ -7,10 +7,7 @@ from datetime import date, datetime, timedelta
 from hashlib import sha256
 from math import comb
 
-from micro_projects.community.people.independence import HANDLES as HANDLES
-from micro_projects.community.people.independence import NOT_INDEPENDENT as NOT_INDEPENDENT
 from micro_projects.community.people.independence import independent as independent
-from micro_projects.community.people.independence import overlap as overlap
 from micro_projects.kernel import canonical
 from micro_projects.kernel.refusal import N_, Refusal
 

@@ -6,7 +6,8 @@ import os
 from datetime import datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
-from micro_projects.community.files.actions import StoredUpload, attach_file
+from micro_projects.community.files.actions import attach_file
+from micro_projects.community.files.uploads import StoredUpload
 from micro_projects.disclosure.log.writer import current_log, root
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical, random_draw

@@ -22,7 +22,7 @@ from micro_projects.kernel.subject import Subject
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.redacted_text import redact_version
-from micro_projects.proposals.proposal.rules import Text
+from micro_projects.proposals.proposal.text_fields import Text
 from micro_projects.proposals.similar import rules as similar_rules
 from micro_projects.supervision.library import queries, rules
 from micro_projects.supervision.library.models import PastProject, PastTerm

@@ -9,7 +9,8 @@ from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.db.user_text import CopiedText, UserText
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.execution.debts.models import Repayment
-from micro_projects.execution.funds.models import IncomeReversal, LedgerAccount, Posting
+from micro_projects.execution.funds.income_reversals.models import IncomeReversal
+from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.payments.models import AdvanceOwed, PaymentRequest
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.settlement.models import Settlement

@@ -5,7 +5,7 @@ from __future__ import annotations
 from micro_projects.community.inbox.queries import followers
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal.page_queries import authors
-from micro_projects.proposals.proposal.queries import seconders
+from micro_projects.proposals.proposal.seconding_queries import seconders
 
 IN_LOT = N_("项目%(code)s“%(title)s”将抽签产生监督员。您的签号是%(lot_code)s，结果公布后可自行核对。")
 SEATED = N_(

@@ -23,16 +23,9 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 from micro_projects.supervision.oversight import rules
-from micro_projects.supervision.oversight.models import (
-    Candidate,
-    Consent,
-    Inspection,
-    InspectionItem,
-    InspectionPhoto,
-    Supervision,
-    Supervisor,
-)
+from micro_projects.supervision.oversight.models import Candidate, Consent, Supervision, Supervisor
 from micro_projects.supervision.oversight.panel.rules import FINISHED
+from micro_projects.supervision.oversight.visits.models import Inspection, InspectionItem, InspectionPhoto
 from micro_projects.web import context
 from micro_projects.web.formatting import ZONE
 

@@ -32,7 +32,8 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.tasks import MOST
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.page_queries import is_impartial
-from micro_projects.supervision.oversight.models import Consent, Finding, PaymentHold, Supervision, Supervisor
+from micro_projects.supervision.oversight.findings.models import PaymentHold
+from micro_projects.supervision.oversight.models import Consent, Finding, Supervision, Supervisor
 from micro_projects.supervision.oversight.panel.models import PanelVolunteer
 from micro_projects.supervision.oversight.panel.rules import FINISHED
 from micro_projects.supervision.oversight.queries import PURPOSE

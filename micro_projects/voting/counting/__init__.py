@@ -6,7 +6,8 @@ returns a `Count`; `explain(Count)` gives the reasons for each project. `pabulib
 database, Flask or the time. Start with `round_data.py`, then `rules.py`.
 """
 
-from micro_projects.voting.counting.explanations.explain import Explanation, explain
+from micro_projects.voting.counting.explanations.explain import explain
+from micro_projects.voting.counting.explanations.explanation_data import Explanation
 from micro_projects.voting.counting.round_data import Ballot, Number, Project, RoundData, distinct
 from micro_projects.voting.counting.rule_types import Rule
 from micro_projects.voting.counting.rules import RULES, Count, count

@@ -9,8 +9,8 @@ from types import MappingProxyType
 from typing import Any
 
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
-from micro_projects.voting.counting.explanations.explain import Explanation, explain
-from micro_projects.voting.counting.explanations.explanation_data import as_plain
+from micro_projects.voting.counting.explanations.explain import explain
+from micro_projects.voting.counting.explanations.explanation_data import Explanation, as_plain
 from micro_projects.voting.counting.figures import json_number, parse_exact
 from micro_projects.voting.counting.pabulib.problems import Note, note
 from micro_projects.voting.counting.pabulib.reading import differences, read

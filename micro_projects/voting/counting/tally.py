@@ -11,12 +11,9 @@ import click
 from micro_projects.kernel.refusal import N_, Refusal, Refused
 from micro_projects.voting.counting.figures import decimal, grouped
 from micro_projects.voting.counting.file_count import FILE_TIES, FileCount, as_json, count_file
-from micro_projects.voting.counting.messages.texts import (
-    Formatter,
-    describe_method,
-    describe_projects,
-    tie_sentence,
-)
+from micro_projects.voting.counting.messages.formatter import Formatter
+from micro_projects.voting.counting.messages.method import describe_method
+from micro_projects.voting.counting.messages.texts import describe_projects, tie_sentence
 from micro_projects.voting.counting.rules import RULES
 
 TRANSLATE = "micro_projects.translate"

@@ -14,7 +14,7 @@ from micro_projects.voting.paper.forms import ConfirmForm, UploadForm
 from micro_projects.voting.paper.pages import page, round_for
 from micro_projects.voting.paper.rules import BY_KEY, INVALID
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web import concurrency_limit, import_feedback
+from micro_projects.web import concurrency_limit, import_choices, import_feedback, import_questions
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
 from micro_projects.web.downloads import save_as
@@ -52,12 +52,12 @@ def paper_upload_check(code: str) -> ResponseReturnValue:
     if "token" not in request.form and not form.validate():
         return _render_upload_form(round_, form, None), 422
     data, file = pending_files.read_upload(form.file, f"{_build_upload_key(round_)}:file")
-    choices = import_feedback.read_column_choices(table.BALLOTS)
+    choices = import_choices.read_column_choices(table.BALLOTS)
     try:
         with concurrency_limit.acquire_slot():
             validated = upload.check(round_, get_actor().id, data, choices)
     except Refused as refused:
-        questions = import_feedback.build_column_questions(table.BALLOTS, refused, choices)
+        questions = import_questions.build_column_questions(table.BALLOTS, refused, choices)
         return _render_upload_form(round_, form, refused, questions, file), refused.refusal.status
     questions = validated.shown.asked if validated.shown else None
     faults = import_feedback.format_faults(validated.faults, questions.sheet if questions else "")
@@ -87,7 +87,7 @@ def paper_upload_confirm(code: str) -> ResponseReturnValue:
     with begin_write() as at:
         actions.enter_file(get_actor(), round_, valid_rows, at)
     pending_files.drop(token)
-    remember_choices(table.BALLOTS, import_feedback.read_column_choices(table.BALLOTS))
+    remember_choices(table.BALLOTS, import_choices.read_column_choices(table.BALLOTS))
     return redirect(url_for("voting.paper_differences", code=code), 303)
 
 
@@ -100,7 +100,7 @@ def _render_upload_form(
     round_: Round,
     form: UploadForm,
     refused: Refused | None,
-    questions: import_feedback.ColumnQuestions | None = None,
+    questions: import_questions.ColumnQuestions | None = None,
     file: str = "",
 ) -> str:
     """Render the form for uploading a table of paper ballots, with any error or questions about its columns."""

@@ -22,8 +22,8 @@ from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions import queries as condition_queries
-from micro_projects.proposals.due_queries import has_full_notice
 from micro_projects.proposals.listing.models import SOME, ProposalCount
+from micro_projects.proposals.notice_queries import has_full_notice
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import DisclosedText, Proposal, ProposalVersion, Rerun
 from micro_projects.voting.exclusive_groups.queries import place_taken

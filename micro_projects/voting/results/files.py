@@ -14,12 +14,9 @@ from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.proposals.proposal.page_queries import decided_by_office
 from micro_projects.tables import rows as table_rows
 from micro_projects.voting.counting import Count
-from micro_projects.voting.counting.messages.texts import (
-    Formatter,
-    Translate,
-    describe_method,
-    describe_projects,
-)
+from micro_projects.voting.counting.messages.formatter import Formatter, Translate
+from micro_projects.voting.counting.messages.method import describe_method
+from micro_projects.voting.counting.messages.texts import describe_projects
 from micro_projects.voting.counting.pabulib.writer import BallotRecord, write
 from micro_projects.voting.counting.round_json import Record, write_json
 from micro_projects.voting.decryption import explanation_json

@@ -16,15 +16,10 @@ from flask_babel import gettext as _
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require_found
 from micro_projects.voting.counting.explanations.explanation_data import Explanation, SharesFigures
+from micro_projects.voting.counting.messages.formatter import Formatter
+from micro_projects.voting.counting.messages.method import Method, describe_method
 from micro_projects.voting.counting.messages.shares import votes
-from micro_projects.voting.counting.messages.texts import (
-    Formatter,
-    Method,
-    describe_method,
-    index_by_purchase,
-    sentences,
-    tie_sentence,
-)
+from micro_projects.voting.counting.messages.texts import index_by_purchase, sentences, tie_sentence
 from micro_projects.voting.counting.round_data import Number
 from micro_projects.voting.decryption import explanation_json
 from micro_projects.voting.results import files

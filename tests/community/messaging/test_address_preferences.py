@@ -9,6 +9,7 @@ import pytest
 from builders import counter
 from builders.visitors import Visits
 from micro_projects.community.messaging import adapters, sending
+from micro_projects.community.messaging.transport import Message, SendError
 from micro_projects.community.people import queries as people_queries
 from support.client import read_refusal
 
@@ -53,8 +54,8 @@ def test_code_is_revoked_when_its_address_changes(visits, channel):
 
 def test_wecom_broadcast_id_is_rejected_as_account(visits, settings, provider):
     visits.sends("resident05", AT, 422, channel="wecom", wecom="@all", least="0")
-    with pytest.raises(adapters.SendError):
-        adapters.configured(settings)["wecom"]("@all", adapters.Message("1", "", "请答复。"))
+    with pytest.raises(SendError):
+        adapters.configured(settings)["wecom"]("@all", Message("1", "", "请答复。"))
     assert provider.told == []
 
 

@@ -11,6 +11,7 @@ from aiosmtpd.smtp import AuthResult
 
 import config
 from micro_projects.community.messaging import adapters
+from micro_projects.community.messaging.transport import Message, SendError
 from support.proxy import create_certificate
 
 pytestmark = pytest.mark.filterwarnings("ignore:Session.login_data is deprecated")
@@ -49,7 +50,7 @@ def send_mail(provider, passwords, tmp_path, monkeypatch):
         server = Controller(provider, hostname="127.0.0.1", port=port, **options)
         server.start()
         try:
-            adapters.configured(read)["mail"]("two@example.cn", adapters.Message("1", "通知", "正文"))
+            adapters.configured(read)["mail"]("two@example.cn", Message("1", "通知", "正文"))
         finally:
             server.stop()
 
@@ -57,7 +58,7 @@ def send_mail(provider, passwords, tmp_path, monkeypatch):
 
 
 def test_without_starttls_the_password_is_not_sent(send_mail, passwords, provider):
-    with pytest.raises(adapters.SendError, match="SMTP_ALLOW_PLAINTEXT=1") as refused:
+    with pytest.raises(SendError, match="SMTP_ALLOW_PLAINTEXT=1") as refused:
         send_mail(starttls=False)
     assert (passwords, provider.mails) == ([], [])
     assert not refused.value.for_good, "the message is tried again once the setting is corrected"

@@ -7,8 +7,9 @@ from datetime import datetime
 import pytest
 
 from config import WrongSetting, from_environment
-from micro_projects.community.messaging.adapters import Message, SendError, configured
+from micro_projects.community.messaging.adapters import configured
 from micro_projects.community.messaging.template_rules import choose_template
+from micro_projects.community.messaging.transport import Message, SendError
 from micro_projects.kernel.sms_templates import PLAIN, TEMPLATES, WORDINGS
 from micro_projects.web.formatting import ZONE
 from support.code import ROOT

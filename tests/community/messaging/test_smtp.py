@@ -9,7 +9,8 @@ from aiosmtpd.controller import Controller
 from aiosmtpd.smtp import AuthResult
 
 from config import from_environment
-from micro_projects.community.messaging.adapters import Message, SendError, configured
+from micro_projects.community.messaging.adapters import configured
+from micro_projects.community.messaging.transport import Message, SendError
 
 pytestmark = pytest.mark.filterwarnings("ignore:Session.login_data is deprecated")
 MESSAGE = Message("1", "投票开始了", "请来投票。")

@@ -6,7 +6,7 @@ import pytest
 from sqlalchemy import insert
 
 from builders import counter
-from micro_projects.community.people import queries
+from micro_projects.community.people import queries, term_queries
 from micro_projects.community.people.rules import UNNAMED
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
@@ -42,10 +42,9 @@ def test_role_can_be_granted_used_and_ended(client, app, founded, clock):
         assert "worker" in founded.actor("resident03", clock.now()).roles
         holding = next(h for h in founded.actor("resident03", clock.now()).holdings if h.role == "worker")
         assert holding.place_id == founded.community
-        from micro_projects.community.people import queries
 
         number = next(
-            h.id for h in queries.terms_in(founded.community, clock.now()) if h.login == "resident03"
+            h.id for h in term_queries.terms_in(founded.community, clock.now()) if h.login == "resident03"
         )
     end = {"ending-holding": str(number)}
     assert client.post(f"{AT}/end", data={**end, "ending-on": "2026-02-01"}).status_code == 422
@@ -81,9 +80,7 @@ def test_council_role_is_managed_only_through_seats(client, app, founded, clock)
     assert refused.refusal == "through_seats"
     assert "/c/FT-LH/council" in client.get(AT).text
     with app.app_context():
-        from micro_projects.community.people import queries
-
-        held = queries.terms_in(founded.community, clock.now())
+        held = term_queries.terms_in(founded.community, clock.now())
         number = next(h.id for h in held if h.login == "council01" and h.role == "council_member")
     end = client.post(f"{AT}/end", data={"ending-holding": str(number), "ending-on": "2026-04-02"})
     assert end.status_code == 409
@@ -133,13 +130,12 @@ def test_the_administrator_resets_a_password(client, founded):
 
 
 def test_a_term_is_shortened_never_lengthened(client, app, founded, clock):
-    from micro_projects.community.people import queries
 
     sign_in(client, "admin")
     assert give(client, **{"giving-until_on": "2026-06-01"}).status_code == 303
     with app.app_context():
         number = next(
-            h.id for h in queries.terms_in(founded.community, clock.now()) if h.login == "resident03"
+            h.id for h in term_queries.terms_in(founded.community, clock.now()) if h.login == "resident03"
         )
     end = {"ending-holding": str(number)}
     longer = client.post(f"{AT}/end", data={**end, "ending-on": "2026-07-01"})
@@ -221,7 +217,7 @@ def test_both_lists_of_unnamed_roles_agree():
 
 
 def test_last_administrator_role_cannot_end_before_successor_starts(visits, founded, clock):
-    own = next(term for term in queries.terms_in(founded.district, clock.now()) if term.role == "admin")
+    own = next(term for term in term_queries.terms_in(founded.district, clock.now()) if term.role == "admin")
 
     def ends(on, status):
         return visits.sends("admin", "/people/QH/end", status, **{"ending-holding": own.id, "ending-on": on})
@@ -235,7 +231,9 @@ def test_last_administrator_role_cannot_end_before_successor_starts(visits, foun
 
 def test_staggered_end_dates_cannot_leave_district_without_administrator(visits, founded, clock):
     def ends(login, on, status):
-        own = next(term for term in queries.terms_in(founded.district, clock.now()) if term.login == login)
+        own = next(
+            term for term in term_queries.terms_in(founded.district, clock.now()) if term.login == login
+        )
         return visits.sends("admin", "/people/QH/end", status, **{"ending-holding": own.id, "ending-on": on})
 
     counter.grant_role(visits, "resident05", "admin", "QH")

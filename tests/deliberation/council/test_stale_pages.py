@@ -12,7 +12,7 @@ from builders.visitors import Visits
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
 from micro_projects.deliberation.council.committee import queries as committee_queries
-from micro_projects.deliberation.council.sessions import queries
+from micro_projects.deliberation.council.sessions import petition_queries
 from micro_projects.web.transactions import begin_write
 from support.client import read_refusal
 
@@ -38,9 +38,9 @@ def test_stale_page_cannot_sign_different_petition(council: Council, who: str) -
     visits.sends("resident03", f"{SESSIONS}/requirement", by="residents", topic="取消广场舞")
     page = visits.presses(who, old, "/sign", 409, **typed)
     assert "取消广场舞" in page.text
-    assert queries.requirement(place, "residents")[1] == 1
+    assert petition_queries.requirement(place, "residents")[1] == 1
     visits.presses(who, page, "/sign", **typed)
-    assert queries.requirement(place, "residents")[1] == 2
+    assert petition_queries.requirement(place, "residents")[1] == 2
 
 
 def test_stale_page_cannot_withdraw_different_committee_draft(council: Council) -> None:
@@ -66,6 +66,6 @@ def test_empty_assisted_form_is_not_attributed_to_worker(council: Council) -> No
     visits.sends("resident01", f"{SESSIONS}/requirement", by="residents", topic="电梯停运")
     for page, end in ((SESSIONS, "/sign"), (session, "/observe")):
         assert read_refusal(visits.presses("worker1", page, end, 422, entry=" ")) == "for_whom"
-    assert queries.requirement(place, "residents")[1] == 1
+    assert petition_queries.requirement(place, "residents")[1] == 1
     visits.presses("worker1", SESSIONS, "/sign")
-    assert queries.requirement(place, "residents")[1] == 2
+    assert petition_queries.requirement(place, "residents")[1] == 2

@@ -19,6 +19,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import integrity
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import queries as proposal_queries
+from micro_projects.proposals.proposal import seconding_queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.server.scheduler import tick
@@ -80,13 +81,13 @@ def test_supporters_carry_over_to_merged_proposal_once(story: Story) -> None:
     first, second, offer = offered(story)
     place = first.place_id
     first_supporters, second_supporters = (
-        set(proposal_queries.seconding_entries(p.id, place)) for p in (first, second)
+        set(seconding_queries.seconding_entries(p.id, place)) for p in (first, second)
     )
     assert first_supporters & second_supporters
     assert first_supporters ^ second_supporters
     with begin_write() as now:
         amendment_actions.answer_merge(story.as_("resident02"), offer, second, True, now)
-    assert set(proposal_queries.seconding_entries(first.id, place)) == first_supporters | second_supporters
+    assert set(seconding_queries.seconding_entries(first.id, place)) == first_supporters | second_supporters
     assert first.seconds == len(first_supporters | second_supporters)
     assert list(integrity.seconds()) == []
 

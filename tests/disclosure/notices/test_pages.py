@@ -14,6 +14,7 @@ from micro_projects.disclosure.log import random_draws
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.objections import actions as objection_actions
 from micro_projects.disclosure.objections import decision_actions as objection_decision_actions
+from micro_projects.disclosure.objections import filing_queries
 from micro_projects.disclosure.objections.actions import ObjectionInput
 from micro_projects.disclosure.printouts.pdf_generation import make_due
 from micro_projects.disclosure.signing.signer import sign_due
@@ -150,9 +151,8 @@ def test_page_query_counts_are_constant(story, app, statements):
 
 
 def objection_queries_subject(notice_id, n):
-    from micro_projects.disclosure.objections import queries as objection_queries
 
-    return objection_queries.by_code_in_notice(notice_id, f"FT-LH-2026-{n:03d}")
+    return filing_queries.by_code_in_notice(notice_id, f"FT-LH-2026-{n:03d}")
 
 
 def prepared(story):

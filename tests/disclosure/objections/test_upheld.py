@@ -29,6 +29,7 @@ from micro_projects.disclosure.objections.models import Objection
 from micro_projects.disclosure.signing import actions as signing_actions
 from micro_projects.execution.contracts import variation_actions
 from micro_projects.execution.funds import queries as funds_queries
+from micro_projects.execution.project import award_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
@@ -192,7 +193,7 @@ def test_objection_to_first_notice_voids_award_corrected_in_successor_log(works)
     codes = object_twice_before_a_new_log(works.as_, on_e1(works), "E1")
     for code, outcome in zip(codes, ("fact", "substance"), strict=True):
         decide(works, objection_queries.find(code).objection, outcome)
-    assert project_queries.award(works.project.id) is None
+    assert award_queries.award(works.project.id) is None
 
 
 @pytest.mark.each_database
@@ -387,7 +388,7 @@ def test_upheld_award_objection_reopens_procurement(works, outcome):
     subject = on_e1(works)
     uphold(works.as_, subject, "E1", outcome)
     assert works.project.state == "procuring"
-    assert project_queries.award(works.project.id) is None
+    assert award_queries.award(works.project.id) is None
     works.pass_days(16)
     assert works.project.state == "procuring"  # the old notice opens nothing
 

@@ -11,7 +11,7 @@ import pytest
 
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import actions as notice_actions
-from micro_projects.disclosure.open_data import export
+from micro_projects.disclosure.open_data import file_generators
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.i18n.messages import build_message
@@ -61,7 +61,7 @@ def voting(inside: Flask, clock: object, request: pytest.FixtureRequest) -> Voti
 
 
 def every_address(app: Flask) -> list[str]:
-    own = [f"{HERE}/{name}" for name in export.MAKERS]
+    own = [f"{HERE}/{name}" for name in file_generators.MAKERS]
     own += [f"{HERE}/rounds/FT-LH-2026-R1.{ending}" for ending in ("pb", "csv", "json")]
     routes = [a.path for a in addresses(app) if a.endpoint.startswith("open_data.") and a.path]
     assert len(routes) >= 11

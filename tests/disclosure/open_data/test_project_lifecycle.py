@@ -15,7 +15,7 @@ from typing import Any
 
 import pytest
 
-from micro_projects.disclosure.open_data import export
+from micro_projects.disclosure.open_data import file_generators
 from micro_projects.disclosure.open_data.feeds import calendars
 from micro_projects.disclosure.open_data.ocds import merge as ocd_merge
 from micro_projects.disclosure.open_data.ocds import oc4ids
@@ -251,7 +251,7 @@ def test_large_amounts_keep_fen_precision_in_json() -> None:
 
 def assert_files_valid(data: Dataset, label: str) -> None:
     """Every file can be made; those that published schemas know are valid."""
-    for name, make in export.MAKERS.items():
+    for name, make in file_generators.MAKERS.items():
         content = make(data)
         schema = SCHEMAS.get(name)
         if schema and content is not None:

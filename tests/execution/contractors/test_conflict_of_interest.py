@@ -21,7 +21,7 @@ from micro_projects.execution.bank.accounts.encryption import AccountDetails
 from micro_projects.execution.contractors import actions as contractor_actions
 from micro_projects.execution.contractors import representative_actions
 from micro_projects.execution.payments import advance_actions, reversal_actions
-from micro_projects.execution.project import queries
+from micro_projects.execution.project import award_queries, queries
 from micro_projects.execution.termination import termination_actions
 from micro_projects.web.transactions import begin_write
 from support.integrity_checks import findings
@@ -213,7 +213,7 @@ def test_admin_is_notified_when_nobody_can_confirm_representative(
     if not alone:
         takes_office(works.founded, "worker2", "finance", "FT")
     with begin_write() as now:
-        contractor = queries.contractor(credit(1))
+        contractor = award_queries.contractor(credit(1))
         representative_actions.propose(works.as_("officer"), contractor, "resident10", "原经办人离职", now)
     assert ["增设一名财务人员" in pages.letters(who) for who in ("admin", "officer")] == [alone, alone]
 

@@ -25,7 +25,7 @@ from micro_projects.execution.contractors import rules as contractor_rules
 from micro_projects.execution.contractors.suspension_actions import suspend
 from micro_projects.execution.milestones import actions as milestone_actions
 from micro_projects.execution.procurement import actions as procurement_actions
-from micro_projects.execution.project import queries
+from micro_projects.execution.project import award_queries, queries
 from micro_projects.execution.termination import termination_actions
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
@@ -81,7 +81,7 @@ def test_track_record_counts_contracts_and_late_steps(works: Works) -> None:
     works.to_execution().verified(1)
     works.pass_days(25)
     works.verified(2).accepted()
-    contractor = queries.contractor(credit(1))
+    contractor = award_queries.contractor(credit(1))
     record = performance_records.records([contractor.id])[contractor.id]
     assert (record.contracts, record.steps, record.late, record.on_time) == (1, 3, 1, 66)
     assert performance_records.records([contractor.id, 999]).keys() == {contractor.id}
@@ -138,7 +138,7 @@ def test_repeated_false_evidence_posts_one_suspension_notice(works: Works) -> No
             milestone_actions.inspect(
                 works.as_(SUPERVISOR), works.project, milestone, *inspection_args, untrue=True
             )
-    contractor = queries.contractor(credit(1))
+    contractor = award_queries.contractor(credit(1))
     assert contractor_queries.suspensions(contractor.id) == []  # an inspector alone suspends nobody
     warranty.suspend_heard(works)
     (suspension, _, notice) = contractor_queries.suspensions(contractor.id)[0]
@@ -162,7 +162,7 @@ def list_suspension_states() -> list[str]:
     """Of the first firm's suspensions, the newest first."""
     return [
         suspension.state
-        for suspension, _, _ in contractor_queries.suspensions(queries.contractor(credit(1)).id)
+        for suspension, _, _ in contractor_queries.suspensions(award_queries.contractor(credit(1)).id)
     ]
 
 
@@ -239,7 +239,7 @@ def test_second_suspension_notice_does_not_delay_first(works: Works) -> None:
         with begin_write() as now:
             suspend(works.as_("officer"), works.project, ground, "经查属实。", now)
     works.pass_days(21)
-    suspensions = contractor_queries.suspensions(queries.contractor(credit(1)).id)
+    suspensions = contractor_queries.suspensions(award_queries.contractor(credit(1)).id)
     assert [suspension.state for suspension, _, _ in suspensions] == ["imposed", "imposed"]
 
 
@@ -302,13 +302,13 @@ def test_track_record_counts_overdue_step_of_terminated_project_as_late(works: W
     works.to_execution().terminating().pass_days(12)
     with begin_write() as now:
         termination_actions.terminate(works.as_("officer"), works.project, now)
-    contractor = queries.contractor(credit(1))
+    contractor = award_queries.contractor(credit(1))
     record = performance_records.records([contractor.id])[contractor.id]
     assert (record.steps, record.late) == (1, 1)  # the first milestone was overdue
 
 
 def get_track_record() -> contractor_rules.PerformanceRecord:
-    contractor = queries.contractor(credit(1))
+    contractor = award_queries.contractor(credit(1))
     return performance_records.records([contractor.id])[contractor.id]
 
 

@@ -20,7 +20,7 @@ from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution.contractors import actions as contractor_actions
 from micro_projects.execution.contractors import queries as contractor_queries
 from micro_projects.execution.milestones import evidence_actions
-from micro_projects.execution.project import queries
+from micro_projects.execution.project import award_queries, queries
 from micro_projects.extensions import db
 from micro_projects.web.transactions import begin_write
 from support.client import read_refusal
@@ -48,7 +48,7 @@ def propose_representative(visits: Visits, login: str = "contractor4", status: i
 def get_representative_id() -> int:
     db.session.rollback()
     db.session.expire_all()
-    return queries.contractor(credit(1)).person_id
+    return award_queries.contractor(credit(1)).person_id
 
 
 def grant_contractor_role(works: Works, login: str) -> None:
@@ -130,7 +130,7 @@ def test_conflicted_finance_cannot_decide_representative_change(works: Works, vi
     propose_representative(visits)
     page = visits.opens("finance", PAGE)
     assert read_refusal(page) == "speaker_not_apart"
-    change = contractor_queries.open_change(queries.contractor(credit(1)).id)
+    change = contractor_queries.open_change(award_queries.contractor(credit(1)).id)
     for step in ("confirm", "decline"):
         assert f"{PAGE}/{step}" not in page.html
         assert (

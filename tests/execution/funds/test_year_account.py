@@ -19,9 +19,9 @@ from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.execution.contracts import actions as contract_actions
 from micro_projects.execution.funds import actions, queries, rules
-from micro_projects.execution.funds.models import Closing
 from micro_projects.execution.funds.statement import closing_actions, closing_queries
 from micro_projects.execution.funds.statement.calculation import add_up
+from micro_projects.execution.funds.statement.closing_models import Closing
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money

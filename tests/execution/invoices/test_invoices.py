@@ -13,7 +13,7 @@ from builders import invoices
 from builders.invoices import NUMBER
 from builders.projects import Works, credit
 from micro_projects.execution.invoices.parser import LARGEST_PART, read
-from micro_projects.execution.project import queries
+from micro_projects.execution.project import award_queries, queries
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from support.people import People
@@ -161,7 +161,7 @@ def test_verifier_can_enter_missing_invoice_details(works: Works, client: Client
         read_refusal(worker.post(f"{payment}/invoice", 422, issued_on="2031-01-01", tax="3"))
         == "invoice_ahead"
     )
-    awarded = queries.award(works.project.id).at.astimezone(ZONE).date()
+    awarded = award_queries.award(works.project.id).at.astimezone(ZONE).date()
     early = worker.post(f"{payment}/invoice", 422, issued_on=str(awarded - timedelta(days=1)), tax="3")
     assert f"早于确定承接单位之日（{awarded.year}年{awarded.month}月{awarded.day}日）" in early
     worker.post(f"{payment}/invoice", issued_on=str(today), tax="0")

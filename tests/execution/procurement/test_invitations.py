@@ -19,7 +19,7 @@ from micro_projects.disclosure.log.rules import ONLY_OVER
 from micro_projects.execution.contracts import variation_actions
 from micro_projects.execution.procurement import award_actions, sealing
 from micro_projects.execution.procurement.rules import FIRM_SUSPENDED
-from micro_projects.execution.project import queries
+from micro_projects.execution.project import award_queries, queries
 from micro_projects.execution.termination import termination_actions
 from micro_projects.web.transactions import begin_write
 
@@ -81,7 +81,7 @@ def test_award_is_cancelled_if_contractor_is_suspended_before_signing(
         works.awarded()
     works.pass_days(14)
     works.pass_days(0)
-    assert (queries.award(works.project.id), pages.waits()) == (None, ["award"])
+    assert (award_queries.award(works.project.id), pages.waits()) == (None, ["award"])
     assert "因被暂停承接，取消中选资格" in pages.read("", "/procurement")
     assert "在签合同前被暂停承接" in pages.letters("contractor1")
     assert ("不涉及后续步骤" in Visits(works.app, works.clock).sees("", f"/notices/{new}-E1")) is on_notice

@@ -24,7 +24,7 @@ from micro_projects.execution.procurement import opening_actions as procurement_
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.procurement import sealing as procurement_sealing
 from micro_projects.execution.procurement.receipt import QuotationContent
-from micro_projects.execution.project import queries
+from micro_projects.execution.project import award_queries, queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
@@ -114,7 +114,7 @@ def test_receipt_matches_opened_quotation(works: Works) -> None:
     second = submit_quotation(works, "contractor1", 15_000)
     assert first != second
     works.opened()
-    ((quotation, _),) = queries.quotations(_invitation(works).id)
+    ((quotation, _),) = award_queries.quotations(_invitation(works).id)
     assert (quotation.amount, quotation.days, quotation.text) == (Money.yuan(15_000), 30, "含安装")
     quoted = QuotationContent(works.code, 1, credit(1), 1_500_000, 30, "含安装", str(quotation.salt))
     assert quoted.receipt() == quotation.receipt == second
@@ -131,7 +131,7 @@ def test_quotation_can_be_withdrawn_before_opening(works: Works) -> None:
         lambda now: procurement_actions.withdraw_quotation(works.as_("contractor1"), works.project, now),
     )
     works.opened()
-    assert [contractor.credit_code for _, contractor in queries.quotations(_invitation(works).id)] == [
+    assert [contractor.credit_code for _, contractor in award_queries.quotations(_invitation(works).id)] == [
         credit(2)
     ]
 
@@ -144,7 +144,7 @@ def test_unreadable_quotation_voids_invitation(works: Works) -> None:
     db.session.execute(sa.text("UPDATE quotation SET sealed = :bad WHERE id = 1"), {"bad": b"\x00" * 64})
     db.session.commit()
     works.opened()
-    assert queries.quotations(_invitation(works).id) == []
+    assert award_queries.quotations(_invitation(works).id) == []
     assert not contains_value("5000200", dump_database())
     officer, bidder_id = works.as_("officer"), get_contractor_id(works, "contractor2")
     refused(
@@ -205,7 +205,7 @@ def test_concurrent_requote_and_opening_are_atomic(works: Works) -> None:
     if outcomes["open"] == "not_yet_open":
         with begin_write() as now:
             procurement_opening_actions.open_quotations(worker, works.project, now)
-    ((quotation, _),) = queries.quotations(_invitation(works).id)
+    ((quotation, _),) = award_queries.quotations(_invitation(works).id)
     assert quotation.amount == Money.yuan(15_000)
 
 
@@ -385,6 +385,6 @@ def test_upheld_bidder_objection_cancels_award(works: Works, client: Client) -> 
     assert client.post(f"/projects/{works.code}/award", data=chosen).refusal == "award_fell"
     chosen = {"contractor": get_contractor_id(works, "contractor2"), "reason": "第二低，有资质"}
     assert client.post(f"/projects/{works.code}/award", data=chosen).status_code == 303
-    award = queries.award(works.project.id)
+    award = award_queries.award(works.project.id)
     assert award is not None
     assert award.amount == Money.yuan(17_000)

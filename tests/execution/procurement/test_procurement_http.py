@@ -9,7 +9,7 @@ import pytest
 from builders.projects import Works, credit
 from micro_projects.execution.procurement import award_actions
 from micro_projects.execution.procurement import queries as procurement_queries
-from micro_projects.execution.project import queries
+from micro_projects.execution.project import award_queries, queries
 from micro_projects.kernel.money import Money
 from micro_projects.web.preview import BACK, SEEN
 from micro_projects.web.transactions import begin_write
@@ -133,7 +133,7 @@ def test_bidders_and_amounts_are_hidden_until_opening_time(works: Works, client:
 def test_losing_bidder_is_notified_and_can_object(works: Works, client: Client) -> None:
     works.born(Money.yuan(60_000)).registered().procuring()
     works.quoted(contractor1=52_000, contractor2=49_000, contractor3=55_000)
-    chosen = queries.contractor(credit(2))
+    chosen = award_queries.contractor(credit(2))
     with begin_write() as now:
         award_actions.award(works.as_("officer"), works.project, chosen.id, "", now)
     sign_in(client, "contractor1")

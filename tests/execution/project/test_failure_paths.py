@@ -26,7 +26,7 @@ from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.procurement import award_actions
 from micro_projects.execution.procurement import opening_actions as procurement_opening_actions
-from micro_projects.execution.project import hook_queries, queries
+from micro_projects.execution.project import award_queries, hook_queries, queries
 from micro_projects.execution.project.models import ProjectTask
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.execution.termination import replacement_actions, termination_actions
@@ -87,7 +87,7 @@ def test_award_from_50000_yuan_needs_three_quotations_or_second_invitation(works
     refused("reason_needed", lambda now: award_actions.award(officer, project, contractor.id, "", now))
     with begin_write() as now:
         award_actions.award(officer, works.project, contractor.id, "第二次仍不足三家", now)
-    award = queries.award(works.project.id)
+    award = award_queries.award(works.project.id)
     assert award is not None
     assert award.amount == Money.yuan(47_000)
 
@@ -156,7 +156,7 @@ def _sign_contract(works: Works, now: Any, **terms: int) -> None:
 def test_upheld_objection_cancels_award(works: Works) -> None:
     works.born().registered().procuring().quoted(contractor1=16_000, contractor2=17_000).awarded()
     uphold_objection(works, "E1", "substance")
-    assert queries.award(works.project.id) is None
+    assert award_queries.award(works.project.id) is None
     assert works.project.state == "procuring"
     refused("no_award", lambda now: _sign_contract(works, now))
     works.awarded("contractor2")

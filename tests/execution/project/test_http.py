@@ -10,7 +10,7 @@ import pytest
 import sqlalchemy as sa
 
 from builders.projects import SUPERVISOR, Works
-from micro_projects.execution.project import queries
+from micro_projects.execution.project import award_queries, queries
 from micro_projects.extensions import db
 from micro_projects.web.formatting import ZONE
 from support.people import People
@@ -46,7 +46,7 @@ def procure_over_http(works: Works, people: People, base: str) -> None:
     people.as_("worker1").post(f"{base}/procurement/open", 409)
     works.pass_days(1.1)
     people.as_("worker1").post(f"{base}/procurement/open")
-    contractor = queries.contractor("91440300DEM000009W")
+    contractor = award_queries.contractor("91440300DEM000009W")
     people.as_("officer").get(f"{base}/award")
     people.post(f"{base}/award", contractor=contractor.id, reason="报价合理")
     people.get(f"{base}/contract")

@@ -20,7 +20,7 @@ from micro_projects.disclosure.signing import actions as signing_actions
 from micro_projects.execution.acceptance import actions as acceptance_actions
 from micro_projects.execution.contractors import queries as contractor_queries
 from micro_projects.execution.contracts import variation_actions
-from micro_projects.execution.project import queries, task_actions
+from micro_projects.execution.project import award_queries, queries, task_actions
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -97,7 +97,7 @@ def test_late_procedural_objection_voids_its_own_invitation(
         pages.press("officer", "/award", contractor=get_contractor(works, 2).id, reason="次低")
     decide_objection(works, late, "procedure")
     assert "本次邀请的报价已作废" in pages.read("", "/procurement")
-    assert (queries.award(works.project.id), pages.waits()) == (None, ["award"])
+    assert (award_queries.award(works.project.id), pages.waits()) == (None, ["award"])
 
 
 def test_late_procedural_objection_leaves_next_invitation_intact(works: Works, pages: ProjectPages) -> None:
@@ -110,7 +110,7 @@ def test_late_procedural_objection_leaves_next_invitation_intact(works: Works, p
 def test_late_objection_cancels_award_whose_notice_was_corrected(works: Works, pages: ProjectPages) -> None:
     decide_objection(works, awarded_and_objected(works, pages, "fact"), "substance")
     works.pass_days(14)
-    assert (queries.award(works.project.id), pages.waits()) == (None, ["award"])
+    assert (award_queries.award(works.project.id), pages.waits()) == (None, ["award"])
 
 
 def test_late_objection_cancels_suspension_whose_notice_was_corrected(
@@ -219,7 +219,7 @@ def test_late_objection_does_not_cancel_award_after_contract_signing(
         disclosure_hookspecs.apply_upheld_objection(
             "project", works.project.id, first, "substance", works.as_("officer2"), now
         )
-    assert queries.award(works.project.id) is not None
+    assert award_queries.award(works.project.id) is not None
     assert "award" not in pages.waits()
 
 

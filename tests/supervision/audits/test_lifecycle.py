@@ -19,7 +19,8 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.server.scheduler import tick
 from micro_projects.supervision.audits import actions, follow_up_actions, queries, rules, sample_actions
 from micro_projects.supervision.audits.flags import unmask_actions
-from micro_projects.supervision.audits.models import Audit, AuditSample, Unmasking
+from micro_projects.supervision.audits.flags.unmask_models import Unmasking
+from micro_projects.supervision.audits.models import Audit, AuditSample
 from micro_projects.supervision.oversight.findings import actions as finding_actions
 from micro_projects.supervision.oversight.findings import queries as finding_queries
 from micro_projects.web.transactions import begin_write

@@ -10,7 +10,7 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.execution.bank import queries as bank_queries
 from micro_projects.execution.bank import step_queries
 from micro_projects.extensions import db
-from micro_projects.supervision.audits.flags import catalogue, money_queries
+from micro_projects.supervision.audits.flags import cap_queries, catalogue, money_queries
 from micro_projects.supervision.audits.flags import queries as flag_queries
 from micro_projects.web.context import now
 from support.code import ROOT
@@ -81,7 +81,7 @@ def test_flag_query_cost_is_independent_of_other_areas_history(live_on):
     rulesets = load_rulesets([OWN])
     asked = {
         "projects": lambda: load_projects([NEIGHBOUR], rulesets),
-        "near the cap": lambda: flag_queries.near_cap([NEIGHBOUR], rulesets),
+        "near the cap": lambda: cap_queries.near_cap([NEIGHBOUR], rulesets),
         "notices": lambda: flag_queries.list_notice_postings([NEIGHBOUR]),
         "money": lambda: money_queries.load_financial_rows([NEIGHBOUR], now()),
         "own": lambda: money_queries.load_financial_rows([OWN], now()),

@@ -12,7 +12,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits import rules
 from micro_projects.supervision.audits.flags import rules as flag_rules
 from micro_projects.supervision.audits.flags.catalogue import CHECKS
-from micro_projects.supervision.audits.flags.rules import Project
+from micro_projects.supervision.audits.flags.rows import Project
 
 DAY = date(2026, 3, 2)
 

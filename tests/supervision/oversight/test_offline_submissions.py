@@ -18,7 +18,7 @@ from micro_projects.execution.milestones.models import MilestoneCheck
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.supervision.oversight import queries, rules
-from micro_projects.supervision.oversight.models import PhoneEntry
+from micro_projects.supervision.oversight.phone.models import PhoneEntry
 from micro_projects.supervision.oversight.supervisors import seat_actions
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD

@@ -25,14 +25,9 @@ from micro_projects.voting.counting import (
 )
 from micro_projects.voting.counting.budget_state import Outcome
 from micro_projects.voting.counting.explanations.explanation_data import Course
-from micro_projects.voting.counting.messages.texts import (
-    TIE_RULE,
-    Formatter,
-    describe_method,
-    describe_projects,
-    sentences,
-    tie_sentence,
-)
+from micro_projects.voting.counting.messages.formatter import Formatter
+from micro_projects.voting.counting.messages.method import describe_method
+from micro_projects.voting.counting.messages.texts import TIE_RULE, describe_projects, sentences, tie_sentence
 from micro_projects.web.i18n.locale import in_english
 
 pytestmark = pytest.mark.integration

@@ -20,7 +20,7 @@ from micro_projects.voting.counting import (
     explain,
 )
 from micro_projects.voting.counting.explanations.explain import EXPLAINERS
-from micro_projects.voting.counting.messages.texts import RULE
+from micro_projects.voting.counting.messages.method import RULE
 from micro_projects.voting.counting.scores import scores, votes
 
 

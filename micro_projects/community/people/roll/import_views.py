@@ -40,14 +40,10 @@ from micro_projects.web.access import NOT_ALLOWED, allow, permit
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.i18n.messages import translate_message
-from micro_projects.web.import_feedback import (
-    ColumnQuestions,
-    build_column_questions,
-    format_faults,
-    note,
-    read_column_choices,
-)
+from micro_projects.web.import_choices import read_column_choices
+from micro_projects.web.import_feedback import format_faults, note
 from micro_projects.web.import_memory import remember_choices
+from micro_projects.web.import_questions import ColumnQuestions, build_column_questions
 from micro_projects.web.transactions import begin_write
 
 MOST_FAULTS = 200

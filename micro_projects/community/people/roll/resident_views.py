@@ -16,7 +16,7 @@ from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.forms import OpenResidentAccount, RemoveFromRoll, ResetPassword
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import actions as roll_actions
-from micro_projects.community.people.roll import assisted_resident, households, resident_actions, search
+from micro_projects.community.people.roll import households, resident_actions, search
 from micro_projects.community.people.roll.blind_index_rules import field_of
 from micro_projects.community.people.roll.forms import AddResident, AddResidentWithoutId, CorrectResidentForm
 from micro_projects.community.people.roll.namesake_rules import SOMEBODY_ELSE
@@ -34,8 +34,6 @@ from micro_projects.web.form_handling import handle_form
 from micro_projects.web.i18n.messages import build_message, translate_message
 from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_write
-
-__all__ = ["assisted_resident"]
 
 _REMOVAL = N_("%(name)s（%(household)s）将被移出名册，此后无法以本社区居民身份提案和附议。")
 

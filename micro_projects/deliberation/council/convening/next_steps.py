@@ -30,7 +30,8 @@ from micro_projects.deliberation.council.convening import upcoming_motions
 from micro_projects.deliberation.council.petitions.models import Petition, PetitionSignature
 from micro_projects.deliberation.council.sessions import rules
 from micro_projects.deliberation.council.sessions.models import CouncilSession
-from micro_projects.deliberation.council.sessions.queries import LIVE, is_unmet
+from micro_projects.deliberation.council.sessions.petition_queries import is_unmet
+from micro_projects.deliberation.council.sessions.queries import LIVE
 from micro_projects.deliberation.council.step_queries import OpenSession, link_rescheduling, load_sessions
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord

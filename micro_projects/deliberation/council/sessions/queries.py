@@ -25,19 +25,6 @@ from micro_projects.deliberation.council.sessions.models import (
     Motion,
     QuorumCheck,
 )
-from micro_projects.deliberation.council.sessions.petition_queries import has_signed as has_signed
-from micro_projects.deliberation.council.sessions.petition_queries import is_unmet as is_unmet
-from micro_projects.deliberation.council.sessions.petition_queries import requirement as requirement
-from micro_projects.deliberation.council.sessions.petition_queries import requirements as requirements
-from micro_projects.deliberation.council.sessions.petition_queries import (
-    requirements_open as requirements_open,
-)
-from micro_projects.deliberation.council.sessions.petition_queries import (
-    requirements_overdue as requirements_overdue,
-)
-from micro_projects.deliberation.council.sessions.petition_queries import signatures as signatures
-from micro_projects.deliberation.council.sessions.petition_queries import signed_by as signed_by
-from micro_projects.deliberation.council.sessions.petition_queries import unmet as unmet
 from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor

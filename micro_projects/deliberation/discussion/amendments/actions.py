@@ -31,8 +31,8 @@ from micro_projects.proposals.proposal import notifications as proposal_notifica
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.rules import Text
 from micro_projects.proposals.proposal.second_transfer import transfer_seconds
+from micro_projects.proposals.proposal.text_fields import Text
 from micro_projects.proposals.proposal.transitions import (
     require_author,
     require_no_interest,

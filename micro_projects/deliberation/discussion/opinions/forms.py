@@ -9,7 +9,7 @@ from typing import Any
 from flask_babel import lazy_gettext as _l
 from wtforms import RadioField, StringField, TextAreaField
 from wtforms.fields import SelectChoice
-from wtforms.validators import Optional
+from wtforms.validators import Optional, StopValidation
 
 from micro_projects.community.files.forms import UploadField
 from micro_projects.deliberation.discussion import rules
@@ -21,13 +21,12 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.text import adds_nothing
 from micro_projects.proposals.proposal.forms import yes_no
 from micro_projects.tables.workbook import pasted
-from micro_projects.web import import_feedback
+from micro_projects.web import import_choices, import_feedback, import_questions
 from micro_projects.web.context import get_actor
 from micro_projects.web.errors import format_refusal
 from micro_projects.web.forms import (
     Form,
     RowsField,
-    StopValidation,
     at_most,
     reject_personal_numbers,
     require_choice,
@@ -46,7 +45,7 @@ class ItemsField(RowsField):
         )
         super().__init__(label, validators, **kwargs)
         self.items: Sequence[Item] = ()
-        self.asked: import_feedback.ColumnQuestions | None = None
+        self.asked: import_questions.ColumnQuestions | None = None
         """Questions to show the user about unrecognised column headings."""
         self._accepts_total = False
 
@@ -63,15 +62,15 @@ class ItemsField(RowsField):
             with suppress(Refused):
                 self.items = [Item(*LUMP_SUM, 1000, Money.parse(self.data))]
                 return
-        choices = import_feedback.read_column_choices(PRICES)
+        choices = import_choices.read_column_choices(PRICES)
         try:
             parsed = read_prices(pasted(self.data), choices)
         except Refused as refused:
-            self.asked = import_feedback.build_column_questions(PRICES, refused, choices)
+            self.asked = import_questions.build_column_questions(PRICES, refused, choices)
             raise StopValidation(format_refusal(refused)) from refused
         guessed = any(column.guessed for layout in parsed.layouts for column in layout.columns)
         if choices or guessed:
-            self.asked = import_feedback.build_column_questions(PRICES, parsed, choices)
+            self.asked = import_questions.build_column_questions(PRICES, parsed, choices)
         if guessed:  # this form has no preview in which to check a guess
             raise StopValidation(import_feedback.note(parsed.notes[0]))
         self.items = [row.cells["row"] for row in parsed.rows]

@@ -8,8 +8,9 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
-from micro_projects.community.files.actions import StoredUpload, attach_file
+from micro_projects.community.files.actions import attach_file
 from micro_projects.community.files.models import File
+from micro_projects.community.files.uploads import StoredUpload
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as place_queries
 from micro_projects.deliberation.discussion import notifications, rules

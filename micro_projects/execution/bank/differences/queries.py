@@ -21,8 +21,9 @@ from micro_projects.execution.bank.rules import SENT_BACK, STRUCK
 from micro_projects.execution.bank.statements import ledger_queries, returned_payment_queries
 from micro_projects.execution.bank.statements.rules import CoveredPeriod, digest_after, gap_after
 from micro_projects.execution.funds.income_reversals.filter_queries import select_struck
+from micro_projects.execution.funds.income_reversals.models import IncomeReversal
 from micro_projects.execution.funds.income_reversals.queries import is_near
-from micro_projects.execution.funds.models import IncomeReversal, Posting
+from micro_projects.execution.funds.models import Posting
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO
 from micro_projects.web.formatting import ZONE

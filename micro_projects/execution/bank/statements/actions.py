@@ -15,8 +15,12 @@ from micro_projects.community.places.models import Place
 from micro_projects.db import bulk
 from micro_projects.execution.bank import notifications, queries, refusals, rules
 from micro_projects.execution.bank.models import BankLine, BankStatement, PayingAccount
-from micro_projects.execution.bank.statements import known_queries, ledger_queries, match_actions
-from micro_projects.execution.bank.statements import queries as statement_queries
+from micro_projects.execution.bank.statements import (
+    known_queries,
+    ledger_queries,
+    match_actions,
+    returned_payment_queries,
+)
 from micro_projects.execution.bank.statements.upload_parsing import PreparedStatement
 from micro_projects.execution.project import parties
 from micro_projects.execution.project import queries as project_queries
@@ -190,7 +194,7 @@ def _identify_returned_payments(
     """
     if not return_lines:
         return {}
-    sent = statement_queries.sent_out(place.path, {line["amount"] for line in return_lines})
+    sent = returned_payment_queries.sent_out(place.path, {line["amount"] for line in return_lines})
     names = ledger_queries.load_contractor_indexes({payment.project_id for payment in sent})
     reversals = ledger_queries.reversals(place.path, {payment.amount for payment in sent})
     payment_ids = {}
@@ -215,7 +219,7 @@ def _identify_returned_payments(
     return payment_ids
 
 
-def _notify_payment_returned(payment: statement_queries.ReleasedPayment, now: datetime) -> None:
+def _notify_payment_returned(payment: returned_payment_queries.ReleasedPayment, now: datetime) -> None:
     """Notify the contractor that its payment was returned to the paying account."""
     project = project_queries.by_id(payment.project_id)
     request = project_queries.payment(project.id, payment.number)

@@ -16,8 +16,6 @@ from unicodedata import normalize
 
 from micro_projects.execution.bank.rules import digits, says_sent_back
 from micro_projects.execution.bank.statements import columns, labels
-from micro_projects.execution.bank.statements.columns import COLUMNS, HEADED_WITHIN, NO_HEADINGS, TEXTS
-from micro_projects.execution.bank.statements.labels import YUAN
 from micro_projects.execution.bank.statements.rules import (
     ParseResult,
     Statement,
@@ -32,8 +30,6 @@ from micro_projects.tables.columns import normalize_heading
 from micro_projects.tables.headings import offer_layouts
 from micro_projects.tables.reading import PASSED, UNREAD
 from micro_projects.tables.rows import Fault, format_rows
-
-__all__ = ["COLUMNS", "HEADED_WITHIN", "NO_HEADINGS", "TEXTS", "YUAN", "read"]
 
 FOREIGN = Refusal(
     "statement_not_in_yuan",

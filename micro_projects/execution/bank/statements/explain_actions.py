@@ -15,10 +15,10 @@ from micro_projects.db import bulk
 from micro_projects.execution.bank import refusals, rules
 from micro_projects.execution.bank.accounts import encryption
 from micro_projects.execution.bank.accounts.encryption import LineText
-from micro_projects.execution.bank.models import BankLine, BankMatch, BankRule
+from micro_projects.execution.bank.models import BankLine, BankMatch
 from micro_projects.execution.bank.statements import explain_queries, review_queries
 from micro_projects.execution.bank.statements.explain_queries import UnrelatedLine
-from micro_projects.execution.bank.statements.models import BankReview
+from micro_projects.execution.bank.statements.models import BankReview, BankRule
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require

@@ -15,11 +15,11 @@ from micro_projects.execution.bank import queries, rules
 from micro_projects.execution.bank.accounts import encryption
 from micro_projects.execution.bank.accounts.encryption import LineText
 from micro_projects.execution.bank.accounts.queries import select_engaged_contractors
-from micro_projects.execution.bank.models import BankLine, BankMatch, BankRule, PayeeAccount
+from micro_projects.execution.bank.models import BankLine, BankMatch, PayeeAccount
 from micro_projects.execution.bank.refusals import NO_SUCH
 from micro_projects.execution.bank.statements import ledger_queries, review_queries
 from micro_projects.execution.bank.statements import queries as statement_queries
-from micro_projects.execution.bank.statements.models import BankReview
+from micro_projects.execution.bank.statements.models import BankReview, BankRule
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.funds.income_reversals.filter_queries import struck_sums
 from micro_projects.execution.funds.income_reversals.queries import could_match_line

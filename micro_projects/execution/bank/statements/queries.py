@@ -20,21 +20,6 @@ from micro_projects.execution.bank.models import (
 from micro_projects.execution.bank.queries import PAID_OUT
 from micro_projects.execution.bank.refusals import NO_SUCH
 from micro_projects.execution.bank.rules import MatchableLine
-from micro_projects.execution.bank.statements.ledger_queries import BankPosting as BankPosting
-from micro_projects.execution.bank.statements.ledger_queries import Names as Names
-from micro_projects.execution.bank.statements.ledger_queries import (
-    group_into_movements as group_into_movements,
-)
-from micro_projects.execution.bank.statements.ledger_queries import (
-    load_contractor_indexes as load_contractor_indexes,
-)
-from micro_projects.execution.bank.statements.ledger_queries import lump_sum_orders as lump_sum_orders
-from micro_projects.execution.bank.statements.ledger_queries import movements as movements
-from micro_projects.execution.bank.statements.ledger_queries import of_cycle as of_cycle
-from micro_projects.execution.bank.statements.returned_payment_queries import (
-    ReleasedPayment as ReleasedPayment,
-)
-from micro_projects.execution.bank.statements.returned_payment_queries import sent_out as sent_out
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.payments.models import PAYEE_CODE, PaymentRequest

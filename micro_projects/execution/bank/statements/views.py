@@ -36,15 +36,10 @@ from micro_projects.web.context import get_actor, now
 from micro_projects.web.downloads import save_as
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.formatting import ZONE, get_place_name
-from micro_projects.web.import_feedback import (
-    FIRST,
-    ColumnQuestions,
-    build_column_questions,
-    format_faults,
-    note,
-    read_column_choices,
-)
+from micro_projects.web.import_choices import read_column_choices
+from micro_projects.web.import_feedback import FIRST, format_faults, note
 from micro_projects.web.import_memory import remember_choices
+from micro_projects.web.import_questions import ColumnQuestions, build_column_questions
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.paging import SIZE, after_id, page
 from micro_projects.web.transactions import begin_write

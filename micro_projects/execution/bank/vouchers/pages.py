@@ -8,12 +8,11 @@ from datetime import date, datetime, timedelta
 from flask import Response, request
 
 from micro_projects.execution.funds import months
-from micro_projects.kernel.clock import midnight
+from micro_projects.kernel.clock import YEARS, midnight
 from micro_projects.tables.writing import Cell, as_csv, as_xlsx
 from micro_projects.web.context import now
 from micro_projects.web.downloads import save_as
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.forms import YEARS
 
 FILES = {
     "xlsx": (as_xlsx, "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"),

@@ -21,7 +21,8 @@ from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.debts.models import Repayment
 from micro_projects.execution.funds.income_reversals.filter_queries import is_not_reversed
-from micro_projects.execution.funds.models import IncomeReversal, LedgerAccount, Posting
+from micro_projects.execution.funds.income_reversals.models import IncomeReversal
+from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.payments.models import PAYEE_CODE, AdvanceOwed, PaymentRequest
 from micro_projects.execution.payments.queries import unearned_fen
 from micro_projects.execution.project.machine import KEPT

@@ -13,8 +13,8 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.facts.redactable_parts import mark_person_name, mark_user_text
 from micro_projects.execution.funds.actions import Move, post
 from micro_projects.execution.funds.income_reversals import queries, rules
+from micro_projects.execution.funds.income_reversals.models import IncomeReversal
 from micro_projects.execution.funds.income_reversals.queries import IncomeEntry
-from micro_projects.execution.funds.models import IncomeReversal
 from micro_projects.execution.funds.rules import REASON_NEEDED
 from micro_projects.execution.payments import advance_actions
 from micro_projects.execution.payments.recovery_queries import find_finding_code

@@ -9,7 +9,8 @@ from sqlalchemy import ColumnElement, Select, exists, select
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.db.query_cache import get_alias
-from micro_projects.execution.funds.models import IncomeReversal, Posting
+from micro_projects.execution.funds.income_reversals.models import IncomeReversal
+from micro_projects.execution.funds.models import Posting
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 

@@ -20,14 +20,10 @@ from micro_projects.execution.funds.freezes import queries as freeze_queries
 from micro_projects.execution.funds.freezes.rules import FROZEN
 from micro_projects.execution.funds.income_reversals import rules
 from micro_projects.execution.funds.income_reversals.filter_queries import is_not_reversed
-from micro_projects.execution.funds.models import (
-    IncomeReversal,
-    LedgerAccount,
-    Pledge,
-    PledgeMove,
-    Posting,
-    TopUp,
-)
+from micro_projects.execution.funds.income_reversals.models import IncomeReversal
+from micro_projects.execution.funds.models import LedgerAccount, Posting
+from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
+from micro_projects.execution.funds.top_ups.models import TopUp
 from micro_projects.execution.funds.year.queries import find_available, is_closed
 from micro_projects.execution.procurement.conflict_queries import is_tied
 from micro_projects.execution.project import hook_queries

@@ -9,8 +9,6 @@ from flask_babel import gettext as _
 from micro_projects.cycles.labels import format_period
 from micro_projects.execution.funds.figures import LABELS
 from micro_projects.execution.funds.statement.calculation import Statement
-from micro_projects.execution.funds.statement.totals import BOUND as BOUND
-from micro_projects.execution.funds.statement.totals import FREE as FREE
 from micro_projects.execution.funds.statement.totals import Totals, compute_totals
 from micro_projects.kernel.batch import Slug, split_slug
 from micro_projects.kernel.money import Money

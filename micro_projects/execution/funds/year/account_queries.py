@@ -18,9 +18,9 @@ from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.execution.funds import figures
-from micro_projects.execution.funds.models import Closing
 from micro_projects.execution.funds.statement import closing_queries
 from micro_projects.execution.funds.statement.calculation import add_up
+from micro_projects.execution.funds.statement.closing_models import Closing
 from micro_projects.execution.funds.statement.totals import compute_totals
 from micro_projects.execution.funds.year import open_items
 from micro_projects.extensions import db

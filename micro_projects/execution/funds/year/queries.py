@@ -15,8 +15,9 @@ from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.funds.freezes.queries import in_force
-from micro_projects.execution.funds.models import Closing, LedgerAccount, Posting
+from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.statement.calculation import FlowTotal, add_up
+from micro_projects.execution.funds.statement.closing_models import Closing
 from micro_projects.execution.funds.statement.totals import Totals, compute_totals
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money

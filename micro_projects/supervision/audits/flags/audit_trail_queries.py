@@ -22,7 +22,8 @@ from micro_projects.kernel.refusal import N_, require_found
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.supervision.audits import rules
 from micro_projects.supervision.audits.flags.scope import is_district, overlapping, within
-from micro_projects.supervision.audits.models import Audit, Unmasking
+from micro_projects.supervision.audits.flags.unmask_models import Unmasking
+from micro_projects.supervision.audits.models import Audit
 from micro_projects.web.forms import capitals
 
 FEW = 1000

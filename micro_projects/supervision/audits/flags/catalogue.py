@@ -11,9 +11,15 @@ from typing import Any
 from micro_projects.kernel.garbage_collection import pause_collection
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
-from micro_projects.supervision.audits.flags import import_queries, money_queries, money_rules, queries, rules
+from micro_projects.supervision.audits.flags import (
+    cap_queries,
+    import_queries,
+    money_queries,
+    money_rules,
+    queries,
+    rules,
+)
 from micro_projects.supervision.audits.flags.check import LOW, Check
-from micro_projects.supervision.audits.flags.check import Columns as Columns
 from micro_projects.supervision.audits.flags.contracts import catalogue as contract_catalogue
 from micro_projects.supervision.audits.flags.contracts.queries import load_dealings
 from micro_projects.supervision.audits.flags.earlier_queries import load_history
@@ -31,6 +37,7 @@ from micro_projects.supervision.audits.flags.peers.rows import Lead
 from micro_projects.supervision.audits.flags.period import ALL_TIME, Period, SubjectLocation, locate_subjects
 from micro_projects.supervision.audits.flags.role_queries import CombinedRoles, list_combined_roles
 from micro_projects.supervision.audits.flags.row_keys import list_codes
+from micro_projects.supervision.audits.flags.rows import Project
 from micro_projects.supervision.audits.flags.spending import catalogue as spending_catalogue
 from micro_projects.supervision.audits.flags.spending.queries import load_spending
 
@@ -333,7 +340,7 @@ def _apply_fixed_rules(
         "bank": money.lines,
         "explained": money_queries.find_explained_months(paths),
         "hung": posted_last_minute,
-        "near_cap": queries.near_cap(paths, rulesets, history),
+        "near_cap": cap_queries.near_cap(paths, rulesets, history),
         "limit_split": list_splits(paths, rulesets, history),
         **apply_project_rules(signed, with_earlier_costs, money, history),
         "paper": rules.find_high_paper_shares(channels),
@@ -347,8 +354,8 @@ def _apply_fixed_rules(
 
 
 def apply_project_rules(
-    signed: list[rules.Project],
-    with_earlier_costs: list[rules.Project],
+    signed: list[Project],
+    with_earlier_costs: list[Project],
     money: money_queries.FinancialRows,
     history: Sequence[Undone],
 ) -> dict[str, list[Any]]:
@@ -367,9 +374,7 @@ def apply_project_rules(
     }
 
 
-def _apply_contract_rules(
-    signed: list[rules.Project], with_earlier_costs: list[rules.Project]
-) -> dict[str, list[Any]]:
+def _apply_contract_rules(signed: list[Project], with_earlier_costs: list[Project]) -> dict[str, list[Any]]:
     return {
         "same_firm": rules.find_dominant_contractors(signed),
         "split": rules.split(signed),
@@ -378,7 +383,7 @@ def _apply_contract_rules(
     }
 
 
-def _rewind_projects(projects: list[rules.Project], rewind: Rewind) -> list[rules.Project]:
+def _rewind_projects(projects: list[Project], rewind: Rewind) -> list[Project]:
     """Return the rows with each project's earlier title, and the earlier terms of its newest contract."""
     newest = {row.code: row for row in projects if row.code in rewind.undone}
     return [

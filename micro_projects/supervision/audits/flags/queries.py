@@ -45,9 +45,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.supervision.audits.flags import rules
-from micro_projects.supervision.audits.flags.cap_queries import NearCap as NearCap
-from micro_projects.supervision.audits.flags.cap_queries import near_cap as near_cap
+from micro_projects.supervision.audits.flags import rows, rules
 from micro_projects.supervision.audits.flags.money_rules import LatePosting as Hung
 from micro_projects.supervision.audits.flags.money_rules import flag_late_posting
 from micro_projects.supervision.audits.flags.peers.participation_queries import join_pending_actions
@@ -89,12 +87,12 @@ def _select_cycles(below: Sequence[str]) -> Select[int, str, str, datetime | Non
 
 def load_projects_and_contracts(
     paths: Sequence[str], by_cycle: dict[int, Ruleset]
-) -> tuple[list[rules.Project], list[rules.Project], list[rules.Project]]:
+) -> tuple[list[rows.Project], list[rows.Project], list[rows.Project]]:
     """Return the areas' projects as three lists: with their current contract, with replaced contractors'
     earnings added to it, and once per contract ever signed.
     """
-    current: dict[str, rules.Project] = {}
-    with_earlier_costs: dict[str, rules.Project] = {}
+    current: dict[str, rows.Project] = {}
+    with_earlier_costs: dict[str, rows.Project] = {}
     signed = []
     for row in db.session.execute(*_select_projects(paths, whole=is_district(paths))):
         project = _build_project_row(row, by_cycle)
@@ -186,7 +184,7 @@ def _had_competing_quotation() -> Exists:
     )
 
 
-def _build_project_row(row: Any, by_cycle: dict[int, Ruleset]) -> rules.Project:
+def _build_project_row(row: Any, by_cycle: dict[int, Ruleset]) -> rows.Project:
     """Convert a project query row to the red flags' `Project`, adding thresholds from its cycle's rules."""
     ruleset = by_cycle.get(row.cycle_id or 0) or Ruleset()
     answers = row.answers
@@ -196,7 +194,7 @@ def _build_project_row(row: Any, by_cycle: dict[int, Ruleset]) -> rules.Project:
     ):  # staff raised the share
         answers -= row.staff_answers
         yes -= row.staff_yes
-    return rules.Project(
+    return rows.Project(
         code=row.code,
         title=row.title,
         kind=row.kind,

@@ -16,13 +16,15 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.text import bigrams
 from micro_projects.supervision.audits.flags.deviation_rules import measure_spread
 from micro_projects.supervision.audits.flags.name_rules import NameIndex
-from micro_projects.supervision.audits.flags.rows import AcceptedButUnsolved as AcceptedButUnsolved
-from micro_projects.supervision.audits.flags.rows import DominantContractor as DominantContractor
-from micro_projects.supervision.audits.flags.rows import ExpensiveProject as ExpensiveProject
-from micro_projects.supervision.audits.flags.rows import HighPaperShare as HighPaperShare
-from micro_projects.supervision.audits.flags.rows import Project as Project
-from micro_projects.supervision.audits.flags.rows import Split as Split
-from micro_projects.supervision.audits.flags.rows import SuspiciousVariation as SuspiciousVariation
+from micro_projects.supervision.audits.flags.rows import (
+    AcceptedButUnsolved,
+    DominantContractor,
+    ExpensiveProject,
+    HighPaperShare,
+    Project,
+    Split,
+    SuspiciousVariation,
+)
 
 NEAR_CAP = 97
 """The percentage of the cap from which an estimate is flagged."""

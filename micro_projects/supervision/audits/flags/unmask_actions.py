@@ -18,7 +18,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.supervision.audits import queries, rules
 from micro_projects.supervision.audits.actions import require_independent
-from micro_projects.supervision.audits.models import Unmasking
+from micro_projects.supervision.audits.flags.unmask_models import Unmasking
 from micro_projects.web.access import permit
 
 

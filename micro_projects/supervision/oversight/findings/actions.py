@@ -9,7 +9,8 @@ from typing import Any
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.audit_trail.actions import apply_transition
 from micro_projects.community.audit_trail.models import SubjectRow
-from micro_projects.community.files.actions import StoredUpload, attach_file
+from micro_projects.community.files.actions import attach_file
+from micro_projects.community.files.uploads import StoredUpload
 from micro_projects.community.inbox.actions import send_notification
 from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.log.writer import disclose
@@ -37,17 +38,17 @@ from micro_projects.supervision.oversight.findings import (
 )
 from micro_projects.supervision.oversight.findings import queries as finding_queries
 from micro_projects.supervision.oversight.findings import rules as finding_rules
-from micro_projects.supervision.oversight.findings.models import FindingAttachment
-from micro_projects.supervision.oversight.machine import FINDING
-from micro_projects.supervision.oversight.models import (
-    Finding,
+from micro_projects.supervision.oversight.findings.models import (
     FindingAnswer,
+    FindingAttachment,
     FindingReview,
-    Inspection,
     PaymentHold,
 )
+from micro_projects.supervision.oversight.machine import FINDING
+from micro_projects.supervision.oversight.models import Finding
 from micro_projects.supervision.oversight.supervisors import seat_actions
 from micro_projects.supervision.oversight.visits.actions import require_serving
+from micro_projects.supervision.oversight.visits.models import Inspection
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import Sentence, build_message

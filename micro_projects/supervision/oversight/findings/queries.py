@@ -30,9 +30,14 @@ from micro_projects.execution.contracts.models import Contract
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 from micro_projects.supervision.oversight import rules
-from micro_projects.supervision.oversight.findings.models import FindingAttachment
+from micro_projects.supervision.oversight.findings.models import (
+    FindingAnswer,
+    FindingAttachment,
+    FindingReview,
+    PaymentHold,
+)
 from micro_projects.supervision.oversight.machine import FINDING
-from micro_projects.supervision.oversight.models import Finding, FindingAnswer, FindingReview, PaymentHold
+from micro_projects.supervision.oversight.models import Finding
 
 FindingWithRaiser = tuple[Finding, str]
 

@@ -20,7 +20,8 @@ from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.project.hook_queries import has_interest, list_recused_people
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
-from micro_projects.supervision.oversight.models import Finding, FindingAnswer, FindingReview, Supervisor
+from micro_projects.supervision.oversight.findings.models import FindingAnswer, FindingReview
+from micro_projects.supervision.oversight.models import Finding, Supervisor
 from micro_projects.supervision.oversight.rules import RAISED_AS, TAKE_OVER
 from micro_projects.web.formatting import ZONE
 

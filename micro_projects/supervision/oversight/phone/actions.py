@@ -10,8 +10,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.supervision.oversight import rules
-from micro_projects.supervision.oversight.models import PhoneEntry
 from micro_projects.supervision.oversight.phone import queries
+from micro_projects.supervision.oversight.phone.models import PhoneEntry
 from micro_projects.web.access import permit
 
 

@@ -19,13 +19,10 @@ from micro_projects.extensions import db
 from micro_projects.supervision.oversight import hookspecs as oversight_hookspecs
 from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.findings import review_queries
-from micro_projects.supervision.oversight.models import (
-    Finding,
-    Inspection,
-    PhoneEntry,
-    Supervisor,
-    SupervisorReport,
-)
+from micro_projects.supervision.oversight.models import Finding, Supervisor
+from micro_projects.supervision.oversight.phone.models import PhoneEntry
+from micro_projects.supervision.oversight.visits.models import Inspection
+from micro_projects.supervision.oversight.visits.report_models import SupervisorReport
 from micro_projects.web import context
 
 

@@ -6,16 +6,17 @@ from collections.abc import Mapping, Sequence
 from datetime import date, datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
-from micro_projects.community.files.actions import StoredUpload, attach_file
+from micro_projects.community.files.actions import attach_file
 from micro_projects.community.files.models import File
+from micro_projects.community.files.uploads import StoredUpload
 from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.supervision.oversight import queries, rules
-from micro_projects.supervision.oversight.models import Inspection, InspectionItem, InspectionPhoto
 from micro_projects.supervision.oversight.supervisors.supervision_actions import related
+from micro_projects.supervision.oversight.visits.models import Inspection, InspectionItem, InspectionPhoto
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message

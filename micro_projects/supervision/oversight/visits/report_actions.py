@@ -12,9 +12,10 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.supervision.oversight import notifications, queries, rules
-from micro_projects.supervision.oversight.models import Supervisor, SupervisorReport
+from micro_projects.supervision.oversight.models import Supervisor
 from micro_projects.supervision.oversight.supervisors.supervision_actions import build_message_params
 from micro_projects.supervision.oversight.visits import report_queries
+from micro_projects.supervision.oversight.visits.report_models import SupervisorReport
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 

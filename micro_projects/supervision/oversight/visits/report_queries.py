@@ -16,7 +16,9 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 from micro_projects.supervision.oversight import rules
-from micro_projects.supervision.oversight.models import Inspection, Supervisor, SupervisorReport
+from micro_projects.supervision.oversight.models import Supervisor
+from micro_projects.supervision.oversight.visits.models import Inspection
+from micro_projects.supervision.oversight.visits.report_models import SupervisorReport
 
 
 def _has_served() -> ColumnElement[bool]:

@@ -10,9 +10,6 @@ from micro_projects.voting.counting.explanations.explanation_data import Explana
 from micro_projects.voting.counting.explanations.greedy import explain_greedy
 from micro_projects.voting.counting.rules import Count
 
-__all__ = ["EXPLAINERS", "Explanation", "explain"]
-
-
 ProgressCallback = Callable[[int, int], object]
 """A progress callback, called with (projects explained, total)."""
 

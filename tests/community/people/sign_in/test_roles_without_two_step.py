@@ -6,11 +6,11 @@ import pytest
 
 from builders import counter
 from micro_projects.community.people import actions, queries
+from micro_projects.community.people.independence import NOT_INDEPENDENT
 from micro_projects.community.people.sign_in.sessions import SignedIn
 from micro_projects.deliberation.moderation import hookspecs as moderation_hookspecs
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.audits.flags import unmask_actions
-from micro_projects.supervision.audits.rules import NOT_INDEPENDENT
 from micro_projects.web.transactions import begin_write
 from support.client import read_refusal
 

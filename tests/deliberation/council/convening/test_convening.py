@@ -23,7 +23,7 @@ from micro_projects.deliberation.council.convening import agenda_additions
 from micro_projects.deliberation.council.convening import rules as convening_rules
 from micro_projects.deliberation.council.petitions import actions as petition_actions
 from micro_projects.deliberation.council.petitions import rules as petition_rules
-from micro_projects.deliberation.council.sessions import queries
+from micro_projects.deliberation.council.sessions import petition_queries, queries
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import ContentPart
 from micro_projects.extensions import db
@@ -149,14 +149,14 @@ def test_residents_can_petition_for_session(council: Council, waiting: FakeAgend
         run_action(petition_actions.sign, council.as_("resident02"), petition)
     with pytest.raises(Exception, match="requirement_reached"), begin_write():
         db.session.execute(text("UPDATE requirement SET state = 'reached' WHERE by = 'residents'"))
-    petition = queries.requirements(place.id)[1][0]
+    petition = petition_queries.requirements(place.id)[1][0]
     run_action(petition_actions.sign, council.as_("resident03"), petition)
     assert (petition.state, petition.days) == ("reached", 2)
     kinds = [e.kind for e in log_queries.entries_below(place.path, 0, 5)]
     assert "session.required" in kinds
     council.pass_days(4)
     db.session.rollback()
-    assert queries.requirements(place.id)[1][0].overdue_at is not None
+    assert petition_queries.requirements(place.id)[1][0].overdue_at is not None
     session = run_action(
         convening_actions.convene, council.as_("officer"), place, council.now + timedelta(days=4), "二楼"
     )

@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 import sqlalchemy as sa
+from nacl.exceptions import CryptoError
 from sqlalchemy import text
 
 from builders.council import Council, FakeAgendaSource
@@ -285,7 +286,7 @@ def test_sealed_votes_open_only_with_key_that_is_deleted_after_count(
     sealed = dict(db.session.execute(text("SELECT person_id, sealed FROM secret_sealed")).all())
     (file,) = files()
     for body in sealed.values():
-        with pytest.raises(sealing.CryptoError):
+        with pytest.raises(CryptoError):
             sealing.unseal(sealing.PrivateKey.generate(), body)
     key = sealing.PrivateKey(file.read_bytes())
     assert sealing.unseal(key, sealed[secret.member(2).id]) == b"no"

@@ -17,7 +17,7 @@ from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.deliberation.council.petitions import actions as petition_actions
 from micro_projects.deliberation.council.seats import election_actions, member_actions
 from micro_projects.deliberation.council.seats import queries as seat_queries
-from micro_projects.deliberation.council.sessions import queries
+from micro_projects.deliberation.council.sessions import petition_queries, queries
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import ContentPart
 from micro_projects.extensions import db
@@ -75,7 +75,7 @@ def test_cancelled_session_does_not_satisfy_petition(council: Council) -> None:
     assert "成员要求就“电梯”开会" in chair.open("/desk").text
     second = chair.press(NEW, CALL, starts_at="2026-03-10T19:00", venue="二楼")
     assert (second.text.count("电梯"), second.text.count("楼道")) == (1, 1)
-    assert not queries.unmet(council.founded.place().id)
+    assert not petition_queries.unmet(council.founded.place().id)
 
 
 def test_pages_withdraw_motion_cancel_secret_vote_defer_item_and_adjourn(council: Council) -> None:

@@ -15,7 +15,7 @@ from builders import honest_projects
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits.flags import money_rules, rules
 from micro_projects.supervision.audits.flags.money_rules import Bid, PaymentTiming
-from micro_projects.supervision.audits.flags.rules import Project
+from micro_projects.supervision.audits.flags.rows import Project, Split
 
 BEGAN = datetime(2026, 3, 2, 9, tzinfo=UTC)
 Quotes = dict[int, int]
@@ -33,7 +33,7 @@ def make_bids(n: int, quotes: Quotes) -> list[Bid]:
 
 
 def flagged_codes(
-    rows: Sequence[money_rules.ConstantRatio | money_rules.BidRotation | rules.Split],
+    rows: Sequence[money_rules.ConstantRatio | money_rules.BidRotation | Split],
 ) -> set[str]:
     return {project_code for row in rows for project_code in row.codes.split("、")}
 

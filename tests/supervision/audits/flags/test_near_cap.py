@@ -10,7 +10,7 @@ from builders.oversight import SupervisionScenario
 from builders.proposals import TEXT
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import actions
-from micro_projects.supervision.audits.flags import queries as flag_queries
+from micro_projects.supervision.audits.flags import cap_queries
 from micro_projects.web.transactions import begin_write
 from support.leads import load_rulesets
 
@@ -21,7 +21,7 @@ def test_near_cap_flag_ignores_withdrawn_duplicate_proposal(works: SupervisionSc
     text, paths = replace(TEXT, estimate=Money.yuan(197_000)), [works.cycle.path]
     first = works.submitted(text)
     works.submitted(text)
-    assert len(flag_queries.near_cap(paths, load_rulesets(paths))) == 2
+    assert len(cap_queries.near_cap(paths, load_rulesets(paths))) == 2
     with begin_write() as now:
         actions.withdraw(works.as_("resident01"), first, now)
-    assert flag_queries.near_cap(paths, load_rulesets(paths)) == []
+    assert cap_queries.near_cap(paths, load_rulesets(paths)) == []
