@@ -85,7 +85,6 @@ def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
 
 @built_once
 def _select_projects(ids: Sequence[int]) -> Select[Project]:
-    """Build the query for the projects with these ids."""
     return select(Project).where(Project.id.in_(ids))
 
 

@@ -58,7 +58,6 @@ def _build_heading_rows(page: ProjectPage) -> list[tuple[Any, Any]]:
 
 
 def _build_contract_summary(page: ProjectPage) -> Document:
-    """Build the printable summary of a project's contract."""
     contract = _require_contract(page)
     project = page.project
     milestones = queries.milestones(contract.id)
@@ -149,7 +148,6 @@ def _build_variations_table(contract: Contract) -> list[Data]:
 
 
 def _build_acceptance_checklist(page: ProjectPage) -> Document:
-    """Build the printable blank acceptance checklist for a project."""
     contract = _require_contract(page)
     project = page.project
     titles = [milestone.title for milestone in queries.milestones(contract.id)]

@@ -30,7 +30,6 @@ def build_deadline_job(
     """Build a job that calls `step` on each `model` row whose `due_at` has passed or that matches `also`."""
 
     def is_due(now: Moment) -> ColumnElement[bool]:
-        """Build the SQL condition that a row is due at `now`."""
         return or_(model.due_at <= now, *([also(now)] if also else []))
 
     def find_due_items(now: datetime) -> Iterator[Due]:

@@ -89,7 +89,6 @@ def _to_due_items(service_requests: Sequence[ServiceRequest]) -> Iterator[Due]:
 
 
 def _load_service_request(due: Due) -> ServiceRequest:
-    """Load the service request that a job item refers to."""
     return queries.by_id(int(due.key.partition(":")[0]))
 
 

@@ -33,7 +33,6 @@ def code(level: str, name: str, above: str, taken: Container[str]) -> str:
 
 
 def _to_pinyin(name: str) -> list[str]:
-    """Return the name's pinyin syllables."""
     from pypinyin import lazy_pinyin  # imported lazily to keep start-up fast
 
     return lazy_pinyin(name)

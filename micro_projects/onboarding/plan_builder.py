@@ -448,7 +448,6 @@ def _get_term_start_cell(row: WorkbookRow) -> str:
 
 
 def _get_level(place: Key) -> str:
-    """Return the administrative level of an area key."""
     return ("district", "subdistrict", "community", "grid")[len(place) - 1]
 
 

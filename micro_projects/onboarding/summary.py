@@ -108,7 +108,6 @@ def summarize_plan(plan: Plan) -> list[tuple[str, str]]:
 
 
 def _join_place_names(places: list[NewPlace]) -> str:
-    """Join the areas' names and codes into one string."""
     return "、".join(f"{place.name}（{place.code}）" for place in places)
 
 

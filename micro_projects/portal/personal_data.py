@@ -197,12 +197,10 @@ def _export_service_request_texts(person_id: int) -> list[dict[str, Any]]:
 
 
 def _get_table(name: str) -> Table:
-    """Return the SQLAlchemy table with this name."""
     return db.metadata.tables[name]
 
 
 def _select_row_count(name: str, column: str, person_id: int) -> ScalarSelect[int]:
-    """Return a scalar subquery counting the rows of table `name` whose `column` is the person's id."""
     table = _get_table(name)
     return select(func.count()).select_from(table).where(table.c[column] == person_id).scalar_subquery()
 

@@ -28,7 +28,6 @@ def own_data_page() -> ResponseReturnValue:
 
 
 def _render_page(refused: Refused | None) -> str:
-    """Render the personal data page with any error."""
     error_lines = translate_refusal(refused.refusal, refused.facts) if refused else ()
     return render_template(
         "portal/own_data.html", **personal_data.page(get_actor(), now()), refused=error_lines

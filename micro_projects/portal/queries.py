@@ -105,7 +105,6 @@ def cycles_of(place_id: int) -> list[Year]:
 
 @built_once
 def _select_community_cycles(place_id: int) -> Select[Cycle, Phase]:
-    """Build the query for a community's cycles joined to their phases."""
     return _select_cycles_with_phases().where(SubjectRow.place_id == place_id)
 
 

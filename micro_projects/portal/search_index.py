@@ -183,7 +183,6 @@ def _load_list_entries(path: str, kind: str) -> dict[str, tuple[int, datetime]]:
 
 
 def _delete_entries(entry_ids: Sequence[int]) -> None:
-    """Delete these search entries and their terms."""
     db.session.execute(delete(SearchTerm).where(SearchTerm.entry_id.in_(entry_ids)))
     db.session.execute(delete(SearchEntry).where(SearchEntry.id.in_(entry_ids)))
 

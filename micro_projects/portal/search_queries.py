@@ -95,5 +95,4 @@ def entry(kind: str, code: str) -> SearchEntry | None:
 
 @built_once
 def _select_entry(kind: str, code: str) -> Select[SearchEntry]:
-    """Build the query for an item's search entry."""
     return select(SearchEntry).where(SearchEntry.kind == kind, SearchEntry.code == code)

@@ -167,7 +167,6 @@ def _format_projects(projects: Sequence[tuple[str, Money | None]]) -> tuple[tupl
 
 
 def _summarize_round(code: str, now: datetime) -> ShareContent:
-    """Build the shareable summary of a voting round."""
     voting_round = round_queries.round_or_404(code)
     summary = round_pages.state_of(voting_round)
     if voting_round.state == "open" and voting_round.resolve_by == "residents":

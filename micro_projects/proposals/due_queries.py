@@ -82,7 +82,6 @@ def of_cycles(cycle_ids: Collection[int], state: str) -> list[tuple[int, int]]:
 
 
 def _has_proposals_in(cycle_id: SQLColumnExpression[int], states: Sequence[str]) -> ColumnElement[bool]:
-    """Build the SQL condition that a cycle has submitted proposals in one of `states`."""
     count = ProposalCount
     return (
         exists().where(count.cycle_id == cycle_id, count.in_state.in_(states), SOME).correlate_except(count)
@@ -92,7 +91,6 @@ def _has_proposals_in(cycle_id: SQLColumnExpression[int], states: Sequence[str])
 def _has_procedure_proposals_in(
     cycle_id: SQLColumnExpression[int], states: Sequence[str], simplified: Simplified
 ) -> ColumnElement[bool]:
-    """Build the SQL condition that a cycle has proposals of one procedure in one of `states`."""
     proposal = get_alias(Proposal, "of procedure")
     listed = get_alias(ProposalNumber, "of procedure")
     # A scalar subquery makes the database read the cycle's list rather than every proposal in these states.

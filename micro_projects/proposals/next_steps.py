@@ -281,7 +281,6 @@ def _iter_condition_steps(scope: Scope, row: PendingProposal, batch: OpenBatch) 
 
 
 def _iter_approval_steps(scope: Scope, row: PendingProposal, batch: OpenBatch) -> Iterator[NextStep]:
-    """Yield the steps of approval, reconsideration and ratification."""
     proposal = row.proposal
     wait = partial(NextStep, "proposal.wait", row.record)
     if proposal.state == "urgent":

@@ -132,7 +132,6 @@ def _build_table(
     """Return the columns and rows of a table of projects, with subtotals by sub-district and a total."""
 
     def sum_columns(group: Sequence[rules.ProjectRow]) -> list[Money]:
-        """Return a group's total of each amount."""
         return [
             Money.sum(amounts[row.code][column] or ZERO for row in group) for column in range(len(headings))
         ]
@@ -151,7 +150,6 @@ def _build_table(
     ]
 
     def build_total(name: str, label: str, group: Sequence[rules.ProjectRow]) -> Row:
-        """Return the row that sums a group."""
         labels = [name, label, None, _("%(n)d个项目", n=len(group))]
         return Row(
             [*labels, *[None] * (LABEL_COLUMNS - len(labels)), *sum_columns(group), None, None],

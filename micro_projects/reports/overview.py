@@ -94,7 +94,6 @@ def load_overview(scope: Scope, now: datetime) -> Overview:
     late_codes = {task.code for task in late}
 
     def summarise(place_ids: list[int]) -> rules.Summary:
-        """Summarise these communities together."""
         return rules.summarise(
             [totals[key, scope.year] for key in place_ids if (key, scope.year) in totals],
             [project for key in place_ids for project in by_place[key]],

@@ -91,7 +91,6 @@ def _select_projects(scope: Scope, at: datetime) -> Select[*tuple[Any, ...]]:
 
 
 def _build_row(row: Any) -> ProjectRow:
-    """Convert a result of `_select_projects`."""
     state = json.loads(row.next_transition)["from"] if row.next_transition else row.state
     # An upheld objection can undo an acceptance.
     accepted = state in ("accepted", "settling") or STAGE_OF_STATE[state] == "finished"

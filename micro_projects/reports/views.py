@@ -144,7 +144,6 @@ def _paginate(rows: Sequence[Any], name: str, scope: Scope, filters: dict[str, A
     start = paging.after_id(name)
 
     def build_url(offset: int) -> str:
-        """Return the URL of the page that starts at `offset`."""
         args: dict[str, Any] = {"place": scope.place.code, "year": scope.year, name: offset or None}
         return url_for(request.endpoint or "", **args, **filters, _anchor=name)
 

@@ -154,7 +154,6 @@ def appeal_screening(body: dict[str, Any], code: str) -> None:
     require_valid(form)
 
     def appeal(at: datetime) -> None:
-        """Put the appeal to the council."""
         screening_actions.appeal(get_actor(), proposal, form.text.data, at)
 
     write_once(appeal, creates=True)

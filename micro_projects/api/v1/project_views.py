@@ -41,7 +41,6 @@ STATES = {**machine.STATES, "imported": N_("从台账导入的项目")}
 
 
 def _build_project_url(row: dict[str, Any]) -> str:
-    """Return the URL of a project's page."""
     endpoint = "projects.show_imported" if row["state"] == "imported" else "projects.project"
     return build_url(endpoint, code=row["code"])
 

@@ -185,7 +185,6 @@ def _iter_deliberation_steps(scope: Scope, row: PendingProposal, batch: OpenBatc
 
 
 def _iter_question_steps(scope: Scope) -> Iterator[NextStep]:
-    """Yield the unanswered questions."""
     for proposal, is_listed, token, role, asked_at, due in db.session.execute(
         *_select_questions(scope.place_ids)
     ):

@@ -103,7 +103,6 @@ def feedback(by: Actor, forum: Forum, answers: Mapping[int, tuple[str, str]], no
 
 
 def _translate_label(label: str) -> str:
-    """Translate a label into the current language."""
     from flask_babel import gettext
 
     return str(gettext(label))

@@ -65,7 +65,6 @@ def _render_staff_page(code: str, extra: list[str] | None = None, **forms: Any) 
 
 
 def _redirect_to_staff_page(code: str) -> ResponseReturnValue:
-    """Redirect to the page for running the forum."""
     return redirect(url_for("forums.run", code=code), 303)
 
 
@@ -216,7 +215,6 @@ def sign_in_sheet(code: str) -> ResponseReturnValue:
 
 
 def _build_sign_in_sheet(code: str) -> Document:
-    """Build the printable sign-in sheet for a forum."""
     details = queries.page(code)
     forum = details.forum
     rows = [

@@ -54,7 +54,6 @@ def _get_permitted_community(place: str) -> Place:
 
 
 def _render_call_page(community: Place, form: Call, extra: list[str] | None = None) -> str:
-    """Render the form for calling a forum."""
     ruleset = cycle_queries.ruleset_of(community.id)
     own_cycle = (
         actions.open_cycle_of(queries.proposal_of(community.id, form.about.data)) if form.about.data else None
@@ -86,7 +85,6 @@ def call_post(place: str) -> ResponseReturnValue:
 
 
 def _build_plan(form: Call) -> actions.Plan:
-    """Build a forum plan from the submitted form."""
     return actions.Plan(
         form=form.form.data,
         topic=form.topic.data,

@@ -98,7 +98,6 @@ def _select_acceptance_rounds(project_id: int) -> Executable:
 
 @built_once
 def _select_checklist_items(project_id: int) -> Select[CheckItem]:
-    """Build the query for the checklist items of all of a project's acceptance rounds."""
     query = select(CheckItem).join(Acceptance, Acceptance.id == CheckItem.acceptance_id)
     return query.where(Acceptance.project_id == project_id).order_by(CheckItem.number)
 
@@ -130,7 +129,6 @@ def item(acceptance_id: int, number: int) -> CheckItem:
 
 @built_once
 def _select_item(acceptance_id: int, number: int) -> Select[CheckItem]:
-    """Build the query for an acceptance's checklist item with this number."""
     return select(CheckItem).where(CheckItem.acceptance_id == acceptance_id, CheckItem.number == number)
 
 

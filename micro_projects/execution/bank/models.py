@@ -20,7 +20,6 @@ from micro_projects.kernel.money import Money
 
 
 def _build_partial_unique_index(name: str, *columns: str, where: str) -> Index:
-    """Return a partial unique index on `columns` for rows matching `where`."""
     return Index(name, *columns, unique=True, sqlite_where=text(where), postgresql_where=text(where))
 
 

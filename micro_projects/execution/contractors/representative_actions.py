@@ -215,5 +215,4 @@ def _build_audit_details(change: RepresentativeChange) -> dict[str, Any]:
 
 
 def _build_contractor_url(contractor: Contractor) -> str:
-    """Return the URL path of the contractor's page."""
     return f"/contractors/{contractor.credit_code}"

@@ -47,7 +47,6 @@ def sum_repaid(contract_id: int) -> Money:
 
 @cache
 def _select_debts() -> Select[*tuple[Any, ...]]:
-    """Select the rows for `_build_debt`."""
     advances = (PaymentRequest.contract_id == Contract.id, PaymentRequest.kind == "advance")
     unsent = select(func.coalesce(func.sum(PaymentRequest.amount), 0)).where(
         *advances, PaymentRequest.state == "released", sending_queries.select_state() == "unsent"

@@ -207,7 +207,6 @@ def _disclose_transaction(
 
 
 def _get_cycle_code(subject: SubjectRow) -> str:
-    """Return the code of the cycle that the subject belongs to."""
     assert subject.cycle_id is not None
     return db.session.get_one(SubjectRow, subject.cycle_id).code
 

@@ -60,7 +60,6 @@ def balance(owner_id: int, kind: str) -> Money:
 
 @built_once
 def _select_balance(owner_id: int, kind: str) -> Select[Money]:
-    """Build the query for the balance of an owner's ledger account of this kind."""
     return select(LedgerAccount.balance).where(LedgerAccount.owner_id == owner_id, LedgerAccount.kind == kind)
 
 

@@ -152,7 +152,6 @@ class _SheetReader:
         self._drop_incomplete_projects()
 
     def _list_records(self, table: SheetTable) -> list[Record]:
-        """Return a table's project rows."""
         return [
             self.records[line]
             for line in range(table.header.below + 1, table.end + 1)

@@ -75,7 +75,6 @@ def _build_choice(labels: Mapping[str, str], patterns: Sequence[tuple[str, str]]
         )
 
     def read_cell(value: Value, _: ColumnFormat) -> str:
-        """Parse a cell."""
         if code := match_code(cell_types.as_text(value)):
             return code
         raise CellError(cell_types.NOT_CHOICE, value, choices="、".join(labels.values()))
@@ -232,6 +231,5 @@ def is_kind(cell: Value) -> bool:
 
 
 def _is_choice(key: str, cell: Value) -> bool:
-    """Return whether a cell is one of a column's choices."""
     looks = LEDGER.by_key[key].kind.looks
     return bool(looks and looks(cell_types.as_text(cell)))

@@ -231,7 +231,6 @@ def _parse_tagged_text(archive: ZipFile, members: list[ZipInfo]) -> ParsedInvoic
 
 
 def _iter_text_fragments(text: Element) -> Iterator[str]:
-    """Yield the text fragments of an OFD text object."""
     return (fragment.text for fragment in text.all("TextCode"))
 
 

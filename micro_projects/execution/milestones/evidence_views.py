@@ -104,7 +104,6 @@ def add_file(code: str, number: int) -> ResponseReturnValue:
         )
 
     def attach_upload(at: datetime) -> None:
-        """Attach the uploaded file to the milestone's evidence."""
         assert form.file.prepared is not None  # The field is required.
         require_not_sheet(project, form.alt.data or "")
         details = (form.alt.data or "", form.file.told, form.spot.data)

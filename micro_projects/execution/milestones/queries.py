@@ -74,7 +74,6 @@ def history(milestone_id: int) -> Sequence[HistoryEntry]:
 
 @built_once
 def _select_submitted_files(milestone_id: int) -> Select[EvidenceFile, File]:
-    """Build the query for the files submitted as a milestone's evidence."""
     return (
         select(EvidenceFile, File)
         .join(File, File.id == EvidenceFile.file_id)
@@ -85,7 +84,6 @@ def _select_submitted_files(milestone_id: int) -> Select[EvidenceFile, File]:
 
 @built_once
 def _select_submissions(milestone_id: int) -> Select[Evidence, str]:
-    """Build the query for a milestone's evidence submissions with their submitters' names."""
     return (
         select(Evidence, Person.public_name)
         .join(Person, Person.id == Evidence.by_id)

@@ -201,7 +201,6 @@ def vary(code: str) -> ResponseReturnValue:
     ]
 
     def propose_variation(at: datetime) -> None:
-        """Propose the variation described in the form."""
         sign = {"more": 1, "less": -1, "same": 0}[form.direction.data]
         amount = (form.amount.data or ZERO) * sign
         milestone_row = milestones[form.milestone.data]

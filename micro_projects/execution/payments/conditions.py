@@ -180,7 +180,6 @@ def _check_penalty_cover(
 
 
 def _check_retention_cover(contract_id: int, amount: Money) -> Condition:
-    """Return the payment condition that the contract's remaining retention covers `amount`."""
     return payment_rules.retention_kept(amount, payment_queries.retention_balance(contract_id))
 
 

@@ -100,7 +100,6 @@ def payment(code: str, number: int) -> ResponseReturnValue:
 def _render_payment(
     code: str, number: int, form: ReleaseForm | None = None, refused: Refused | None = None
 ) -> str:
-    """Render a payment's page, with the release form as it was submitted."""
     by = get_actor_or_none()
     project_page = page_queries.load_project_page(code, by.id if by else 0)
     line = page_queries.payment(project_page.project.id, number)
@@ -387,7 +386,6 @@ def _list_payable_options(project: Project, contract: Contract) -> list[PayableO
 
 
 def _list_repair_options(project: Project, repairs: Sequence[RepairOrder]) -> list[PayableOption]:
-    """Return the payable items for a company's repair orders."""
     balances = warranty_queries.repair_statuses(project.id, now()) if repairs else {}
     remaining_amounts = [(row, balances[row.id].to_ask) for row in repairs]
     return [

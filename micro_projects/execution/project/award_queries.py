@@ -21,7 +21,6 @@ def contractor_of(person_id: int) -> Contractor | None:
 
 @built_once
 def _select_contractor_of(person_id: int) -> Select[Contractor]:
-    """Build the query for the contractor that a person represents."""
     return select(Contractor).where(Contractor.person_id == person_id)
 
 
@@ -91,7 +90,6 @@ def get_representative_id(contractor_id: int) -> int:
 
 @built_once
 def _select_representative_id(contractor_id: int) -> Select[int]:
-    """Build the query for the person id of a contractor's representative."""
     return select(Contractor.person_id).where(Contractor.id == contractor_id)
 
 

@@ -109,7 +109,6 @@ def handle_project_form(
         return result
 
     def render_page(refused: Refused | None) -> str:
-        """Render the project form, with any error."""
         return render_template(
             template,
             project=project,

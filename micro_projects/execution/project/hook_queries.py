@@ -176,7 +176,6 @@ def of_proposal(proposal_id: int) -> Project | None:
 
 @built_once
 def _select_by_proposal(proposal_id: int) -> Select[Project]:
-    """Build the query for the project created from a proposal."""
     return select(Project).where(Project.proposal_id == proposal_id)
 
 

@@ -93,7 +93,6 @@ def select_interests(project_ids: Sequence[int] | Select[int]) -> list[Select[*t
 
 
 def _select_housemates(people: Select[*tuple[Any, ...]], reason: str) -> Select[*tuple[Any, ...]]:
-    """Select the other members of the households of `people`."""
     project_id, _reason, person_id = people.selected_columns
     own = get_alias(RollEntry, "mine")
     other = get_alias(RollEntry, "theirs")

@@ -375,7 +375,6 @@ def _get_claimable_amount(
 
 
 def _get_assignee_ids(project: Project, task: ProjectTask, now: datetime) -> set[int]:
-    """Return the ids of the people responsible for a project task."""
     holder = task.holder
     if task.what == "reclaim" and task.ref_id:  # A replaced contractor's advance.
         return {award_queries.get_representative_id(db.session.get_one(Contract, task.ref_id).contractor_id)}

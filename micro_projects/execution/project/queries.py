@@ -41,7 +41,6 @@ def project(code: str) -> Project:
 
 @built_once
 def _select_project(code: str) -> Select[Project]:
-    """Build the query for the project with this code."""
     query = select(Project).join(SubjectRow, SubjectRow.id == Project.id)
     return query.where(SubjectRow.kind == "project", SubjectRow.code == code)
 
@@ -115,7 +114,6 @@ def milestone_of(contract_id: int, number: int) -> Milestone:
 
 @built_once
 def _select_milestone_of(contract_id: int, number: int) -> Select[Milestone]:
-    """Build the query for a contract's milestone with this number."""
     return select(Milestone).where(Milestone.contract_id == contract_id, Milestone.number == number)
 
 
@@ -171,7 +169,6 @@ def open_variation(project_id: int) -> Variation | None:
 
 @built_once
 def _select_open_variation(project_id: int) -> Select[Variation]:
-    """Build the query for a project's pending variation."""
     return select(Variation).where(Variation.project_id == project_id, Variation.state.in_(OPEN_VARIATIONS))
 
 

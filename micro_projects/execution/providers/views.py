@@ -103,7 +103,6 @@ def enter_quotation(code: str) -> ResponseReturnValue:
     ]
 
     def save_quotation(at: datetime) -> None:
-        """Store the scan and the quotation."""
         scan = attach_project_file(project, form.paper.prepared, rules.PAPERS["quote"], at, public=False)
         contractor = award_queries.contractor(form.provider.data)
         amount = form.amount.data or ZERO

@@ -81,7 +81,6 @@ def record_purchase(code: str) -> ResponseReturnValue:
     form = _build_purchase_form(project)
 
     def save_purchase(at: datetime) -> None:
-        """Record the purchase described in the form."""
         attach_sheets(project, form, at)
         purchase = form.read_purchase(_store_receipts(project, form, {}, at))
         actions.record_purchase(get_actor(), project, purchase, at, early_reason=form.early_reason.data or "")
@@ -100,7 +99,6 @@ def record_purchase(code: str) -> ResponseReturnValue:
 
 
 def _build_purchase_form(project: Project) -> forms.RecordPurchase | forms.RecordRepair:
-    """Return the form that records this kind of project."""
     if project.small_repair:
         return forms.RecordRepair()
     first_line = {"title": project.title, "delivered_on": project.planned_on}

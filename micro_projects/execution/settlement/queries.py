@@ -422,7 +422,6 @@ def draft(project_id: int) -> SettlementDraft | None:
 
 @built_once
 def _select_draft(project_id: int) -> Select[SettlementDraft]:
-    """Build the query for a project's draft final account."""
     return select(SettlementDraft).where(SettlementDraft.project_id == project_id)
 
 

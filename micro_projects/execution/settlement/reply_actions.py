@@ -324,5 +324,4 @@ def _notify_contractor(project: Project, draft: SettlementDraft, now: datetime) 
 
 
 def _build_account_url(project: Project) -> str:
-    """Return the URL path of the project's final account page."""
     return f"/projects/{project.code}/account"

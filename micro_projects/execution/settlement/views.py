@@ -56,7 +56,6 @@ def account(code: str) -> str:
 
 
 def _build_account_url(code: str) -> str:
-    """Return the URL of the project's final account page."""
     return url_for("projects.account", code=code)
 
 

@@ -60,7 +60,6 @@ def repair_orders(project_id: int) -> Sequence[tuple[RepairOrder, Contractor]]:
 
 @built_once
 def _select_repair_orders(project_id: int) -> Select[RepairOrder, Contractor]:
-    """Build the query for a project's repair orders with their contractors."""
     return (
         select(RepairOrder, Contractor)
         .join(Contractor, Contractor.id == RepairOrder.contractor_id)

@@ -187,7 +187,6 @@ def _render_upload_page(
     questions: ColumnQuestions | None = None,
     token: str = "",
 ) -> str:
-    """Render the list upload form with any row errors and column questions."""
     return render_template(
         "neighbourhood/duty_lists/upload.html",
         place=place,

@@ -18,7 +18,6 @@ from micro_projects.web.forms import Form, ValidationError, at_most, require_cho
 
 
 def _build_category_choices() -> list[SelectChoice]:
-    """Return the exchange categories as translated form choices."""
     return [SelectChoice(key, _l(label)) for key, label in rules.CATEGORIES.items()]
 
 

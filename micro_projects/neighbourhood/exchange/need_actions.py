@@ -335,7 +335,6 @@ def _transition_need(
 
 
 def _add_history_entry(need: Need, act: str, now: datetime, text: str = "") -> None:
-    """Append an entry to the need's history."""
     entry = NeedTurn(
         need_id=need.id, act=act, partner_id=need.partner_id, text=text, at=now, by_staff=need.by_staff
     )

@@ -39,7 +39,6 @@ def register_need(place: str) -> ResponseReturnValue:
 
 
 def _render_register_page(place: Place, form: forms.Register, refused: Refused | None = None) -> str:
-    """Render the need registration form with any error."""
     if form.resident.data:
         form.text.description = _("不公开，仅社区和认领单位可见；填写联系方式须经居民本人同意。")
     return render_template(

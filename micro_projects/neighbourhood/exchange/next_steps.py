@@ -82,7 +82,6 @@ def list_need_steps(scope: Scope) -> list[NextStep]:
 def _build_need_step(
     scope: Scope, need: Need, due: datetime | None, taker_id: int, *, is_online: bool, takes_proposals: bool
 ) -> NextStep:
-    """Return the step for a need's state."""
     page = Link("neighbourhood.need", {"code": need.code})
     stage = rules.STATES[need.state]
     record = OpenRecord(

@@ -59,7 +59,6 @@ def _is_in_force(day: date) -> ColumnElement[bool]:
 
 
 def _select_represented_partners(person_id: int, place_id: int) -> Select[Partner]:
-    """Build a query for the agreements that a person represents in a community."""
     query = select(Partner).join(SubjectRow, SubjectRow.id == Partner.id)
     return query.where(SubjectRow.place_id == place_id, Partner.person_id == person_id)
 
@@ -125,7 +124,6 @@ def offers(place_id: int, now: datetime) -> list[OfferWithPartner]:
 
 
 def _select_offers(place_id: int, now: datetime) -> Select[PartnerOffer, Partner]:
-    """Build a query for a community's available offers with their partners."""
     return (
         select(PartnerOffer, Partner)
         .join(Partner, Partner.id == PartnerOffer.partner_id)
@@ -239,7 +237,6 @@ def _get_current_agreement(terms: Sequence[PartnerStats]) -> Partner:
 
 
 def _to_local_date(at: datetime) -> date:
-    """Return the local date of an instant."""
     return at.astimezone(ZONE).date()
 
 

@@ -211,12 +211,10 @@ def _to_cycle_subquery(query: Select[Any]) -> ScalarSelect[Any]:
 
 
 def _select_objection_count() -> Select[int]:
-    """Build a count of objections joined to their notices."""
     return select(func.count(Objection.id)).join(Notice, Notice.id == Objection.notice_id)
 
 
 def _count_in_cycle(model: Any, *where: ColumnElement[bool]) -> ScalarSelect[Any]:
-    """Build a subquery counting the outer cycle's `model` rows that match `where`."""
     query = select(func.count(model.id)).join(SubjectRow, SubjectRow.id == model.id)
     return _to_cycle_subquery(
         query.where(SubjectRow.cycle_id == Cycle.id, SubjectRow.kind == model.KIND, *where)

@@ -203,6 +203,5 @@ def find_suppressed_keys(cells: Mapping[str, Cell]) -> Collection[str]:
 
 
 def _sum_cells(cells: Iterable[Cell]) -> Cell:
-    """Add up turnout cells."""
     all_cells = list(cells)
     return Cell(sum(cell.on_roll for cell in all_cells), sum(cell.voted for cell in all_cells))

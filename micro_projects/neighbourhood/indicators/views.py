@@ -98,7 +98,6 @@ def compared_file() -> ResponseReturnValue:
 
 
 def _build_csv_response(rows: Iterable[YearFigures], name: str) -> Response:
-    """Return the indicators as a CSV download called `name`."""
     response = Response(as_csv(HEADINGS, _iter_csv_rows(rows), "utf-8-sig"), mimetype="text/csv")
     save_as(response, name)
     return response

@@ -257,7 +257,6 @@ def _replace_expired_mediator(mediation: Mediation, now: datetime) -> bool:
 
 
 def _remove_mediator(case: Case) -> None:
-    """Mark the current mediator as removed from the case."""
     for part in case.parts:
         if part.part == "mediator":
             part.part = "aside"

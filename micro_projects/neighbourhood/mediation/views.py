@@ -332,7 +332,6 @@ def draft_agreement(token: str) -> ResponseReturnValue:
     form = forms.Agreement(prefix="as-")
 
     def save_draft(case: Case, at: datetime) -> None:
-        """Save the draft agreement from the form."""
         until: date = form.until.data
         negotiation_actions.draft(get_actor(), case, form.text.data, until, at)
 

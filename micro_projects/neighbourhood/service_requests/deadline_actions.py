@@ -103,5 +103,4 @@ def close_unanswered(by: Actor, matter: ServiceRequest, now: datetime) -> None:
 
 
 def _is_due(service_request: ServiceRequest, now: datetime) -> bool:
-    """Return whether the service request's deadline has passed."""
     return service_request.due_at is not None and service_request.due_at <= now

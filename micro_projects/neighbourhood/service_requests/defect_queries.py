@@ -97,7 +97,6 @@ def _was_overdue_with(office: str) -> ColumnElement[bool]:
 
 
 def _count_matching(condition: ColumnElement[bool]) -> ColumnElement[int]:
-    """Build a SQL aggregate counting the rows that match `condition`."""
     return func.sum(case((condition, 1), else_=0))
 
 

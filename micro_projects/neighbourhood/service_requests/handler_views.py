@@ -33,7 +33,6 @@ def answer(code: str) -> ResponseReturnValue:
     form = RepairAnswer()
 
     def save_answer(service_request: ServiceRequest, at: datetime) -> None:
-        """Save the answer from the form."""
         show_text(form.text.data)
         if not form.progress.data and urgent_queries.list_open_requests([service_request.id]):
             add_warning(_("答复后，待批准的应急申请将被撤销。如仍需抢修，请返回并改为发布进展。"))

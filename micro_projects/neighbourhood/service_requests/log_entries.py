@@ -122,7 +122,6 @@ def overdue(matter: ServiceRequest, office: str, until: datetime, now: datetime)
 
 
 def _format_deadline(service_request: ServiceRequest) -> str:
-    """Return the service request's deadline as an ISO string."""
     assert service_request.due_at is not None, "a matter that is dispatched has its limit"
     return service_request.due_at.isoformat()
 

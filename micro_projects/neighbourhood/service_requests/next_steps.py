@@ -172,7 +172,6 @@ def list_request_steps(scope: Scope) -> list[NextStep]:
 
 
 def _iter_steps(request: ServiceRequest, facts: _Facts) -> Iterator[NextStep]:
-    """Yield one request's steps."""
     handlers = facts.find_handlers(request, request.office) if request.state == "dispatched" else frozenset()
     record = _describe_request(request, facts, handlers)
     if request.about_id is None and request.state in UNFUNDED:
@@ -304,10 +303,8 @@ def _iter_reply_steps(request: ServiceRequest, record: OpenRecord, facts: _Facts
 
 
 def _get_office_roles(office: str) -> frozenset[str]:
-    """Return the role that answers for an office."""
     return _WORKER if office == "grid" else frozenset({office})
 
 
 def _link_to_form(request: ServiceRequest, anchor: str, **args: str) -> Link:
-    """Return the link to a form on the request's page."""
     return Link("neighbourhood.matter", {"code": request.code, "_anchor": anchor, **args})

@@ -71,7 +71,6 @@ def _select_figures(place_id: int) -> Select[str, int, int, int, int, int, int, 
     """Build the query that counts a community's service requests by kind and outcome."""
 
     def count_matching(condition: ColumnElement[bool]) -> ColumnElement[int]:
-        """Build a SQL aggregate counting the rows that match `condition`."""
         return func.sum(case((condition, 1), else_=0))
 
     return (

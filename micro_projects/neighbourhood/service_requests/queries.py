@@ -41,7 +41,6 @@ def by_code(code: str) -> ServiceRequest:
 
 @built_once
 def _select_by_code(code: str) -> Select[ServiceRequest]:
-    """Build the query for the service request with this code."""
     query = select(ServiceRequest).join(SubjectRow, SubjectRow.id == ServiceRequest.id)
     return query.where(SubjectRow.kind == "matter", SubjectRow.code == code)
 
@@ -321,7 +320,6 @@ def proposed(proposal_id: int) -> Sequence[ServiceRequest]:
 
 @built_once
 def _select_awaiting_proposal(proposal_id: int) -> Select[ServiceRequest]:
-    """Build the query for service requests awaiting a proposal's outcome."""
     return (
         select(ServiceRequest)
         .where(ServiceRequest.proposal_id == proposal_id, ServiceRequest.state == "proposed")
@@ -411,7 +409,6 @@ def asked_to_help(office: str) -> ColumnElement[bool]:
 
 
 def _select_represented_contractors(person_id: int) -> Select[int]:
-    """Build a subquery for the ids of the contractors a person represents."""
     return select(Contractor.id).where(Contractor.person_id == person_id)
 
 

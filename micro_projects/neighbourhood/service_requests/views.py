@@ -165,7 +165,6 @@ def _build_report_form(project: Project, **kwargs: Any) -> forms.Report:
 
 
 def _render_report_page(project: Project, form: forms.Report, extra: Any = ()) -> str:
-    """Render the report form with the project's recent open service requests."""
     lines = page_queries.of_subject(project.id, "open", 0, 5)
     return render_template(
         "neighbourhood/report.html", project=project, form=form, extra=extra, lines=lines, rules=rules

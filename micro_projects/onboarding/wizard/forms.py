@@ -107,7 +107,6 @@ def _check_separation(form: PeopleStep, field: Field) -> None:
 
 
 def _build_duty_field(role: str) -> StringField:
-    """Return the field for the name of a duty's holder."""
     checks = [required(), at_most(40), CellValidator(cell_types.NAME), _check_separation]
     return StringField(_l(DUTIES[role].label), checks, description=_l(DUTIES[role].description))
 

@@ -96,7 +96,6 @@ def submit_wizard() -> ResponseReturnValue:
 
 
 def _render_step(forms: Sequence[Form], step: int, extra: Sequence[str] = ()) -> str:
-    """Render one step of the wizard."""
     form = forms[step - 1]
     if isinstance(form, PeopleStep) and not form.box_asked.data:
         form.box_asked.data = "1"

@@ -117,7 +117,6 @@ def risk(code: str) -> ResponseReturnValue:
 
 
 def _render_risk_page(code: str, extra: Any = ()) -> str:
-    """Render a proposal's risk page with any error lines."""
     actor = get_actor_or_none()
     details = page_queries.load_proposal_page(code, judge_id=actor.id if actor and actor.roles else 0)
     proposal = details.proposal
@@ -237,7 +236,6 @@ def _guard_promise(form: Form, proposal: Proposal, kind: str) -> AbstractContext
 
 
 def _render_assessment_form(code: str, form: Any, extra: Any = ()) -> str:
-    """Render the risk assessment form."""
     return _render_condition_form(
         "proposal.assess_risk", "proposals/conditions/assess_risk.html", code, form, extra
     )
@@ -329,7 +327,6 @@ def record_not_applicable(code: str, promise_kind: str) -> ResponseReturnValue:
     template = "proposals/conditions/not_applicable.html"
 
     def save(at: datetime) -> None:
-        """Record the answer."""
         with _guard_promise(form, proposal, promise_kind):
             actions.record_not_applicable(get_actor(), proposal, promise_kind, form.reason.data, at)
 

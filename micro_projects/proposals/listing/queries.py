@@ -56,7 +56,6 @@ def names(ids: Sequence[int]) -> Sequence[tuple[int, str, str]]:
 
 @built_once
 def _select_names(ids: Sequence[int]) -> Select[int, str, str]:
-    """Build the query for the id, code and title of these proposals."""
     query = select(Proposal.id, SubjectRow.code, Proposal.title).join(
         SubjectRow, SubjectRow.id == Proposal.id
     )

@@ -66,13 +66,11 @@ Located = Select[*tuple[Any, ...]]
 
 @built_once
 def _select_by_id(proposal_id: int) -> Located:
-    """Build the position query for one proposal."""
     return _select_latest_points().where(SubjectRow.id == proposal_id)
 
 
 @built_once
 def _select_by_codes(codes: Sequence[str]) -> Located:
-    """Build the position query for the proposals with these codes."""
     return _select_latest_points().where(SubjectRow.code.in_(codes))
 
 

@@ -107,5 +107,4 @@ def _require_map(proposal: Proposal) -> Edition:
 
 
 def _build_grid_choices(map_: Edition) -> list[SelectChoice]:
-    """Return the map's grids as form choices."""
     return [SelectChoice(code, grid.said()) for code, grid in map_.grids.items()]

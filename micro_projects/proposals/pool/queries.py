@@ -121,7 +121,6 @@ def list_admissions(now: datetime) -> list[tuple[int, int, datetime]]:
 
 
 def _select_proposals(place_id: int) -> Select[Proposal]:
-    """Build the query for a community's proposals."""
     query = select(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
     return query.where(SubjectRow.place_id == place_id, SubjectRow.kind == Proposal.KIND)
 

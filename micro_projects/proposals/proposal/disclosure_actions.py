@@ -238,7 +238,6 @@ def _includes_deliberation_facts(kind: str) -> bool:
 
 
 def _build_supplement_headline(reason_code: str, proposals: Sequence[Proposal]) -> Sentence:
-    """Build the headline of a supplementary notice from its reason code and proposals."""
     if proposals[1:]:
         return build_message(SUPPLEMENT_OF_SEVERAL[reason_code], count=len(proposals))
     (proposal,) = proposals
@@ -348,7 +347,6 @@ def objection_upheld_each(ids: Sequence[int], notice: Notice, outcome: str, by: 
 
 
 def _filter_by_state(proposals: Sequence[Proposal], *states: str) -> list[Proposal]:
-    """Return the proposals that are in one of `states`."""
     return [proposal for proposal in proposals if proposal.state in states]
 
 

@@ -203,7 +203,6 @@ def list_available_actions(
         return AvailableActions()
 
     def has_permission(act: str) -> bool:
-        """Return whether the actor has permission `act` in the proposal's area."""
         return may(actor, act, proposal.place_id, proposal.path)
 
     in_time = proposal.state != "submitted" or (until is not None and now < until)

@@ -81,7 +81,6 @@ def phase_start(cycle_id: int, name: str) -> datetime:
 
 @built_once
 def _select_phase_start(cycle_id: int, name: str) -> Select[datetime]:
-    """Build the query for the start of a cycle's phase."""
     return select(Phase.starts_at).where(Phase.cycle_id == cycle_id, Phase.name == name)
 
 

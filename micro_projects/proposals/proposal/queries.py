@@ -51,7 +51,6 @@ def find(code: str) -> Proposal | None:
 
 @built_once
 def _select_by_code(code: str) -> Select[Proposal]:
-    """Build the query for the proposal with this code."""
     query = select(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
     return query.where(SubjectRow.kind == "proposal", SubjectRow.code == code)
 
@@ -83,7 +82,6 @@ def by_ids(ids: Sequence[int]) -> Sequence[Proposal]:
 
 @built_once
 def _select_by_ids(ids: Sequence[int]) -> Select[Proposal]:
-    """Build the query for the proposals with these ids."""
     return select(Proposal).where(Proposal.id.in_(ids)).order_by(Proposal.number, Proposal.id)
 
 
@@ -137,7 +135,6 @@ def states(cycle_id: int) -> set[str]:
 
 @built_once
 def _select_states(cycle_id: int) -> Select[str]:
-    """Build the query for the distinct states of a cycle's submitted proposals."""
     query = select(Proposal.state).join(SubjectRow, SubjectRow.id == Proposal.id).distinct()
     query = query.where(SubjectRow.cycle_id == cycle_id, SubjectRow.kind == "proposal")
     return query.where(Proposal.submitted_at.is_not(None))
@@ -188,7 +185,6 @@ def versions(ids: Sequence[int]) -> dict[int, ProposalVersion]:
 
 @built_once
 def _select_current_versions(ids: Sequence[int]) -> Select[ProposalVersion]:
-    """Build the query for the current versions of these proposals."""
     query = select(ProposalVersion).join(Proposal, Proposal.id == ProposalVersion.proposal_id)
     return query.where(Proposal.id.in_(ids), ProposalVersion.number == Proposal.version)
 

@@ -46,7 +46,6 @@ def seconders(proposal_id: int) -> set[int]:
 
 @built_once
 def _select_supporter_ids(proposal_id: int) -> Select[int]:
-    """Build the query for the person ids of a proposal's supporters."""
     query = select(RollEntry.person_id).join(Second, Second.entry_id == RollEntry.id)
     return query.where(Second.proposal_id == proposal_id, Second.disowned_at.is_(None))
 

@@ -196,7 +196,6 @@ def decide(code: str) -> ResponseReturnValue:
 
 
 def _build_ruling(form: DecisionForm, file_id: int | None) -> Ruling:
-    """Build a `Ruling` from the decision form."""
     return Ruling(
         form.approved.data == "yes",
         *form.read_meeting(now()),

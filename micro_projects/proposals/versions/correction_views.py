@@ -69,7 +69,6 @@ def read_current_text(proposal: Proposal) -> Values:
 
 
 def _render_correction_page(form: ProposalTextForm, code: str, refused: Refused | None = None) -> str:
-    """Render the correction form for the proposal's author."""
     details = page_queries.load_proposal_page(code)
     require_author(get_actor(), details.proposal)
     require(details.proposal.state in rules.STATES or (refused and details.version), rules.TOO_LATE)

@@ -143,7 +143,6 @@ def _list_entries(project: Project, notices: Sequence[Notice]) -> Sequence[LogEn
 
 
 def _add_photos(project: Project, notices: Sequence[Notice], sections: dict[str, Section]) -> None:
-    """Add the public photos to their sections."""
     by_id = {notice.id: notice for notice in notices}
     query = select(PostingReport.file_id, PostingReport.notice_id).where(PostingReport.notice_id.in_(by_id))
     postings = [(file_id, by_id[key]) for file_id, key in db.session.execute(query) if file_id]
@@ -160,7 +159,6 @@ def _add_photos(project: Project, notices: Sequence[Notice], sections: dict[str,
 
 
 def _find_posted_kinds(notices: Sequence[Notice]) -> set[str]:
-    """Return the kinds of notice whose posting was reported."""
     query = select(Notice.kind).join(PostingReport, PostingReport.notice_id == Notice.id)
     return set(db.session.scalars(query.where(Notice.id.in_(notice.id for notice in notices))))
 

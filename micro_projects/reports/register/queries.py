@@ -132,5 +132,4 @@ def _build_outstanding_column() -> ColumnElement[Money]:
 
 
 def _build_recovered_column() -> Label[Money]:
-    """Return the money recovered on the enclosing query's finding."""
     return select_recovered().where(Recovery.finding_id == Finding.id).label("recovered")

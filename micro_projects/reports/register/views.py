@@ -74,7 +74,6 @@ def export_register(place: str) -> Response:
     condition = queries.build_condition(area, year, status, at)
 
     def write_register() -> bytes:
-        """Return the workbook."""
         entries = queries.list_entries(condition)
         totals = queries.load_totals(condition, at)
         responses = queries.load_responses(condition)

@@ -94,7 +94,6 @@ def _is_prepared(number: int) -> ColumnElement[bool]:
 
 
 def _has_begun() -> ColumnElement[bool]:
-    """Return the SQL condition that an `EvaluationDraw`'s evaluation has started."""
     query = select(Evaluation.id).where(
         Evaluation.project_id == EvaluationDraw.project_id, Evaluation.number == EvaluationDraw.number
     )

@@ -84,7 +84,6 @@ def rates(by: str, limit: int | None = MOST) -> list[Rate]:
 
 
 def _count_matching(condition: Any) -> Any:
-    """Return the SQL expression counting the rows that meet condition `condition`."""
     return func.coalesce(func.sum(case((condition, 1), else_=0)), 0)
 
 

@@ -35,7 +35,6 @@ _PAGE_SIZE = 100
 
 
 def _read_page_ranks(evaluation: Evaluation) -> range:
-    """Return the ranks of the invitees on the requested page."""
     first = min(max(paging.after_id(), 0), evaluation.asked) + 1
     return range(first, first + _PAGE_SIZE)
 

@@ -92,7 +92,6 @@ def neighbouring_council(path: str, now: datetime) -> set[int]:
 
 
 def _list_council_members(paths: Sequence[str], now: datetime) -> set[int]:
-    """Return the ids of the current council members of these communities."""
     query = (
         select(RoleHolding.person_id)
         .join(Place, Place.id == RoleHolding.place_id)
@@ -152,7 +151,6 @@ def serving(project_id: int) -> set[int]:
 
 @built_once
 def _select_serving(project_id: int) -> Select[int]:
-    """Build the query for the person ids of a project's serving supervisors."""
     return select(Supervisor.person_id).where(
         Supervisor.project_id == project_id, Supervisor.state == "serving"
     )

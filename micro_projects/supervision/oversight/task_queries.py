@@ -141,7 +141,6 @@ def _select_own_call(project_id: int, actor: Actor, now: datetime) -> Executable
 
 
 def _select_supervised_count(person_id: int) -> ScalarSelect[int]:
-    """Return a subquery counting the unfinished projects that a person supervises."""
     seat = get_alias(Supervisor, "seat")
     project = get_alias(Project, "its")
     query = select(func.count()).select_from(seat).join(project, project.id == seat.project_id)

@@ -118,7 +118,6 @@ def list_due_establishment(place_id: int, now: datetime) -> list[AgendaDue]:
 
 
 def _list_member_names(committee: Committee, now: datetime) -> list[str]:
-    """Return the names of the committee's members."""
     members = queries.members(committee.row.place_id, now.astimezone(ZONE).date())
     return list(committee_queries.as_named(committee, members).members.values())
 

@@ -77,7 +77,6 @@ def _find_in_state(place_id: int, state: str) -> Committee | None:
 
 @built_once
 def _select_in_state(place_id: int, state: str) -> Select[StandingCommittee]:
-    """Build the query for a community's standing committees in the given state."""
     return (
         select(StandingCommittee)
         .join(SubjectRow, SubjectRow.id == StandingCommittee.id)

@@ -90,7 +90,6 @@ def draft_committee(place: str) -> ResponseReturnValue:
 
 
 def _render_draft_page(place: Place, form: DraftCommittee, extra: Any = None) -> str:
-    """Render the form for drafting a standing committee."""
     return render_template("deliberation/council/committee_draft.html", place=place, form=form, extra=extra)
 
 

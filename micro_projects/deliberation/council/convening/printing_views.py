@@ -60,7 +60,6 @@ def _build_session_facts(session: CouncilSession, members: int = 0) -> Data:
 
 
 def _build_agenda(code: str) -> Document:
-    """Build the printable agenda of the session with this code."""
     session, place = queries.session_and_place(code)
     items = session_state.load_session_state(session).items
     texts = [stored_messages.format_stored_message(item.title, item.title_facts) for item in items]

@@ -29,7 +29,6 @@ def live_page(code: str) -> ResponseReturnValue:
 
 
 def _render_live_page(template: str, code: str) -> str:
-    """Render `template` with the live state of the session with this code."""
     session, place = queries.session_and_place(code)
     return render_template(template, session=session, place=place, **state_cache.build_template_context(code))
 

@@ -189,7 +189,6 @@ def _describe_motion(record: Record, item: AgendaItem, motion: Motion) -> list[S
 
 
 def _introduce_motion(session_state: SessionState, item: AgendaItem, motion: Motion) -> Sentence:
-    """Draft the sentence that introduces a motion and quotes its text."""
     text = _quote_message(motion.text, motion.text_facts)
     if motion.kind == "recuse":
         return build_message(sentence_templates.PUT_RECUSAL, text=text)

@@ -85,7 +85,6 @@ def _get_permitted_session(code: str) -> tuple[CouncilSession, Place]:
 
 
 def _build_sign_in_sheet(code: str) -> Document:
-    """Build the printable sign-in sheet for a session's observers."""
     session, place = queries.session_and_place(code)
     rows = [
         [number, observer.name, _("已获旁听席") if observer.seat else _("候补中"), ""]

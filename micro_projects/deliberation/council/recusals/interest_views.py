@@ -82,7 +82,6 @@ def interests(place: str) -> ResponseReturnValue:
 
 
 def _render_own_interests(place: Place, form: DeclareInterest, extra: Any = None) -> str:
-    """Render the signed-in member's declared interests and the declaration form."""
     return render_template(
         "deliberation/council/recusals/interests.html",
         place=place,

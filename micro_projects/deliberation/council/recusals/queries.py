@@ -74,7 +74,6 @@ def open_challenges(item_id: int) -> list[OpenChallenge]:
 
 @built_once
 def _select_open_challenges(item_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the query for an agenda item's open recusal challenges."""
     return _select_challenges().where(Challenge.item_id == item_id, Challenge.state == "open")
 
 

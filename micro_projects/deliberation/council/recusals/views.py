@@ -38,7 +38,6 @@ def recusals(code: str) -> ResponseReturnValue:
 def _render_recusals_page(
     session: CouncilSession, place: Place, form: ChallengeForm, extra: Any = None
 ) -> str:
-    """Render a session's recusals and challenges, with the form for challenging a member."""
     actor = get_actor_or_none()
     items = recusal_queries.items(session.id)
     members = member_queries.members_of(session)
@@ -119,7 +118,6 @@ def challenge(code: str) -> ResponseReturnValue:
     ]
 
     def submit_challenge(at: datetime) -> None:
-        """Submit the recusal challenge against the selected member."""
         member = require_found(queries.person_id(form.member.data), recusal_rules.NO_CHALLENGE)
         item = queries.item(session.id, int(form.item.data))
         actions.challenge(get_actor(), session, item, member, form.reason.data.strip(), at)

@@ -19,12 +19,10 @@ from micro_projects.web.formatting import ZONE
 
 
 def _to_local_date(now: datetime) -> date:
-    """Return the local date of `now`."""
     return now.astimezone(ZONE).date()
 
 
 def _to_local_midnight(on: date) -> datetime:
-    """Return local midnight at the start of the date."""
     return datetime.combine(on, time(), ZONE)
 
 

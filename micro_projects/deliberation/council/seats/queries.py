@@ -56,7 +56,6 @@ def number_taken(place_id: int, number: int) -> bool:
 
 @built_once
 def _select_by_number(place_id: int, number: int) -> Select[int]:
-    """Build the query for the ids of a community's seats with this number."""
     return select(CouncilSeat.id).where(CouncilSeat.place_id == place_id, CouncilSeat.number == number)
 
 
@@ -131,7 +130,6 @@ def open_vacancy(seat_id: int) -> Vacancy | None:
 
 @built_once
 def _select_open_vacancy(seat_id: int) -> Select[Vacancy]:
-    """Build the query for a seat's unfilled vacancy."""
     return select(Vacancy).where(Vacancy.seat_id == seat_id, Vacancy.filled_at.is_(None))
 
 

@@ -111,7 +111,6 @@ def announce(place: str, number: int) -> ResponseReturnValue:
     form.nominees.choices = [SelectChoice(token, person.label) for token, person in people.items()]
 
     def announce_election(at: datetime) -> None:
-        """Announce the by-election described in the form."""
         logins = [_find_login(community, typed) for typed in form.logins()]
         logins += [people[token].login for token in form.nominees.data or ()]
         values = (form.how.data, form.held_on.data, form.venue.data, form.until_on.data, logins)
@@ -142,7 +141,6 @@ def _find_login(place: Place, typed: str) -> str:
 
 
 def _redirect_to_seat(place: str, number: int) -> ResponseReturnValue:
-    """Redirect to the council seat's page."""
     return redirect(url_for("council.council_seat", place=place, number=number), 303)
 
 

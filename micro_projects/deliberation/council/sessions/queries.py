@@ -173,7 +173,6 @@ def motion(session_id: int, number: int) -> Motion:
 
 @built_once
 def _select_motion(session_id: int, number: int) -> Select[Motion]:
-    """Build the query for a session's motion with this number."""
     return select(Motion).where(Motion.session_id == session_id, Motion.number == number)
 
 

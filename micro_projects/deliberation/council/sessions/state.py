@@ -391,7 +391,6 @@ def _load_recusals(session_id: int, names: Mapping[int, str]) -> dict[int, list[
 
 @built_once
 def _select_recusals(session_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the query for a session's recusals, with each member's name."""
     return (
         select(Recusal.item_id, Recusal.person_id, Person.public_name, Recusal.source, Recusal.reason)
         .join(AgendaItem, AgendaItem.id == Recusal.item_id)

@@ -150,7 +150,6 @@ def reply(code: str, token: str) -> ResponseReturnValue:
     proposal = proposal_queries.by_code(code)
 
     def post_reply(at: datetime) -> None:
-        """Post the submitted reply to the comment."""
         entry = resident(form.resident.data, proposal.place_id)
         parent = queries.by_token(token, proposal.id)
         actions.reply(get_actor(), proposal, parent, form.text.data, at, entry=entry)
@@ -165,7 +164,6 @@ def reply(code: str, token: str) -> ResponseReturnValue:
 
 
 def _render_thread_page(code: str, token: str, form: ReplyForm, extra: Any = ()) -> str:
-    """Render a top-level comment with one page of its replies and the reply form."""
     actor = get_actor_or_none()
     proposal_page = _load_public_proposal_page(code)
     comment = queries.by_token(token, proposal_page.proposal.id)
@@ -230,7 +228,6 @@ def revise_post(code: str, token: str) -> ResponseReturnValue:
 def _render_revision_page(
     proposal_page: ProposalPage, comment: Comment, token: str, form: RevisionForm | None, extra: Any = ()
 ) -> str:
-    """Render the form for editing a comment."""
     stored = record_values(_read_text(comment))
     form = form or RevisionForm(formdata=None, data=stored)
     return render_template(

@@ -249,7 +249,6 @@ def _load_awaited(query: Select[Proposal, datetime, Cycle]) -> list[AwaitedOpini
 
 
 def _has_opinion(kind: str) -> Exists:
-    """Return the SQL condition that a proposal's current version has an opinion of this kind."""
     conditions = (
         Opinion.proposal_id == Proposal.id,
         Opinion.version == Proposal.version,

@@ -127,7 +127,6 @@ def opinion_post(code: str, opinion_kind: str) -> ResponseReturnValue:
     form = _build_opinion_form(opinion_kind, proposal)
 
     def record_opinion(at: datetime) -> None:
-        """Record the submitted opinion."""
         with _guard_opinion(form, proposal, opinion_kind):
             actions.give_opinion(
                 get_actor(), proposal, _read_opinion_input(opinion_kind, form, proposal, at), at
@@ -166,7 +165,6 @@ def _read_opinion_input(kind: str, form: Any, proposal: Proposal, at: datetime) 
 
 
 def _render_opinion_page(code: str, kind: str, form: Any, extra: Any = ()) -> str:
-    """Render the form for giving a professional opinion of this kind."""
     return _render_staff_form(
         "deliberation.opinion", "deliberation/discussion/opinion.html", code, form, extra, kind
     )
@@ -187,7 +185,6 @@ def quotation_post(code: str) -> ResponseReturnValue:
     proposal = proposal_queries.by_code(code)
 
     def record_quotation(at: datetime) -> None:
-        """Record the commissioned quotation."""
         quoted_by = form.who.data
         items = form.items.items
         text = form.text.data or ""
@@ -204,7 +201,6 @@ def quotation_post(code: str) -> ResponseReturnValue:
 
 
 def _render_quotation_page(code: str, form: Any, extra: Any = ()) -> str:
-    """Render the form for entering a commissioned quotation."""
     return _render_staff_form(
         "deliberation.quotation", "deliberation/discussion/quotation.html", code, form, extra, "price"
     )

@@ -25,7 +25,6 @@ def load_photos(comments: Sequence[int], questions: Sequence[int]) -> dict[tuple
 
 @built_once
 def _select_photos(comments: Sequence[int], questions: Sequence[int]) -> Select[str, int, File]:
-    """Build the query for the photos attached to the given comments and questions."""
     wanted = (("comment", comments), ("question", questions))
     condition = or_(
         *(and_(ContributionPhoto.kind == kind, ContributionPhoto.said_id.in_(ids)) for kind, ids in wanted)

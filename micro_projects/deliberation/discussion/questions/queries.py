@@ -139,7 +139,6 @@ def question(token: str) -> tuple[Question, Proposal]:
 
 @built_once
 def _select_question(token: str) -> Select[Question, Proposal]:
-    """Build the query for the question with this token and its proposal."""
     query = select(Question, Proposal).join(Proposal, Proposal.id == Question.proposal_id)
     return query.where(Question.token == token)
 

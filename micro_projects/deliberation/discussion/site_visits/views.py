@@ -38,7 +38,6 @@ from micro_projects.web.transactions import begin_create, begin_write
 
 
 def _build_visits_url(code: str) -> str:
-    """Return the URL of a proposal's site visits page."""
     return url_for("deliberation.visits", code=code)
 
 
@@ -83,7 +82,6 @@ def plan_visit(code: str) -> ResponseReturnValue:
     proposal = proposal_queries.by_code(code)
 
     def save_plan(at: datetime) -> None:
-        """Plan the site visit described in the form."""
         plan = actions.Plan(form.when(), form.meeting.data, form.leader.data, form.look_at.data or "")
         actions.plan(get_actor(), proposal, plan, at)
 
@@ -199,7 +197,6 @@ def report_visit(token: str) -> ResponseReturnValue:
     form = _build_report_form(visit)
 
     def save_report(at: datetime) -> None:
-        """Submit the site visit's report."""
         findings = actions.VisitFindings(form.found.data, form.who_came(), form.names(), form.photos())
         actions.report(get_actor(), visit, proposal, findings, at)
 
@@ -227,7 +224,6 @@ def _render_planner_page(template: str, token: str, form: Any, extra: Any = ()) 
 
 
 def _render_visit_page(template: str, visit: SiteVisit, proposal: Proposal, form: Any, extra: Any) -> str:
-    """Render `template` with a site visit, its state, its proposal and the form."""
     reported, cancelled = queries.outcome(visit.id)
     at = now()
     return render_template(

@@ -125,7 +125,6 @@ def pick(code: str, token: str) -> ResponseReturnValue:
     form = PickForm()
 
     def quote_comment(at: datetime) -> None:
-        """Create an argument from the comment."""
         proposal = proposal_queries.by_code(code)
         comment = comment_queries.by_token(token, proposal.id)
         actions.quote_comment(get_actor(), proposal, comment, form.side.data, form.text.data, at)

@@ -41,7 +41,6 @@ def refund_account(code: str, number: int) -> ResponseReturnValue:
     form.bank.description = _("请按出资协议填写，具体到支行。")
 
     def read_details() -> AccountDetails:
-        """Return the account details submitted in the form."""
         values = form.number.data, form.bank.data, form.bank_code.data, form.holder.data
         return AccountDetails(*(value or "" for value in values))
 

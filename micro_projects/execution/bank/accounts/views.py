@@ -28,12 +28,10 @@ from micro_projects.web.transactions import begin_write
 
 
 def _read_account_details(form: Account) -> AccountDetails:
-    """Return the account details submitted in the form."""
     return AccountDetails(form.number.data or "", form.bank.data or "", form.bank_code.data or "")
 
 
 def _can_be_paid(contractor: Contractor) -> bool:
-    """Return whether the contractor has a confirmed, usable bank account."""
     return "confirmed" in account_queries.usable_or_pending(contractor.name, contractor=contractor.id)
 
 

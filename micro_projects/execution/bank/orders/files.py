@@ -130,7 +130,6 @@ def _append_transfer(payment: ET.Element, item: Transfer) -> None:
 
 
 def _append_account(parent: ET.Element, name: str, party: Party) -> None:
-    """Append an element `name` holding the party's account number."""
     _append_element(parent, f"{name}/Id/Othr/Id", party.number)
 
 

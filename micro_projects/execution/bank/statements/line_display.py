@@ -140,7 +140,6 @@ def _write_notes(
     """Return a bank line's display notes: who explained it and why, and who confirmed or rejected the explanation."""
 
     def cite_reason(author: int, reason: str) -> str:
-        """Format a reason with its author's name."""
         return str(_("%(name)s填写的依据：%(reason)s", name=names.get(author, ""), reason=reason))
 
     reviewer = names.get(review.decided_by or 0, "") if review else ""

@@ -161,7 +161,6 @@ def line(place_id: int, statement_: int, number: int) -> BankRow:
 
 @built_once
 def _select_line(place_id: int, statement_: int, number: int) -> Executable:
-    """Build the query for one bank line by area, statement number and line number."""
     return _select_lines().where(
         BankStatement.place_id == place_id, BankStatement.number == statement_, BankLine.number == number
     )

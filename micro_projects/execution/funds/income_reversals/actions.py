@@ -158,7 +158,6 @@ def decline(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) ->
 def _notify_about_reversal(
     recipients: set[int], text: str, cycle: Cycle, entry: IncomeEntry, now: datetime
 ) -> None:
-    """Notify the people in `recipients` about the reversal of an income entry."""
     page = f"/c/{cycle.code.rpartition('-')[0]}/{cycle.slug}/money/strikes/{entry.first.posting.number}"
     wording = _ABOUT_RETURN if entry.first.posting.act == "remit" else text
     message = build_message(wording, code=entry.first.subject.code, amount=entry.amount)

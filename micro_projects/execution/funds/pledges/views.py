@@ -54,7 +54,6 @@ def sources(code: str) -> str:
 
 
 def _get_project_title(project: SubjectRow) -> str:
-    """Return the project's title."""
     return str(inbox_hookspecs.describe_subjects("project", [project.id])[project.id].title)
 
 
@@ -83,7 +82,6 @@ def new_pledge(code: str) -> ResponseReturnValue:
     form = AgreePledge()
 
     def record_pledge(project: SubjectRow, now: datetime) -> None:
-        """Record the pledge described in the form."""
         values = form.party.data, form.name.data, form.amount.data, form.condition.data, form.document.data
         party, name, amount, condition, document = values
         terms = actions.Terms(party, name or "", amount or ZERO, condition or "", document or "")

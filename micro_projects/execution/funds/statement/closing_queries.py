@@ -105,7 +105,6 @@ def project_ids(cycle_id: int) -> dict[str, int]:
 
 @built_once
 def _select_project_ids(cycle_id: int) -> Select[str, int]:
-    """Build the query for the code and id of each of a cycle's projects."""
     query = select(SubjectRow.code, SubjectRow.id).where(
         SubjectRow.cycle_id == cycle_id, SubjectRow.kind == "project"
     )

@@ -108,7 +108,6 @@ def top_up(place: str, year: Slug, number: int) -> str:
 
 
 def _can_confirm_top_ups(cycle: Cycle) -> bool:
-    """Return whether the current user has permission to confirm the cycle's top-ups."""
     return may(get_actor_or_none(), "funds.confirm_top_up", cycle.place_id, cycle.path)
 
 

@@ -162,7 +162,6 @@ def _examine_lead(lead: QueuedLead, selection: Selection, form: ExaminationForm)
         _file_note(lead, selection, form.note.data, at, examined="reopen" not in request.form)
 
     def render(refused: Refused | None) -> str:
-        """Render the page with any error."""
         return render_template(
             "supervision/audits/flags/lead.html",
             lead=lead,

@@ -357,5 +357,4 @@ def find_high_paper_shares(rounds: Mapping[str, Mapping[str, int]]) -> list[High
 
 
 def _sum_contracts(projects: Iterable[Project]) -> Money:
-    """Return the sum of the projects' contract amounts."""
     return Money(sum(project.contract.fen for project in projects if project.contract))

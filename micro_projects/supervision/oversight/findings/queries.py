@@ -56,7 +56,6 @@ def finding(code: str) -> Finding:
 
 @built_once
 def _select_finding(code: str) -> Select[Finding]:
-    """Build the query for the finding with this code, loading its display text."""
     query = select(Finding).options(undefer(Finding.told)).join(SubjectRow, SubjectRow.id == Finding.id)
     return query.where(SubjectRow.kind == "finding", SubjectRow.code == code)
 
@@ -220,7 +219,6 @@ def holds(project_id: int) -> Sequence[Finding]:
 
 @built_once
 def _select_holding_findings(project_id: int) -> Select[Finding]:
-    """Build the query for the findings that currently hold a project's payments."""
     return (
         select(Finding)
         .options(undefer(Finding.told))

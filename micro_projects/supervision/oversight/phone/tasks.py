@@ -48,7 +48,6 @@ def in_order(found: Sequence[Task]) -> list[Task]:
 
 
 def _list_pending_tasks(person_id: int, serving: Mapping[int, SupervisedProject]) -> list[Task]:
-    """Return the pending inspection and acceptance tasks of the projects the person serves on."""
     turns = queries.turns(list(serving), person_id) if serving else []
     if not turns:
         return []
@@ -130,7 +129,6 @@ def _list_review_tasks(person_id: int) -> list[Task]:
 
 
 def _build_report_task(project: SupervisedProject) -> Task:
-    """Build the task to write the final supervision report."""
     return Task(
         _("填写监督小结（三句话）"),
         url_for("oversight.report_form", code=project.code),

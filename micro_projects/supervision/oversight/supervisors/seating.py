@@ -68,5 +68,4 @@ def end_seat(by: Actor, seat: Supervisor, reason: str, now: datetime) -> None:
 
 
 def _today(now: datetime) -> date:
-    """Return the local date of `now`."""
     return now.astimezone(ZONE).date()

@@ -81,7 +81,6 @@ def guide_large(code: str) -> ResponseReturnValue:
 
 
 def _build_guide_document(code: str, *, large: bool) -> Document:
-    """Build the supervisors' guide document for a project."""
     page = page_queries.load_project_page(code)
     project = page.project
     parts = (

@@ -13,7 +13,6 @@ from micro_projects.extensions import Base
 
 
 def _redact_report_part(text: Any, part: str, supervisor_id: Any, at: Any) -> ColumnElement[str]:
-    """Return the SQL expression for one part of a supervisor's report, with redaction applied."""
     seat = table("supervisor", column("id"), column("project_id"))  # avoids a circular import
     project_id = (
         select(seat.c.project_id).where(seat.c.id == supervisor_id).correlate_except(seat).scalar_subquery()

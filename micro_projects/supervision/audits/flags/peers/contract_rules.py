@@ -72,7 +72,6 @@ def _find_repeated_values(cases: Sequence[Case]) -> Iterator[Lead]:
 
 
 def _count_in_band(ordered: Sequence[float], low: float) -> int:
-    """Count the values in the band that starts at `low`."""
     return bisect_right(ordered, low + BAND) - bisect_left(ordered, low)
 
 

@@ -167,7 +167,6 @@ def _select_works() -> Select[*tuple[Any, ...]]:
 
 
 def _build_work(row: Any, contested: bool) -> Work:
-    """Convert a row of `_select_works`."""
     ruleset = Ruleset.thawed(row.pack_json.encode())
     limits = [row.cap.fen]
     if not contested:
