@@ -25,7 +25,8 @@ from micro_projects.deliberation.council.convening import actions as convening_a
 from micro_projects.deliberation.forums import actions as forum_actions
 from micro_projects.deliberation.forums import draw_actions
 from micro_projects.deliberation.viewpoints import actions as viewpoint_actions
-from micro_projects.deliberation.viewpoints.models import Participant, Stance, Statement
+from micro_projects.deliberation.viewpoints import sealed_answers
+from micro_projects.deliberation.viewpoints.models import Participant, Statement
 from micro_projects.demo import year as demo_year
 from micro_projects.demo.founding import again
 from micro_projects.disclosure.log import random_draws
@@ -237,20 +238,16 @@ def play_conversation(watch: LockTimer) -> None:
                 insert(Statement),
                 [{**common, **more, "number": n, "text": f"说法{n}"} for n in range(9, STATEMENTS + 1)],
             )
-            statement_ids = db.session.scalars(select(Statement.id)).all()
             listed = select(RollEntry.id).where(RollEntry.place_id == place.id).limit(TALKING)
-            participants = [{**common, "entry_id": entry} for entry in db.session.scalars(listed)]
-            db.session.execute(
-                insert(Participant), [{**participant, "answers": STATEMENTS} for participant in participants]
-            )
-            db.session.execute(
-                insert(Stance),
-                [
-                    {**participant, "statement_id": n, "value": drawn.choice((1, 0, -1))}
-                    for participant in participants
-                    for n in statement_ids
-                ],
-            )
+            sheets = {
+                entry: sealed_answers.Sheet(
+                    None, {n: drawn.choice((1, 0, -1)) for n in range(1, STATEMENTS + 1)}
+                )
+                for entry in db.session.scalars(listed)
+            }
+            db.session.execute(insert(Participant), [{**common, "entry_id": entry} for entry in sheets])
+            sealed_answers.store_sheets(talk.id, sheets)
+            sealed_answers.store_totals(talk, sealed_answers.count_answers(sheets.values()))
             talk.participants = TALKING
             talk.answers = TALKING * STATEMENTS
         story.pass_days(1)

@@ -20,8 +20,12 @@ SERVED = "district_served"
 
 def migrate() -> None:
     """Check the database and migrate it to this release, resuming an interrupted upgrade."""
+    from micro_projects.community.people.integrity import own_key
+
     check_database()
     _upgrade_and_rebuild()
+    if not any(own_key()):  # an account that only migrates has other keys, and must seal nothing with them
+        seal_with_server_keys()
 
 
 def migrate_to_serve() -> None:
@@ -31,7 +35,20 @@ def migrate_to_serve() -> None:
     check_database()  # before a row is read
     require_own_key()
     _upgrade_and_rebuild()
+    seal_with_server_keys()
     note_served()
+
+
+def seal_with_server_keys() -> None:
+    """Seal what an upgrade left unsealed, and let residents give again the answers whose key is gone."""
+    from micro_projects.community.people.sign_in import two_step_actions
+    from micro_projects.deliberation.viewpoints import sealed_answers
+    from micro_projects.supervision.evaluations import answer_box
+
+    two_step_actions.seal_secrets()
+    sealed_answers.seal_open_surveys()
+    answer_box.seal_boxes()
+    db.session.rollback()
 
 
 def _upgrade_and_rebuild() -> None:

@@ -11,7 +11,8 @@ from micro_projects.disclosure.log.models import Log
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.disclosure.redactions import actions as redaction_actions
 from micro_projects.extensions import db
-from micro_projects.supervision.evaluations.models import EvaluationAnswer
+from micro_projects.supervision.evaluations.answer_box import read_box
+from micro_projects.supervision.evaluations.models import EvaluationBox
 from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -64,9 +65,7 @@ def test_evaluate_and_report_on_a_project(inside, clock, founded, connect, clien
     api.post(f"{path}/evaluation", body, 204, key="1")
     api.post(f"{path}/evaluation", body | {"solved": True}, 204, key="1")  # answers are not kept to compare
     api.post(f"{path}/evaluation", body, 409, key="2")
-    assert db.session.execute(select(EvaluationAnswer.solved, EvaluationAnswer.satisfaction)).one() == (
-        False,
-        2,
-    )
+    [said] = read_box(db.session.scalars(select(EvaluationBox.evaluation_id)).one()).answers
+    assert (said.solved, said.satisfaction) == (False, 2)
     report = api.post(f"{path}/reports", {"topic": "other", "text": "座椅掉漆了。"})
     assert "座椅掉漆了。" in client.get(report["url"]).text

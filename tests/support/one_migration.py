@@ -8,6 +8,12 @@ from micro_projects.extensions import db
 from micro_projects.ops import migrations
 
 
+def find_revision(slug: str) -> str:
+    """Return the number of the migration with this name."""
+    [path] = (migrations.FOLDER / "versions").glob(f"????_{slug}.py")
+    return path.name.partition("_")[0]
+
+
 def downgrade_alone(revision: str) -> None:
     """Revert only migration `revision`. Later migrations must have left the tables that it changes usable."""
     db.session.rollback()

@@ -70,7 +70,7 @@ class SignInCode(Form):
     """Form for the two-step verification code at sign-in."""
 
     code = StringField(
-        _l("动态码"), [required(_l("请填写动态码。")), at_most(20)], render_kw=_CODE_INPUT_ATTRS
+        _l("动态码"), [required(_l("请填写动态码。")), at_most(40)], render_kw=_CODE_INPUT_ATTRS
     )
     submit = SubmitField(_l("登录"))
 
@@ -89,7 +89,9 @@ class SetUpTwoStep(Form):
 class StopTwoStep(Form):
     """Form for disabling two-step verification; it needs a code in case the screen was left unattended."""
 
-    code = StringField(_l("动态码或恢复码"), [required(), at_most(20)], render_kw=_CODE_INPUT_ATTRS)
+    code = StringField(
+        _l("动态码或恢复码"), [required(), at_most(40)], id="stop-code", render_kw=_CODE_INPUT_ATTRS
+    )
     submit = SubmitField(_l("停用两步验证"))
 
 

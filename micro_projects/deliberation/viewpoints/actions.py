@@ -2,11 +2,8 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from datetime import datetime
-
-from sqlalchemy import update
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people.models import RollEntry
@@ -14,8 +11,8 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.deliberation.moderation import actions as moderation_actions
 from micro_projects.deliberation.moderation import queries as moderation_queries
-from micro_projects.deliberation.viewpoints import queries, rules
-from micro_projects.deliberation.viewpoints.models import Conversation, Participant, Stance, Statement
+from micro_projects.deliberation.viewpoints import queries, rules, sealed_answers
+from micro_projects.deliberation.viewpoints.models import Conversation, Participant, Statement
 from micro_projects.extensions import db
 from micro_projects.kernel import pii
 from micro_projects.kernel.actor import Actor
@@ -26,8 +23,6 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.rules import GONE, IS_GONE
 from micro_projects.proposals.proposal.transitions import is_worker
 from micro_projects.web.access import permit
-
-COUNTERS = {1: Statement.agree, -1: Statement.disagree, 0: Statement.passed}
 
 
 def open_conversation(
@@ -178,49 +173,26 @@ def _record_answers(
     require(set(answers.values()) <= set(rules.VALUES), rules.UNKNOWN_ANSWER)
     ids = queries.ids_of(conversation.id, list(answers))
     require(len(ids) == len(answers), rules.NO_STATEMENT)
-    values = {ids[number]: rules.VALUES[answer] for number, answer in answers.items()}
-    require(not moderation_queries.hidden("statement", list(values)), rules.HIDDEN)
-    participant = db.session.get(Participant, (conversation.id, entry_id))
-    is_new = participant is None
-    if participant is None:
-        participant = Participant(
-            conversation_id=conversation.id, entry_id=entry_id, answers=0, cluster=None, key=None
-        )
-        db.session.add(participant)
+    require(not moderation_queries.hidden("statement", list(ids.values())), rules.HIDDEN)
+    sealed_answers.ensure_sealed(conversation)
+    before = sealed_answers.load_sheet(conversation.id, entry_id)
+    after = before._replace(
+        values=before.values | {number: rules.VALUES[said] for number, said in answers.items()}
+    )
+    sealed = sealed_answers.seal_sheet(sealed_answers.get_key(conversation.id), after)
+    db.session.merge(Participant(conversation_id=conversation.id, entry_id=entry_id, sealed=sealed))
+    if not before.values:
+        conversation.participants += 1
         on_behalf_of = None if by.person_id == person else person
         audit_trail.write_audit_entry(
             by, "conversation.answer", conversation.ref, now, on_behalf_of=on_behalf_of
         )
-    participant.answers += _store_stances(conversation, entry_id, values)
-    if is_new:
-        conversation.participants += 1
+    conversation.answers += len(after.values.items() - before.values.items())
+    totals = sealed_answers.read_totals(conversation)
+    totals.update(after.values.items())
+    totals.subtract(before.values.items())
+    sealed_answers.store_totals(conversation, totals)
     db.session.flush()
-
-
-def _store_stances(conversation: Conversation, entry_id: int, values: Mapping[int, int]) -> int:
-    """Store a resident's survey answers (1 agree, -1 disagree, 0 pass), keyed by statement id, and update the
-    counters; return how many were new rather than changed.
-    """
-    existing = queries.stances_on(list(values), entry_id)
-    changes: defaultdict[tuple[int | None, int], list[int]] = defaultdict(list)
-    for statement_id, value in values.items():
-        if (row := existing.get(statement_id)) is None:
-            changes[None, value].append(statement_id)
-            db.session.add(
-                Stance(
-                    statement_id=statement_id, entry_id=entry_id, conversation_id=conversation.id, value=value
-                )
-            )
-        elif row.value != value:
-            changes[row.value, value].append(statement_id)
-            row.value = value
-    for (previous, value), ids in changes.items():
-        counter_updates = {COUNTERS[value]: COUNTERS[value] + 1}
-        if previous is not None:
-            counter_updates[COUNTERS[previous]] = COUNTERS[previous] - 1
-        db.session.execute(update(Statement).where(Statement.id.in_(ids)).values(counter_updates))
-    conversation.answers += sum(map(len, changes.values()))
-    return len(values) - len(existing)
 
 
 def _require_open(conversation: Conversation, now: datetime) -> None:

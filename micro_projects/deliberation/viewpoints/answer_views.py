@@ -9,7 +9,7 @@ from flask import redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people.models import RollEntry
-from micro_projects.deliberation.viewpoints import actions, queries, rules
+from micro_projects.deliberation.viewpoints import actions, queries, rules, sealed_answers
 from micro_projects.deliberation.viewpoints.blueprint import bp
 from micro_projects.deliberation.viewpoints.forms import CounterForm, StatementForm
 from micro_projects.deliberation.viewpoints.models import Statement
@@ -36,13 +36,14 @@ def answering(code: str) -> str:
     page = queries.load_survey_page(code)
     conversation = page.conversation
     entry = require_roll_entry(get_actor(), conversation)
-    participation = queries.load_participant_progress(conversation.id, entry)
+    answered = sealed_answers.load_sheet(conversation.id, entry).values
+    totals = sealed_answers.read_totals(conversation)
     skipped = _read_skipped_numbers()
     statements = queries.statements(conversation.id)
     requested_number = parse_integer(request.args.get("statement", ""))
-    waiting = [statement for statement in statements if statement.id not in participation.answered]
+    waiting = [statement for statement in statements if statement.number not in answered]
     tallies = [
-        StatementTally(statement.number, statement.agree, statement.disagree, statement.passed)
+        StatementTally(statement.number, *(totals[statement.number, value] for value in (1, -1, 0)))
         for statement in waiting
     ]
     following = rules.next_statement(tallies, skipped)

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import hashlib
 import os
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from datetime import datetime
 from random import SystemRandom
 
-from sqlalchemy import delete, insert, select, update
+from sqlalchemy import delete, insert, select
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.inbox import actions as inbox
-from micro_projects.deliberation.viewpoints import queries, rules
+from micro_projects.deliberation.viewpoints import queries, rules, sealed_answers
 from micro_projects.deliberation.viewpoints.groups import results
 from micro_projects.deliberation.viewpoints.groups.results import Result
 from micro_projects.deliberation.viewpoints.models import (
@@ -20,7 +20,7 @@ from micro_projects.deliberation.viewpoints.models import (
     Conversation,
     OpinionResult,
     Participant,
-    Stance,
+    Statement,
 )
 from micro_projects.disclosure.facts import redactable_parts
 from micro_projects.disclosure.log.writer import disclose_about
@@ -40,9 +40,6 @@ AT_ONCE = 2000
 
 A smaller batch would hide each person among too few others.
 """
-_UPDATE_BATCH_SIZE = 5000
-"""Maximum roll entry ids per UPDATE statement."""
-_NO_SESSION_SYNC = {"synchronize_session": False}
 
 
 def keep_groups(
@@ -67,18 +64,13 @@ def keep_groups(
 
 
 def _store_clusters(conversation_id: int, clusters: Mapping[int, int | None]) -> None:
-    """Store each survey participant's opinion group (`clusters`, keyed by roll entry id), in batched updates that
-    skip unchanged rows.
-    """
-    for cluster in set(clusters.values()):
-        entries = [entry for entry, entry_cluster in clusters.items() if entry_cluster == cluster]
-        for start in range(0, len(entries), _UPDATE_BATCH_SIZE):
-            statement = update(Participant).where(
-                Participant.conversation_id == conversation_id,
-                Participant.entry_id.in_(entries[start : start + _UPDATE_BATCH_SIZE]),
-                Participant.cluster.is_distinct_from(cluster),
-            )
-            db.session.execute(statement.values(cluster=cluster), execution_options=_NO_SESSION_SYNC)
+    """Store each participant's opinion group, by roll entry id, skipping those that are unchanged."""
+    changed = {
+        entry: sheet._replace(cluster=clusters[entry])
+        for entry, sheet in sealed_answers.load_sheets(conversation_id).items()
+        if clusters.get(entry, sheet.cluster) != sheet.cluster
+    }
+    sealed_answers.store_sheets(conversation_id, changed)
 
 
 def _store_result(conversation_id: int, version: int, result: Result, now: datetime) -> None:
@@ -104,12 +96,19 @@ def close(by: Actor, conversation: Conversation, found: Result, now: datetime) -
     """
     permit(by, "conversation.close", conversation.place_id, conversation.path)
     require(now >= conversation.closes_at or queries.has_proposal_ended(conversation), rules.NOT_OPEN)
+    sealed_answers.ensure_sealed(conversation)
+    totals = sealed_answers.read_totals(conversation)
+    for statement in _list_statements(conversation.id):
+        statement.agree, statement.disagree, statement.passed = (
+            totals[statement.number, value] for value in (1, -1, 0)
+        )
+    conversation.sealed_totals = None
     _store_result(conversation.id, conversation.answers, found, now)
     audit_trail.apply_transition(
         conversation, rules.MACHINE, "close", by=by, at=now, participants=conversation.participants
     )
-    if sum(_count_linked_answers(conversation.id).values()) <= AT_ONCE:
-        anonymise_batch(conversation.id)
+    if totals.total() <= AT_ONCE:
+        anonymise_batch(conversation.id, is_whole=True)
         disclose_closed(conversation, commitment(conversation.id), now)
 
 
@@ -117,6 +116,7 @@ def disclose_closed(conversation: Conversation, answers_hash: str, now: datetime
     """Publish a closed survey's aggregate result with `answers_hash`, the hash of its anonymised answers, and
     notify the person who opened it.
     """
+    sealed_answers.get_key(conversation.id).destroy_after_commit()
     result = results.read(db.session.get_one(OpinionResult, conversation.id).content)
     sentence = TOO_FEW if rules.missing(conversation.participants) else CLOSED
     params = {"question": conversation.question, "participants": conversation.participants}
@@ -141,42 +141,36 @@ def _build_survey_url(conversation: Conversation) -> str:
     return f"/conversations/{conversation.code}"
 
 
-def _count_linked_answers(conversation_id: int) -> dict[int, int]:
-    """Return the number of answers still linked to each roll entry in a survey, keyed by entry id."""
-    query = select(Participant.entry_id, Participant.answers).where(
-        Participant.conversation_id == conversation_id
-    )
-    return {row[0]: row[1] for row in db.session.execute(query)}
+def _list_statements(conversation_id: int) -> Sequence[Statement]:
+    """Return all of a survey's statements, including hidden ones."""
+    return db.session.scalars(select(Statement).filter_by(conversation_id=conversation_id)).all()
 
 
-def anonymise_batch(conversation_id: int) -> bool:
+def anonymise_batch(conversation_id: int, *, is_whole: bool = False) -> bool:
     """Anonymise the answers of a random batch of a closed survey's participants; return False if none were left.
 
     The answers are copied under random keys, in key order, and the rows that identify the people are deleted.
     """
-    answer_counts = _count_linked_answers(conversation_id)
-    if not answer_counts:
+    entries = db.session.scalars(
+        select(Participant.entry_id).filter_by(conversation_id=conversation_id)
+    ).all()
+    if not entries:
         return False
-    entries = [*answer_counts]
-    if sum(answer_counts.values()) > AT_ONCE:
-        entries = SystemRandom().sample(entries, max(1, AT_ONCE // max(answer_counts.values())))
-    keys = [
-        {"conversation_id": conversation_id, "entry_id": entry, "key": os.urandom(16)} for entry in entries
+    ids = {statement.number: statement.id for statement in _list_statements(conversation_id)}
+    if not is_whole:
+        entries = SystemRandom().sample(entries, min(len(entries), max(1, AT_ONCE // len(ids))))
+    in_batch = Participant.entry_id.in_(entries)
+    sheets = {
+        os.urandom(16): sheet for sheet in sealed_answers.load_sheets(conversation_id, in_batch).values()
+    }
+    rows = [
+        {"key": key, "statement_id": ids[number], "conversation_id": conversation_id, "value": value}
+        for key in sorted(sheets)
+        for number, value in sheets[key].values.items()
     ]
-    db.session.execute(update(Participant), keys)
-    batch_participants = (Participant.conversation_id == conversation_id) & Participant.key.is_not(None)
-    batch_stances = (Stance.conversation_id == conversation_id) & Stance.entry_id.in_(entries)
-    anonymised = (
-        select(Participant.key, Stance.statement_id, Stance.conversation_id, Stance.value)
-        .join(Stance, batch_stances & (Stance.entry_id == Participant.entry_id))
-        .where(batch_participants)
-        .order_by(Participant.key, Stance.statement_id)
-    )
-    columns = ["key", "statement_id", "conversation_id", "value"]
-    db.session.execute(insert(AnonymisedStance).from_select(columns, anonymised))
-    db.session.execute(delete(Stance).where(batch_stances), execution_options=_NO_SESSION_SYNC)
-    db.session.execute(delete(Participant).where(batch_participants), execution_options=_NO_SESSION_SYNC)
-    db.session.expire_all()
+    if rows:
+        db.session.execute(insert(AnonymisedStance), rows)
+    db.session.execute(delete(Participant).filter_by(conversation_id=conversation_id).where(in_batch))
     return True
 
 

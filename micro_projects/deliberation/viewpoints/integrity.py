@@ -8,6 +8,7 @@ from functools import cache
 from sqlalchemy import func, select
 
 from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.deliberation.viewpoints import sealed_answers
 from micro_projects.deliberation.viewpoints.arguments import queries as argument_queries
 from micro_projects.deliberation.viewpoints.arguments.bridging import Marks
 from micro_projects.deliberation.viewpoints.arguments.models import Argument, ArgumentRank
@@ -18,7 +19,6 @@ from micro_projects.deliberation.viewpoints.models import (
     Conversation,
     OpinionResult,
     Participant,
-    Stance,
     Statement,
 )
 from micro_projects.deliberation.viewpoints.queries import BEING_CUT
@@ -30,40 +30,42 @@ CHECK = "opinions"
 
 def counters() -> Iterator[Finding]:
     """Yield a finding for each statement whose counters differ from its stored answers, in open and closed surveys."""
-    for table, state in ((Stance, "open"), (AnonymisedStance, "closed")):
-        answers = select(table.statement_id, table.value, func.count())
-        answer_counts = {
-            row[:2]: row[2] for row in db.session.execute(answers.group_by(table.statement_id, table.value))
-        }
-        query = (
-            select(SubjectRow.code, Statement)
-            .join(Conversation, Conversation.id == Statement.conversation_id)
-            .join(SubjectRow, SubjectRow.id == Conversation.id)
-            .where(Conversation.state == state, ~BEING_CUT)
-        )
-        for code, statement in db.session.execute(query):
-            expected = tuple(answer_counts.get((statement.id, value), 0) for value in (1, -1, 0))
-            if (statement.agree, statement.disagree, statement.passed) != expected:
-                yield Finding(
-                    CHECK,
-                    f"survey {code}: the totals of statement {statement.number} differ from its answers",
-                )
+    wrong: list[tuple[str, int]] = []
+    for survey in db.session.scalars(select(Conversation).filter_by(state="open")).all():
+        stored = sealed_answers.read_totals(survey)
+        counted = sealed_answers.count_answers(sealed_answers.load_sheets(survey.id).values())
+        wrong += {(survey.code, number) for number, _value in (stored - counted) + (counted - stored)}
+    cell = (AnonymisedStance.statement_id, AnonymisedStance.value)
+    answer_counts = {
+        row[:2]: row[2] for row in db.session.execute(select(*cell, func.count()).group_by(*cell))
+    }
+    query = (
+        select(SubjectRow.code, Statement)
+        .join(Conversation, Conversation.id == Statement.conversation_id)
+        .join(SubjectRow, SubjectRow.id == Conversation.id)
+        .where(Conversation.state == "closed", ~BEING_CUT)
+    )
+    for code, statement in db.session.execute(query):
+        expected = tuple(answer_counts.get((statement.id, value), 0) for value in (1, -1, 0))
+        if (statement.agree, statement.disagree, statement.passed) != expected:
+            wrong.append((code, statement.number))
+    for code, number in wrong:
+        yield Finding(CHECK, f"survey {code}: the totals of statement {number} differ from its answers")
 
 
 def links() -> Iterator[Finding]:
     """Yield a finding for each closed survey still linked to roll entries, or open one with a wrong participant
     count.
     """
-    for table in (Stance, Participant):
-        query = (
-            select(SubjectRow.code)
-            .join(Conversation, Conversation.id == SubjectRow.id)
-            .join(table, table.conversation_id == Conversation.id)
-            .where(Conversation.state == "closed", ~BEING_CUT)
-        )
-        for code in db.session.scalars(query.distinct()):
-            yield Finding(CHECK, f"survey {code} is closed, but still linked to its participants")
-    count = select(func.count()).where(Participant.conversation_id == Conversation.id)
+    query = (
+        select(SubjectRow.code)
+        .join(Conversation, Conversation.id == SubjectRow.id)
+        .join(Participant, Participant.conversation_id == Conversation.id)
+        .where(Conversation.state == "closed", ~BEING_CUT)
+    )
+    for code in db.session.scalars(query.distinct()):
+        yield Finding(CHECK, f"survey {code} is closed, but still linked to its participants")
+    count = select(func.count(Participant.sealed)).where(Participant.conversation_id == Conversation.id)
     open_ = select(SubjectRow.code).join(Conversation, Conversation.id == SubjectRow.id)
     open_ = open_.where(Conversation.state == "open")
     wrong = open_.where(Conversation.participants != count.correlate(Conversation).scalar_subquery())

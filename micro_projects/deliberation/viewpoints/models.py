@@ -1,12 +1,12 @@
 """Tables for viewpoint surveys (观点征集), their statements and answers.
 
-While a survey is open, answers are stored by roll entry, without timestamps. At closing they are copied to
-`stance_kept` under random keys, and the identifying `stance` and `participant` rows are deleted.
+While a survey is open, answers are sealed by roll entry, without timestamps. At closing they are copied to
+`stance_kept` under random keys, and the identifying `participant` rows are deleted.
 """
 
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint
+from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState, IsSubject, was_assisted
@@ -42,6 +42,8 @@ class Conversation(IsSubject, HasState, Base):
     """Number of answers given or changed, which serves as the version of the answers."""
     participants: Mapped[int]
     """Number of people who answered. `doctor` checks it against the `participant` rows while the survey is open."""
+    sealed_totals: Mapped[bytes | None]
+    """The statements' totals, from the first answer until closing; see `sealed_answers`."""
 
 
 class Statement(Base):
@@ -69,39 +71,18 @@ class Statement(Base):
     agree: Mapped[int]
     disagree: Mapped[int]
     passed: Mapped[int]
-    """Number of passes. `doctor` checks it, `agree` and `disagree` against the stored answers."""
-
-
-class Stance(Base):
-    """One resident's answer (态度) to one statement, while the survey is open."""
-
-    __tablename__ = "stance"
-    __table_args__ = (
-        ForeignKeyConstraint(
-            ["conversation_id", "statement_id"], ["statement.conversation_id", "statement.id"]
-        ),
-        CheckConstraint("value IN (-1, 0, 1)", name="value"),
-        Index("ix_stance_conversation_id_entry_id", "conversation_id", "entry_id"),
-    )
-
-    statement_id: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
-    entry_id: Mapped[int] = mapped_column(ForeignKey("roll_entry.id"), primary_key=True)
-    conversation_id: Mapped[int]
-    value: Mapped[int]
+    """Number of passes. Like `agree` and `disagree`, it is 0 until closing."""
 
 
 class Participant(Base):
-    """A survey participant's progress and opinion group, visible only to them and deleted at closing."""
+    """Somebody who has answered a survey. The row is deleted at closing."""
 
     __tablename__ = "participant"
 
     conversation_id: Mapped[int] = mapped_column(ForeignKey("conversation.id"), primary_key=True)
     entry_id: Mapped[int] = mapped_column(ForeignKey("roll_entry.id"), primary_key=True)
-    answers: Mapped[int]
-    cluster: Mapped[int | None]
-    """Group in the latest result, 0 being the largest; None if not grouped yet."""
-    key: Mapped[bytes | None]
-    """Random key for the participant's anonymised answers; set only during anonymisation."""
+    sealed: Mapped[bytes | None]
+    """Their `sealed_answers.Sheet`; None if it was lost with the survey's key."""
 
 
 class AnonymisedStance(Base):
@@ -130,7 +111,7 @@ class OpinionResult(Base):
     """Canonical JSON of `results.Result`: counts by statement and group, with no individual data."""
 
 
-limit_column_statistics(Stance.conversation_id, Stance.statement_id, Participant.conversation_id)
+limit_column_statistics(Participant.conversation_id)
 limit_column_statistics(AnonymisedStance.conversation_id, AnonymisedStance.statement_id)
 
 enforce_transitions("conversation", MACHINE)
@@ -161,22 +142,17 @@ _LISTED = (
     "WHERE e.id = NEW.entry_id AND e.removed_at IS NULL AND s.id = NEW.conversation_id)"
 )
 add_check_trigger(
-    "stance_taken",
-    "stance",
-    when="INSERT",
-    sqlite_if="NOT (" + _OPEN.format(row="NEW") + f" AND {_LISTED})",
+    "participant_changed", "participant", when="UPDATE", sqlite_if="NOT " + _OPEN.format(row="OLD")
 )
-add_check_trigger("stance_changed", "stance", when="UPDATE", sqlite_if="NOT " + _OPEN.format(row="OLD"))
 add_check_trigger(
-    "stance_moved",
-    "stance",
+    "participant_moved",
+    "participant",
     when="UPDATE",
-    columns="statement_id, entry_id, conversation_id",
+    columns="conversation_id, entry_id",
     sqlite_if="1=1",
     postgres_if="TRUE",
 )
-for table in ("stance", "participant"):  # identifying rows may be deleted only after closing
-    add_check_trigger(f"{table}_cut", table, when="DELETE", sqlite_if=_OPEN.format(row="OLD"))
+add_check_trigger("participant_cut", "participant", when="DELETE", sqlite_if=_OPEN.format(row="OLD"))
 add_check_trigger(
     "participant_taken",
     "participant",

@@ -1,4 +1,4 @@
-"""Queries on viewpoint surveys: statements, a participant's own progress, and the latest result."""
+"""Queries on viewpoint surveys: statements and the latest result."""
 
 from __future__ import annotations
 
@@ -19,7 +19,6 @@ from micro_projects.deliberation.viewpoints.models import (
     Conversation,
     OpinionResult,
     Participant,
-    Stance,
     Statement,
 )
 from micro_projects.disclosure.log.models import LogEntry
@@ -114,34 +113,6 @@ def ids_of(conversation_id: int, numbers: Sequence[int]) -> dict[int, int]:
     return {row[0]: row[1] for row in db.session.execute(query.where(Statement.number.in_(numbers)))}
 
 
-def stances_on(statement_ids: Sequence[int], entry_id: int) -> dict[int, Stance]:
-    """Return one roll entry's existing answers to these statements, keyed by statement id."""
-    query = select(Stance).where(Stance.statement_id.in_(statement_ids), Stance.entry_id == entry_id)
-    return {row.statement_id: row for row in db.session.scalars(query)}
-
-
-class ParticipantProgress(NamedTuple):
-    """A participant's opinion group (None if ungrouped) and answered statement ids, to be shown only to them."""
-
-    cluster: int | None
-    answered: frozenset[int]
-
-
-def load_participant_progress(conversation_id: int, entry_id: int) -> ParticipantProgress:
-    """Return a roll entry's opinion group and answered statements in a survey."""
-    query = (
-        select(Stance.statement_id, Participant.cluster)
-        .join(
-            Participant,
-            (Participant.conversation_id == Stance.conversation_id)
-            & (Participant.entry_id == Stance.entry_id),
-        )
-        .where(Stance.conversation_id == conversation_id, Stance.entry_id == entry_id)
-    )
-    rows = db.session.execute(query).all()
-    return ParticipantProgress(rows[0][1] if rows else None, frozenset(row[0] for row in rows))
-
-
 def all_words(conversation_id: int) -> list[str]:
     """Return the texts of all of a survey's statements in number order, including hidden ones."""
     query = select(Statement.text).where(Statement.conversation_id == conversation_id)
@@ -228,7 +199,7 @@ def _select_open_surveys(entries: Sequence[int], now: datetime) -> Executable:
     part in each.
     """
     query = (
-        select(Conversation, Participant.answers.is_not(None))
+        select(Conversation, Participant.sealed.is_not(None))
         .join(SubjectRow, SubjectRow.id == Conversation.id)
         .join(RollEntry, RollEntry.place_id == SubjectRow.place_id)
         .outerjoin(

@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.deliberation.moderation import queries as moderation_queries
-from micro_projects.deliberation.viewpoints import actions, queries, rules
+from micro_projects.deliberation.viewpoints import actions, queries, rules, sealed_answers
 from micro_projects.deliberation.viewpoints.blueprint import bp
 from micro_projects.deliberation.viewpoints.forms import ConversationForm
 from micro_projects.deliberation.viewpoints.groups import group_statistics, results
@@ -122,7 +122,7 @@ def conversation(code: str) -> str:
         if actor
         else {},
         listed=entry is not None,
-        mine=queries.load_participant_progress(survey.id, entry)
+        mine=sealed_answers.load_sheet(survey.id, entry)
         if entry is not None and survey.state == "open"
         else None,
         worker=may(actor, "conversation.answer_for", survey.place_id, survey.path),

@@ -28,7 +28,7 @@ from micro_projects.kernel import base32
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.state_machine import WRONG_STATE
-from micro_projects.supervision.evaluations import hookspecs, notifications, queries, replacement, rules
+from micro_projects.supervision.evaluations import answer_box, hookspecs, notifications, queries, rules
 from micro_projects.supervision.evaluations.due_queries import compute_min_answers
 from micro_projects.supervision.evaluations.models import EvaluationDraw, EvaluationInvitation
 from micro_projects.supervision.evaluations.rules import Tally
@@ -311,11 +311,13 @@ def close(by: Actor, project: Project, made: Evaluation, now: datetime) -> None:
     permit(by, "evaluation.close", project.place_id, project.path)
     ruleset = get_ruleset(project)
     findings = parties.open_findings(project)
+    staff_verdicts = answer_box.empty_box(made.id)
     tallies = queries.load_tallies(made.id)
     min_answers = compute_min_answers(ruleset, made.asked)
     _store_results(made, tallies[True], tallies[False], ruleset.solved, min_answers)
+    if made.selection == "open":
+        _store_staff_figures(made, staff_verdicts)
     made.closed_at = now
-    replacement.delete_links(made.id)
     db.session.flush()
     good = rules.is_without_reservations(made.solved, len(findings), ruleset.evaluation_by_roll)
     audit_trail.write_audit_entry(
@@ -367,17 +369,16 @@ def _store_results(
     if rules.solved(volunteers, share, min_answers) is not None:
         evaluation.own_yes = volunteers.yes
         evaluation.own_satisfaction = volunteers.marks
-    if evaluation.selection == "open":
-        _store_staff_figures(evaluation, invited.answers)
 
 
-def _store_staff_figures(evaluation: Evaluation, answers: int) -> None:
+def _store_staff_figures(evaluation: Evaluation, verdicts: list[bool]) -> None:
     """Store how many of the answers staff entered and, if that identifies nobody, how many of them say "solved"."""
     evaluation.staff_answers = queries.count_staff_answers(evaluation.id)
-    if evaluation.solved is not None and rules.may_split_answers(answers, evaluation.staff_answers):
-        verdicts = replacement.list_staff_verdicts(evaluation.id)
-        if len(verdicts) == evaluation.staff_answers:  # erasing a resident's data destroys their link
-            evaluation.staff_yes = sum(verdicts)
+    # Erasing a resident's data destroys their link.
+    are_all_linked = len(verdicts) == evaluation.staff_answers
+    may_split = rules.may_split_answers(evaluation.answers or 0, evaluation.staff_answers)
+    if evaluation.solved is not None and are_all_linked and may_split:
+        evaluation.staff_yes = sum(verdicts)
 
 
 def _build_result_facts(evaluation: Evaluation) -> dict[str, object]:

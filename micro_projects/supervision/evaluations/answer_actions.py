@@ -5,7 +5,6 @@ Who answered and what was answered are stored in separate, unlinkable rows; but 
 
 from __future__ import annotations
 
-import secrets
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
@@ -20,9 +19,8 @@ from micro_projects.kernel import base32
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.proposals.proposal import queries as proposal_queries
-from micro_projects.supervision.evaluations import notifications, queries, replacement, rules
+from micro_projects.supervision.evaluations import answer_box, notifications, queries, rules
 from micro_projects.supervision.evaluations.models import (
-    EvaluationAnswer,
     EvaluationInvitation,
     EvaluationMark,
 )
@@ -49,7 +47,7 @@ def answer(by: Actor, project: Project, said: Answers, now: datetime) -> None:
     entry = by.roll_entry(project.place_id)
     assert entry is not None
     evaluation = _require_open_evaluation(project, now)
-    replacement.remove_staff_answer(evaluation.id, entry)
+    answer_box.remove_staff_answer(evaluation.id, entry)
     _store_answer(by, project, evaluation, entry, said, "web", now)
 
 
@@ -184,25 +182,17 @@ def _store_answer(
     )
     is_invited = invitation is not None
     is_assisted = channel != "web"
-    answer_id = secrets.randbits(62)
+    marked_id = invitation.entry_id if invitation else entry_id
+    said = answer_box.Answer(int(is_invited), int(answers.solved), answers.satisfaction)
+    answer_box.add_answer(evaluation.id, said, marked_id if is_assisted else None)
     db.session.add(
         EvaluationMark(
             evaluation_id=evaluation.id,
-            entry_id=invitation.entry_id if invitation else entry_id,
+            entry_id=marked_id,
             drawn=is_invited,
             channel=channel,
             by_id=by.id if is_assisted else None,
             at=now,
-        )
-    )
-    db.session.flush()
-    db.session.add(
-        EvaluationAnswer(
-            id=answer_id,
-            evaluation_id=evaluation.id,
-            drawn=is_invited,
-            solved=answers.solved,
-            satisfaction=answers.satisfaction,
         )
     )
     db.session.flush()
@@ -217,6 +207,5 @@ def _store_answer(
         channel=channel,
     )
     if is_assisted:
-        replacement.keep_link(evaluation.id, invitation.entry_id if invitation else entry_id, answer_id)
         message = build_message(notifications.ANSWERED_FOR_YOU, title=project.title)
         send_notification([person], message, notifications.build_answer_url(project), now, at_once=True)

@@ -11,7 +11,7 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
-from micro_projects.supervision.evaluations import queries
+from micro_projects.supervision.evaluations import answer_box, queries
 from micro_projects.supervision.evaluations.models import (
     EvaluationAnswer,
     EvaluationDraw,
@@ -32,6 +32,8 @@ def answers() -> Iterator[Finding]:
     query = query.join(SubjectRow, SubjectRow.id == Evaluation.project_id).order_by(Evaluation.id)
     for code, evaluation, respondent_count, answer_count in db.session.execute(query).all():
         label = f"project {code}: evaluation {evaluation.number}"
+        if evaluation.closed_at is None:
+            answer_count += len(answer_box.read_box(evaluation.id).answers)
         if respondent_count != answer_count:
             yield Finding(RECOUNT, f"{label} has {answer_count} answers, but {respondent_count} respondents")
         if evaluation.closed_at is None:

@@ -64,7 +64,7 @@ class EvaluationMark(Base):
 
 
 class EvaluationAnswer(Base):
-    """An anonymous answer. It has a random key and no name or time, so it cannot be linked to an `EvaluationMark`."""
+    """An answer, stored at closing in the order of its random key, so that no `EvaluationMark` leads to it."""
 
     __tablename__ = "evaluation_answer"
     __table_args__ = (
@@ -80,31 +80,28 @@ class EvaluationAnswer(Base):
     satisfaction: Mapped[int]
 
 
-class ReplaceableAnswer(Base):
-    """The encrypted link to an answer that staff entered, kept until it is replaced or the evaluation closes."""
+class EvaluationBox(Base):
+    """The answers to an open evaluation; see `answer_box`."""
 
-    __tablename__ = "evaluation_replaceable"
+    __tablename__ = "evaluation_box"
 
     evaluation_id: Mapped[int] = mapped_column(ForeignKey("evaluation.id"), primary_key=True)
-    entry_id: Mapped[int] = mapped_column(ForeignKey("roll_entry.id"), primary_key=True)
-    key: Mapped[bytes]
-    sealed_id: Mapped[bytes]
+    sealed: Mapped[bytes]
 
 
 append_only("evaluation_draw")
-# Only what staff entered can give way to the resident's own answer: first its mark goes, then one answer.
-_REPLACEABLE = "SELECT 1 FROM evaluation_replaceable r WHERE r.evaluation_id = OLD.evaluation_id"
-_MARKED = (
-    "SELECT 1 FROM evaluation_mark m WHERE m.evaluation_id = r.evaluation_id AND m.entry_id = r.entry_id"
+append_only("evaluation_answer")
+add_check_trigger("evaluation_mark_no_update", "evaluation_mark", when="UPDATE", sqlite_if="1 = 1")
+# Until closing, what staff entered can give way to the resident's own answer, and marks go with a lost box.
+add_check_trigger(
+    "evaluation_mark_no_delete",
+    "evaluation_mark",
+    when="DELETE",
+    sqlite_if=(
+        "EXISTS (SELECT 1 FROM evaluation e WHERE e.id = OLD.evaluation_id AND e.closed_at IS NOT NULL) "
+        "OR (OLD.by_id IS NULL AND EXISTS (SELECT 1 FROM evaluation_box b WHERE b.evaluation_id = OLD.evaluation_id))"
+    ),
 )
-for table, condition in (
-    ("evaluation_mark", "r.entry_id = OLD.entry_id AND OLD.by_id IS NOT NULL"),
-    ("evaluation_answer", f"NOT EXISTS ({_MARKED})"),
-):
-    add_check_trigger(f"{table}_no_update", table, when="UPDATE", sqlite_if="1 = 1")
-    add_check_trigger(
-        f"{table}_no_delete", table, when="DELETE", sqlite_if=f"NOT EXISTS ({_REPLACEABLE} AND {condition})"
-    )
 never_deleted("evaluation_asked")
 # Only drawn residents can be invited; without a draw, only as many as the evaluation reports. Frozen rules name
 # `small_council` and `evaluation_for_all` only if they are on. REPLACE looks for those keys, because the two databases

@@ -294,7 +294,7 @@ def count_by_channel(evaluation_id: int) -> dict[str, int]:
 
 
 def load_tallies(evaluation_id: int) -> dict[bool, Tally]:
-    """Return an evaluation's tallies for invited residents (key True) and volunteers (key False)."""
+    """Return a closed evaluation's tallies for invited residents (key True) and volunteers (key False)."""
     query = (
         select(
             EvaluationAnswer.drawn,

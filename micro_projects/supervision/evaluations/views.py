@@ -10,7 +10,7 @@ from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.hook_queries import list_recused_people
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.refusal import Refused, require_found
-from micro_projects.supervision.evaluations import answer_actions, display, queries, replacement, rules
+from micro_projects.supervision.evaluations import answer_actions, answer_box, display, queries, rules
 from micro_projects.supervision.evaluations.blueprint import bp
 from micro_projects.supervision.evaluations.forms import Answer
 from micro_projects.web.access import allow, may
@@ -86,5 +86,5 @@ def _render_answer_form(project: Project, form: Answer, refused: Refused | None 
         is_open=latest.closed_at is None and now() < latest.closes_at,
         is_counted=_is_counted(project, latest),
         answered=entry is not None and queries.has_answered(latest.id, entry),
-        replaceable=entry is not None and replacement.find_link(latest.id, entry) is not None,
+        replaceable=entry is not None and answer_box.find_staff_answer(latest.id, entry) is not None,
     )

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from collections import Counter
 from collections.abc import Callable
 from datetime import datetime, timedelta
 
@@ -23,13 +24,13 @@ from micro_projects.deliberation.viewpoints import (
     next_steps,
     queries,
     rules,
+    sealed_answers,
 )
 from micro_projects.deliberation.viewpoints.groups import queries as group_queries
 from micro_projects.deliberation.viewpoints.models import (
     AnonymisedStance,
     OpinionResult,
     Participant,
-    Stance,
     Statement,
 )
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
@@ -55,6 +56,13 @@ def refused(code: str, action: Callable[[datetime], object]) -> None:
 
 def count(table: type) -> int:
     return db.session.scalar(sa.select(sa.func.count()).select_from(table)) or 0
+
+
+def list_open_answers(talk: SurveyScenario) -> list[tuple[int, int]]:
+    """Return (statement id, value) for each answer that is still linked to somebody."""
+    ids = {statement.number: statement.id for statement in queries.statements(talk.row.id)}
+    sheets = sealed_answers.load_sheets(talk.row.id).values()
+    return sorted((ids[number], value) for sheet in sheets for number, value in sheet.values.items())
 
 
 # -- opening -------------------------------------------------------------------------------------------
@@ -102,9 +110,8 @@ def test_answering_survey_checks_eligibility_and_input(talk: SurveyScenario) -> 
     talk.answer("resident01", s1="agree")
     talk.answer("resident01", s1="agree")
     talk.answer("resident01", s1="disagree", s2="pass")
-    first = get_statement(talk.row.id, 1)
-    assert (first.agree, first.disagree, first.passed) == (0, 1, 0)
-    assert (talk.row.participants, talk.row.answers, count(Stance)) == (1, 3, 2)
+    assert sealed_answers.read_totals(talk.row) == {(1, -1): 1, (2, 0): 1}
+    assert (talk.row.participants, talk.row.answers, len(list_open_answers(talk))) == (1, 3, 2)
     audit_entries = db.session.scalars(
         sa.select(AuditEntry).where(AuditEntry.act == "conversation.answer")
     ).all()
@@ -140,9 +147,7 @@ def test_worker_enters_answers_for_resident(talk: SurveyScenario) -> None:
     ).all()
     assert {row.on_behalf_of for row in audit_entries} == {entry.person_id}
     assert statement.author_id == entry.person_id
-    assert queries.load_participant_progress(talk.row.id, entry.id).answered == {
-        get_statement(talk.row.id, n).id for n in (1, 3)
-    }
+    assert sealed_answers.load_sheet(talk.row.id, entry.id).values == {1: 1, 3: 0}
 
 
 @pytest.mark.each_database
@@ -161,12 +166,10 @@ def test_bulk_answers_use_few_queries(talk: SurveyScenario) -> None:
         with begin_write() as now, record_statements() as statements:
             actions.answer_for(worker, talk.row, entry, answers, now)
         asked.append(len(statements))
-    counts = [
-        (statement.agree, statement.disagree, statement.passed)
-        for statement in queries.statements(talk.row.id)
-    ]
-    assert counts == [(1, 0, 0)] * 2 + [(0, 0, 1)] * 4 + [(0, 0, 0)] * (len(SEEDS) - 6)
-    assert (talk.row.answers, db.session.get_one(Participant, (talk.row.id, entry.id)).answers) == (8, 6)
+    assert sealed_answers.read_totals(talk.row) == dict.fromkeys(
+        [(1, 1), (2, 1), (3, 0), (4, 0), (5, 0), (6, 0)], 1
+    )
+    assert talk.row.answers == 8
     assert asked[2] == asked[1]
     assert list(integrity.counters()) == []
 
@@ -255,7 +258,7 @@ def test_scheduler_regroups_only_with_enough_new_participants(talk: SurveyScenar
     found = queries.load_survey_page(talk.code).read
     assert found is not None
     assert found.sizes == (14, 12)
-    mine = queries.load_participant_progress(talk.row.id, talk.as_("resident20").rolls[0].entry_id)
+    mine = sealed_answers.load_sheet(talk.row.id, talk.as_("resident20").rolls[0].entry_id)
     assert mine.cluster == 0
     ids = [talk.as_(f"resident{n:02d}").id for n in (1, 2, 20)]
     groups = group_queries.people_in(talk.founded.place().id, ids)
@@ -285,6 +288,8 @@ def test_doctor_detects_answer_count_mismatch(talk: SurveyScenario, days: int, s
     with begin_write():
         db.session.execute(sa.update(Statement).where(Statement.number == 2).values(passed=0, agree=1))
         db.session.execute(sa.update(Statement).where(Statement.number == 3).values(disagree=1))
+        if state == "open":
+            sealed_answers.store_totals(talk.row, Counter({(1, 1): 2, (2, 1): 1, (2, -1): 1, (3, -1): 1}))
     assert sorted(text for _check, text in integrity.counters()) == [
         f"survey {talk.code}: the totals of statement {number} differ from its answers" for number in (2, 3)
     ]
@@ -305,19 +310,15 @@ def test_survey_task_is_shown_to_nonparticipants(talk: SurveyScenario) -> None:
 @pytest.mark.each_database
 def test_closing_anonymizes_answers_and_discloses_counts(talk: SurveyScenario) -> None:
     talk.two_camps(26)
-    before = sorted(db.session.execute(sa.select(Stance.statement_id, Stance.value)).all())
+    before = list_open_answers(talk)
     talk.pass_time(days=11)
     assert talk.row.state == "closed"
-    assert (count(Stance), count(Participant)) == (0, 0)
+    assert (len(list_open_answers(talk)), count(Participant)) == (0, 0)
     kept = db.session.execute(sa.select(AnonymisedStance.statement_id, AnonymisedStance.value)).all()
     assert sorted(kept) == before
     assert db.session.scalar(sa.select(sa.func.count(sa.distinct(AnonymisedStance.key)))) == 26
     columns = {column.name for column in AnonymisedStance.__table__.columns}
     assert columns == {"key", "statement_id", "conversation_id", "value"}
-    assert (
-        queries.load_participant_progress(talk.row.id, talk.as_("resident01").rolls[0].entry_id).answered
-        == frozenset()
-    )
     entry = db.session.scalars(sa.select(LogEntry).where(LogEntry.kind == "conversation.closed")).one()
     facts = json.loads(
         db.session.scalars(
@@ -338,7 +339,7 @@ def test_closing_anonymizes_answers_and_discloses_counts(talk: SurveyScenario) -
 def test_large_survey_is_anonymized_in_batches_before_disclosure(talk: SurveyScenario, monkeypatch) -> None:
     monkeypatch.setattr(closing_actions, "AT_ONCE", 40)
     talk.two_camps(26)
-    before = sorted(db.session.execute(sa.select(Stance.statement_id, Stance.value)).all())
+    before = list_open_answers(talk)
     closed = sa.select(LogEntry).where(LogEntry.kind == "conversation.closed")
     talk.clock.forward(timedelta(days=11))
     found = jobs.compute_final_groups(Due(str(talk.row.id), talk.now))
@@ -347,7 +348,7 @@ def test_large_survey_is_anonymized_in_batches_before_disclosure(talk: SurveySce
     with begin_write():
         assert closing_actions.anonymise_batch(talk.row.id)
     # here the clock's process is lost
-    assert (talk.row.state, count(AnonymisedStance), count(Stance), count(Participant)) == (
+    assert (talk.row.state, count(AnonymisedStance), len(list_open_answers(talk)), count(Participant)) == (
         "closed",
         40,
         168,
@@ -356,7 +357,7 @@ def test_large_survey_is_anonymized_in_batches_before_disclosure(talk: SurveySce
     assert db.session.scalar(closed) is None
     assert not [found for check in integrity.CHECKS for found in check()]
     talk.pass_time(seconds=5)
-    assert (count(Stance), count(Participant)) == (0, 0)
+    assert (len(list_open_answers(talk)), count(Participant)) == (0, 0)
     assert (
         sorted(db.session.execute(sa.select(AnonymisedStance.statement_id, AnonymisedStance.value)).all())
         == before
@@ -397,8 +398,7 @@ def test_only_scheduler_closes_survey_and_only_when_due(talk: SurveyScenario) ->
 
 # -- the database itself -------------------------------------------------------------------------------
 
-STANCE = "INSERT INTO stance (statement_id, entry_id, conversation_id, value) "
-ONE = "SELECT s.id, e.id, s.conversation_id, {value} FROM statement s, roll_entry e WHERE s.number = 1 AND "
+JOIN = "INSERT INTO participant (conversation_id, entry_id) SELECT c.id, e.id FROM conversation c, roll_entry e WHERE "
 HERE = "e.person_id = (SELECT person_id FROM account WHERE login = 'resident09')"
 ELSEWHERE = "e.person_id = (SELECT person_id FROM account WHERE login = 'neighbour01')"
 
@@ -412,10 +412,8 @@ def test_database_enforces_survey_rules(talk: SurveyScenario) -> None:
             db.session.execute(sa.text(statement))
         db.session.rollback()
 
-    assert_rejected("stance_taken", STANCE + ONE.format(value=1) + ELSEWHERE)
-    assert_rejected("ck_stance_value", STANCE + ONE.format(value=2) + HERE)
-    assert_rejected("stance_moved", "UPDATE stance SET entry_id = entry_id + 1")
-    assert_rejected("stance_cut", "DELETE FROM stance")
+    assert_rejected("participant_taken", JOIN + ELSEWHERE)
+    assert_rejected("participant_moved", "UPDATE participant SET entry_id = entry_id + 1")
     assert_rejected("participant_cut", "DELETE FROM participant")
     assert_rejected("statement_fixed", "UPDATE statement SET text = 'x'")
     assert_rejected("statement_no_delete", "DELETE FROM statement")
@@ -425,10 +423,10 @@ def test_database_enforces_survey_rules(talk: SurveyScenario) -> None:
         "stance_kept_closed",
         "INSERT INTO stance_kept (key, statement_id, conversation_id, value) SELECT "
         + ("X'00'" if db.engine.dialect.name == "sqlite" else "'\\x00'::bytea")
-        + ", statement_id, conversation_id, value FROM stance",
+        + ", id, conversation_id, 1 FROM statement",
     )
     talk.pass_time(days=11)
-    assert_rejected("stance_taken", STANCE + ONE.format(value=1) + HERE)
+    assert_rejected("participant_taken", JOIN + HERE)
     assert_rejected("stance_kept_no_update", "UPDATE stance_kept SET value = 0")
     assert_rejected("stance_kept_no_delete", "DELETE FROM stance_kept")
     assert_rejected("opinion_result_closed", "UPDATE opinion_result SET version = 9")
@@ -455,11 +453,10 @@ def test_concurrent_duplicate_answer_is_stored_once(talk: SurveyScenario) -> Non
     db.session.rollback()
     db.session.expire_all()
     assert not errors
-    assert (count(Stance), talk.row.participants, talk.row.answers) == (1, 1, 2)
-    row = get_statement(talk.row.id, 1)
-    assert row.agree + row.disagree == 1
+    assert (len(list_open_answers(talk)), talk.row.participants, talk.row.answers) == (1, 1, 2)
+    assert sealed_answers.read_totals(talk.row).total() == 1
     with pytest.raises(IntegrityError):
-        db.session.execute(sa.text(STANCE + "SELECT statement_id, entry_id, conversation_id, 0 FROM stance"))
+        db.session.execute(sa.text("INSERT INTO participant SELECT * FROM participant"))
     db.session.rollback()
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shutil
 from collections import Counter
 from collections.abc import Callable
 from typing import Any
@@ -22,10 +23,13 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused
-from micro_projects.supervision.evaluations import answer_actions, queries, rules
+from micro_projects.ops import migrations, startup
+from micro_projects.supervision.evaluations import answer_actions, answer_box, integrity, queries, rules
 from micro_projects.supervision.evaluations.answer_actions import Answers
+from micro_projects.supervision.evaluations.models import EvaluationAnswer, EvaluationBox, EvaluationMark
 from micro_projects.web.transactions import begin_write
 from support.concurrency import run_concurrently
+from support.one_migration import downgrade_alone, find_revision
 from support.task_lists import list_package_tasks
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
@@ -74,7 +78,7 @@ def test_concurrent_answers_over_different_channels_count_once(works: Works) -> 
     # If staff come first, the resident's own answer replaces theirs.
     assert outcomes in ({None: 1, "already_answered": 3}, {None: 2, "already_answered": 2})
     assert queries.list_invitees(evaluation.id)[0].channel == "web"
-    assert queries.load_tallies(evaluation.id)[True].answers == 1
+    assert len(answer_box.read_box(evaluation.id).answers) == 1
 
 
 def test_each_phone_call_is_assigned_to_one_worker(works: Works) -> None:
@@ -104,7 +108,9 @@ def test_answers_from_unsampled_residents_are_counted_separately(works: Works) -
         answer_actions.answer(own, works.project, Answers(solved=False, satisfaction=1), now)
     evaluation = queries.newest(works.project.id)
     assert evaluation is not None
-    assert queries.load_tallies(evaluation.id) == {True: rules.Tally(), False: rules.Tally(1, 0, 1)}
+    assert answer_box.read_box(evaluation.id).answers == [
+        answer_box.Answer(drawn=0, solved=0, satisfaction=1)
+    ]
     assert_refused("not_on_roll", answer_actions.answer, works.as_("neighbour01"), works.project, YES)
     assert_refused("wrong_answer", answer_actions.answer, works.drawn()[0], works.project, Answers(True, 6))
     assert_refused(
@@ -128,12 +134,7 @@ def test_database_rejects_duplicate_late_or_altered_evaluation_rows(works: Works
     assert_sql_rejected(
         "evaluation_mark_in_time", mark.format(entry=asked, drawn="TRUE", at="'2030-01-01 00:00:00'")
     )
-    assert_sql_rejected(
-        "evaluation_answer_marked",
-        "INSERT INTO evaluation_answer (id, evaluation_id, drawn, solved, satisfaction) "
-        "SELECT 7, evaluation_id, drawn, solved, satisfaction FROM evaluation_answer",
-    )
-    assert_sql_rejected("evaluation_answer_no_update", "UPDATE evaluation_answer SET solved = FALSE")
+    assert_sql_rejected("evaluation_mark_no_delete", "DELETE FROM evaluation_mark")
     assert_sql_rejected(
         "evaluation_asked_drawn",
         "INSERT INTO evaluation_asked (evaluation_id, rank, entry_id, slip, calls) "
@@ -143,6 +144,13 @@ def test_database_rejects_duplicate_late_or_altered_evaluation_rows(works: Works
         "evaluation_asked_fixed", f"UPDATE evaluation_asked SET entry_id = {other} WHERE rank = 1"
     )
     works.pass_days(16)
+    assert_sql_rejected(
+        "evaluation_answer_marked",
+        "INSERT INTO evaluation_answer (id, evaluation_id, drawn, solved, satisfaction) "
+        "SELECT 7, evaluation_id, drawn, solved, satisfaction FROM evaluation_answer",
+    )
+    assert_sql_rejected("evaluation_answer_no_update", "UPDATE evaluation_answer SET solved = FALSE")
+    assert_sql_rejected("evaluation_mark_no_delete", "DELETE FROM evaluation_mark")
     assert_sql_rejected("evaluation_closed", "UPDATE evaluation SET solved = TRUE")
 
 
@@ -150,10 +158,63 @@ def test_stored_answers_cannot_be_linked_to_respondents(works: Works) -> None:
     columns = set(db.metadata.tables["evaluation_answer"].columns.keys())
     assert columns == {"id", "evaluation_id", "drawn", "solved", "satisfaction"}
     works.evaluating().answered(14, 14)
+    assert db.session.scalar(sa.text("SELECT count(*) FROM evaluation_answer")) == 0
+    keys = works.app.extensions["settings"].keys / "ratings"
+    assert len(list(keys.iterdir())) == 1
+    works.pass_days(16)
+    assert not list(keys.iterdir())
     ids = list(db.session.scalars(sa.text("SELECT id FROM evaluation_answer")))
-    answers = db.session.scalars(sa.text("SELECT solved FROM evaluation_answer ORDER BY id")).all()
+    answers = db.session.scalars(sa.text("SELECT solved FROM evaluation_answer")).all()
     assert len(ids) == 28
+    assert ids == sorted(ids)  # the order of a dump
     assert list(answers) != [True] * 14 + [False] * 14  # one in forty million runs draws this very order
+
+
+def test_everybody_can_answer_again_on_a_server_without_the_key(works: Works) -> None:
+    works.evaluating().answered(2)
+    shutil.rmtree(works.app.extensions["settings"].keys / "ratings")
+    startup.seal_with_server_keys()
+    with begin_write() as now:
+        answer_actions.answer(works.drawn()[0], works.project, YES, now)
+    assert len(answer_box.read_box(queries.newest(works.project.id).id).answers) == 1
+    assert not list(integrity.answers())
+
+
+def test_upgrade_boxes_open_answers_and_keeps_them_replaceable(works: Works) -> None:
+    works.evaluating()
+    helped, other = works.drawn()[:2]
+    evaluation_id, vault = queries.newest(works.project.id).id, people_queries.vault()
+    worker_id, key = works.as_("worker1").id, vault.new_key()
+    with begin_write() as now:
+        for who, channel, by_id in ((helped, "phone", worker_id), (other, "web", None)):
+            mark = {"entry_id": who.rolls[0].entry_id, "channel": channel, "by_id": by_id, "at": now}
+            db.session.add(EvaluationMark(evaluation_id=evaluation_id, drawn=True, **mark))
+    revision = find_revision("seal_answers")
+    downgrade_alone(revision)
+    with begin_write():
+        answers = [
+            {"id": n, "evaluation_id": evaluation_id, "drawn": True, "solved": True, "satisfaction": n}
+            for n in (4, 5)
+        ]
+        db.session.execute(sa.insert(EvaluationAnswer), answers)
+        db.session.execute(
+            sa.text(
+                "INSERT INTO evaluation_replaceable (evaluation_id, entry_id, key, sealed_id) "
+                "VALUES (:id, :entry, :key, :link)"
+            ),
+            {
+                "id": evaluation_id,
+                "entry": helped.rolls[0].entry_id,
+                "key": key,
+                "link": vault.seal(key, "evaluation answer", f"{5:020}"),
+            },
+        )
+    migrations.upgrade(db.engine, revision)
+    startup.seal_with_server_keys()
+    assert b"[1, 1, 4]" not in db.session.get_one(EvaluationBox, evaluation_id).sealed
+    with begin_write() as now:
+        answer_actions.answer(helped, works.project, Answers(False, 1), now)
+    assert answer_box.read_box(evaluation_id) == ([(1, 0, 1), (1, 1, 4)], {})
 
 
 def reenrol(works: Works, who: Actor) -> Actor:
@@ -180,7 +241,7 @@ def test_reenrolled_resident_stays_in_sample_and_answers_once(works: Works) -> N
     with begin_write() as now:
         answer_actions.answer(second, works.project, YES, now)
     assert course.evaluation is not None
-    assert queries.load_tallies(course.evaluation.id) == {True: rules.Tally(2, 2, 10), False: rules.Tally()}
+    assert answer_box.read_box(course.evaluation.id).answers == [(1, 1, 5)] * 2
     assert list_package_tasks("evaluations", second, works.now) == []
 
 
@@ -229,8 +290,7 @@ def test_resident_replaces_an_answer_entered_by_staff_once(works: Works) -> None
         answer_actions.record(works.as_("worker1"), works.project, slip, YES, now)
     with begin_write() as now:
         answer_actions.answer(resident, works.project, Answers(False, 1), now)
-    assert queries.load_tallies(evaluation.id)[True] == rules.Tally(1, 0, 1)
-    assert db.session.scalar(sa.text("SELECT count(*) FROM evaluation_replaceable")) == 0
+    assert answer_box.read_box(evaluation.id) == ([(1, 0, 1)], {})
     assert_refused(rules.ANSWERED.code, answer_actions.answer, resident, works.project, YES)
 
 
@@ -242,5 +302,4 @@ def test_closing_an_account_unlinks_the_answer_entered_by_staff(works: Works) ->
     with begin_write() as now:
         answer_actions.record(works.as_("worker1"), works.project, slip, YES, now)
         close_account(resident, now)
-    assert db.session.scalar(sa.text("SELECT count(*) FROM evaluation_replaceable")) == 0
-    assert queries.load_tallies(evaluation.id)[True].answers == 1
+    assert answer_box.read_box(evaluation.id) == ([(1, 1, 5)], {})

@@ -14,7 +14,7 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.extensions import db
-from micro_projects.supervision.evaluations import answer_actions, notifications, queries, replacement
+from micro_projects.supervision.evaluations import answer_actions, answer_box, notifications, queries
 from micro_projects.supervision.evaluations.answer_actions import Answers
 from micro_projects.web.transactions import begin_write
 
@@ -86,7 +86,7 @@ def test_staff_entries_get_their_own_result_unless_one_was_unlinked(works, is_er
     enter_answers(works, invitees[4:], solved=False)
     if is_erased:
         with begin_write():
-            replacement.delete_links_of(invitees[0].person_id)
+            answer_box.unlink_answers_of(invitees[0].person_id)
     works.answered(3, 2).pass_days(16)
     evaluation = queries.newest(works.project.id)
     assert (evaluation.yes, evaluation.staff_answers, evaluation.staff_yes) == (7, 6, staff_yes)

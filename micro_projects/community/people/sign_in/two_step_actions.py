@@ -1,15 +1,21 @@
-"""Enable, check and disable two-step verification. The TOTP secret is encrypted and recovery codes are hashed."""
+"""Enable, check and disable two-step verification.
+
+The secret is sealed under a key that never leaves the server. Recovery codes are only hashed, so that they still work
+after a restore on a new one.
+"""
 
 from __future__ import annotations
 
 from datetime import datetime
 
-from sqlalchemy import ColumnElement, Delete, delete, select
+from sqlalchemy import ColumnElement, Delete, delete, func, select
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people import queries
 from micro_projects.community.people.models import Account, PersonSecret
+from micro_projects.community.people.server_keys import UNSEALED, ServerKey
 from micro_projects.community.people.sign_in import two_step_rules
+from micro_projects.db.transactions import write_transaction
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import Actor
@@ -20,6 +26,7 @@ from micro_projects.web.access import permit
 SECRET = "two_step"
 LAST = "two_step_last"
 SPARE = "two_step_spare"
+_KEY = "two-step-1"
 
 
 def set_up(by: Actor, secret: str, typed: str, now: datetime, real: datetime | None = None) -> list[str]:
@@ -34,8 +41,9 @@ def set_up(by: Actor, secret: str, typed: str, now: datetime, real: datetime | N
     db.session.get_one(Account, by.id).epoch += 1
     forget(by.id)
     recovery_codes = two_step_rules.spare_codes()
-    _store_secret(by.id, SECRET, secret)
-    _store_secret(by.id, LAST, str(step))
+    sealed = ServerKey(_KEY).seal(_seal_for(by.id, SECRET, secret))
+    db.session.add(PersonSecret(person_id=by.id, kind=SECRET, ciphertext=sealed))
+    _store_step(by.id, step or 0)
     db.session.add_all(
         PersonSecret(person_id=by.id, kind=f"{SPARE}_{index}", blind_index=_hash_recovery_code(code))
         for index, code in enumerate(recovery_codes)
@@ -56,23 +64,48 @@ def consume_code(person_id: int, typed: str, now: datetime) -> bool:
 
     Call inside a write transaction, with the real time.
     """
-    secret = queries.secret(person_id, SECRET)
+    secret = _read_secret(person_id)
     step = two_step_rules.step_of(secret, typed, now) if secret else None
     if step is not None:
         if step <= int(queries.secret(person_id, LAST) or 0):
             return False
         db.session.execute(_build_secret_deletion(person_id, PersonSecret.kind == LAST))
-        _store_secret(person_id, LAST, str(step))
+        _store_step(person_id, step)
         return True
-    recovery_query = select(PersonSecret).where(
-        PersonSecret.person_id == person_id,
-        PersonSecret.kind.startswith(f"{SPARE}_"),
-        PersonSecret.blind_index == _hash_recovery_code(typed),
+    code_hash = _hash_recovery_code(typed)
+    codes = select(PersonSecret).where(
+        PersonSecret.person_id == person_id, PersonSecret.kind.startswith(f"{SPARE}_")
     )
-    row = db.session.scalar(recovery_query)
-    if row is not None:
-        db.session.delete(row)
-    return row is not None
+    for row in db.session.scalars(codes).all():
+        # The short codes of earlier releases could be found from their hashes, which are therefore sealed.
+        if code_hash in (row.blind_index, ServerKey(_KEY).open(row.ciphertext)):
+            db.session.delete(row)
+            return True
+    return False
+
+
+def is_app_lost(person_id: int) -> bool:
+    """Return whether a person has two-step verification, but the server can no longer check their app's codes."""
+    return queries.has_two_step(person_id) and _read_secret(person_id) is None
+
+
+def _read_secret(person_id: int) -> str | None:
+    sealed = db.session.scalar(select(PersonSecret.ciphertext).filter_by(person_id=person_id, kind=SECRET))
+    inner, key = ServerKey(_KEY).open(sealed), queries.key_of(person_id)
+    return queries.vault().open(key, SECRET, inner) if inner and key else None
+
+
+def seal_secrets() -> None:
+    """Seal the secrets and recovery codes that an upgrade left unsealed."""
+    query = select(PersonSecret).where(
+        PersonSecret.kind.in_([SECRET, *(f"{SPARE}_{index}" for index in range(two_step_rules.SPARE))]),
+        func.substr(PersonSecret.ciphertext, 1, 1) == UNSEALED,
+    )
+    if db.session.scalar(query.limit(1)):
+        with write_transaction(db.session()):
+            key = ServerKey(_KEY)
+            for row in db.session.scalars(query).all():
+                row.ciphertext = key.seal(key.open(row.ciphertext) or b"")
 
 
 def forget(person_id: int) -> None:
@@ -85,12 +118,17 @@ def _build_secret_deletion(person_id: int, condition: ColumnElement[bool]) -> De
     return delete(PersonSecret).where(PersonSecret.person_id == person_id, condition)
 
 
-def _store_secret(person_id: int, kind: str, value: str) -> None:
-    """Store an encrypted field for the person, without a blind index."""
+def _seal_for(person_id: int, kind: str, value: str) -> bytes:
     key = queries.key_of(person_id)
     assert key is not None
-    sealed = queries.vault().seal(key, kind, value)
-    db.session.add(PersonSecret(person_id=person_id, kind=kind, ciphertext=sealed))
+    return queries.vault().seal(key, kind, value)
+
+
+def _store_step(person_id: int, step: int) -> None:
+    """Record the last time step whose code was used."""
+    db.session.add(
+        PersonSecret(person_id=person_id, kind=LAST, ciphertext=_seal_for(person_id, LAST, str(step)))
+    )
     db.session.flush()
 
 

@@ -70,8 +70,8 @@ def step_of(secret: str, typed: str, now: datetime) -> int | None:
 
 
 def spare_codes() -> list[str]:
-    """Return a new set of printable recovery codes of 40 bits each."""
-    return [base32.grouped(base32.encode(secrets.randbits(40), 8), 4) for _ in range(SPARE)]
+    """Return a new set of printable recovery codes of 80 bits each, too many to search for in a backup."""
+    return [base32.grouped(base32.encode(secrets.randbits(80), 16), 4) for _ in range(SPARE)]
 
 
 def _build_totp(secret: str) -> TOTP:

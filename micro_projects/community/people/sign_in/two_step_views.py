@@ -8,6 +8,7 @@ from urllib.parse import urlsplit
 
 from flask import current_app, redirect, render_template, request, session, url_for
 from flask.typing import ResponseReturnValue
+from flask_babel import gettext as _
 from flask_login import current_user
 
 from micro_projects.community.people import actions, queries
@@ -212,13 +213,19 @@ def sign_in_code() -> ResponseReturnValue:
     if account is None:
         return redirect(url_for("people.sign_in", next=request.args.get("next")), 303)
     form = SignInCode()
+    is_app_lost = two_step_actions.is_app_lost(account.person_id)
+    next_page = request.args.get("next", "")
+    if is_app_lost:
+        next_page = url_for("people.two_step")
+        form.code.label.text, form.code.render_kw = _("恢复码"), {"autocomplete": "off"}
     if form.validate_on_submit():
         try:
             at = _verify_code(account.person_id, form.code.data)
-            return complete_sign_in(account, request.args.get("next", ""), at)
+            return complete_sign_in(account, next_page, at)
         except Refused as refused:
             form.code.errors = format_refusal_lines(refused)
-    return render_template("community/people/sign_in_code.html", form=form), 422 if form.errors else 200
+    page = render_template("community/people/sign_in_code.html", form=form, is_app_lost=is_app_lost)
+    return page, 422 if form.errors else 200
 
 
 def _get_pending_account() -> Account | None:

@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from sqlalchemy import Row, func, select
+from sqlalchemy import func, select
 
 from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.deliberation.moderation import queries as moderation_queries
+from micro_projects.deliberation.viewpoints import sealed_answers
 from micro_projects.deliberation.viewpoints.models import (
     AnonymisedStance,
     Conversation,
-    Participant,
-    Stance,
+    OpinionResult,
     Statement,
 )
 from micro_projects.extensions import db
@@ -33,10 +33,10 @@ class Answers(NamedTuple):
 
 def load_open_answers(conversation_id: int) -> Answers:
     """Return an open survey's answer matrix, with one row per roll entry."""
-    rows = db.session.execute(
-        select(Stance.entry_id, Stance.statement_id, Stance.value).where(
-            Stance.conversation_id == conversation_id
-        )
+    rows = (
+        (entry, number, value)
+        for entry, sheet in sealed_answers.load_sheets(conversation_id).items()
+        for number, value in sheet.values.items()
     )
     return _build_answer_matrix(conversation_id, rows)
 
@@ -63,15 +63,15 @@ def load_answers_except_latest(conversation_id: int, few: int) -> Answers:
 def load_closed_answers(conversation_id: int) -> Answers:
     """Return a closed survey's anonymised answer matrix, with one row per random key."""
     rows = db.session.execute(
-        select(AnonymisedStance.key, AnonymisedStance.statement_id, AnonymisedStance.value).where(
-            AnonymisedStance.conversation_id == conversation_id
-        )
+        select(AnonymisedStance.key, Statement.number, AnonymisedStance.value)
+        .join(Statement, Statement.id == AnonymisedStance.statement_id)
+        .where(AnonymisedStance.conversation_id == conversation_id)
     )
     return _build_answer_matrix(conversation_id, rows)
 
 
 def _build_answer_matrix(conversation_id: int, rows: Iterable[Sequence[Any]]) -> Answers:
-    """Build a survey's answer matrix (participants by statements) from (participant key, statement id, value) rows.
+    """Build a survey's answer matrix (participants by statements) from (participant key, number, value) rows.
 
     Hidden statements are dropped, but their respondents are not.
     """
@@ -79,8 +79,7 @@ def _build_answer_matrix(conversation_id: int, rows: Iterable[Sequence[Any]]) ->
 
     from micro_projects.deliberation.viewpoints.groups.grouping import MISSING
 
-    statements = _list_visible_statements(conversation_id)
-    column = {row[0]: index for index, row in enumerate(statements)}
+    column = {number: index for index, number in enumerate(numbers(conversation_id))}
     answers = [(row[0], row[1], row[2]) for row in rows]
     participants = sorted({row[0] for row in answers})
     line = {participant: index for index, participant in enumerate(participants)}
@@ -88,21 +87,16 @@ def _build_answer_matrix(conversation_id: int, rows: Iterable[Sequence[Any]]) ->
     for participant, statement, value in answers:
         if statement in column:
             matrix[line[participant], column[statement]] = value
-    return Answers(participants, [row[1] for row in statements], matrix)
-
-
-def _list_visible_statements(conversation_id: int) -> Sequence[Row[int, int]]:
-    """Return (id, number) for each of a conversation's statements that is not hidden, in order."""
-    query = select(Statement.id, Statement.number).where(
-        Statement.conversation_id == conversation_id,
-        Statement.id.not_in(moderation_queries.hidden_ids("statement")),
-    )
-    return db.session.execute(query.order_by(Statement.number)).all()
+    return Answers(participants, list(column), matrix)
 
 
 def numbers(conversation_id: int) -> tuple[int, ...]:
     """Return the numbers of a survey's statements that are not hidden, in order."""
-    return tuple(row[1] for row in _list_visible_statements(conversation_id))
+    query = select(Statement.number).where(
+        Statement.conversation_id == conversation_id,
+        Statement.id.not_in(moderation_queries.hidden_ids("statement")),
+    )
+    return tuple(db.session.scalars(query.order_by(Statement.number)))
 
 
 def version(conversation_id: int) -> int:
@@ -113,18 +107,14 @@ def version(conversation_id: int) -> int:
 
 def clusters(place_id: int) -> dict[int, int]:
     """Return each roll entry's opinion group in the community's latest open, grouped survey. Never display it."""
-    newest = (
-        select(func.max(Conversation.id))
+    grouped = (
+        select(Conversation.id)
         .join(SubjectRow, SubjectRow.id == Conversation.id)
-        .join(Participant, Participant.conversation_id == Conversation.id)
-        .where(
-            SubjectRow.place_id == place_id, Conversation.state == "open", Participant.cluster.is_not(None)
-        )
+        .join(OpinionResult, OpinionResult.conversation_id == Conversation.id)
+        .where(SubjectRow.place_id == place_id, Conversation.state == "open")
+        .order_by(Conversation.id.desc())
     )
-    query = select(Participant.entry_id, Participant.cluster).where(
-        Participant.conversation_id == newest.scalar_subquery(), Participant.cluster.is_not(None)
-    )
-    return {row[0]: row[1] for row in db.session.execute(query) if row[1] is not None}
+    return next(filter(None, map(sealed_answers.load_clusters, db.session.scalars(grouped).all())), {})
 
 
 def people_in(place_id: int, ids: Sequence[int]) -> dict[int, int]:

@@ -249,7 +249,7 @@ def test_administrator_slip_restores_access_and_clears_two_step_secret(visits, f
     visits.sends("", "/activate/password", login="", password=PASSWORD + "!")
     counter.refresh_session()
     assert actions.password_fits(queries.account("xiulan"), PASSWORD + "!")
-    assert not queries.secret(person, two_step_actions.SECRET)
+    assert not queries.has_two_step(person)
 
 
 def test_password_change_is_requested_if_no_administrator_can_reset_it(visits, founded):

@@ -14,7 +14,7 @@ from micro_projects.extensions import db
 from micro_projects.ops import migrations
 from micro_projects.web import transactions
 from support.founded import PASSWORD
-from support.one_migration import downgrade_alone
+from support.one_migration import downgrade_alone, find_revision
 
 pytestmark = pytest.mark.founded
 
@@ -90,7 +90,8 @@ def test_signing_out_works_while_a_clock_jump_pauses_writes(app, client):
 def test_upgrade_keeps_remembered_phones(inside):
     phone = admit_phone(inside, queries.account("resident01").person_id)
     sign_in(inside.test_client(), "finance")
-    downgrade_alone("0113")
-    migrations.upgrade(db.engine, "0113")
+    revision = find_revision("sign_ins")
+    downgrade_alone(revision)
+    migrations.upgrade(db.engine, revision)
     assert len(db.session.scalars(select(SignInToken)).all()) == 1
     assert is_signed_in(phone)

@@ -5,18 +5,25 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 from datetime import timedelta
+from itertools import chain
 
 import pytest
+from cryptography.exceptions import InvalidTag
+from sqlalchemy import select
 
 from builders import counter
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation import actions as activation_actions
+from micro_projects.community.people.models import PersonSecret
 from micro_projects.community.people.rules import ATTEMPTS
 from micro_projects.community.people.sign_in import two_step_rules
+from micro_projects.extensions import db
 from micro_projects.kernel.clock import StoredOffsetClock, SystemClock, clock_from
+from micro_projects.ops import migrations, startup
 from micro_projects.web.transactions import begin_write
 from support import photo
 from support.founded import PASSWORD
+from support.one_migration import downgrade_alone, find_revision
 
 pytestmark = pytest.mark.founded
 
@@ -36,7 +43,7 @@ def set_up(client, clock):
     data = {"secret": secret, "code": code_of(secret, clock), "password": PASSWORD}
     client.post("/account/two-step", data=data)
     shown, again = (client.get("/account/two-step/codes").text for _ in range(2))
-    codes = re.findall(r"<li>(\w{4}-\w{4})</li>", shown)
+    codes = re.findall(r"<li>(\w{4}(?:-\w{4}){3})</li>", shown)
     assert all(code in again for code in codes)
     return secret, codes
 
@@ -165,7 +172,7 @@ def test_programmatic_request_returns_recovery_codes(client, clock, founded):
     data = {"secret": secret, "code": code_of(secret, clock), "password": PASSWORD}
     answer = client.post("/account/two-step", data=data)
     assert (answer.status_code, answer.headers["Cache-Control"]) == (200, "no-store")
-    assert re.findall(r"<li>(\w{4}-\w{4})</li>", answer.text)
+    assert re.findall(r"<li>(\w{4}(?:-\w{4}){3})</li>", answer.text)
 
 
 @pytest.mark.parametrize("address", ["/account", "/account/two-step"])
@@ -212,3 +219,55 @@ def test_the_account_page_says_whether_two_step_sign_in_is_on(client, clock, siz
     set_up(client, clock)
     page = client.get("/account").text
     assert ("已开启" in page, "换手机或停用" in page) == (True, True)
+
+
+def lose_server_key(app):
+    """Leave what a restore on a new server has: the database and the personal-data key."""
+    (app.extensions["settings"].keys / "two-step-1.key").unlink()
+
+
+def test_restored_site_has_no_secret_but_takes_a_recovery_code(inside, client, clock):
+    sign_in(client, "finance")
+    secret, codes = set_up(client, clock)
+    lose_server_key(inside)
+    with pytest.raises(InvalidTag):
+        queries.secret(queries.account("finance").person_id, "two_step")
+    clock.forward(timedelta(minutes=1))
+    assert "请输入一个恢复码" in client.get(sign_in(client, "finance").location).text
+    assert submit_code(client, code_of(secret, clock)).refusal == "wrong_sign_in_code"
+    assert submit_code(client, codes[0]).location == "/account/two-step"
+    secret, _codes = set_up(client, clock)
+    clock.forward(timedelta(minutes=1))
+    sign_in(client, "finance")
+    assert submit_code(client, code_of(secret, clock)).status_code == 303
+
+
+@pytest.mark.each_database
+def test_upgrade_seals_secrets_and_short_recovery_codes_which_keep_working(inside, client, clock):
+    person_id, vault, secret = (
+        queries.account("finance").person_id,
+        queries.vault(),
+        two_step_rules.fresh_secret(),
+    )
+    revision = find_revision("seal_answers")
+    downgrade_alone(revision)
+    with begin_write():
+        sealed = vault.seal(queries.key_of(person_id), "two_step", secret)
+        db.session.add(PersonSecret(person_id=person_id, kind="two_step", ciphertext=sealed))
+        hashes = [vault.index("two_step_spare", code) for code in ("ABCD2345", "ABCD6789")]
+        for number, code_hash in enumerate(hashes):
+            db.session.add(
+                PersonSecret(person_id=person_id, kind=f"two_step_spare_{number}", blind_index=code_hash)
+            )
+    migrations.upgrade(db.engine, revision)
+    startup.seal_with_server_keys()
+    stored = b"".join(
+        filter(None, chain(*db.session.execute(select(PersonSecret.ciphertext, PersonSecret.blind_index))))
+    )
+    assert not any(value in stored for value in (sealed, *hashes))
+    for typed in (code_of(secret, clock), "abcd-2345"):
+        sign_in(client, "finance")
+        assert submit_code(client, typed).status_code == 303
+    lose_server_key(inside)
+    sign_in(client, "finance")
+    assert submit_code(client, "ABCD-6789").refusal == "wrong_sign_in_code"
