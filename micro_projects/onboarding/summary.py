@@ -112,6 +112,5 @@ def _join_place_names(places: list[NewPlace]) -> str:
 
 
 def _format_role_counts(plan: Plan) -> str:
-    """Return the number of planned holders of each role as one string."""
     counts = {role: sum(office.role == role for office in plan.offices) for role in ROLES}
     return "、".join(f"{_(ROLES[role])} {count}" for role, count in counts.items() if count)

@@ -171,7 +171,6 @@ def _list_audit_entries(person_id: int, limit: int | None = None) -> list[tuple[
 
 
 def _export_drafts(person_id: int) -> list[dict[str, Any]]:
-    """Return the person's proposal drafts as JSON-serialisable dicts."""
     query = select(ProposalDraft).join(Proposal, Proposal.id == ProposalDraft.proposal_id)
     rows = db.session.scalars(query.where(Proposal.author_id == person_id).order_by(Proposal.id))
     return [_to_json_row({**row.words.columns(), "saved_at": row.saved_at}) for row in rows]

@@ -69,5 +69,4 @@ def close_account() -> ResponseReturnValue:
 
 
 def _sign_out() -> ResponseReturnValue:
-    """Sign the user out and redirect to the home page."""
     return sessions.sign_out(url_for("front.home"))

@@ -150,7 +150,6 @@ def _build_rewrite_step(scope: Scope, row: PendingProposal, demanded_at: datetim
 
 
 def _iter_screening_steps(scope: Scope, row: PendingProposal, batch: OpenBatch) -> Iterator[NextStep]:
-    """Yield the steps from seconding to the start of deliberation."""
     proposal = row.proposal
     ruleset = batch.ruleset
     wait = partial(NextStep, "proposal.wait", row.record)

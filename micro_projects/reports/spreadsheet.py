@@ -94,7 +94,6 @@ def _estimate_height(row: Row, columns: Sequence[tuple[str, int]]) -> int:
 
 
 def _add_styles(book: Any) -> None:
-    """Register the named cell styles."""
     from openpyxl.styles import Alignment, Border, Font, NamedStyle, PatternFill, Side
 
     line = Side(style="thin", color="999999")

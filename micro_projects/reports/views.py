@@ -124,7 +124,6 @@ def show_compliance(place: str, year: int) -> str:
 
 
 def _render_report(template: str, scope: Scope, computed_at: datetime | None = None, **context: Any) -> str:
-    """Render a report with its choice of years, areas and downloads."""
     at = now()
     actor = get_actor_or_none()
     return render_template(

@@ -199,7 +199,6 @@ def edit_comment(body: dict[str, Any], code: str, comment: str) -> None:
     require_valid(form, public=["text"])
 
     def revise(at: datetime) -> None:
-        """Store the new text."""
         actions.revise(get_actor(), proposal, row, form.text.data, at, correcting=body["correcting"])
 
     write_once(revise)

@@ -234,7 +234,6 @@ def list_invitees(forum_id: int) -> list[Invitee]:
 
 @built_once
 def _select_invitees(forum_id: int) -> Select[int | None, str, str]:
-    """Build the query for the person id, code and state of each of a forum's participants."""
     query = select(ForumParticipant.person_id, ForumParticipant.code, ForumParticipant.state)
     return query.where(ForumParticipant.forum_id == forum_id).order_by(ForumParticipant.id)
 

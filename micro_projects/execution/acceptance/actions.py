@@ -209,7 +209,6 @@ def _validate_for_project_kind(project: Project, acceptance: Acceptance, hand_ov
 
 
 def _describe_acceptance(project: Project, acceptance: Acceptance) -> Sentence:
-    """Return the text of the acceptance notice, worded for the project's kind."""
     params = {"code": project.code, "title": project.title}
     if project.paperwork == "works":
         if acceptance.in_use_on is None:

@@ -32,7 +32,6 @@ def say_impression(code: str) -> ResponseReturnValue:
     form = ImpressionForm()
 
     def record_feedback(at: datetime) -> None:
-        """Record the resident's feedback on the finished work, with its photo."""
         resident_input = form.resident.data
         entry = (
             proposal_queries.entry_typed(resident_input, project.place_id, get_actor())

@@ -261,7 +261,6 @@ def mend_item(code: str, number: int) -> ResponseReturnValue:
     form = asking_for_photo(RectificationForm(done_on=now().astimezone(ZONE).date()), item)
 
     def report_rectified(at: datetime) -> None:
-        """Record the contractor's rectification of the checklist item, with its photo."""
         photo = attach_project_file(project, form.photo.prepared, form.alt.data or "", at)
         checklist_actions.report_rectified(
             get_actor(), project, number, form.text.data or "", photo, at, done_on=form.done_on.data

@@ -40,7 +40,6 @@ def record_external_award(code: str) -> ResponseReturnValue:
         actions.require_recordable(project)
 
     def save_award(at: datetime) -> None:
-        """Store the scan privately and record the award."""
         file_id = attach_project_file(project, form.scan.prepared, N_("采购记录"), at, public=False)
         actions.record_award(get_actor(), project, form.read_record(file_id), at)
 

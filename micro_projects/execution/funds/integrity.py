@@ -192,7 +192,6 @@ def strikes() -> Iterator[Finding]:
 
 
 def _has_posting(act: Any, voucher: Any) -> Any:
-    """Return the SQL condition that a posting exists for this transaction type and voucher."""
     query = select(Posting.id).where(Posting.act == act, Posting.voucher_id == voucher)
     return query.exists()
 

@@ -102,7 +102,6 @@ def balances(owner_id: int) -> dict[str, Money]:
 
 @built_once
 def _select_balances(owner_id: int) -> Select[str, Money]:
-    """Build the query for the kind and balance of each of an owner's ledger accounts."""
     return select(LedgerAccount.kind, LedgerAccount.balance).where(LedgerAccount.owner_id == owner_id)
 
 

@@ -103,7 +103,6 @@ def _render_preview(form: UploadForm) -> tuple[str, int]:
 
 
 def _render_upload(form: UploadForm, **feedback: Any) -> str:
-    """Render the upload form and the projects that wait for confirmation."""
     return render_template(
         "execution/imported/upload.html",
         form=form,

@@ -93,7 +93,6 @@ def add_file(code: str, number: int) -> ResponseReturnValue:
     require_project_permission(project, "project.deliver")
 
     def render_page(refused: Refused | None) -> str:
-        """Render the form for uploading an evidence file, with any error."""
         return render_template(
             "execution/milestones/add_file.html",
             project=project,

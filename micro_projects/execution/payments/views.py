@@ -273,7 +273,6 @@ def request_payment(code: str) -> ResponseReturnValue:
         )
 
     def submit_request(at: datetime) -> None:
-        """Store the invoice file and submit the payment request."""
         selected_contract = _find_contract_for_option(contracts, form.what.data)
         kind, _colon, number = form.what.data.partition("@")[0].partition(":")
         repair = next((row for row in repairs if kind == "mending" and str(row.id) == number), None)

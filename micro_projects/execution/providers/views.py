@@ -132,7 +132,6 @@ def enter_payee_account(code: str) -> ResponseReturnValue:
     is_verified = db.session.get_one(Place, project.place_id).uses("bank")
 
     def save_account(at: datetime) -> None:
-        """Store the account for finance to verify."""
         details = AccountDetails(form.number.data, form.bank.data, form.bank_code.data or "")
         account_actions.enter_project_account(get_actor(), project, form.holder.data, details, at)
 

@@ -312,7 +312,6 @@ def assign_dispute(project: Project, draft: SettlementDraft, now: datetime) -> N
 
 
 def _notify_contractor(project: Project, draft: SettlementDraft, now: datetime) -> None:
-    """Notify the contractor that its disputed points have been answered."""
     contract = parties.contract_in_force(project)
     representative_id = award_queries.get_representative_id(contract.contractor_id)
     inbox.send_notification(

@@ -188,7 +188,6 @@ def decide(code: str) -> ResponseReturnValue:
     between(form.met_on, min(project.state_since, (draft or project).state_since), now())
 
     def save_decision(at: datetime) -> None:
-        """Record the submitted decision on the disputed final account."""
         met_on = form.met_on.data if form.how.data == "meeting" else None
         reply_actions.decide(
             get_actor(), project, form.how.data, met_on, form.text.data or "", form.penalty.data, at

@@ -315,7 +315,6 @@ def order_mending(code: str) -> ResponseReturnValue:
     form.firm.choices = [SelectChoice(contractor.id, contractor.name) for contractor in contractors]
 
     def order_repair(at: datetime) -> None:
-        """Order the repair of the defect from the selected contractor."""
         contractor = next(contractor for contractor in contractors if contractor.id == form.firm.data)
         amount = form.amount.data or ZERO
         reason = form.reason.data or ""

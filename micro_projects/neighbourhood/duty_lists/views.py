@@ -84,7 +84,6 @@ def rate(code: str) -> ResponseReturnValue:
 
 
 def _render_line_page(code: str, form: Rating, refused: Refused | None = None) -> str:
-    """Render a list line with its ratings and, for a local resident, the rating form."""
     line, edition, place, is_removed = queries.by_code(code)
     actor = get_actor_or_none()
     home = next((roll for roll in actor.rolls if roll.path.startswith(place.path)), None) if actor else None

@@ -54,7 +54,6 @@ def register_need_post(place: str) -> ResponseReturnValue:
     form = forms.Register()
 
     def register(at: datetime) -> Need:
-        """Register the need inside the write transaction."""
         resident = require_assisted_resident(form.resident.data)
         entry = resident.entry if resident else None
         return need_actions.register(
@@ -208,7 +207,6 @@ def list_need(code: str) -> ResponseReturnValue:
     form = _build_listing_form(queries.need(code))
 
     def publish_need(row: Need, at: datetime) -> None:
-        """List the need with the submitted title, category and offer."""
         need_actions.list_(get_actor(), row, form.title.data, form.category.data, form.offer.data or None, at)
 
     return _handle_need_form(code, publish_need, form, "listing")

@@ -270,7 +270,6 @@ def counts(place_id: int) -> dict[str, int]:
 
 @built_once
 def _select_counts(place_id: int) -> Select[str, int]:
-    """Build the query that counts a community's needs by state."""
     return (
         select(Need.state, func.count())
         .join(SubjectRow, SubjectRow.id == Need.id)

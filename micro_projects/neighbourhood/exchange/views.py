@@ -164,7 +164,6 @@ def partner(code: str) -> ResponseReturnValue:
 def _render_partner_page(
     row: Partner, refused: Refused | None = None, resource: Any = None, ending: Any = None
 ) -> str:
-    """Render a partner's page with the forms available to the viewer."""
     actor = get_actor_or_none()
     is_representative = actor is not None and actor.person_id == row.person_id
     committee = may(actor, "partner.draft", row.place_id, row.path)

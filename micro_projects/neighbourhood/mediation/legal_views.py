@@ -38,7 +38,6 @@ def _build_question_form(place: Place) -> forms.Question:
 def _render_question_form(
     place: Place, form: forms.Question, refused: Refused | None = None
 ) -> ResponseReturnValue:
-    """Render the uncached legal question form with any error."""
     counsel = queries.counsel_for(get_actor().id, place, now())
     return secret_page(
         "ask.html", place=place, form=form, counsel=counsel, extra=format_refusal_lines(refused)
@@ -105,7 +104,6 @@ def answer_question(token: str) -> ResponseReturnValue:
     form = forms.Answer()
 
     def save_answer(at: datetime) -> None:
-        """Save the answer inside the write transaction."""
         row, place = queries.question(get_actor(), token)
         legal_actions.answer(get_actor(), row, place, form.text.data, at)
 

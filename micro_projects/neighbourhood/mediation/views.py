@@ -70,7 +70,6 @@ def private() -> ResponseReturnValue:
 
 
 def _render_private_page(form: forms.Invitation, refused: Refused | None = None) -> ResponseReturnValue:
-    """Render the current user's confidential cases with the invitation form and any error."""
     actor = get_actor()
     community = db.session.get(Place, actor.rolls[0].place_id) if actor.rolls else None
     return secret_page(
@@ -168,7 +167,6 @@ def mediation_case(token: str) -> ResponseReturnValue:
 def _render_case_page(
     token: str, refused: Refused | None = None, **submitted_forms: Any
 ) -> ResponseReturnValue:
-    """Render a mediation's history with the forms available to the viewer."""
     case = queries.case(get_actor(), token)
     row = case.mediation
     own_part = case.mine

@@ -90,7 +90,6 @@ def reply(code: str) -> ResponseReturnValue:
 
 
 def _render_request_page(code: str, **context: Any) -> str:
-    """Render the service request's page with the submitted form and errors in `sent`."""
     return render_template(
         "neighbourhood/service_request.html", **build_request_page(queries.by_code(code), now(), **context)
     )

@@ -98,7 +98,6 @@ def _prepare_plan(by: Actor, place: Place, setup: Setup, now: datetime) -> None:
 
 
 def _create_place(setup: Setup, now: datetime) -> Place:
-    """Create the root community with the wizard's choices."""
     code = area_names.code("community", setup.name, CODE_PREFIX, ())
     english = setup.name if setup.name.isascii() else area_names.english("community", setup.name)
     place = place_actions.add_place(

@@ -43,7 +43,6 @@ _SEPARATOR = re.compile(r"\s*[,，;；]\s*|\s+(?=\d)|(?<=[^\x00-\xff]{2})\s+")
 
 
 def _build_features_field() -> SelectMultipleField:
-    """Return the tick boxes for optional features."""
     return SelectMultipleField(
         _l("启用其他功能"),
         choices=[SelectChoice(code, _l(label)) for code, label in FEATURES.items()],

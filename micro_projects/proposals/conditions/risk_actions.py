@@ -166,7 +166,6 @@ def _store_assessment(
 
 
 def _disclose_assessment(proposal: Proposal, details: AssessmentDetails, now: datetime) -> None:
-    """Write the public log entry for a risk assessment."""
     row = details.assessment
     needs_hearing = details.level == "high" and not row.hearing
     disclose_about(

@@ -113,7 +113,6 @@ def urgent(place_id: int) -> Sequence[Proposal]:
 
 @built_once
 def _select_urgent(place_id: int) -> Executable:
-    """Build the query for a community's urgent proposals awaiting ratification."""
     query = select(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
     query = query.where(SubjectRow.place_id == place_id, Proposal.state == "urgent")
     return query.order_by(Proposal.id)
@@ -275,7 +274,6 @@ def appeals_waiting(place_id: int) -> Sequence[tuple[Proposal, ScreeningAppeal]]
 
 @built_once
 def _select_pending_appeals(place_id: int) -> Executable:
-    """Build the query for a community's undecided screening appeals."""
     query = (
         select(Proposal, ScreeningAppeal)
         .join(ScreeningAppeal, ScreeningAppeal.proposal_id == Proposal.id)

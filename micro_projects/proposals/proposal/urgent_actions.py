@@ -107,7 +107,6 @@ def require_fundable(cycle: Cycle, kind: str, estimate: Money) -> None:
 
 
 def _list_worker_ids(proposal: Proposal, now: datetime) -> list[int]:
-    """Return the ids of the community's workers, who carry out its urgent projects."""
     return [holder.person_id for holder in people_queries.holders(proposal.path, now, ("worker",))]
 
 

@@ -172,7 +172,6 @@ def _get_original_deadline(proposal: Proposal) -> datetime:
 
 
 def _list_moderator_ids(proposal: Proposal, now: datetime) -> list[int]:
-    """Return the person ids of the council moderators for the proposal's community."""
     return [holder.person_id for holder in people_queries.holders(proposal.path, now, ("moderator",))]
 
 

@@ -181,7 +181,6 @@ def decide(code: str) -> ResponseReturnValue:
     )
 
     def save_decision(at: datetime) -> None:
-        """Store the attached document and record the decision."""
         file_id = _store_decision_document(form, proposal, at)
         decide_action(get_actor(), proposal, _build_ruling(form, file_id), at)
         save_reason(at)

@@ -39,7 +39,6 @@ def show_dossier(code: str) -> str:
 
 
 def _render_checklist(project: Project, form: Unmask | None = None, refused: Refused | None = None) -> str:
-    """Render the dossier page, with the auditor's form and any error."""
     actor = get_actor_or_none()
     area = (project.place_id, project.path)
     sections = queries.load_sections(project)

@@ -331,7 +331,6 @@ def set_follow_up(code: str, finding: str) -> ResponseReturnValue:
     form = forms.SetFollowUp()
 
     def schedule_follow_up(audit_row: Audit, at: datetime) -> None:
-        """Schedule the follow-up check for the submitted date."""
         follow_up_actions.set_follow_up(
             get_actor(), audit_row, queries.finding_of(audit_row.id, finding), form.due.data, at
         )

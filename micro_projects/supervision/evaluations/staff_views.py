@@ -142,7 +142,6 @@ def note_call(code: str) -> ResponseReturnValue:
     spoke = outcome not in ("unreached", "declined")
 
     def save_outcome(at: datetime) -> None:
-        """Record the submitted call outcome and any answers."""
         result, answers = ("answered", form.said()) if spoke else (outcome, None)
         answer_actions.note_call(get_actor(), project, result, answers, at, rank=_read_submitted_rank())
 
@@ -198,7 +197,6 @@ def enter(code: str) -> ResponseReturnValue:
 
 
 def _render_entry_form(code: str, form: StaffAnswerForm, refused: Refused | None = None) -> str:
-    """Render the answer entry form with counts by channel and any error."""
     project, evaluation = _load_permitted_evaluation(code)
     return render_template(
         "supervision/evaluations/enter.html",

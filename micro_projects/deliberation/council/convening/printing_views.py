@@ -101,7 +101,6 @@ def _build_agenda(code: str) -> Document:
 
 
 def _build_sign_in_sheet(code: str) -> Document:
-    """Build the printable sign-in sheet for a session's members and observers."""
     session, place = queries.session_and_place(code)
     members = member_queries.members_of(session)
     columns = [

@@ -39,7 +39,6 @@ def door(code: str) -> str:
 
 
 def _get_current_slot() -> int:
-    """Return the number of the door code's current time slot."""
     return door_rules.slot(now())
 
 

@@ -260,7 +260,6 @@ def recuse(code: str) -> ResponseReturnValue:
     item = queries.item(session.id, require_found(parse_integer(form.item.data or ""), refusals.WRONG_CHOICE))
 
     def recuse_members(at: datetime) -> None:
-        """Recuse each selected member from the agenda item."""
         for person in people:
             recusal_actions.recuse(get_actor(), session, item, person, form.reason.data or "", at)
 

@@ -107,7 +107,6 @@ def put_on_map(by: Actor, place: Place, interest_id: int, at: Location, now: dat
 
 
 def _disclose_interests(by: Actor, place: Place, now: datetime) -> None:
-    """Publish the member's current declarations of interest in the public log."""
     if not has_log():
         return
     today = now.astimezone(ZONE).date()

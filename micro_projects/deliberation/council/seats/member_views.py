@@ -108,7 +108,6 @@ def add_member_post(place: str) -> ResponseReturnValue:
     form = _build_add_form(community)
 
     def register_member(at: datetime) -> None:
-        """Add the account named in the form as a council member."""
         person = directory.find_by_login_or_name(community, form.login.data)
         person_id = require_found(person, refusals.NO_ACCOUNT).id
         member_actions.add_member(

@@ -38,7 +38,6 @@ def council_seat(place: str, number: int) -> ResponseReturnValue:
 
 
 def _render_seat_page(place: Place, number: int, **overrides: Any) -> str:
-    """Render a council seat with its terms, vacancy and by-elections."""
     seat = queries.seat(place.id, number)
     actor = get_actor_or_none()
     elections = queries.by_elections(place.id, seat.id)
@@ -117,7 +116,6 @@ def announce(place: str, number: int) -> ResponseReturnValue:
         election_actions.announce(get_actor(), community, seat, *values, at)
 
     def render_page(refused: Refused | None) -> str:
-        """Render the form for announcing a by-election, with any error."""
         return render_template(
             "deliberation/council/seats/by_election.html",
             place=community,

@@ -214,7 +214,6 @@ def _store_opinion(by: Actor, proposal: Proposal, opinion_input: OpinionInput, n
 
 
 def _build_item_row(row: Opinion, number: int, item: Item) -> OpinionItem:
-    """Build the database row for one line item of a price opinion."""
     return OpinionItem(
         opinion_id=row.id,
         number=number,

@@ -210,7 +210,6 @@ def _disclose_report(
     photos: Sequence[File],
     now: datetime,
 ) -> None:
-    """Publish a site visit's report, participants and photo hashes in the public log."""
     disclose_about(
         proposal,
         "visit.reported",

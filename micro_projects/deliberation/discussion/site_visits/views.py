@@ -138,7 +138,6 @@ def join_visit(token: str) -> ResponseReturnValue:
 
 
 def _render_join_page(token: str, form: JoinForm, extra: Any = ()) -> str:
-    """Render the form with which a community worker signs a resident up for a site visit."""
     visit, proposal = queries.visit(token)
     require(is_worker(get_actor(), proposal.path), NOT_ALLOWED)
     return _render_visit_page("deliberation/discussion/visits/visit_join.html", visit, proposal, form, extra)

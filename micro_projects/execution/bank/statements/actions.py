@@ -220,7 +220,6 @@ def _identify_returned_payments(
 
 
 def _notify_payment_returned(payment: returned_payment_queries.ReleasedPayment, now: datetime) -> None:
-    """Notify the contractor that its payment was returned to the paying account."""
     project = project_queries.by_id(payment.project_id)
     request = project_queries.payment(project.id, payment.number)
     sentence = build_message(

@@ -134,7 +134,6 @@ def _load_contractor_indexes(path: str) -> frozenset[bytes]:
 
 @built_once
 def _select_area_contractors(path: str) -> Executable:
-    """Build the query for the names and account indexes of contractors that worked in an area."""
     engagements = select_engaged_contractors(starts_with(SubjectRow.path, path))
     return (
         select(Contractor.name, PayeeAccount.number_index)

@@ -137,7 +137,6 @@ def _find_payee_confirmed_early(payment_id: int) -> int | None:
 
 
 def _notify_payment_made(movement: Movement, payee: int, msgid: str, now: datetime) -> None:
-    """Send the contractor the notification `msgid` about a payment that the bank has made."""
     code, _, number = movement.code.rpartition("-P")
     sentence = build_message(msgid, title=movement.title, number=int(number), amount=-movement.amount)
     inbox.send_notification([payee], sentence, f"/projects/{code}/payments/{number}", now)

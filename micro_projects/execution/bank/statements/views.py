@@ -158,7 +158,6 @@ def _render_upload_page(
     questions: ColumnQuestions | None = None,
     token: str = "",
 ) -> str:
-    """Render the statement upload page with any row errors and column-mapping questions."""
     return render_template(
         "execution/bank/statements/new_statement.html",
         place=place,

@@ -105,7 +105,6 @@ def contribute(code: str, number: int) -> ResponseReturnValue:
     form = RecordContribution()
 
     def record_contribution(project: SubjectRow, now: datetime) -> None:
-        """Record the money received under the pledge."""
         amount = form.amount.data or ZERO
         reference = form.reference.data or ""
         actions.contribute(get_actor(), project, number, amount, reference, now)
@@ -128,7 +127,6 @@ def end_pledge(code: str, number: int) -> ResponseReturnValue:
     form = ReasonForm()
 
     def cancel_pledge(project: SubjectRow, now: datetime) -> None:
-        """End the pledge with the submitted reason."""
         actions.end(get_actor(), project, number, form.reason.data or "", now)
 
     return _handle_pledge_form(

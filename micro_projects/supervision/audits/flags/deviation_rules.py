@@ -53,7 +53,6 @@ def compute_binomial_tail(hits: int, cases: int, rate: float) -> float:
 
 
 def _log_choose(n: int, k: int) -> float:
-    """Return the logarithm of the binomial coefficient."""
     return lgamma(n + 1) - lgamma(k + 1) - lgamma(n - k + 1)
 
 

@@ -97,7 +97,6 @@ def _has_hold_left(project_id: int) -> bool:
 def _raise_page(
     subject: SubjectRow, form: forms.Raise, draft: FindingDraft | None, refused: Refused | None = None
 ) -> str:
-    """Render the new-finding form with any error."""
     return render_template(
         "supervision/oversight/raise.html",
         subject=subject,

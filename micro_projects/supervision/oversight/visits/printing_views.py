@@ -24,7 +24,6 @@ def visit_sheet(code: str) -> ResponseReturnValue:
 
 
 def _build_checklist_document(code: str) -> Document:
-    """Build a project's blank site visit checklist document."""
     page = page_queries.load_project_page(code)
     project = page.project
     contract = page.contract
