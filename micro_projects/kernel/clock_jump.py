@@ -16,6 +16,8 @@ from typing import NamedTuple
 
 MOST = timedelta(minutes=5)
 """Largest tolerated difference; normal corrections are seconds, and periods end at midnight."""
+MOST_AT_BOOT = timedelta(days=14)
+"""The longest time for which a server is believed to have been off. It counts as an outage, which extends periods."""
 _BOOT = Path("/proc/sys/kernel/random/boot_id")
 _MONOTONIC_CLOCK = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
 """A monotonic clock that keeps running during suspend (on macOS, CLOCK_MONOTONIC does)."""
@@ -38,12 +40,14 @@ def read_monotonic_seconds() -> float:
 def measure_jump(before: ClockReading, now: ClockReading) -> timedelta:
     """Return how far the wall clock jumped between two readings.
 
-    Across a reboot, only backward jumps are detected.
+    Across a reboot, the server may have been off, so a forward jump counts only beyond `MOST_AT_BOOT`.
     """
     elapsed = now.at - before.at
     if before.boot == now.boot and now.counted >= before.counted:
         return timedelta(seconds=elapsed - (now.counted - before.counted))
-    return timedelta(seconds=min(elapsed, 0))
+    # Only Linux, which has a boot id, can report that its clock is synchronised.
+    is_far_ahead = now.boot != "-" and elapsed - now.counted > MOST_AT_BOOT.total_seconds()
+    return timedelta(seconds=elapsed if is_far_ahead else min(elapsed, 0))
 
 
 def is_synchronised() -> bool:

@@ -16,6 +16,7 @@ from builders.joining import apply
 from builders.sole_community import activate, issue_codes, run_wizard
 from micro_projects.community.messaging.actions import send_sign_in_code
 from micro_projects.extensions import db
+from micro_projects.kernel.clock_jump import is_synchronised
 from micro_projects.ops import backup, doctor
 from micro_projects.ops.hosting import offsite, repository
 from micro_projects.web.transactions import begin_write
@@ -153,6 +154,11 @@ def test_copies_expire_by_their_age_even_when_backups_fail(server, answers, tmp_
     copied_at = mark.stat().st_mtime
     server.make_backup()
     os.utime(server.home / "last_backup", (0, 0))  # that backup failed its check
+    if not is_synchronised():  # a date that the site doubts expires nothing
+        server.write_file(server.home / "clock", "0 100 an-earlier-boot")
+        assert server.run("send") == "no_backup"
+        assert len(repository.list_snapshots(server, sheet)) == 3
+        (server.home / "clock").unlink()
     assert server.run("send") == "no_backup"
     ages = [(datetime.now(UTC) - copy.made_at).days for copy in repository.list_snapshots(server, sheet)]
     assert ages == [33, 0]

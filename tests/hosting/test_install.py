@@ -128,7 +128,7 @@ def test_mirror_without_https_serves_only_packages_with_hashes(tmp_path):
         return "No matching distribution found" if is_ignored else ""
 
     server = RentedServer(tmp_path)
-    server.pip_config = "global.index-url='http://mirror.invalid/pypi/simple'\n"
+    server.pip_config = "global.index-url='http://mirror.invalid/simple'\n"
     server.refuses = refuse
     assert server.run(f"install {DOMAIN}") == ""
     server.write_file(

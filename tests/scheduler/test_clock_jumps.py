@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import sys
 import threading
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
@@ -20,6 +21,7 @@ from micro_projects.cli.main import register_commands
 from micro_projects.community.audit_trail.queries import history
 from micro_projects.community.people.vault import Vault
 from micro_projects.demo.founding import Founded
+from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock, SystemClock
 from micro_projects.kernel.clock_jump import (
     MOST,
@@ -33,6 +35,7 @@ from micro_projects.server.scheduler import ClockCheckedWork, keep_pace, run, ti
 from support.client import Client
 
 MONDAY = datetime.fromisoformat("2026-03-02T09:00+08:00")
+DAY = 24 * 3600
 
 
 @pytest.fixture
@@ -60,6 +63,7 @@ def count_working_beats(machine: Flask, count: int = 2) -> int:
     beat = ClockCheckedWork(machine, work)
     for _ in range(count):
         beat()
+    db.session.rollback()
     return len(done)
 
 
@@ -123,6 +127,28 @@ def test_operator_can_confirm_clock_after_jump(machine: Flask, founded: Founded,
     assert "notice.release" in [row.act for row in history(cycle.ref)]
 
 
+@pytest.mark.founded
+@pytest.mark.logs_errors
+@pytest.mark.skipif(sys.platform != "linux", reason="only Linux reports a synchronised clock")
+@pytest.mark.parametrize("way_on", ["synchronised", "confirmed", "corrected"])
+def test_date_far_ahead_at_boot_closes_no_period_until_it_is_trusted(machine, founded, clock, home, way_on):
+    cycle = opened(founded, clock.now())
+    before = history(cycle.ref)
+    (home / "clock").write_text(f"{clock.now().timestamp()} 100 an-earlier-boot")
+    leap = timedelta(days=40, seconds=read_monotonic_seconds())
+    clock.offset += leap
+    assert count_working_beats(machine) == 0
+    assert history(cycle.ref) == before
+    if way_on == "synchronised":
+        machine.extensions["steady"] = ClockJumpDetector(home / "clock", lambda: True)
+    elif way_on == "confirmed":
+        machine.extensions["steady"].note(clock.now())
+    else:
+        clock.offset -= leap
+    assert count_working_beats(machine) == 2
+    assert ("notice.release" in [row.act for row in history(cycle.ref)]) == (way_on != "corrected")
+
+
 @pytest.mark.integration
 @pytest.mark.skipif(is_synchronised(), reason="this machine's clock is believed: it has a time server")
 def test_command_reports_clock_jump_and_accepts_confirmation(
@@ -152,6 +178,10 @@ def test_command_reports_clock_jump_and_accepts_confirmation(
         (ClockReading(1060 - 8 * 3600, 160, "a"), -8 * 3600),
         (ClockReading(1000 + 8 * 3600, 5, "b"), 0),  # it may have been off for so long
         (ClockReading(1000 - 8 * 3600, 5, "b"), -8 * 3600),
+        (ClockReading(1000 + 13 * DAY, 5, "b"), 0),
+        (ClockReading(1000 + 15 * DAY, 5, "b"), 15 * DAY),
+        (ClockReading(1000 + 40 * DAY, 39 * DAY, "b"), 0),  # only the service was stopped
+        (ClockReading(1000 + 40 * DAY, 5, "-"), 0),  # a trial on a Mac
     ],
 )
 def test_clock_jump_is_measured_against_monotonic_clock(now: ClockReading, by: float) -> None:

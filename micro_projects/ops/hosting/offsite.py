@@ -15,6 +15,7 @@ from urllib.parse import urlsplit
 
 from micro_projects import __version__
 from micro_projects.kernel import base32
+from micro_projects.kernel.clock_jump import ClockJumpDetector
 from micro_projects.ops.hosting import preflight, repository, settings_file
 from micro_projects.ops.hosting.machine import Machine
 from micro_projects.ops.hosting.repository import Sheet
@@ -191,6 +192,8 @@ def _remove_sign_in_codes(database: Path) -> None:
 
 def _delete_expired(machine: Machine, sheet: Sheet) -> None:
     """Delete copies by their age, as restic's own rules count from the newest. That one, the only way back, stays."""
+    if ClockJumpDetector(machine.home / "clock").leapt(datetime.now(UTC)):
+        return  # a wrong date would expire them all
     older = repository.list_snapshots(machine, sheet)[:-1]
     expired = [snapshot for snapshot in older if datetime.now(UTC) - snapshot.made_at >= _KEPT]
     repository.delete_snapshots(machine, sheet, expired)
