@@ -157,7 +157,7 @@ def tick_from_cli(app: Flask) -> int:
     with app.app_context():
         in_doubt = uptime_actions.may_be_down(now())
     if in_doubt:
-        served = uptime_watch.is_served(app.extensions["settings"].port)
+        served = uptime_watch.is_served(app.extensions["settings"], app.extensions["settings"].port)
         with app.app_context(), begin_write() as at:
             uptime_actions.record_probe(CLOCK_ACTOR, served, at)
     return tick(app)

@@ -4,12 +4,16 @@ from __future__ import annotations
 
 import re
 import socket
-from datetime import timedelta
+import ssl
+from datetime import UTC, datetime, timedelta
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from threading import Thread
 
 import pytest
 from click.testing import CliRunner
+from cryptography import x509
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
+from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
@@ -128,15 +132,44 @@ def test_uptime_page_counts_outages_beyond_list_limit(beat, client):
     assert "仅列出最新的100条。" in page
 
 
-def test_probe_succeeds_against_running_server(live_server):
-    assert uptime_watch.is_served(int(live_server.rsplit(":", 1)[1].strip("/")))
+def test_probe_succeeds_against_running_server(live_server, settings):
+    assert uptime_watch.is_served(settings, int(live_server.rsplit(":", 1)[1].strip("/")))
 
 
-def test_probe_fails_when_no_server_answers():
+def test_probe_fails_when_no_server_answers(settings):
     with socket.socket() as free:
         free.bind(("127.0.0.1", 0))
         port = free.getsockname()[1]
-    assert not uptime_watch.is_served(port)
+    assert not uptime_watch.is_served(settings, port)
+
+
+@pytest.mark.parametrize(
+    ("days_left", "status", "is_up"), [(1, 200, True), (-1, 200, False), (1, 503, False), (1, None, False)]
+)
+def test_installers_proxy_must_answer_with_a_certificate_in_date(
+    live_server, settings, tmp_path, monkeypatch, days_left, status, is_up
+):
+    class Proxy(BaseHTTPRequestHandler):
+        def do_GET(self) -> None:
+            self.send_response(status)
+            self.end_headers()
+
+    key, name = Ed25519PrivateKey.generate(), x509.Name.from_rfc4514_string("CN=example.org")
+    ends_at = datetime.now(UTC) + timedelta(days=days_left)
+    builder = x509.CertificateBuilder(name, name, key.public_key(), 1, ends_at - timedelta(days=90), ends_at)
+    pem = key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption())
+    (tmp_path / "site.pem").write_bytes(pem + builder.sign(key, None).public_bytes(Encoding.PEM))
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(tmp_path / "site.pem")
+    (settings.home / "installed_by_script").touch()
+    with HTTPServer(("127.0.0.1", 0), Proxy) as proxy:
+        monkeypatch.setattr(uptime_watch, "PROXY_PORT", proxy.server_port)
+        if status:
+            proxy.socket = context.wrap_socket(proxy.socket, server_side=True)
+            Thread(target=proxy.handle_request, daemon=True).start()
+        else:
+            proxy.server_close()
+        assert uptime_watch.is_served(settings, int(live_server.rsplit(":", 1)[1].strip("/"))) == is_up
 
 
 def test_probe_records_uptime_once_a_minute(story, app):
