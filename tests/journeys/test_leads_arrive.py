@@ -2,6 +2,8 @@
 
 import random
 import re
+from collections import Counter
+from datetime import timedelta
 from io import BytesIO
 
 import pypdfium2
@@ -15,10 +17,12 @@ from builders.sole_community import HOLDERS, PLACE, issue_codes, join
 from micro_projects.community.files.models import File
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.people.models import Person
+from micro_projects.community.places import queries as place_queries
 from micro_projects.deliberation.council.paper_records.models import PaperRecord
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.second_transfer import transfer_seconds
+from micro_projects.supervision.audits.field_check_queries import pick_members, pick_sites
 from micro_projects.supervision.audits.queue.referrals import announce_leads
 from micro_projects.web.transactions import begin_write
 from support.client import read_refusal
@@ -89,7 +93,15 @@ def test_year_with_flat_scans_of_our_sign_in_sheet_raises_no_lead(app, clock):
     assert HOLDERS["auditor"] not in members
     assert HOLDERS["moderator"] not in members
     assert "9栋901" in residents
-    assert "添置四张长椅 · 3栋楼前" in sites
+    assert sum(title in sites for title in ("添置四张长椅 · 3栋楼前", "修补东门台阶", "邻里茶话会")) == 2
+    with app.app_context():  # chance alone fails this less than once in a billion runs
+        year_so_far = (clock.now() - timedelta(days=365), clock.now())
+        place_id = place_queries.community(PLACE).id
+        asked = {tuple(pick_members(place_id, year_so_far, 0)) for _ in range(50)}
+        first_sites = Counter(pick_sites(place_id, year_so_far)[0].title for _ in range(500))
+    assert len(asked) > 1
+    assert len(first_sites) == 3
+    assert first_sites.most_common(1)[0][0] == "添置四张长椅"
     assert "暂无可回访" in auditor.get(f"/c/{PLACE}/calls?year=2025").text
 
 

@@ -1,7 +1,11 @@
-"""The people, sites and pictures that a person checks in a community."""
+"""The people, sites and pictures that a person checks in a community.
+
+Each list is drawn anew, so that nobody can work it out beforehand, even from a copy of the server.
+"""
 
 from __future__ import annotations
 
+import secrets
 from collections.abc import Sequence
 from datetime import date, datetime
 from typing import TypeVar
@@ -52,10 +56,11 @@ def pick_newcomers(place_id: int, span: tuple[datetime, datetime]) -> list[Row[s
 
 
 def pick_sites(place_id: int, span: tuple[datetime, datetime]) -> Sequence[Project]:
-    """Return the dearest projects, finished ones first."""
+    """Draw finished projects, and others only if there are too few. Dearer ones are likelier, and none is safe."""
     query = select(Project).where(SubjectRow.id == Project.id, SubjectRow.place_id == place_id)
-    query = query.order_by(Project.in_use_on.is_(None), Project.approved.desc(), Project.id)
-    return db.session.scalars(query.where(Project.born_at.between(*span)).limit(_SITES)).all()
+    projects = db.session.scalars(query.where(Project.born_at.between(*span)))
+    draw = secrets.SystemRandom().expovariate
+    return sorted(projects, key=lambda row: (not row.in_use_on, draw(max(row.approved.fen, 1))))[:_SITES]
 
 
 def list_sheets(place_id: int, span: tuple[datetime, datetime]) -> list[Row[str, datetime, File]]:
@@ -82,6 +87,9 @@ def list_covered_projects(place_id: int, today: date) -> Sequence[Project]:
 
 
 def _pick_evenly(rows: Sequence[_Row], most: int) -> list[_Row]:
-    """Return rows at equal steps, so that a large group that was added together cannot be missed."""
+    """Draw one row from each of `most` equal runs, so that a large group that was added together cannot be missed."""
     count = min(most, len(rows))
-    return [rows[(2 * step + 1) * len(rows) // (2 * count)] for step in range(count)]
+    return [
+        secrets.choice(rows[step * len(rows) // count : (step + 1) * len(rows) // count])
+        for step in range(count)
+    ]
