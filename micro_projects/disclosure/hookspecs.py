@@ -60,6 +60,11 @@ def get_proposal_titles(codes: Sequence[str], /) -> dict[str, str]:
 
 
 @Hook
+def select_proposal_lineage(code: str, /) -> Select[int]:
+    """Return a query for the ids of the proposal with this code, and of those that it was carried over from."""
+
+
+@Hook
 def select_appealable_notices() -> Select[int]:
     """Return a query for the ids of notices that block no step but whose appeal period can be extended."""
 

@@ -14,7 +14,13 @@ from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.corrections import queries as correction_queries
 from micro_projects.disclosure.corrections.notes import Note, read_location
 from micro_projects.disclosure.corrections.records import Assessment, Correctable, Edit, Field
-from micro_projects.disclosure.corrections.rules import NOTE, UNCHANGED, annotate_place, get_recorded_place
+from micro_projects.disclosure.corrections.rules import (
+    NOTE,
+    NOTE_RECORDS,
+    UNCHANGED,
+    annotate_place,
+    get_recorded_place,
+)
 from micro_projects.disclosure.masks.rules import HIDDEN, has_placeholder
 from micro_projects.disclosure.notices.correctable import list_retitled_notices
 from micro_projects.disclosure.redactions.redacted_columns import WITHHELD
@@ -26,7 +32,7 @@ from micro_projects.proposals.proposal.actions import add_version
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.proposals.proposal.page_queries import authors
 from micro_projects.proposals.proposal.procedure import UNSCREENED
-from micro_projects.proposals.proposal.queries import cycle_of
+from micro_projects.proposals.proposal.queries import carried_to, cycle_of
 from micro_projects.proposals.proposal.text_fields import LONGEST_TITLE, Text
 from micro_projects.proposals.proposal.transitions import require_no_vote
 from micro_projects.web.i18n.messages import build_message
@@ -37,6 +43,9 @@ TITLE_HIDDEN = Refusal(
     "title_hidden", N_("提案已隐藏，不能单独更正标题。"), N_("请在立项后补充项目的公开说明。")
 )
 _PLACE_HIDDEN = Refusal("place_hidden", N_("原地点已隐藏，不能单独更正。"), N_("请添加补充说明。"))
+_CARRIED = Refusal(
+    "note_carried", N_("该提案已转入新的批次。"), N_("请到新提案的页面更正地点或添加补充说明。")
+)
 _ON_BALLOT = Refusal(
     "note_on_ballot",
     N_("居民投票期间，不能更正地点或添加补充说明。"),
@@ -131,6 +140,8 @@ class _SharedNote(_SharedRecord, Note):
     def find_obstacle(self) -> Refusal | None:
         """Refuse while residents vote: a note could campaign, and all must see the same ballot."""
         proposal = self._proposal
+        if proposal is not None and carried_to(proposal.id):  # its continuation would show the note
+            return _CARRIED
         if proposal is None or proposal.state != "on_ballot":
             return None
         ruleset = cycle_of(proposal).pack.for_procedure(proposal.simplified)
@@ -193,6 +204,8 @@ class _Location(_SharedNote):
     def follow_redaction(self, now: datetime) -> None:
         """Give the project its place, without a redacted note."""
         project = self.rows[0]
+        if self._proposal and (later := carried_to(self._proposal.id)):
+            correction_queries.get_record(later.code, self.kind).follow_redaction(now)
         if project is not self._proposal and not has_placeholder(project.location):
             project.location = read_location(project.subject, self._recorded)
             disclosure_hookspecs.title_corrected.emit(project.KIND, project.id, now)
@@ -214,6 +227,19 @@ def read_corrected(proposal: Proposal, text: Text, reason: str | None = None) ->
                 corrected: dict[str, Any] = {name: new}
                 text = replace(text, **corrected)
     return text, reason
+
+
+def hand_over_notes(proposal: Proposal, action: str, now: datetime) -> None:
+    """Let a carried-over proposal's pages look for the notes that it had."""
+    is_carried = action == "submit" and proposal.carried_from_id is not None
+    if is_carried and correction_queries.list_published(proposal.code, *NOTE_RECORDS):
+        proposal.subject.is_corrected = True
+
+
+def move_pending_corrections(proposal: Proposal, old_code: str, now: datetime) -> None:
+    """File what still awaits a second person under the code that the proposal got on leaving the pool."""
+    for correction in correction_queries.list_pending(old_code):
+        correction.code = proposal.code
 
 
 def build_title(rows: Sequence[Any], endpoint: str) -> Title:

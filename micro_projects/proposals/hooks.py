@@ -26,7 +26,11 @@ from micro_projects.proposals import (
     next_steps,
     notice_queries,
 )
-from micro_projects.proposals.correctable import list_proposal_records
+from micro_projects.proposals.correctable import (
+    hand_over_notes,
+    list_proposal_records,
+    move_pending_corrections,
+)
 from micro_projects.proposals.listing import queries as listing_queries
 from micro_projects.proposals.locations import queries as location_queries
 from micro_projects.proposals.photos import queries as photo_queries
@@ -236,6 +240,9 @@ BINDINGS = (
     disclosure_hookspecs.mask_changed.bind("proposal", similar_actions.reindex),
     cycle_hookspecs.reopen_decision.bind("proposal.advance", disclosure_actions.reopen_advance),
     disclosure_hookspecs.list_correctable.bind("proposal", list_proposal_records),
+    disclosure_hookspecs.select_proposal_lineage.bind(author_queries.select_lineage),
+    hookspecs.proposal_transitioned.bind(hand_over_notes),
+    hookspecs.proposal_renumbered.bind(move_pending_corrections),
     # Bound here because the notifications package is lower and cannot import these events.
     hookspecs.proposal_transitioned.bind(inbox_hooks.notify_of_transition),
     hookspecs.proposals_transitioned.bind(co_authors.notify_co_authors_of_transition),

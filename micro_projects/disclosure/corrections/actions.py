@@ -141,6 +141,20 @@ def decline_correction(by: Actor, correction: Correction, note: str, now: dateti
     _write_audit_entry(by, "correction.decline", correction, now)
 
 
+def complete_correction(source: Correction, record: Correctable, now: datetime) -> None:
+    """Publish what follows from a confirmed correction and is still missing, in the names of its two people."""
+    requester, confirmer = (
+        require_found(people_queries.actor(person_id or 0, now), rules.OUTDATED)
+        for person_id in (source.requested_by, source.decided_by)
+    )
+    edit = Edit({}, "", requester, is_clerical=False, follows_source=True)
+    assessment = record.assess(edit, now)
+    if assessment.derived:
+        correction = _store_correction(record, edit, assessment, now)
+        correction.barred = source.barred
+        _apply_correction(confirmer, correction, record, edit, assessment, now)
+
+
 def follow_redaction(log_id: int, index: int) -> None:
     """Let a record follow the redaction or restoration of one of its corrections."""
     correction = db.session.scalar(select(Correction).filter_by(log_id=log_id, log_index=index))
@@ -149,9 +163,10 @@ def follow_redaction(log_id: int, index: int) -> None:
 
 
 def _find_record(correction: Correction) -> Correctable | None:
-    return queries.pick_record(
-        queries.list_records(correction.code), correction.kind, correction.record_number
-    )
+    code = correction.code
+    if correction.kind in {"title", *rules.NOTE_RECORDS}:  # its proposal may have left the pool since
+        code = db.session.get_one(SubjectRow, correction.subject_id).code
+    return queries.pick_record(queries.list_records(code), correction.kind, correction.record_number)
 
 
 def _load_fields(record: Correctable) -> dict[str, Field]:

@@ -77,8 +77,15 @@ def list_pending(code: str) -> Sequence[Correction]:
 
 
 def list_published(code: str, *kinds: str) -> list[PublishedCorrection]:
-    """Return the corrections of these kinds, or of all, in the order in which they took effect; one query."""
-    return load_published(Correction.code == code, *([Correction.kind.in_(kinds)] if kinds else []))
+    """Return the corrections of these kinds, or of all, in the order in which they took effect; one query.
+
+    A proposal's notes include those made under its earlier codes, in the pool or in another batch.
+    """
+    is_own = Correction.code == code
+    if not kinds or rules.NOTE_RECORDS.intersection(kinds):
+        lineage = disclosure_hookspecs.select_proposal_lineage(code)
+        is_own |= Correction.subject_id.in_(lineage) & Correction.kind.in_(sorted(rules.NOTE_RECORDS))
+    return load_published(is_own, *([Correction.kind.in_(kinds)] if kinds else []))
 
 
 def list_published_in_notices(subject: SubjectRow) -> list[PublishedCorrection]:

@@ -7,6 +7,7 @@ from typing import Any
 
 from sqlalchemy import CTE, ColumnElement, Select, select
 
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people.household_queries import select_households as select_households
 from micro_projects.community.people.models import Person
 from micro_projects.db.query_cache import built_once, get_alias
@@ -20,6 +21,15 @@ def select_authors(proposal_id: Any) -> Select[int]:
     merged = parts.where(part.id == proposal_id).cte(recursive=True)
     merged = merged.union(parts.where(is_part_of(part, merged)))
     return select(merged.c.author_id)
+
+
+def select_lineage(code: str) -> Select[int]:
+    """Build a subquery for the proposal with this code, and for those that it was carried over from."""
+    part = get_alias(Proposal, "part")
+    parts = select(part.id, part.carried_from_id)
+    own_id = select(SubjectRow.id).filter_by(kind="proposal", code=code).scalar_subquery()
+    lineage = parts.where(part.id == own_id).cte(recursive=True)
+    return select(lineage.union(parts.where(part.id == lineage.c.carried_from_id)).c.id)
 
 
 def is_part_of(part: type[Proposal], whole: CTE) -> ColumnElement[bool]:

@@ -6,14 +6,18 @@ from hashlib import sha256
 import pytest
 from sqlalchemy import select
 
+from builders.batches import open_batch, propose
 from builders.corrections import CorrectionForms
+from builders.cycles import opened
 from builders.objections import latest_notice
+from builders.projects import Works
 from builders.purchases import make_uploads
 from builders.resolving import close_and_sign_minutes
 from builders.simplified import TEA, Batch
 from micro_projects.community.next_steps.collector import list_record_steps
 from micro_projects.cycles import hookspecs as cycle_hookspecs
 from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.deliberation.council.minutes.correctable import AttendanceList
 from micro_projects.deliberation.council.sessions.models import CouncilSession, Motion
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.demo.visitor import Stuck
@@ -30,6 +34,7 @@ from micro_projects.execution.termination.termination_actions import propose_ter
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
+from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.disclosure_actions import supplement
 from micro_projects.proposals.screening.decision_actions import Ruling, decide
@@ -41,6 +46,7 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.web.transactions import begin_write
 from support.client import read_refusal
 from support.drawings import read_cycle, read_cycle_links
+from support.integrity_checks import findings
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -93,7 +99,7 @@ def test_minutes_say_that_an_absent_members_recorded_vote_does_not_count(batch, 
     assert "赞成14票" not in minutes.text
 
 
-def test_recount_reaches_the_running_notice_without_restarting_it(batch, forms, proposal, tmp_path):
+def carry_by_eleven_to_six(batch, proposal):
     council = batch.council
     batch.clear_notice(proposal, "D1")
     batch.meet_conditions(proposal)
@@ -104,6 +110,10 @@ def test_recount_reaches_the_running_notice_without_restarting_it(batch, forms, 
     council.vote(yes=range(1, 12), no=range(12, 18))
     council.declare()
     close_and_sign_minutes(council)
+
+
+def test_recount_reaches_the_running_notice_without_restarting_it(batch, forms, proposal, tmp_path):
+    carry_by_eleven_to_six(batch, proposal)
     notice = latest_notice(proposal, "D2")
     ends_at = notice.ends_at
     batch.go_to(ends_at - timedelta(hours=5))
@@ -116,6 +126,27 @@ def test_recount_reaches_the_running_notice_without_restarting_it(batch, forms, 
     assert notice.ends_at == ends_at
     assert ",10,6,0," in forms.download("/open-data/FT-LH/2026/proposals.csv")
     forms.assert_sound(tmp_path)
+
+
+def test_attendance_corrected_without_a_recount_is_recounted_once(batch, forms, proposal, tmp_path):
+    carry_by_eleven_to_six(batch, proposal)
+    session = db.session.scalars(select(CouncilSession).order_by(CouncilSession.id.desc())).first()
+    path = f"/notices/{latest_notice(proposal, 'D2').code}"
+    with pytest.MonkeyPatch.context() as patch:  # as releases before 1.5.0 did
+        patch.setattr(AttendanceList, "_list_counts", lambda self, edit: {})
+        minutes = mark_absent(forms, batch, 2).link("/minutes")
+    assert "赞成11票" in forms.read(minutes).text
+    forms.assert_sound(tmp_path)
+    assert "赞成10票" in forms.read(minutes).text
+    assert "赞成11票" not in forms.read(minutes).text
+    assert "赞成10、反对6" in forms.read(path).text
+    assert ",10,6,0," in forms.download("/open-data/FT-LH/2026/proposals.csv")
+    motion = db.session.scalars(select(Motion).where(Motion.corrected_json.is_not(None))).first()
+    assert (motion.ayes, motion.counts) == (11, (10, 6, 0))
+    assert "重新计算了" in forms.read(f"/corrections/{session.code}").text
+    mark_absent(forms, batch, 12)
+    forms.assert_sound(tmp_path)
+    assert len(correction_queries.list_published(session.code)) == 3
 
 
 def redact_correction(batch, code, kind, parts):
@@ -176,6 +207,47 @@ def test_notes_add_up_and_go_with_their_redaction(batch, forms, proposal, tmp_pa
     assert notes == [WITHHELD, "场地由居民借给。"]
     assert "周大姐" not in forms.read(path).text + forms.read(f"/corrections/{code}").text
     forms.assert_sound(tmp_path)
+
+
+def test_notes_follow_a_proposal_into_the_next_batch(batch, forms, proposal, founded, tmp_path):
+    for kind, text in (("note", "场地由周大姐借给。"), ("location", "北门凉亭")):
+        forms.correct("worker1", proposal.code, kind, {kind: text}, reason="写错了" * (kind == "location"))
+        forms.confirm("officer", proposal.code)
+    batch.clear_notice(proposal, "D1")
+    with begin_write() as now:
+        moderator = batch.as_("moderator")
+        cycle_hookspecs.apply_motion_decision("proposal.advance", proposal.id, "defer", moderator, now)
+    later = opened(founded, batch.now, year=2027)
+    batch.pass_days(14)
+    with begin_write() as now:
+        code = proposal_actions.carry(batch.as_("resident01"), proposal, later, now).code
+    for path in (f"/proposals/{code}", f"/corrections/{code}"):
+        assert [text for text in ("周大姐", "北门凉亭") if text not in forms.read(path).text] == []
+    assert correction_queries.get_record(proposal.code, "note").find_obstacle().code == "note_carried"
+    redact_correction(batch, proposal.code, "location", ["said-1"])
+    assert "北门凉亭" not in forms.read(f"/proposals/{code}").text
+
+
+def test_notes_follow_a_proposal_out_of_the_pool(inside, clock, founded):
+    batch = Works(inside, clock, founded).begin()
+    batch.pass_days(10)
+    forms, pooled = CorrectionForms(batch), propose(batch)
+    pool_code = pooled.code
+    forms.correct("worker1", pool_code, "note", {"note": "场地由周大姐借给。"}, reason="")
+    forms.confirm("officer", pool_code)
+    forms.correct("worker1", pool_code, "note", {"note": "幕布另借。"}, reason="")
+    open_batch(batch)
+    batch.pass_days(17)
+    assert pooled.code != pool_code
+    forms.confirm("officer", pooled.code)
+    assert forms.connect().get(f"/api/v1/proposals/{pooled.code}").json()["notes"] == [
+        "场地由周大姐借给。",
+        "幕布另借。",
+    ]
+    assert "周大姐" in forms.read(f"/proposals/{pooled.code}").text
+    redact_correction(batch, pool_code, "note", ["said-1"])
+    assert "周大姐" not in forms.read(f"/proposals/{pooled.code}").text
+    assert findings() == []
 
 
 def test_hiding_a_proposal_hides_the_place_that_its_note_quotes(batch, forms, proposal):

@@ -10,7 +10,7 @@ from datetime import datetime
 from functools import cached_property
 from typing import Any
 
-from sqlalchemy import select
+from sqlalchemy import func, select
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.inbox import actions as inbox
@@ -26,6 +26,8 @@ from micro_projects.deliberation.council.sessions.outcomes import is_decision
 from micro_projects.deliberation.council.sessions.rules import VOTES, yes_needed
 from micro_projects.disclosure.corrections import clerical_rules
 from micro_projects.disclosure.corrections import queries as correction_queries
+from micro_projects.disclosure.corrections.actions import complete_correction
+from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.disclosure.corrections.notes import Note
 from micro_projects.disclosure.corrections.records import Assessment, Correctable, Edit, Field
 from micro_projects.disclosure.corrections.rules import NOTE
@@ -33,6 +35,7 @@ from micro_projects.disclosure.masks.rules import has_placeholder
 from micro_projects.disclosure.notices.correctable import list_recounted_notices
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.jobs import Due, Job
 from micro_projects.kernel.next_steps import Link
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.web.i18n.messages import build_message
@@ -364,6 +367,21 @@ class AttendanceList(_SessionRecord):
         return [motion for motion in declared if motion.item_id in item_ids and state.choice_of(motion)]
 
 
+class _Recount(AttendanceList):
+    """The counts that follow from the attendance as already corrected. Fallen votes were repeated at the time."""
+
+    announcement = N_("系统按此前更正并确认的%(record)s，重新计算了%(code)s的票数。%(effects)s")
+
+    def assess(self, edit: Edit, now: datetime) -> Assessment:
+        """Count again."""
+        return self._assess_counts(edit, _CONFIRMERS)
+
+    def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
+        """Store the counts, and tell the members."""
+        self._store_counts(edit)
+        self._tell_members(edit, now)
+
+
 class _NamedVotes(_SessionRecord):
     """How members voted by a paper record. The counts follow from it, and no result may change (invariant 7)."""
 
@@ -454,3 +472,21 @@ def list_session_records(subject: SubjectRow) -> list[Correctable]:
         records.append(SignedScan(*owner, build_message(N_("签字记录扫描件")), page, session, minutes, paper))
         records.append(_NamedVotes(*owner, build_message(N_("投票记录")), page, session, minutes))
     return [*records, note]
+
+
+def _list_corrected_sessions(now: datetime) -> list[Due]:
+    query = select(Correction.code, func.min(Correction.requested_at)).where(_IS_OF_ATTENDANCE)
+    return [Due(code, at) for code, at in db.session.execute(query.group_by(Correction.code))]
+
+
+def _recount(due: Due, now: datetime) -> None:
+    source = correction_queries.list_published(due.key, AttendanceList.kind)[-1].correction
+    record = correction_queries.get_record(due.key, AttendanceList.kind)
+    assert isinstance(record, AttendanceList)
+    owner = (record.subject, record.code, record.record_id, record.label, record.page)
+    complete_correction(source, _Recount(*owner, record.session, record.minutes), now)
+
+
+_IS_OF_ATTENDANCE = Correction.accepted & (Correction.kind == AttendanceList.kind)
+RECOUNT_JOB = Job("session.recount", _list_corrected_sessions, _recount, among=_IS_OF_ATTENDANCE)
+"""Releases before 1.5.0 corrected attendance without counting the votes again."""
