@@ -19,6 +19,7 @@ import sqlalchemy as sa
 
 from micro_projects.db.types import UtcDateTime
 from micro_projects.disclosure.log.writer import part_hash
+from micro_projects.disclosure.masks.figures import derive_figures_salt, hash_figures
 from micro_projects.extensions import Base
 from micro_projects.kernel import canonical
 from micro_projects.kernel.tlog import merkle
@@ -216,6 +217,8 @@ def _rewrite_log_entry(
             body = _apply_replacements(body.decode(), replacements).encode()
         if body is not None and part.salt is not None:
             listed[part.name] |= {"hash": part_hash(part.salt, body).hex(), "size": len(body)}
+            if "figures" in listed[part.name]:
+                listed[part.name]["figures"] = hash_figures(derive_figures_salt(part.salt), body)
         copied_parts.append(part._replace(body=body))
     entry["manifest"] = canonical.dump({"parts": list(listed.values()), "v": 1})
     entry["content"] = hashlib.sha256(entry["manifest"]).digest()

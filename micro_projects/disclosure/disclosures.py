@@ -187,6 +187,18 @@ KINDS = (
         facts={"masked_notices": Fact(N_("改用占位文字的公示"))},
     ),
     DisclosureKind(
+        "mask.copies",
+        N_("替代副本"),
+        N_("含已隐藏文字的部分改用、更换或停用副本时，公开每份副本的校验值和依据。"),
+        "conduct.hide",
+        facts={
+            "copy_hash": Fact(N_("副本校验值")),
+            "mask_causes": Fact(N_("隐藏或遮盖编号")),
+            "masked_copies": Fact(N_("替代副本")),
+            "masked_part": Fact(N_("被替代的部分")),
+        },
+    ),
+    DisclosureKind(
         "replacement",
         N_("替代文本"),
         N_("对已隐藏的内容进行遮盖时，删去有关文字，重新公开该部分的其余内容。"),

@@ -12,6 +12,7 @@ import pytest
 from builders.forged_pages import forge_page
 from builders.pictures import PDF, picture
 from builders.projects import Works
+from micro_projects.deliberation.moderation import post_queries, review_actions
 from micro_projects.disclosure.browser_verification import assets
 from micro_projects.disclosure.log.models import Log, LogEntry
 from micro_projects.disclosure.redactions import actions as redaction_actions
@@ -57,6 +58,26 @@ def repack(files, *, rewrite_manifest=True):
         manifest["files"] = {path: sha256(body).hexdigest() for path, body in files.items()}
         files["manifest.json"] = json.dumps(manifest).encode()
     return b"".join(zipped(files.items()))
+
+
+def test_browser_accepts_signed_masked_copies_and_no_others(page, live_server, works):
+    with begin_write() as now:
+        key = post_queries.get_post("project", works.project.id).key
+        review_actions.hide_at_once(works.as_("moderator"), key, "advertising", "是广告。", now)
+    content = make_bundle(works)
+    assert "签名条目未被改动" in check_bundle(page, content)[1]
+    with ZipFile(BytesIO(content)) as archive:
+        files = {name: archive.read(name) for name in archive.namelist()}
+    forms = {
+        path: json.loads(body)
+        for path, body in files.items()
+        if b'"masked":{' in body and "/disclosures/" in path
+    }
+    path, form = next((path, form) for path, form in forms.items() if "text" in form["masked"])
+    page.goto(f"/v/QH/{form['index']}")
+    page.get_by_text("替代副本已签名").first.wait_for(state="attached")
+    form["masked"]["text"]["salt"] = "0" * 64
+    assert check_bundle(page, repack(files | {path: json.dumps(form).encode()}))[0] == "bad"
 
 
 def answer_with_photo_despite_reload_and_back(reader, url):

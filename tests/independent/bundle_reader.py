@@ -20,6 +20,9 @@ from independent.reader import (
 )
 
 ROW = re.compile(r"<(li|tr)\b.*?</\1>", re.DOTALL)
+PROSE_KEY = re.compile(
+    "title|name|text|reason|topic|said|why|note|lesson|question|venue|terms|location|.*facts"
+)
 LINK = re.compile(r"logs/([^/\"]+)/disclosures/(\d+)\.json")
 
 
@@ -35,33 +38,71 @@ def read_disclosures(files: dict[str, bytes], log: str) -> dict[int, tuple[dict,
     root = signed_text(files[f"{base}checkpoint"], keys).splitlines()[2]
     if tree_hash(hashes) != base64.b64decode(root):
         raise VerificationError("root")
-    by_index = {}
+    by_index, copies = {}, {}
     for path, body in files.items():
         if path.startswith(f"{base}disclosures/"):
             disclosure = json.loads(body)
             entry = parse_canonical_entry(disclosure["entry"].encode())
             if sha(b"\x00" + disclosure["entry"].encode()) != hashes[disclosure["index"]]:
                 raise VerificationError("leaf")
-            by_index[disclosure["index"]] = entry, _read_parts(files, base, disclosure, entry)
+            by_index[disclosure["index"]] = entry, _read_parts(files, base, disclosure, entry, copies)
+    _check_copies(log, by_index, copies)
     _check_redactions(log, by_index)
     return by_index
 
 
-def _read_parts(files: dict[str, bytes], base: str, disclosure: dict, entry: dict) -> dict[str, bytes | None]:
-    """Every part that the manifest lists; None: withheld."""
+def _read_parts(
+    files: dict[str, bytes], base: str, disclosure: dict, entry: dict, copies: dict
+) -> dict[str, bytes | None]:
+    """Every part that the manifest lists; None: withheld. The hashes of masked copies are added to `copies`."""
     if f"sha256:{sha(disclosure['manifest'].encode()).hex()}" != entry["content"]:
         raise VerificationError("content")
     parts: dict[str, bytes | None] = {}
     for line in json.loads(disclosure["manifest"])["parts"]:
-        part = disclosure["parts"].get(line["name"])
+        copy = disclosure.get("masked", {}).get(line["name"])
+        part = copy or disclosure["parts"].get(line["name"])
         if part is None:
             parts[line["name"]] = None
             continue
         body = part["text"].encode() if "text" in part else files[base + part["file"]]
-        if sha(bytes.fromhex(part["salt"]) + body).hex() != line["hash"]:
+        salt = bytes.fromhex(part["salt"])
+        if copy:
+            copies[disclosure["index"], line["name"]] = sha(salt + body).hex()
+        elif sha(salt + body).hex() != line["hash"]:
             raise VerificationError("part")
+        if "figures" in line:
+            salt = bytes.fromhex(copy["figures_salt"]) if copy else sha(b"figures" + salt)
+            figures = json.dumps(
+                _without_prose("", json.loads(body)),
+                ensure_ascii=False,
+                sort_keys=True,
+                separators=(",", ":"),
+            )
+            if sha(salt + figures.encode()).hex() != line["figures"]:
+                raise VerificationError("figures")
         parts[line["name"]] = body
     return parts
+
+
+def _without_prose(key: str, value):
+    if isinstance(value, dict):
+        return {name: _without_prose(name, item) for name, item in value.items()}
+    if isinstance(value, list):
+        return [_without_prose(key, item) for item in value]
+    return "" if isinstance(value, str) and (PROSE_KEY.fullmatch(key) or not value.isascii()) else value
+
+
+def _check_copies(log: str, by_index: dict[int, tuple[dict, dict]], copies: dict) -> None:
+    """A masked copy has the hash that the newest `mask.copies` entry about its part gives."""
+    signed = {
+        (line["index"], line["masked_part"]): line["copy_hash"]
+        for _, (entry, parts) in sorted(by_index.items())
+        if entry["kind"] == "mask.copies"
+        for line in json.loads(parts["facts"])["masked_copies"]
+        if line["log"] == log
+    }
+    if not copies.items() <= signed.items():
+        raise VerificationError("copy")
 
 
 def _check_redactions(log: str, by_index: dict[int, tuple[dict, dict]]) -> None:
@@ -126,7 +167,7 @@ def _check_ledger(table: str, by_index: dict[int, tuple[dict, dict]]) -> None:
     postings = {}
     for index, (entry, parts) in sorted(by_index.items()):
         if entry["kind"].startswith("money.") and entry["kind"] != "money.month" and parts["facts"]:
-            for posting in json.loads(parts["facts"])["postings"]:
+            for posting in json.loads(parts["facts"]).get("postings", ()):
                 postings.setdefault(
                     posting["number"], (posting["from"], posting["to"], posting["fen"], index)
                 )

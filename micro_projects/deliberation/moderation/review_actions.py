@@ -38,7 +38,7 @@ from micro_projects.deliberation.moderation.rules import MACHINE
 from micro_projects.disclosure.extensions import outage_deadlines
 from micro_projects.disclosure.masks import actions as mask_actions
 from micro_projects.disclosure.masks import queries as mask_queries
-from micro_projects.disclosure.masks import signed_copies
+from micro_projects.disclosure.masks import signed_copies, signed_parts
 from micro_projects.disclosure.masks.rules import DISTINCT_LENGTH
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -411,6 +411,18 @@ def read_hidden(by: Actor, review: ModerationReview, reason: str, now: datetime)
     ).text
 
 
+def read_signed(by: Actor, review: ModerationReview, reason: str, now: datetime) -> bytes:
+    """Return the entries that quote a hidden post as they were signed, as JSON Lines, to check their masked copies."""
+    read_hidden(by, review, reason, now)
+    require(is_auditing(by, review, now), rules.NOT_YOURS)
+    return b"".join(signed_parts.iter_unmasked_entries(review.token))
+
+
+def is_auditing(by: Actor, review: ModerationReview, now: datetime) -> bool:
+    is_auditor = by.holds(frozenset({"auditor"}), review.path)
+    return is_auditor and bool(hookspecs.check_audit_covers_place(by, review.path, now))
+
+
 def close(by: Actor, review: ModerationReview, now: datetime) -> None:
     """Confirm the hiding once the appeal period has expired; run by the scheduler.
 
@@ -491,13 +503,12 @@ def may_read(by: Actor, review: ModerationReview, now: datetime) -> bool:
     may_redact = may(by, "redaction.request", review.place_id, review.path)
     if may_redact and signed_copies.is_redaction_undecided(review.token):
         return True
-    is_auditor = by.holds(frozenset({"auditor"}), review.path)
     if oversight := hookspecs.find_oversight(rules.PostKey(review.kind, review.said_id), now):
-        return is_auditor or by.id in oversight.addressee_ids
+        return by.holds(frozenset({"auditor"}), review.path) or by.id in oversight.addressee_ids
     has_handler = hookspecs.check_post_handler.is_implemented(review.kind)
     if has_handler and hookspecs.check_post_handler(review.kind, review.said_id, by):
         return True
-    return is_auditor and bool(hookspecs.check_audit_covers_place(by, review.path, now))
+    return is_auditing(by, review, now)
 
 
 def _store_decision(

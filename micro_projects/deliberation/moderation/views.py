@@ -7,7 +7,7 @@ from datetime import datetime
 from functools import partial
 from typing import Any
 
-from flask import jsonify, make_response, redirect, render_template, request, session, url_for
+from flask import Response, jsonify, make_response, redirect, render_template, request, session, url_for
 from flask.typing import ResponseReturnValue
 
 from micro_projects.community.files import queries as file_queries
@@ -36,13 +36,14 @@ from micro_projects.deliberation.moderation.models import ModerationDecision, Mo
 from micro_projects.deliberation.moderation.queries import hidden_of
 from micro_projects.disclosure.extensions import outage_deadlines
 from micro_projects.disclosure.masks import queries as mask_queries
-from micro_projects.disclosure.masks import signed_parts
+from micro_projects.disclosure.masks import shown_parts, signed_parts
 from micro_projects.disclosure.redactions import queries as redaction_queries
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web import paging
 from micro_projects.web.access import NOT_ALLOWED, allow, may, permit
 from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.downloads import save_as
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import TransactionFactory, handle_form
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
@@ -264,6 +265,9 @@ def _render_review_page(
         author=is_author,
         may_appeal=can_appeal and (at < review.due_at or days_owed),
         days_owed=days_owed,
+        may_read_signed=may_read_hidden
+        and review_actions.is_auditing(get_actor(), review, at)
+        and bool(shown_parts.list_entry_keys(review.token)),
         may_read=may_read_hidden and review_actions.may_read(_assert_signed_in(actor), review, at),
         hiding=hiding,
         words=words,
@@ -400,15 +404,22 @@ def read_hidden(token: str) -> ResponseReturnValue:
     """Show hidden text to an authorised reader, recording the viewing in the audit trail and the public count."""
     form = ReadForm()
     row = review_queries.review(token)
+    read = review_actions.read_signed if "signed" in request.form else review_actions.read_hidden
+
+    def send_text(text: str | bytes) -> Response:
+        if isinstance(text, str):
+            return make_response(_render_review_page(review_queries.review(token), words=text))
+        response = Response(text, mimetype="application/jsonl")
+        save_as(response, f"{token}.jsonl")
+        return response
+
     return handle_form(
         form,
-        lambda at: review_actions.read_hidden(get_actor(), row, form.reason.data or "", at),
+        lambda at: read(get_actor(), row, form.reason.data or "", at),
         lambda refused: _render_review_page(
             review_queries.review(token), format_refusal_lines(refused), read=form
         ),
-        lambda hidden_text: make_response(
-            _render_review_page(review_queries.review(token), words=hidden_text)
-        ),
+        send_text,
         within=begin_write,
     )
 

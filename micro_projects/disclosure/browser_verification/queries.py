@@ -1,4 +1,4 @@
-"""Queries that let the verification page find the log entry justifying a redacted part."""
+"""Queries that let the verification page find the log entry justifying a redacted or masked part."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from typing import NamedTuple
 from sqlalchemy import select
 
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
+from micro_projects.disclosure.masks.log_entries import load_disclosed_copies
 from micro_projects.extensions import db
 
 
@@ -19,9 +20,7 @@ class LogPosition(NamedTuple):
 
 
 def redactions_of(entry: LogEntry, log: str) -> dict[str, LogPosition]:
-    """Return the position of the newest log entry recording the redaction of each redacted content part of `entry`,
-    by part name, in one query.
-    """
+    """Return the position of the newest log entry recording the redaction or masked copy of each part of `entry`."""
     query = (
         select(Log.code, LogEntry.index, ContentPart.body)
         .join(Log, Log.id == LogEntry.log_id)
@@ -43,4 +42,7 @@ def redactions_of(entry: LogEntry, log: str) -> dict[str, LogPosition]:
         if facts.get("index") == entry.index and facts.get("log", code) == log:
             for part in facts["parts"]:
                 positions[part] = LogPosition(code, index)
+    for (of_log, of_index, part), (line, code, index) in load_disclosed_copies([entry.place_id]).items():
+        if (of_log, of_index) == (log, entry.index) and line["copy_hash"]:
+            positions[part] = LogPosition(code, index)
     return positions

@@ -59,7 +59,7 @@ def list_matching(condition: ColumnElement[bool]) -> list[Departure]:
             code=entry.subject_code or "",
             url=f"/disclosures/{log_code}/{entry.index}",
             msgid=entry.sentence,
-            facts_json=entry.sentence_facts,
+            facts_json=entry.shown_facts,
             reason=_read_reason(part),
         )
         for entry, log_code, part in rows
@@ -69,4 +69,4 @@ def list_matching(condition: ColumnElement[bool]) -> list[Departure]:
 def _read_reason(part: ContentPart | None) -> str:
     if part is None:
         return ""
-    return REDACTED if part.body is None else part.body.decode()
+    return REDACTED if part.shown_body is None else part.shown_body.decode()

@@ -1,7 +1,7 @@
 """The JSON form of a log entry, shared by pages, batches and evidence bundles (docs/reference/log-format.md).
 
 It can be verified offline: the entry hashes to its leaf, the manifest to the entry's content hash, and each salted
-part to its manifest line. It changes only through redaction.
+part to its manifest line. It changes only through hiding and redaction.
 """
 
 from __future__ import annotations
@@ -14,6 +14,7 @@ from typing import Any
 from sqlalchemy import ColumnElement, String, and_, cast, select
 
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
+from micro_projects.disclosure.masks.figures import derive_figures_salt
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 
@@ -24,34 +25,45 @@ TEXTS = frozenset({"text/plain", "application/json"})
 Parts = Mapping[str, ContentPart]
 
 
-def serialise_entry(log: str, entry: LogEntry, parts: Parts, folder: str = "parts") -> bytes:
-    """Return a log entry with its manifest and parts as UTF-8 JSON. Binary parts are referenced under `folder`."""
-    parts_json: dict[str, Any] = {}
+def serialise_entry(
+    log: str, entry: LogEntry, parts: Parts, folder: str = "parts", *, unmasked: bool = False
+) -> bytes:
+    """Return a log entry with its manifest and parts as UTF-8 JSON. Binary parts are referenced under `folder`.
+
+    `unmasked` includes hidden text, for auditors.
+    """
+    signed: dict[str, Any] = {}
+    masked: dict[str, Any] = {}
     for line in manifest(entry):
-        part = parts.get(line["name"])
-        is_readable = part is not None and part.body is not None and part.salt is not None
-        parts_json[line["name"]] = (
-            _serialise_part(part, line, folder) if part is not None and is_readable else None
-        )
+        part = parts.get(name := line["name"])
+        signed[name] = None
+        if part is None or part.body is None or part.salt is None:
+            continue
+        if (copy := part.masked_copy) is None or unmasked:
+            signed[name] = _serialise_part(part, part.salt, part.body, folder)
+            continue
+        masked[name] = _serialise_part(part, derive_copy_salt(part), copy, folder)
+        if "figures" in line:
+            masked[name]["figures_salt"] = derive_figures_salt(part.salt).hex()
     value = {
         "log": log,
         "index": entry.index,
         "entry": entry.entry.decode(),
         "manifest": entry.manifest.decode(),
-        "parts": parts_json,
+        "parts": signed,
+        **({"masked": masked} if masked else {}),
     }
     return json.dumps(value, ensure_ascii=False, separators=(",", ":")).encode()
 
 
-def _serialise_part(part: ContentPart, manifest_line: Mapping[str, Any], folder: str) -> dict[str, Any]:
-    """Return the JSON form of a log entry's content part: media type and size from its manifest `manifest_line`,
-    salt, and its text or its file path under `folder`.
-    """
-    assert part.salt is not None and part.body is not None
-    fields = {"media": manifest_line["media"], "size": manifest_line["size"], "salt": part.salt.hex()}
-    if is_text(part):
-        return fields | {"text": part.body.decode()}
-    return fields | {"file": f"{folder}/{part.name}"}
+def _serialise_part(part: ContentPart, salt: bytes, body: bytes, folder: str) -> dict[str, Any]:
+    content = {"text": body.decode()} if is_text(part) else {"file": f"{folder}/{part.name}"}
+    return {"media": part.media, "size": len(body), "salt": salt.hex(), **content}
+
+
+def derive_copy_salt(part: ContentPart) -> bytes:
+    """Return the salt of a part's masked copy. Each copy has its own, since a later one may hide more."""
+    return hashlib.sha256(b"copy" + (part.salt or b"") + (part.masked_copy or b"")).digest()
 
 
 def is_text(part: ContentPart) -> bool:
@@ -79,20 +91,18 @@ def batch_size(log: Log, number: int) -> int:
 
 
 def batch_tag(log: Log, number: int) -> str:
-    """Return the ETag of a download batch of log entries, computed from its size and redactions without building
-    it.
-    """
+    """Return the ETag of a download batch of log entries, computed without building it."""
     low = number * BATCH
     query = (
-        select(ContentPart.index, ContentPart.name)
+        select(ContentPart.index, ContentPart.name, ContentPart.body.is_(None), ContentPart.shown_instead)
         .where(
             ContentPart.log_id == log.id,
             ContentPart.index.between(low, low + BATCH - 1),
-            ContentPart.body.is_(None),
+            ContentPart.body.is_(None) | ContentPart.shown_instead.is_not(None),
         )
         .order_by(ContentPart.index, ContentPart.name)
     )
-    withheld = [f"{index}/{name}" for index, name in db.session.execute(query)]
+    withheld = [repr(tuple(row)) for row in db.session.execute(query)]
     fingerprint = "\n".join([log.code, str(low), str(batch_size(log, number)), *withheld])
     return hashlib.sha256(fingerprint.encode()).hexdigest()[:32]
 

@@ -129,7 +129,7 @@ class ContentPart(Base):
     media: Mapped[str]
     salt: Mapped[bytes | None]
     body: Mapped[bytes | None]
-    """The signed bytes. Anything rendered uses `shown_body`."""
+    """The signed bytes. Anything public uses `shown_body`."""
     shown_instead: Mapped[bytes | None] = column_property(
         select(ShownPart.body)
         .where(ShownPart.log_id == log_id, ShownPart.index == index, ShownPart.name == name)
@@ -141,6 +141,11 @@ class ContentPart(Base):
     def shown_body(self) -> bytes | None:
         """The content without hidden text; None if it is redacted and has no replacement."""
         return self.shown_instead or self.body
+
+    @property
+    def masked_copy(self) -> bytes | None:
+        """What downloads carry instead of signed bytes that have hidden text."""
+        return self.shown_instead if self.body not in (None, self.shown_instead) else None
 
 
 class Notice(Base):

@@ -28,6 +28,7 @@ from micro_projects.disclosure.extensions.uptime_models import Outage
 from micro_projects.disclosure.facts import redactable_parts
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, LogNode
 from micro_projects.disclosure.log.write_batch import WriteBatch
+from micro_projects.disclosure.masks.figures import derive_figures_salt, hash_figures
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.batch import find_batch
@@ -218,6 +219,7 @@ def _build_manifest(salted_parts: Salted) -> bytes:
     """Return the canonical JSON manifest that lists each part's name, media type, size and salted hash."""
     parts: list[canonical.Value] = [
         {"hash": part_hash(salt, body).hex(), "media": media, "name": name, "size": len(body)}
+        | ({"figures": hash_figures(derive_figures_salt(salt), body)} if media.endswith("json") else {})
         for name, (media, salt, body) in sorted(salted_parts.items())
     ]
     return canonical.dump({"page_revision": PAGE_REVISION, "parts": parts, "v": VERSION})

@@ -1,28 +1,33 @@
-"""Publish that entries are masked, and the replacements of redacted parts."""
+"""Publish that entries are masked, the hashes of their masked copies, and the replacements of redacted parts."""
 
 from __future__ import annotations
 
+import json
 from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime
+from typing import Any
 
-from sqlalchemy import select
+from sqlalchemy import event, select
+from sqlalchemy.orm import Session
 
 from micro_projects.community.places.models import Place
 from micro_projects.disclosure.log import entry_json
-from micro_projects.disclosure.log.models import Log, LogEntry, Notice
-from micro_projects.disclosure.log.writer import batch_log_writes, disclose
+from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, Notice
+from micro_projects.disclosure.log.writer import batch_log_writes, disclose, part_hash
 from micro_projects.disclosure.masks import rules, shown_parts
 from micro_projects.disclosure.masks.entry_texts import EntryKey, load_texts, match_entries
-from micro_projects.disclosure.masks.models import Mask
+from micro_projects.disclosure.masks.models import Mask, MaskedPassage
 from micro_projects.disclosure.masks.sources import Sources
 from micro_projects.disclosure.redactions import queries as redaction_queries
 from micro_projects.disclosure.redactions.models import Redaction
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Subject
+from micro_projects.web import context
 from micro_projects.web.i18n.messages import build_message
 
 _MASKED = N_("%(count)d条公开记录引用了已隐藏的内容，页面和文件中改用占位文字；编号、金额、结果和期限不变。")
+_COPIES = N_("公开记录中有%(count)d个部分改用、更换或停用不含隐藏文字的副本。")
 _REPLACED = N_("公开日志%(log)s第%(index)d条被遮盖的部分，去除有关文字后重新公开。")
 
 
@@ -39,6 +44,75 @@ def disclose_mask(mask: Mask, keys: Collection[EntryKey], now: datetime) -> None
         at=now,
         facts={"masked_notices": list(db.session.scalars(notices))},
     )
+
+
+@event.listens_for(db.session, "before_commit")
+def _disclose_refreshed(session: Session) -> None:
+    """Disclose the copies once for each transaction, whichever actions changed them and however often."""
+    if keys := session.info.pop(shown_parts.REFRESHED, None):
+        disclose_copies(keys, context.now())
+
+
+def disclose_copies(keys: Collection[EntryKey], now: datetime) -> None:
+    """Publish the hash and causes of each masked copy in these entries that differs from what was last published."""
+    lines: dict[int, list[dict[str, Any]]] = {}
+    entries = select(LogEntry.log_id, LogEntry.index, LogEntry.place_id, Log.code).join(
+        Log, Log.id == LogEntry.log_id
+    )
+    owners = {
+        (log_id, index): (place_id, log)
+        for log_id, index, place_id, log in db.session.execute(
+            entries.where(match_entries(LogEntry.log_id, LogEntry.index, keys))
+        )
+    }
+    disclosed = load_disclosed_copies({place_id for place_id, _log in owners.values()})
+    causes: dict[EntryKey, set[str]] = {key: set() for key in owners}
+    passages = select(MaskedPassage.log_id, MaskedPassage.index, Mask.cause).join(Mask)
+    for log_id, index, cause in db.session.execute(
+        passages.where(match_entries(MaskedPassage.log_id, MaskedPassage.index, owners))
+    ):
+        causes[log_id, index].add(cause)
+    parts = select(ContentPart).where(match_entries(ContentPart.log_id, ContentPart.index, owners))
+    for part in db.session.scalars(parts.order_by(ContentPart.log_id, ContentPart.index, ContentPart.name)):
+        place_id, log = owners[part.log_id, part.index]
+        copy = part.masked_copy
+        line = {
+            "copy_hash": part_hash(entry_json.derive_copy_salt(part), copy).hex() if copy else None,
+            "index": part.index,
+            "log": log,
+            "mask_causes": sorted(causes[part.log_id, part.index]) if copy else [],
+            "masked_part": part.name,
+        }
+        earlier = disclosed.get((log, part.index, part.name))
+        if line != earlier[0] if earlier else copy:
+            lines.setdefault(place_id, []).append(line)
+    for place_id, changed in lines.items():
+        disclose(
+            rules.COPIES,
+            build_message(_COPIES, count=len(changed)),
+            place_id=place_id,
+            path=db.session.get_one(Place, place_id).path,
+            at=now,
+            facts={"masked_copies": changed},
+        )
+
+
+def load_disclosed_copies(
+    place_ids: Collection[int],
+) -> dict[tuple[str, int, str], tuple[dict[str, Any], str, int]]:
+    """Return, by (log, index, part), what was last published about its copy, and in which log and entry."""
+    query = (
+        select(ContentPart.body, Log.code, LogEntry.index)
+        .join_from(LogEntry, Log, Log.id == LogEntry.log_id)
+        .join(ContentPart, (ContentPart.log_id == LogEntry.log_id) & (ContentPart.index == LogEntry.index))
+        .where(LogEntry.kind == rules.COPIES, LogEntry.place_id.in_(place_ids), ContentPart.name == "facts")
+        .order_by(LogEntry.log_id, LogEntry.index)
+    )
+    return {
+        (line["log"], line["index"], line["masked_part"]): (line, log, index)
+        for body, log, index in db.session.execute(query)
+        for line in json.loads(body or b"")["masked_copies"]
+    }
 
 
 def publish_replacements(redactions: Sequence[Redaction], now: datetime) -> None:

@@ -84,7 +84,7 @@ class MaskedPassage(Base):
 
 
 class ShownPart(Base):
-    """What is rendered instead of a masked or replaced part of a log entry. It is derived, and never signed."""
+    """What is rendered instead of a masked or replaced part of a log entry. It is derived from the masks."""
 
     __tablename__ = "shown_part"
     __table_args__ = (ForeignKeyConstraint(["log_id", "index"], ["log_entry.log_id", "log_entry.index"]),)

@@ -23,11 +23,14 @@ _TEXT_KEYS = frozenset(
     {"title", "name", "text", "reason", "topic", "said", "why", "note"}
     | {"lesson", "question", "venue", "terms", "location"}
 )
+"""Fixed: signed hashes depend on them (`figures`)."""
 
 ARGUMENTS = "arguments"
 """The message arguments of an entry's summary, which are masked and replaced like a part."""
 REPLACEMENT = "replacement"
 """The kind of entry that publishes redacted parts again without the passage."""
+COPIES = "mask.copies"
+"""The kind of entry that signs the masked copies which downloads carry instead of parts with hidden text."""
 COPY = "copy-"
 """What a replacement puts before the names of those parts."""
 

@@ -19,6 +19,8 @@ from micro_projects.extensions import db
 
 PartKey = tuple[int, int, str]
 """(Log id, index, name)."""
+REFRESHED = "entries whose masked copies may have changed"
+"""The key in `Session.info` from which `log_entries` discloses them before the commit."""
 
 
 def list_entry_keys(cause: str) -> set[EntryKey]:
@@ -92,6 +94,7 @@ def refresh_entries(keys: Collection[EntryKey], sources: Sources) -> None:
         return
     db.session.flush()
     entries = load_texts(keys)
+    db.session.info.setdefault(REFRESHED, set()).update(entries)
     rows = [
         {"log_id": log_id, "index": index, "name": name, "body": body, "checksum": zlib.crc32(body, index)}
         for (log_id, index, name), body in compute_shown(entries, sources).items()

@@ -10,13 +10,14 @@ from sqlalchemy import Select, func, or_, select
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.db.expressions import BytePosition
-from micro_projects.disclosure.log.models import ContentPart, LogEntry
+from micro_projects.disclosure.log import entry_json
+from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.disclosure.masks import copies, corrected_texts, queries, rules
 from micro_projects.disclosure.masks.cells import Record
 from micro_projects.disclosure.masks.entry_texts import EntryTexts, load_texts
 from micro_projects.disclosure.masks.models import Mask, MaskedPassage, MaskedText
 from micro_projects.disclosure.masks.quotations import DISCUSSED, Quotation, Source
-from micro_projects.disclosure.masks.shown_parts import PartKey
+from micro_projects.disclosure.masks.shown_parts import PartKey, list_entry_keys
 from micro_projects.disclosure.masks.sources import Sources, load_source
 from micro_projects.disclosure.redactions import queries as redaction_queries
 from micro_projects.disclosure.redactions.models import RedactionPart
@@ -160,6 +161,15 @@ def _may_quote(texts: EntryTexts, source: Source, column: str) -> bool:
         return False
     bodies = (texts.entry.subject_code or "", str(texts.facts), *texts.bodies.values())
     return any(code in body for code in source.codes for body in bodies)
+
+
+def iter_unmasked_entries(cause: str) -> Iterator[bytes]:
+    """Yield a line of JSON for each entry that is masked for a cause, with its hidden text."""
+    for log_id, index in sorted(list_entry_keys(cause)):
+        log = db.session.get_one(Log, log_id).code
+        entry = db.session.get_one(LogEntry, (log_id, index))
+        parts = redaction_queries.content(log_id, index)
+        yield entry_json.serialise_entry(log, entry, parts, unmasked=True) + b"\n"
 
 
 def load_bodies(entry: LogEntry) -> dict[str, bytes]:

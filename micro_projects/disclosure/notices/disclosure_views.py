@@ -94,12 +94,11 @@ def batch(log: str, number: int) -> ResponseReturnValue:
 @bp.get("/disclosures/<log>/<int:index>/parts/<name>")
 @allow("disclosure.read")
 def part(log: str, index: int, name: str) -> ResponseReturnValue:
-    """Download the signed bytes of a part, or with `masked` what pages show; 404 if it is missing or redacted."""
+    """Download a part, or its masked copy. A redacted one is 404, unless `masked` asks for its replacement."""
     content_part = page_queries.parts(page_queries.load_entry_page(log, index).entry).get(name)
     content_part = require_found(content_part, rules.NO_ENTRY)
-    body = require_found(
-        content_part.shown_body if "masked" in request.args else content_part.body, rules.NO_ENTRY
-    )
+    require(content_part.body is not None or "masked" in request.args, rules.NO_ENTRY)
+    body = require_found(content_part.shown_body, rules.NO_ENTRY)
     response = Response(body, mimetype=content_part.media)
     save_as(response, f"{log}-{index}-{name}")
     response.headers["Content-Security-Policy"] = "default-src 'none'; sandbox"

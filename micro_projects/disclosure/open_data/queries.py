@@ -168,10 +168,9 @@ def _load_disclosures(query: Select[*tuple[Any, ...]], upto: Mapping[str, int] |
     """Run a query for log entries and return them with their text and facts loaded, as open data input.
 
     `upto` maps log codes to sizes; if given, later entries and other logs are left out. That is for
-    a bundle, whose files must follow from the signed bytes. Live files are masked.
+    a bundle, whose files follow from its entries' own parts, and so not from the replacement of a redacted one.
     """
-    is_live = upto is None
-    content = func.coalesce(ContentPart.shown_instead, ContentPart.body) if is_live else ContentPart.body
+    content = func.coalesce(ContentPart.shown_instead, ContentPart.body)
     rows = [
         row
         for row in db.session.execute(query)
@@ -184,19 +183,19 @@ def _load_disclosures(query: Select[*tuple[Any, ...]], upto: Mapping[str, int] |
         .join(keys, and_(keys.c.log_id == ContentPart.log_id, keys.c.index == ContentPart.index))
         .where(
             or_(*(ContentPart.name.like(name) for name in _EXPORTED_PART_PATTERNS)),
-            content.is_not(None),
+            (content if upto is None else ContentPart.body).is_not(None),
         )
     )
     for log_id, index, name, body in db.session.execute(parts_query):
         parts.setdefault((log_id, index), {})[name] = body or b""
     return [
-        _build_disclosure(entry, log, kind, code, parts.get((entry.log_id, entry.index), {}), is_live=is_live)
+        _build_disclosure(entry, log, kind, code, parts.get((entry.log_id, entry.index), {}))
         for entry, log, kind, code in rows
     ]
 
 
 def _build_disclosure(
-    entry: LogEntry, log: str, kind: str, code: str, parts: Mapping[str, bytes], *, is_live: bool
+    entry: LogEntry, log: str, kind: str, code: str, parts: Mapping[str, bytes]
 ) -> Disclosure:
     """Build a `Disclosure` from a log entry and its unredacted parts."""
     return Disclosure(
@@ -208,9 +207,7 @@ def _build_disclosure(
         code,
         parts["text"].decode() if "text" in parts else "",
         redactable_parts.whole_facts(parts),
-        json.loads((entry.shown_facts if is_live else entry.sentence_facts) or "{}")
-        if "text" in parts
-        else {},
+        json.loads(entry.shown_facts or "{}") if "text" in parts else {},
         entry.supersedes,
         {name: parts[name] for name in ATTACHED if name in parts},
     )

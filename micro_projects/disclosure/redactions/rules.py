@@ -58,7 +58,7 @@ NO_REFERENCE = Refusal(
     N_("请写明法律名称和条款，或裁判文书的文号。"),
     422,
 )
-NEVER = ("redaction", "log.")
+NEVER = ("redaction", "log.", "mask.")
 """Prefixes of entry kinds that cannot be redacted, because verifying the rest of the log depends on them."""
 NOT_THIS = Refusal(
     "not_to_be_withheld",

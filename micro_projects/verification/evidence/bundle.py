@@ -1,6 +1,6 @@
 """Stream an evidence bundle, one file at a time in path order (docs/reference/evidence-bundle.md).
 
-The same scope, checkpoint and redactions give the same bytes, regardless of date, process or user.
+The same scope, checkpoint, hidings and redactions give the same bytes, regardless of date, process or user.
 """
 
 from __future__ import annotations
@@ -125,7 +125,7 @@ def _iter_log_files(scope: Scope, head: LogHead) -> Files:
     if keys := [note.Verifier(head.log.origin, public_key) for public_key in head.keys]:
         yield "key", "".join(f"{key.line}\n" for key in keys).encode()
     for part in queries.files(scope, head, sorted(entry_json.TEXTS)):
-        yield f"parts/{part.index}/{part.name}", part.body or b""
+        yield f"parts/{part.index}/{part.name}", part.shown_body or b""
     tree = Tree(queries.leaves(head))
     root = tree.root.hex()
     for index in queries.indices(scope, head):

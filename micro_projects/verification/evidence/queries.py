@@ -14,6 +14,7 @@ from micro_projects.cycles.queries import select_year_ids
 from micro_projects.db.query_cache import get_alias
 from micro_projects.deliberation.council.sessions.models import AgendaItem
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, LogNode
+from micro_projects.disclosure.masks.rules import COPIES
 from micro_projects.disclosure.open_data import export
 from micro_projects.disclosure.signing.actions import LEAVES
 from micro_projects.disclosure.signing.models import LogCheckpoint, LogKey
@@ -195,9 +196,9 @@ def require_no_later_redaction(newest: LogHead) -> None:
 
 
 def _find_last_redaction() -> tuple[int, int]:
-    """Return (log id, index) of the latest redaction or appeal decision, or (0, -1) if there is none."""
+    """Return (log id, index) of the latest redaction, appeal decision or masked copy, or (0, -1) if there is none."""
     query = select(LogEntry.log_id, LogEntry.index).where(
-        LogEntry.kind.in_(("redaction", "redaction.appeal_decided"))
+        LogEntry.kind.in_(("redaction", "redaction.appeal_decided", COPIES))
     )
     # There are few such entries; sorting in SQL might scan the entire log backwards.
     return max(((row[0], row[1]) for row in db.session.execute(query)), default=(0, -1))

@@ -14,12 +14,14 @@ from micro_projects.verification.verifying.trusted_checkpoints import TrustedChe
 
 KEPT = (
     "calendar.",
+    "conduct.",
     "evaluation.",
     "correction",
     "departure",
     "forum.",
     "log.",
     "lot.",
+    "mask.",
     "money.",
     "notice.",
     "objection.",
@@ -35,6 +37,8 @@ KEPT = (
 """Prefixes of the entry kinds whose facts the checks need. For others only kind and subject are retained."""
 LogPosition = tuple[int, int]
 """An entry's position, as (log number, index), which sorts chronologically."""
+AS_TEXT = {"text/plain", "application/json"}
+"""The media types of the parts that an entry's JSON form holds itself."""
 RECORDS = "records.csv"
 """The name of the part that holds cast-vote records."""
 MINUTES = "minutes"
@@ -61,6 +65,8 @@ class Entry:
     """The text of quotations, minutes and corrections, by part name."""
     withheld: list[str] = field(default_factory=list, kw_only=True)
     """The names of its redacted or missing parts."""
+    masked: list[str] = field(default_factory=list, kw_only=True)
+    """The names of the parts that were read from a masked copy."""
     leaves: bytes = field(default=b"", kw_only=True)
 
     @property
@@ -71,6 +77,16 @@ class Entry:
     def is_before(self, at: datetime) -> bool:
         """Return whether the entry was certainly issued before `at`, given that its time is in whole seconds."""
         return self.issued_at < at.replace(microsecond=0)
+
+
+class MaskedCopy(NamedTuple):
+    """What was read instead of a part with hidden text."""
+
+    entry: Entry
+    part: str
+    digest: str
+    is_bound: bool
+    """False for JSON whose figures were not signed by themselves, as in releases up to 1.5.0."""
 
 
 class CouncilDecision(NamedTuple):
@@ -113,6 +129,7 @@ class Log:
     """The content hash of every entry that matches its leaf."""
     withheld: list[tuple[int, str, str]] = field(default_factory=list)
     """The (index, part name, location) of each redacted or missing part."""
+    copies: list[MaskedCopy] = field(default_factory=list, kw_only=True)
     told: list[tuple[Entry, dict[str, bytes]]] = field(default_factory=list, kw_only=True)
     """For a bundle, each verified entry with its human-readable parts."""
     whole: bool = False

@@ -144,6 +144,30 @@ WORDS: Mapping[str, tuple[str, str]] = {
         "“%(part)s”部分已按规定遮盖",
         "part “%(part)s” was redacted, and the reason is on record",
     ),
+    "part_masked": (
+        "“%(part)s”部分有文字被隐藏，已改为核对其副本；副本的措辞无法与原文比对",
+        "part “%(part)s” has hidden text, so its masked copy was checked; "
+        "its wording cannot be compared with the original",
+    ),
+    "copy_figures": (
+        "“%(part)s”部分有文字被隐藏，且由较早的版本公开；副本中的数字只能与其他条目比对，请审计人员核对原文",
+        "part “%(part)s” has hidden text and is from an earlier version, so the figures in its masked copy were "
+        "compared only with other entries; ask an auditor to check the original",
+    ),
+    "other_figures": (
+        "“%(part)s”部分的数字、编号或日期与最初签名的不符",
+        "part “%(part)s” does not have the figures, codes and dates that were first signed",
+    ),
+    "copy_forbidden": ("“%(part)s”部分不得以副本代替", "part “%(part)s” may never be masked"),
+    "copy_unsigned": (
+        "“%(part)s”部分的副本未经日志确认",
+        "the log does not sign this masked copy of part “%(part)s”",
+    ),
+    "copy_reversed": (
+        "隐藏已经撤销，“%(part)s”部分却仍以副本代替",
+        "part “%(part)s” is still masked, although its hiding was reversed",
+    ),
+    "hiding_unreviewed": ("隐藏%(review)s尚无他人复核", "nobody else has reviewed hiding %(review)s"),
     "redaction_ahead": ("遮盖的第%(index)s条当时尚未公开", "redacts entry %(index)s, which came later"),
     "redaction_offices": ("遮盖未经两个部门共同决定", "was not decided by two offices"),
     # consistency

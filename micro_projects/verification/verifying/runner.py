@@ -18,6 +18,7 @@ from micro_projects.verification.verifying.checks.files import (
 )
 from micro_projects.verification.verifying.checks.gate import gate
 from micro_projects.verification.verifying.checks.ledger import ledger
+from micro_projects.verification.verifying.checks.masks import check_masks
 from micro_projects.verification.verifying.checks.page import page
 from micro_projects.verification.verifying.checks.payment import payment
 from micro_projects.verification.verifying.checks.period import period
@@ -39,6 +40,7 @@ CHECKS: tuple[tuple[str, Callable[[VerificationRun], Iterator[ReportLine]]], ...
     ("files", check_manifest_against_logs),
     ("files", check_proofs_present),
     ("root", proofs),
+    ("content", check_masks),
     ("content", withheld),
     ("consistency", consistency),
     ("corrections", corrections),

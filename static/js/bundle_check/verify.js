@@ -4,7 +4,7 @@ import { check } from "../checking/steps.js";
 import { BundleSource } from "./source.js";
 
 const ENTRY_STEPS = ["parts", "content", "entry", "leaf", "included", "signed"];
-const ACCEPTED = ["partWithheld", "keyReplaced"];
+const ACCEPTED = ["partWithheld", "partMasked", "keyReplaced"];
 const isProblem = ({ state, word }) => state !== "good" && !ACCEPTED.includes(word);
 
 /** Return the report on a bundle. `notice` is a printed notice's parsed URL, or null. */

@@ -74,7 +74,7 @@ export class Showing {
       make("p", { class: "check-head" }, this.badge(state), make("code", {}, name)),
       make("p", {}, this.say(`is_${word}`, values)),
     );
-    if (word.startsWith("partWithheld")) line.append(make("p", {}, this.redaction(values)));
+    if (/^part(Withheld|Masked)/.test(word)) line.append(make("p", {}, this.redaction(values)));
     line.append(this.values(shown));
     return line;
   }

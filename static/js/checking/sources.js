@@ -1,6 +1,6 @@
 // Where what is checked comes from: a server, or files somebody saved. Both give the same things:
 // form(), part(part), checkpoint(), keys(), handovers(), inclusion(size), began(size, root, checkpoint),
-// witnesses(), redactionOf(index, name), successor(), readable(form), at(log, index);
+// witnesses(), redactionOf(index, name), copyOf(index, name), successor(), readable(form), at(log, index);
 // `whole`: what it does not have is not there.
 import { Fault, joined, objectOf, same, sha256, unhex } from "./bytes.js";
 import { isExtension, rootFromTiles } from "./merkle.js";
@@ -23,6 +23,9 @@ export class Server {
   /** Which entry names a part as withheld, {log, index}; null when the server knows none. */
   async redactionOf(index, name) {
     return objectOf(await this.text(`/disclosures/${this.log}/${index}/withheld.json`)).parts?.[name] ?? null;
+  }
+  copyOf(index, name) {
+    return this.redactionOf(index, name);
   }
   /** Key lines of the witnesses this log names. */
   witnesses() {
@@ -138,6 +141,12 @@ export class Saved {
     );
     return found ? { log: found.log, index: found.index } : null;
   }
+  /** The newest entry among the files that lists the masked copy of a part; null when there is none. */
+  copyOf(index, name) {
+    const found = this.told("mask.copies").filter(({ facts }) => facts && copyIn(facts, this.log, index, name));
+    found.sort((one, other) => one.log.localeCompare(other.log, "en", { numeric: true }) || one.index - other.index);
+    return found.map(({ log, index }) => ({ log, index })).pop() ?? null;
+  }
   /** The disclosures of a kind among the files whose facts are there: {log, index, facts}. */
   told(kind, paths = /disclosures\/\d+\.json$/) {
     return [...this.files]
@@ -205,6 +214,10 @@ function partPath(part) {
   }
   return part.file;
 }
+
+/** What the facts of a `mask.copies` entry say of one part. */
+export const copyIn = (facts, log, index, name) =>
+  facts.masked_copies?.find((one) => one.log === log && one.index === index && one.masked_part === name);
 
 /** A proof's hashes. */
 export function hashesOf(list) {

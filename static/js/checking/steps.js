@@ -3,7 +3,7 @@ import { Fault, hex, objectOf, same, sha256, unhex, utf8 } from "./bytes.js";
 import { entryOf } from "./entry.js";
 import { isIncluded, leafHash } from "./merkle.js";
 import { checkpointOf, cosignatures, keysOf, keyWith, signers } from "./note.js";
-import { hashesOf, partHash } from "./sources.js";
+import { copyIn, hashesOf, partHash } from "./sources.js";
 
 export const STEPS = [
   "paper_content",
@@ -111,17 +111,19 @@ const WORK = {
     const lines = objectOf(form.manifest).parts;
     if (!Array.isArray(lines) || lines.length === 0) throw new Fault("bad", "unreadable");
     const names = lines.map((line) => line.name);
-    const extra = Object.keys(form.parts).filter((name) => !names.includes(name));
+    const given = { ...form.parts, ...form.masked };
+    const extra = Object.keys(given).filter((name) => !names.includes(name));
     const parts = [];
     for (const line of lines) parts.push({ name: line.name, ...(await attempt(() => partOf(seen, form, line))) });
     for (const name of extra) parts.push({ name, ...bad("partExtra", {}, []) });
-    for (const [name, agrees] of seen.source.readable(form)) {
+    for (const [name, agrees] of seen.source.readable({ ...form, parts: given })) {
       parts.push({ name, ...(agrees ? good("readableHolds", {}, []) : bad("readableOther", {}, [])) });
     }
     const count = (state) => parts.filter((part) => part.state === state).length;
-    const withheld = parts.filter((part) => part.word === "partWithheld").length;
+    const withheld = parts.filter((part) => ["partWithheld", "partMasked"].includes(part.word)).length;
     const values = { n: parts.length, bad: count("bad"), open: count("open"), withheld };
-    const text = parts.find((part) => part.name === "text" && part.state === "good") ? form.parts.text.text : null;
+    const holds = ({ name, word }) => name === "text" && ["partHolds", "partMasked"].includes(word);
+    const text = parts.some(holds) ? given.text.text : null;
     if (values.bad) return { ...bad("partsChanged", values, []), parts };
     if (values.open > withheld) return { ...open("partsOpen", values, []), parts, text };
     if (withheld) return { ...open("partsWithheld", values, []), parts, text };
@@ -265,8 +267,10 @@ async function headThere({ source, paper }) {
 async function partOf(seen, form, line) {
   const part = form.parts[line.name];
   if (part === undefined) return bad("partMissing", {}, []);
-  if (part === null) return withheldPart(seen, line);
-  const bytes = typeof part.text === "string" ? utf8(part.text) : await seen.source.part(part);
+  const copy = form.masked?.[line.name];
+  if (part === null) return copy ? maskedPart(seen, line, copy) : withheldPart(seen, line);
+  if (copy) return bad("partExtra", {}, []);
+  const bytes = await bytesOf(seen, part);
   const made = hex(await partHash(unhex(part.salt, 32), bytes));
   const shown = [
     ["computed", made],
@@ -276,6 +280,39 @@ async function partOf(seen, form, line) {
   return made === line.hash && bytes.length === line.size
     ? good("partHolds", {}, shown)
     : bad("partChanged", {}, shown);
+}
+
+const bytesOf = ({ source }, part) => (typeof part.text === "string" ? utf8(part.text) : source.part(part));
+
+/** A part with hidden text comes as a copy, which the log must sign and which must keep the figures first signed. */
+async function maskedPart(seen, line, copy) {
+  const { source, log, index } = seen;
+  const at = await source.copyOf(index, line.name);
+  if (!at) return source.whole ? bad("partGone", {}, []) : open("partUnaccounted", {}, []);
+  const { kind, facts } = await redactionAt(seen, at);
+  const signed = kind === "mask.copies" && copyIn(facts, log, index, line.name);
+  const bytes = await bytesOf(seen, copy);
+  const made = hex(await partHash(unhex(copy.salt, 32), bytes));
+  const shown = [["computed", made]];
+  if (made !== signed?.copy_hash) return bad("partChanged", {}, shown);
+  if (line.figures) {
+    const figures = utf8(withoutProse("", JSON.parse(new TextDecoder().decode(bytes))));
+    const digest = hex(await partHash(unhex(copy.figures_salt, 32), figures));
+    if (digest !== line.figures) return bad("partChanged", {}, shown);
+  }
+  const word = seen.paper && at.log !== log ? "partWithheldElsewhere" : "partMasked";
+  return open(word, { redaction: at.index, log: at.log }, shown);
+}
+
+const PROSE_KEY = /^(title|name|text|reason|topic|said|why|note|lesson|question|venue|terms|location)$|facts$/;
+
+/** Canonical JSON in which all prose is empty (docs/reference/log-format.md). */
+function withoutProse(key, value) {
+  if (typeof value === "string" && (PROSE_KEY.test(key) || /[\u0080-\uffff]/.test(value))) return '""';
+  if (value === null || typeof value !== "object") return JSON.stringify(value);
+  if (Array.isArray(value)) return `[${value.map((item) => withoutProse(key, item))}]`;
+  const names = Object.keys(value).sort();
+  return `{${names.map((name) => `${JSON.stringify(name)}:${withoutProse(name, value[name])}`)}}`;
 }
 
 /** A withheld part stays in the manifest; a redaction entry of the signed log must name it and say why. */

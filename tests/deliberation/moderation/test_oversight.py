@@ -60,7 +60,7 @@ def test_addressee_neither_hides_nor_reviews_a_finding_but_still_reads_it(works,
     for reporter in ("", "officer"):  # neither is a second person
         pages.sends(reporter, f"{post}/report", **REPORT)
     review = pages.sends("moderator", f"{post}/hide", **HIDE)
-    assert "仍可在日志原文" in pages.sees("moderator", review)
+    assert "已不再公开原文" in pages.sees("moderator", review)
     public = pages.sees("", page)
     assert FACT not in public
     assert all(text in public for text in ("先行隐藏", "4,321", "下一笔付款已暂缓", "查看原文"))

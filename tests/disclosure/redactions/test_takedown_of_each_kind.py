@@ -4,6 +4,7 @@ import io
 import re
 
 import pytest
+from sqlalchemy import select
 
 from builders.markers import extract_text, find_stored
 from micro_projects.community.people import queries as people_queries
@@ -17,6 +18,7 @@ from micro_projects.disclosure.masks import signed_copies
 from micro_projects.disclosure.masks.rules import has_placeholder
 from micro_projects.disclosure.redactions import actions as redaction_actions
 from micro_projects.disclosure.redactions import queries as redaction_queries
+from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.ops import migrations
@@ -72,7 +74,7 @@ def read_texts(post):
     return mask_queries.list_texts(post_queries.load_row(*post.key))
 
 
-def take_down(post):
+def take_down(post, *, redact=True):
     with begin_write() as now:
         officer, district, affairs = (
             people_queries.actor(people_queries.account(login).person_id, now)
@@ -85,11 +87,39 @@ def take_down(post):
             if not review_actions.find_hiding_bar(by, post.key, content, now)
         )
         review = review_actions.hide_at_once(hider, post.key, "insult", "辱骂邻居。", now)
+        if not redact:
+            return
         if hider is affairs:
             signed_copies.request_redaction(officer, review.token, "insult", now)
         confirmer = officer if hider is district else district
         for request in redaction_queries.list_requested(review.token)[:1]:
             redaction_actions.confirm(confirmer, request, db.session.get_one(Log, request.log_id), now)
+
+
+def test_no_download_of_an_earlier_releases_log_has_a_hidden_post(inside, client, tmp_path):
+    def verify_batch(code):
+        db.session.rollback()
+        sign_due(inside)
+        db.session.rollback()
+        (tmp_path / "bundle.zip").write_bytes(b"".join(bundle.make(code)))
+        report = verify(str(tmp_path / "bundle.zip"), to=io.StringIO())
+        assert report.faults == []
+        return report
+
+    def read_log():
+        size = db.session.scalars(select(Log.size)).one()
+        batches = (f"/disclosures/QH/batch/{number}.jsonl" for number in range(-(-size // 256)))
+        return "".join(client.get(path).text for path in batches)
+
+    posts, markers = choose_posts()
+    pattern = "|".join(map(re.escape, markers))
+    assert re.search(pattern, read_log())
+    for post in posts:
+        take_down(post, redact=False)
+    assert re.findall(pattern, read_log()) == []
+    for code in ("FT-LH/2025", "FT-LH/2026"):
+        assert "hiding_unreviewed" in verify_batch(code).codes
+        assert re.findall(pattern, extract_text((tmp_path / "bundle.zip").read_bytes())) == []
 
 
 def test_no_table_page_or_export_keeps_a_post_that_was_taken_down(inside, client, tmp_path):

@@ -1,6 +1,6 @@
 """The `content` check: an entry's manifest must match its content hash, and each part its manifest line.
 
-A missing part is acceptable only if a `redaction` entry names it.
+A missing part is acceptable only if a `redaction` entry names it, or a masked copy stands in for it (`masks`).
 """
 
 from __future__ import annotations
@@ -9,10 +9,12 @@ from collections.abc import Generator, Iterator
 from hashlib import sha256
 from typing import Any
 
+from micro_projects.disclosure.masks.figures import derive_figures_salt
 from micro_projects.disclosure.open_data.tables.input_types import ATTACHED
 from micro_projects.kernel import canonical
 from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.case import (
+    AS_TEXT,
     KEPT,
     LEAVES,
     MINUTES,
@@ -22,6 +24,7 @@ from micro_projects.verification.verifying.case import (
     VerificationRun,
 )
 from micro_projects.verification.verifying.checks.entry_runner import check_each_entry
+from micro_projects.verification.verifying.checks.masks import get_copies, has_figures, read_copy
 from micro_projects.verification.verifying.reading.record import PART_NAME, LogSource
 from micro_projects.verification.verifying.report import (
     BrokenFile,
@@ -31,7 +34,6 @@ from micro_projects.verification.verifying.report import (
     report_unchecked,
 )
 
-AS_TEXT = {"text/plain", "application/json"}
 _MINUTES_COPY = f"copy-{MINUTES}"
 
 
@@ -61,13 +63,17 @@ def content(
         raise strict_json.Malformed("name")
     for name in sorted(parts.keys() - lines_by_name.keys()):
         yield fault(entry.where, "part_more", part=name[:64])
+    copies = get_copies(told, lines_by_name)
     bodies: dict[str, bytes] = {}
     for name, line in lines_by_name.items():
-        if parts.get(name) is None:
+        if name in copies:
+            body = yield from read_copy(record, log, entry, line, strict_json.mapping(copies, name))
+        elif parts.get(name) is None:
             log.withheld.append((entry.index, name, entry.where))
             entry.withheld.append(name)
             continue
-        body = yield from _verify_part(record, log, entry, line, strict_json.mapping(parts, name))
+        else:
+            body = yield from _verify_part(record, log, entry, line, strict_json.mapping(parts, name))
         if body is not None:
             yield Checked(1)
             _store_part(entry, name, body)
@@ -106,6 +112,9 @@ def _verify_part(
     if size_differs or sha256(salted).digest() != strict_json.digest(line, "hash"):
         yield fault(where, "other_part", part=name)
         return None
+    # Otherwise other figures could be signed now, for a masked copy to show later.
+    if "figures" in line and not has_figures(line, derive_figures_salt(salted[:32]), body):
+        yield fault(where, "other_figures", part=name)
     return body
 
 
@@ -117,7 +126,7 @@ def _store_part(entry: Entry, name: str, body: bytes) -> None:
         entry.records = body
     if name == LEAVES:
         entry.leaves = body
-    if entry.kind == "project.opened" and name.startswith("said-"):
+    if entry.kind == "project.opened" and name.startswith("said-") and name not in entry.masked:
         entry.said[name] = body.decode("utf-8")
     if entry.subject.startswith("session:") and (name == MINUTES or name.startswith("said-")):
         entry.said[name] = body.decode("utf-8", "replace")

@@ -67,7 +67,7 @@ def _collect_round_entry(entry: Entry, rounds: dict[str, _RoundEntries]) -> Iter
         expected = canonical.sha256_of(
             {key: value for key, value in facts.items() if key not in _NOT_FROZEN}
         ).hex()
-        if strict_json.text(facts, "hash") != expected:
+        if strict_json.text(facts, "hash") != expected and "facts" not in entry.masked:  # it covers titles
             yield fault(entry.where, "frozen_hash")
     elif entry.kind == "round.counted":
         entries.counted = entry

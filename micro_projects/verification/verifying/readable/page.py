@@ -55,6 +55,7 @@ class _Disclosure:
     files: Mapping[str, str]
     """Media type by part name."""
     redacted: Sequence[str]
+    masked: Sequence[str]
 
     @property
     def link(self) -> str:
@@ -118,7 +119,8 @@ def _read_form(log: str, form: Mapping[str, Any]) -> _Disclosure:
     """
     entry = json.loads(form["entry"])
     names = sorted(line["name"] for line in json.loads(form["manifest"])["parts"])
-    parts = {name: form["parts"][name] for name in names if form["parts"].get(name) is not None}
+    given = {**form["parts"], **form.get("masked", {})}
+    parts = {name: given[name] for name in names if given.get(name) is not None}
     texts = {name: part["text"] for name, part in parts.items() if "text" in part}
     return _Disclosure(
         log=log,
@@ -130,6 +132,7 @@ def _read_form(log: str, form: Mapping[str, Any]) -> _Disclosure:
         facts=put_together(json.loads(texts.get("facts", "{}")), texts),
         files={name: part["media"] for name, part in parts.items() if name not in texts},
         redacted=[name for name in names if name not in parts],
+        masked=sorted(form.get("masked", ())),
     )
 
 
@@ -172,9 +175,9 @@ def _render_step(disclosure: _Disclosure, vocabulary: Mapping[str, str]) -> str:
             html += f'<img src="{path}" alt="{escape(format_part_name(name, vocabulary))}">'
         else:
             html += f'<p class="soft"><a href="{path}">{escape(name)}</a></p>'
-    if disclosure.redacted:
-        names = "、".join(format_part_name(name, vocabulary) for name in disclosure.redacted)
-        html += f'<p class="soft">已遮盖：{escape(names)}</p>'
+    for label, parts in (("已遮盖", disclosure.redacted), ("有文字被隐藏，所示为副本", disclosure.masked)):
+        if names := "、".join(format_part_name(name, vocabulary) for name in parts):
+            html += f'<p class="soft">{label}：{escape(names)}</p>'
     facts = {key: value for key, value in disclosure.facts.items() if key not in _SHOWN_ELSEWHERE}
     if details := FactRenderer(vocabulary, disclosure.kind).render_record(facts):
         html += f"<details><summary>详细内容</summary>{details}</details>"
