@@ -51,7 +51,7 @@ def tour(say: Say) -> int:
     return 1 if findings else 0
 
 
-def open_stage(folder: Path, say: Say, database_url: str = "", start: datetime = START):  # type: ignore[no-untyped-def]
+def open_stage(folder: Path, say: Say, start: datetime = START):  # type: ignore[no-untyped-def]
     """Set up a demo application in `folder` and serve it on a free local port.
 
     Return the server and the `Stage` through which demo scripts act.
@@ -61,8 +61,6 @@ def open_stage(folder: Path, say: Say, database_url: str = "", start: datetime =
     from micro_projects.web.transactions import begin_write
 
     environment = {"MICRO_PROJECTS_HOME": str(folder), "MICRO_PROJECTS_DEMO": "1"}
-    if database_url:
-        environment["MICRO_PROJECTS_DATABASE_URL"] = database_url
     clock = ManualClock(start)
     app = create_app(from_environment(environment), clock)
     password = hash_password(PASSWORD)

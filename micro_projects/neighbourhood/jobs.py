@@ -34,7 +34,7 @@ def late(now: datetime) -> Iterator[Due]:
 def note_late(due: Due, now: datetime) -> None:
     """Publish and escalate the overdue service request of `due` and those like it."""
     deadline_actions.note_all_overdue(
-        CLOCK_ACTOR, queries.late_like(_load_service_request(due), now, TOGETHER), now
+        CLOCK_ACTOR, queries.late_like(_load_service_request(due), TOGETHER), now
     )
 
 

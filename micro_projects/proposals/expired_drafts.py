@@ -9,7 +9,6 @@ from flask_babel import gettext as _
 
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.models import Cycle
-from micro_projects.kernel.batch import Slug
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.text_fields import FIELD_SPECS, Text
 
@@ -31,7 +30,7 @@ def redirect_if_expired(proposal: Proposal, now: datetime) -> None:
         abort(redirect(url_for("proposals.proposal", code=proposal.code), 303))
 
 
-def find_cycle_for_reuse(proposal: Proposal, year: Slug, now: datetime) -> Cycle | None:
+def find_cycle_for_reuse(proposal: Proposal, now: datetime) -> Cycle | None:
     """Return the cycle in which the text of an expired draft can be used again."""
     return cycle_queries.find_for_new_proposal(proposal.place_id, now)
 

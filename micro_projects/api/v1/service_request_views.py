@@ -94,7 +94,7 @@ def get_report(code: str) -> dict[str, Any]:
     reader = get_private_reader()
     is_own = reader is not None and reader.id in service_request_queries.reporters(report)
     viewer = pages.ViewerRoles(reader if is_own else None, None, handles=False, shows=False)
-    history = pages.build_history(report, service_request_queries.load_history(report), viewer)
+    history = pages.build_history(service_request_queries.load_history(report), viewer)
     text = next((item.words for item in history if item.row.act == "report"), "")
     proposal = proposal_queries.by_id(report.proposal_id) if report.proposal_id else None
     return _present_report(report, text, is_own=is_own) | {

@@ -71,7 +71,7 @@ def notify_of_transition(proposal: Any, act: str, now: datetime) -> None:
     )
 
 
-def render_follow_button(proposal: Any, actor: Actor | None, now: datetime) -> str:
+def render_follow_button(proposal: Any, actor: Actor | None) -> str:
     """Render the follow button for a proposal's page; empty for anonymous users and drafts."""
     if actor is None or actor.person_id is None or not proposal.is_public:
         return Markup()

@@ -77,12 +77,12 @@ def _list_alternative_names(level: str, name: str) -> set[str]:
     }
 
 
-def match_areas(typed: str, known: Mapping[Key, str], under: Key = ()) -> Sequence[Key]:
-    """Return the areas below `under` that `typed` may mean, by the strictest rule that matches.
+def match_areas(typed: str, known: Mapping[Key, str]) -> Sequence[Key]:
+    """Return the areas that `typed` may mean, by the strictest rule that matches.
 
     `known` maps areas to codes.
     """
-    return Names(known).found(typed, under)
+    return Names(known).found(typed, ())
 
 
 class Names:

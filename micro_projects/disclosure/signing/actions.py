@@ -183,7 +183,7 @@ def succeed(by: Actor, log: Log, why: str, last: Checkpoint | None, host: str, n
     current_size = _get_log_size(log)
     signed_size = last.size if last else 0
     end_alarms(by, log.id, now)
-    successor = begin_log(_choose_successor_code(log), host, now)
+    successor = begin_log(_choose_successor_code(), host, now)
     lost = why == "restored" and signed_size > current_size
     stored_signed_size = queries.signed_size(
         log.id
@@ -250,7 +250,7 @@ def _permit_signer(by: Actor) -> None:
     permit(by, "log.sign", place.id, place.path)
 
 
-def _choose_successor_code(log: Log) -> str:
+def _choose_successor_code() -> str:
     """Return the code for a successor log: `QH` is followed by `QH-2`, then `QH-3`."""
     codes = set(db.session.scalars(select(Log.code)))
     stem = require_found(db.session.scalar(select(Log.code).order_by(Log.id).limit(1)), refusals.NO_LOG_YET)

@@ -53,15 +53,14 @@ def list_own_titles(place_ids: Collection[int]) -> list[tuple[int, int, str]]:
     return [(place_id, year, title) for place_id, year, title in db.session.execute(query)]
 
 
-def list_waiting(paths: Sequence[str], limit: int, *, for_person: int = 0) -> Sequence[ImportedProject]:
-    """Return running projects whose balances are unconfirmed, except those that `for_person` vouched for."""
+def list_waiting(paths: Sequence[str], limit: int) -> Sequence[ImportedProject]:
+    """Return running projects whose balances are unconfirmed."""
     row = ImportedProject
     query = select(row).where(
         in_or_below(row.path, paths),
         row.stage.in_(rules.RUNNING),
         row.project_id.is_(None),
         row.withdrawn_at.is_(None),
-        func.coalesce(row.imported_by, row.prepared_by, -1) != for_person,
     )
     return db.session.scalars(query.order_by(row.id).limit(limit)).all()
 

@@ -127,7 +127,7 @@ def build_request_page(matter: ServiceRequest, now: datetime, **sent: Any) -> di
     rows = queries.load_history(matter)
     has_unreviewed = any(entry.shown_at is None for entry in rows)
     viewer = get_viewer_roles(matter, has_unreviewed)
-    history = build_history(matter, rows, viewer)
+    history = build_history(rows, viewer)
     others = queries.others_open(matter, queries.MOST_ALIKE) if viewer.handles else ()
     year = now.astimezone(ZONE).year
     neighbours, in_cycle = (
@@ -259,7 +259,7 @@ WORDS = {
 }
 
 
-def build_history(service_request: ServiceRequest, rows: Any, viewer: ViewerRoles) -> list[HistoryItem]:
+def build_history(rows: Any, viewer: ViewerRoles) -> list[HistoryItem]:
     """Prepare a service request's history entries for display, blanking text and photos the viewer may not see."""
     reporter_entry_ids = [entry.id for entry in rows if entry.act in SAYS and entry.text]
     statuses = (

@@ -287,7 +287,7 @@ def get_escalation_key(matter: ServiceRequest) -> tuple[Any, ...]:
     return (0, matter.place_id, *(getattr(matter, name) for name in TOGETHER))
 
 
-def late_like(matter: ServiceRequest, now: datetime, most: int) -> Sequence[ServiceRequest]:
+def late_like(matter: ServiceRequest, most: int) -> Sequence[ServiceRequest]:
     """Return up to `most` service requests, starting with `by_code`, that can be escalated together with it."""
     if matter.kind != "trouble":
         return [matter]

@@ -11,7 +11,7 @@ from sqlalchemy import ColumnElement, Row, func, select
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles.models import Cycle, Phase
-from micro_projects.db.expressions import in_or_below, inline_literal
+from micro_projects.db.expressions import inline_literal
 from micro_projects.disclosure.log.models import Log, LogEntry
 from micro_projects.disclosure.redactions.redacted_columns import redact_column
 from micro_projects.extensions import db
@@ -36,9 +36,9 @@ def is_pending(proposal: Proposal) -> bool:
     return proposal.prior_review == "pending" and proposal.state in rules.SCREENED
 
 
-def list_waiting_batches(now: datetime, paths: Sequence[str] = ()) -> dict[Cycle, Wait]:
-    """Return the batches that are ready for their review, in these areas or else everywhere."""
-    return _load_waits(now, *([in_or_below(SubjectRow.path, paths)] if paths else []))
+def list_waiting_batches(now: datetime) -> dict[Cycle, Wait]:
+    """Return the batches that are ready for their review."""
+    return _load_waits(now)
 
 
 def find_wait(cycle: Cycle, now: datetime) -> Wait | None:

@@ -123,15 +123,13 @@ def versions(found: Collection[Similar], entry_id: int = 0) -> dict[str, int]:
     return {codes[key]: version for key, version in db.session.execute(query)} if codes else {}
 
 
-def own_drafts(
-    place_id: int, person_id: int, mine: Mapping[str, float], but: int = 0
-) -> list[tuple[str, str]]:
+def own_drafts(place_id: int, person_id: int, mine: Mapping[str, float]) -> list[tuple[str, str]]:
     """Return (code, title) of the person's own drafts that are similar to the weighted terms `mine`."""
     query = (
         select(Proposal.id, SubjectRow.code, ProposalDraft.title, ProposalDraft.problem)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
         .join(ProposalDraft, ProposalDraft.proposal_id == Proposal.id)
-        .where(Proposal.author_id == person_id, SubjectRow.place_id == place_id, Proposal.id != but)
+        .where(Proposal.author_id == person_id, SubjectRow.place_id == place_id)
     )
     rows = {row[0]: row for row in db.session.execute(query)}
     best = rules.most_alike(mine, [rules.Text(draft[0], draft[2], draft[3]) for draft in rows.values()])

@@ -33,7 +33,7 @@ from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.pdf.render import draw_qr_code
 from micro_projects.web.preview import publish
-from micro_projects.web.secret_flash import by_browser, read_secret, store_secret
+from micro_projects.web.secret_flash import read_secret, store_secret
 from micro_projects.web.transactions import begin_write
 
 
@@ -159,11 +159,8 @@ def check_in(code: str, number: int) -> ResponseReturnValue:
         return actions.check_in(by, round_, shift, recipient.entry_id, at)
 
     def show_code(checked_in: CheckedIn) -> Response:
-        """Show the issued one-time code, by redirect for a browser."""
         redirect_url = store_secret(code_url, [checked_in.code, checked_in.expires_at.isoformat()], now())
-        if by_browser():
-            return ballot_pages.build_uncached_response(redirect(redirect_url, 303))
-        return _render_shift(round_, shift, FindVoter(formdata=None), None, checked_in)
+        return ballot_pages.build_uncached_response(redirect(redirect_url, 303))
 
     return handle_form(
         None,

@@ -425,18 +425,3 @@ def test_database_rejects_tampering_with_check_ins_and_shifts(
     assert caught.value.refusal is code_rules.USED
     count = db.session.scalar(select(func.count()).where(AuditEntry.act == "ballot.cast_by_code"))
     assert count == 1
-
-
-def test_non_browser_client_gets_booth_code_and_receipt_without_redirect(
-    client: Client, voting: VotingScenario, shift: BoothShift, sign_in: Callable[[str], None]
-) -> None:
-    sign_in("worker1")
-    client.browser = False
-    entry = db.session.get_one(RollEntry, entry_of(voting, "resident01")).code
-    given = client.post(f"/rounds/{voting.round.code}/booths/{shift.number}/check-in", data={"entry": entry})
-    assert (given.status_code, given.headers["Cache-Control"]) == (200, "no-store")
-    (code,) = re.findall(r"big-code[^>]*>([0-9A-Z-]+)<", given.text)
-    client.post("/sign-out")
-    enter_code(client, shift, code)
-    answer = client.post(f"/booth/{shift.token}/cast", data={"choices": voting.codes[0]})
-    assert (answer.status_code, "您的回执码" in answer.text) == (200, True)

@@ -37,7 +37,7 @@ from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now, real_now
 from micro_projects.web.errors import format_refusal_lines, translate_refusal
 from micro_projects.web.pdf.render import draw_secret_qr_code
-from micro_projects.web.secret_flash import by_browser, read_secret, store_secret
+from micro_projects.web.secret_flash import read_secret, store_secret
 from micro_projects.web.security import same_site
 from micro_projects.web.security_notes import get_security_notes
 from micro_projects.web.transactions import begin_attempt, begin_write
@@ -276,7 +276,7 @@ def two_step() -> ResponseReturnValue:
             else:
                 sessions.renew_session(account.epoch, int(at.timestamp()))
                 store_secret(url_for("people.spare_codes"), recovery_codes, at)
-                return redirect(url_for("people.spare_codes"), 303) if by_browser() else spare_codes()
+                return redirect(url_for("people.spare_codes"), 303)
     issuer = urlsplit(readable(current_app.extensions["settings"].base_url)).hostname or ""
     page = render_template(
         "community/people/two_step.html",

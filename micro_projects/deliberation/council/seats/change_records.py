@@ -51,7 +51,7 @@ def note_vacancy(
     return row
 
 
-def close_vacancy(seat: CouncilSeat, from_on: date, now: datetime) -> None:
+def close_vacancy(seat: CouncilSeat, now: datetime) -> None:
     """Close the seat's open vacancy, if any, because a member was seated or an earlier vacancy replaces it."""
     vacancy = queries.open_vacancy(seat.id)
     if vacancy is not None:

@@ -98,7 +98,7 @@ def seat_member(
     audit_trail.write_audit_entry(
         by, "council.add_member", None, now, person=person_id, place=place.id, seat=seat.number
     )
-    close_vacancy(seat, from_on, now)
+    close_vacancy(seat, now)
     name = people_actions.unmask_name(person_id)
     disclose_about_seat(
         "member.seated",
@@ -203,5 +203,5 @@ def _vacate_seat(by: Actor, place: Place, holding: RoleHolding, on: date, reason
     has_successor = seat_queries.is_occupied(seat.id, on, None)
     if (had_left or has_successor) and seat_queries.open_vacancy(seat.id) is None:
         return  # a successor has already been chosen
-    close_vacancy(seat, on, now)  # supersede any vacancy recorded for a later date
+    close_vacancy(seat, now)  # supersede any vacancy recorded for a later date
     note_vacancy(by, place, seat, on, now, early=True)

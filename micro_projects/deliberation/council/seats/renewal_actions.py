@@ -60,7 +60,7 @@ def replace_members(
             by, place, person_id, seat, chosen, from_on=today, until_on=until_on, now=now, confirmed_by=by.id
         )
     for seat in seats[len(person_ids) :]:
-        close_vacancy(seat, today, now)
+        close_vacancy(seat, now)
         if seat.name == seat_name and seat.from_on < today:
             seat.until_on = today
         else:

@@ -20,7 +20,7 @@ from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
-from micro_projects.web.secret_flash import by_browser, read_secret, store_secret
+from micro_projects.web.secret_flash import read_secret, store_secret
 from micro_projects.web.transactions import begin_attempt, begin_write
 
 
@@ -40,7 +40,7 @@ def give_slip(code: str, number: int) -> ResponseReturnValue:
         ]
     slips_url = url_for("council.slips", code=code, number=number)
     store_secret(slips_url, issued, at)
-    return _prevent_caching(redirect(slips_url, 303) if by_browser() else slips(code, number))
+    return _prevent_caching(redirect(slips_url, 303))
 
 
 @bp.get("/sessions/<code>/motions/<int:number>/slips")

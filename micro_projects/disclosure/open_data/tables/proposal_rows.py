@@ -81,7 +81,7 @@ def _extract_updates(entry: Disclosure) -> Iterator[tuple[str, Row]]:
         yield entry.about, OF_ONE[entry.kind](entry)
 
 
-def _build_text_columns(entry: Disclosure, row: Row) -> Row:
+def _build_text_columns(row: Row) -> Row:
     """Return the table columns for a proposal's text as listed in a notice."""
     text = row.get("text") or {}
     return {name: text.get(name) for name in ("title", "kind", "problem", "wish", "beneficiaries")} | {
@@ -100,7 +100,7 @@ def _extract_screening_updates(entry: Disclosure) -> Iterator[tuple[str, Row]]:
         outcome = row.get("outcome")
         yield (
             row["proposal"],
-            _build_text_columns(entry, row)
+            _build_text_columns(row)
             | {
                 "seconds": row.get("seconds"),
                 "screening": outcome,
@@ -130,7 +130,7 @@ def _extract_deliberation_updates(entry: Disclosure) -> Iterator[tuple[str, Row]
         vote = row.get("vote") or {}
         yield (
             row["proposal"],
-            _build_text_columns(entry, row)
+            _build_text_columns(row)
             | {
                 "price_cny": yuan(row.get("price")),
                 "council_yes": vote.get("yes"),

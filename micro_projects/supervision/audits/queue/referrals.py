@@ -45,13 +45,13 @@ class Referral:
     is_about_auditor: bool
 
 
-def refer_leads(paths: Sequence[str], now: datetime, only: str = "") -> Iterator[Referral]:
+def refer_leads(paths: Sequence[str], now: datetime) -> Iterator[Referral]:
     """Yield the open leads that are high or name people. The reviewer gets those about an approver or auditor."""
     find_holders = cache(lambda path, role: {holder.person_id for holder in holders(path, now, (role,))})
     find_actor = cache(lambda person_id: actor(person_id, now))
     communities = db.session.scalars(select(Place.path).filter_by(level="community").limit(2)).all()
     whole_area = communities[0] if len(communities) == 1 else paths[0]
-    for lead in load_leads(None, paths, ALL_TIME, now, only).rows:
+    for lead in load_leads(None, paths, ALL_TIME, now).rows:
         is_high = get_seriousness(lead.check, lead.entry.row) == HIGH
         if lead.entry.examined or not (is_high or lead.people):
             continue

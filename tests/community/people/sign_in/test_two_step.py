@@ -165,16 +165,6 @@ def test_enabling_two_step_ends_password_only_sessions(app, client, founded, clo
     assert (other.get("/people").status_code, client.get("/people").status_code) == (302, 200)
 
 
-def test_programmatic_request_returns_recovery_codes(client, clock, founded):
-    sign_in(client, "finance")
-    client.browser = False
-    secret = two_step_rules.fresh_secret()
-    data = {"secret": secret, "code": code_of(secret, clock), "password": PASSWORD}
-    answer = client.post("/account/two-step", data=data)
-    assert (answer.status_code, answer.headers["Cache-Control"]) == (200, "no-store")
-    assert re.findall(r"<li>(\w{4}(?:-\w{4}){3})</li>", answer.text)
-
-
 @pytest.mark.parametrize("address", ["/account", "/account/two-step"])
 def test_signed_in_browser_gets_no_extra_password_attempts(client, founded, clock, address):
     sign_in(client, "finance")

@@ -154,13 +154,3 @@ def test_wrong_voting_codes_are_rate_limited(room: Room) -> None:
     (code,) = re.findall(r'vote-code">([0-9A-Z]{4}-[0-9A-Z]{4})<', slips)
     room.post("", "/secret", code=code, choice="yes")
     assert room.council.hall.voted(room.council.motion(1)) == {room.council.member(7).id}
-
-
-def test_programmatic_request_returns_voting_slips(room: Room) -> None:
-    room.post("council01", "/items/1/motions", kind="main", text=TEXT)
-    room.post("council02", "/motions/1/second")
-    room.post("moderator", "/motions/1/call", form="secret")
-    room.of("moderator").browser = False
-    slips = room.post("moderator", "/motions/1/slips", 200, member=room.token(7))
-    (code,) = re.findall(r'vote-code">([0-9A-Z]{4}-[0-9A-Z]{4})<', slips)
-    room.post("", "/secret", code=code, choice="yes")
