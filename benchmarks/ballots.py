@@ -1,4 +1,4 @@
-"""Ballots accepted durably over HTTP. Target: at least half of what a bare endpoint with one durable insert reaches."""
+"""Ballots accepted durably over HTTP. Target: 65 % of what a bare endpoint with one durable insert reaches."""
 
 from __future__ import annotations
 
@@ -122,7 +122,7 @@ def load(address: str, requests: list[Request], course: LoadResults, seconds: fl
 
 
 def build_voter_requests(served: ServerProcess) -> list[Request]:
-    """Each client's own voter, signed in, with a ballot to cast again and again."""
+    """Each client's own voter, signed in, with a ballot to cast again and again (see `forget_marks`)."""
     requests: list[Request] = []
     with httpx.Client(base_url=served.address, timeout=TIMEOUT) as client:
         for login in LOGINS:
@@ -134,6 +134,25 @@ def build_voter_requests(served: ServerProcess) -> list[Request]:
             cookie = "; ".join(f"{name}={value}" for name, value in client.cookies.items())
             requests.append((f"/rounds/{ballot.ROUND}/ballot", urlencode(fields), {**FORM, "Cookie": cookie}))
     return requests
+
+
+def forget_marks(url: str) -> None:
+    """Delete each roll mark as it is written, so that 64 voters can fill the box with thousands of first ballots."""
+    engine = create_engine(url)
+    forget = "DELETE FROM roll_mark WHERE round_id = NEW.round_id AND entry_id = NEW.entry_id;"
+    head = "CREATE TRIGGER forget AFTER INSERT ON roll_mark FOR EACH ROW"
+    statements = {
+        "sqlite": ["DROP TRIGGER roll_mark_no_delete", f"{head} BEGIN {forget} END"],
+        "postgresql": [
+            "DROP TRIGGER roll_mark_no_delete ON roll_mark",
+            f"CREATE FUNCTION forget() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN {forget} RETURN NULL; END $$",
+            f"{head} EXECUTE FUNCTION forget()",
+        ],
+    }
+    with engine.execution_options(write=True).begin() as connection:
+        for statement in (*statements[engine.dialect.name], "DELETE FROM roll_mark"):
+            connection.exec_driver_sql(statement)
+    engine.dispose()
 
 
 @contextmanager
@@ -204,6 +223,7 @@ def compare(kind: str, workers: int, turn: float, databases: Databases, folder: 
     try:
         with bare_server(databases.bare(kind), workers, folder / f"bare-{kind}.log") as address:
             progress("signing the voters in")
+            forget_marks(url)
             cast = build_voter_requests(served)
             insert: list[Request] = [("/insert", urlencode({"body": body}), FORM) for _, body, _ in cast]
             load(served.address, cast, LoadResults(), 1)  # warm-up, not counted

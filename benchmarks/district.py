@@ -47,7 +47,7 @@ COUNTED = {
     "communities": "SELECT count(*) FROM place WHERE level = 'community'",
     "people on the roll": "SELECT count(*) FROM roll_entry WHERE removed_at IS NULL",
     "proposals": "SELECT count(*) FROM proposal",
-    "ballots in open votes": "SELECT count(*) FROM sealed_ballot",
+    "ballots in open votes": "SELECT count(*) FROM roll_mark m JOIN round r ON r.id = m.round_id AND r.state = 'open'",
     "projects": "SELECT count(*) FROM project",
     "entries in the log": "SELECT size FROM log",
     "acts in the journal": "SELECT count(*) FROM journal",

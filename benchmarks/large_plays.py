@@ -21,6 +21,7 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import import_actions, importer
 from micro_projects.community.people.staff_import import RoleLine, split_into_batches
 from micro_projects.cycles import hookspecs as cycle_hookspecs
+from micro_projects.deliberation.ballot_box import actions as box_actions
 from micro_projects.deliberation.council.convening import actions as convening_actions
 from micro_projects.deliberation.forums import actions as forum_actions
 from micro_projects.deliberation.forums import draw_actions
@@ -49,7 +50,7 @@ from micro_projects.voting.paper.models import PaperStub
 from micro_projects.voting.paper.rules import IN_AN_ORDER
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import queries, record_content
-from micro_projects.voting.rounds.models import RollMark, Round, RoundVoter, SealedBallot
+from micro_projects.voting.rounds.models import RollMark, Round, RoundVoter
 from micro_projects.voting.rounds.rules import GROUNDS
 from micro_projects.voting.samples import actions as sample_actions
 from micro_projects.web.transactions import begin_write
@@ -123,11 +124,11 @@ def cast(round_: Round, *, alike: bool = False) -> None:
         body = record_content.payload(round_.frozen_hash, content)
         key = {"round_id": round_.id, "entry_id": entry}
         marks.append({**key, "channel": "web", "salt": os.urandom(32)})
-        box = sealing.seal(round_.public_key, body, round_.ballot_size)
-        sealed.append({**key, "sealed": box, "salt": os.urandom(32)})
+        sealed.append(sealing.seal(round_.public_key, body, round_.ballot_size))
     with begin_write():
         db.session.execute(insert(RollMark), marks)
-        db.session.execute(insert(SealedBallot), sealed)
+        for start in range(0, len(sealed), 100):
+            box_actions.put(round_.id, sealed[start : start + 100])
 
 
 def open_round_and_cast(watch: LockTimer, story: VotingScenario) -> None:

@@ -26,8 +26,7 @@ from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal, Second
 from micro_projects.voting.rounds import queries as round_queries
-from micro_projects.voting.rounds import rules as round_rules
-from micro_projects.voting.rounds.pages import title_of
+from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import permit
 
 MOST_SHOWN = 100
@@ -85,36 +84,12 @@ def list_own_actions(person_id: int) -> Sequence[OwnAction]:
     ]
 
 
-class OwnBallot(NamedTuple):
-    """A round in which the account has a ballot. Nobody can take it out; only a later one replaces it."""
-
-    code: str
-    title: str
-    is_open: bool
-    is_replaceable: bool
-    """Whether the resident can vote again on this phone."""
-    is_replaced: bool
-    """Whether the account has voted again since its recovery."""
-
-
-def list_own_ballots(person_id: int, own_actions: Sequence[OwnAction], now: datetime) -> list[OwnBallot]:
+def list_own_rounds(person_id: int, own_actions: Sequence[OwnAction]) -> list[Round]:
     """Return the rounds in which the account voted before its recovery, or now has a ballot by another channel."""
     rolls = people_hookspecs.list_frozen_roll_entries.emit(person_id)
     codes = [code for entries in rolls for code, (*_, has_voted) in entries.items() if has_voted]
     codes += [row.subject.code for row in own_actions if row.entry.act == "ballot.cast"]
-    recovered_at = _find_handover(person_id) or now
-    later_casts = select(AuditEntry.about_id).where(
-        AuditEntry.person_id == person_id, AuditEntry.act == "ballot.cast", AuditEntry.at >= recovered_at
-    )
-    replaced_ids = set(db.session.scalars(later_casts))
-    ballots = []
-    for code in dict.fromkeys(codes):
-        round_ = round_queries.round_or_404(code)
-        channel = round_queries.get_voter_status(round_.id, person_id).channel
-        is_open = round_.state == "open" and now < round_.closes_at
-        is_replaceable = is_open and round_rules.barred(round_.channels, "web", channel) is None
-        ballots.append(OwnBallot(code, title_of(round_), is_open, is_replaceable, round_.id in replaced_ids))
-    return ballots
+    return [round_queries.round_or_404(code) for code in dict.fromkeys(codes)]
 
 
 def disown_action(by: Actor, entry_id: int, now: datetime) -> bool:

@@ -14,8 +14,9 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.kernel.audit_labels import AUDIT_LABELS
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.proposals.proposal import queries as proposal_queries
+from micro_projects.voting.rounds.pages import title_of
 from micro_projects.web.access import allow
-from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.context import get_actor, get_actor_or_none
 from micro_projects.web.converters import parse_integer
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
@@ -60,7 +61,10 @@ def review_own_actions() -> ResponseReturnValue:
             own_actions=own_actions,
             titles=proposal_queries.titles([row.subject.code for row in own_actions]),
             labels=AUDIT_LABELS,
-            ballots=disowning.list_own_ballots(get_actor().id, own_actions, now()),
+            rounds=[
+                (round_, title_of(round_))
+                for round_ in disowning.list_own_rounds(get_actor().id, own_actions)
+            ],
             next_page=next_page,
             extra=format_refusal_lines(refused),
         )

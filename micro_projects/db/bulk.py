@@ -10,7 +10,6 @@ from itertools import chain
 from typing import Any, cast
 
 from sqlalchemy import Connection, Executable, Table, bindparam, func, select, text
-from sqlalchemy.dialects import sqlite
 from sqlalchemy.exc import DBAPIError
 
 from micro_projects.db.session import db
@@ -83,38 +82,28 @@ def refresh_statistics(*models: Any) -> None:
         db.session.commit()
 
 
-def insert_few(
-    connection: Connection, table: Any, rows: Sequence[Mapping[str, Any]], key: tuple[str, ...] = ()
-) -> None:
-    """Insert a small batch of rows in order, replacing any existing row with the same `key` columns.
+def insert_few(connection: Connection, table: Any, rows: Sequence[Mapping[str, Any]]) -> None:
+    """Insert a small batch of rows in order.
 
     PostgreSQL receives them as one JSON value, so the statement is the same for any number of rows.
     """
     if connection.dialect.name == "sqlite":
-        connection.execute(_build_sqlite_insert(table, tuple(rows[0]), key), rows)
+        connection.execute(_build_sqlite_insert(table, tuple(rows[0])), rows)
     else:
-        distinct_rows = {tuple(row[name] for name in key): row for row in rows}.values() if key else rows
-        rows_json = json.dumps(list(distinct_rows), default=_encode_for_postgresql)
-        connection.execute(_build_postgresql_insert(table, tuple(rows[0]), key), {"rows": rows_json})
+        rows_json = json.dumps(list(rows), default=_encode_for_postgresql)
+        connection.execute(_build_postgresql_insert(table, tuple(rows[0])), {"rows": rows_json})
 
 
 @cache
-def _build_sqlite_insert(table: Table, columns: tuple[str, ...], key: tuple[str, ...]) -> Executable:
-    """Build SQLite's INSERT for `insert_few`, as an upsert if `key` is given."""
-    statement = sqlite.insert(table).inline().values({name: bindparam(name) for name in columns})
-    updates = {name: statement.excluded[name] for name in columns if name not in key}
-    return statement.on_conflict_do_update(index_elements=key, set_=updates) if key else statement
+def _build_sqlite_insert(table: Table, columns: tuple[str, ...]) -> Executable:
+    return table.insert().inline().values({name: bindparam(name) for name in columns})
 
 
 @cache
-def _build_postgresql_insert(table: Table, columns: tuple[str, ...], key: tuple[str, ...]) -> Executable:
-    """Build PostgreSQL's INSERT from a JSON array for `insert_few`, as an upsert if `key` is given."""
+def _build_postgresql_insert(table: Table, columns: tuple[str, ...]) -> Executable:
     names = ", ".join(columns)
     rows = f"json_populate_recordset(CAST(NULL AS {table.name}), CAST(:rows AS json))"
-    insert_sql = f"INSERT INTO {table.name} ({names}) SELECT {names} FROM {rows}"  # noqa: S608  # nosec B608 - names of ours
-    updates = ", ".join(f"{name} = excluded.{name}" for name in columns if name not in key)
-    conflict_clause = f" ON CONFLICT ({', '.join(key)}) DO UPDATE SET {updates}"  # nosec B608 - names of ours
-    return text(insert_sql + conflict_clause if key else insert_sql)
+    return text(f"INSERT INTO {table.name} ({names}) SELECT {names} FROM {rows}")  # noqa: S608  # nosec B608 - names of ours
 
 
 def _encode_for_postgresql(value: bytes | datetime) -> str:

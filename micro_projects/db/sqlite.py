@@ -28,12 +28,13 @@ WAL_BYTES = 4 * 1024 * 1024
 """Size to which the WAL is truncated on reset; a longer WAL therefore needs a checkpoint."""
 WAL_PAGES = {True: 1000, False: 10_000}
 """Automatic checkpoint threshold in pages, for shared (True) and exclusive (False) write transactions."""
+BUSY_MS = 10_000
 PRAGMAS = (
     "journal_mode=WAL",
     "synchronous=FULL",
     f"journal_size_limit={WAL_BYTES}",
     "foreign_keys=ON",
-    "busy_timeout=10000",
+    f"busy_timeout={BUSY_MS}",
     "secure_delete=ON",  # overwrite deleted data on disk, whatever SQLite's build options
 )
 _IN_MEMORY = (None, "", ":memory:")
@@ -76,6 +77,22 @@ def checkpoint(engine: Engine) -> None:
         if Path(f"{engine.url.database}-wal").stat().st_size > WAL_BYTES:
             with closing(engine.raw_connection()) as connection:
                 connection.cursor().execute("PRAGMA wal_checkpoint(PASSIVE)").fetchall()
+
+
+def empty_log(engine: Engine, wait_ms: int = 0) -> None:
+    """Move the WAL into the database and truncate it, so that no earlier version of a page remains.
+
+    It gives up if a reader still needs the log after `wait_ms`. Errors are ignored, as in `checkpoint`.
+    """
+    with suppress(OSError, sqlite3.Error, SQLAlchemyError):
+        if engine.dialect.name == "sqlite" and Path(f"{engine.url.database}-wal").stat().st_size:
+            with closing(engine.raw_connection()) as connection:
+                cursor = connection.cursor()
+                cursor.execute(f"PRAGMA busy_timeout={wait_ms}")
+                try:
+                    cursor.execute("PRAGMA wal_checkpoint(TRUNCATE)").fetchall()
+                finally:
+                    cursor.execute(f"PRAGMA busy_timeout={BUSY_MS}")
 
 
 def list_foreign_key_violations(connection: Any) -> Iterator[str]:

@@ -35,8 +35,7 @@ def vote(stage: Stage, code: str, liked: dict[str, Idea], voters: int = 56) -> N
     rng = Random(2026)
     for login in VOTERS[:voters]:
         cast(stage, code, login, _pick_random_choices(rng, liked))
-    cast(stage, code, VOTERS[0], list(liked)[:2])
-    stage.step("P11", f"{voters} 人投票，一人改投", f"/rounds/{code}")
+    stage.step("P11", f"{voters} 人投票", f"/rounds/{code}")
     on_paper.hand_in(stage, code)
     by_code.vote(stage, code, list(liked)[:2])
     stage.go(closing(stage, code) + timedelta(minutes=1))

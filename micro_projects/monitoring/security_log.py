@@ -26,6 +26,7 @@ SECRET_ENDPOINTS = frozenset(
     {
         "api_v1.cast_ballot",
         "api_v1.get_voter_status",
+        "api_v1.report_missing_ballot",
         "api_v1.evaluate_project",
         "council.vote",  # may be a secret vote
         "counter.brought",  # scans voting letters

@@ -43,7 +43,7 @@ class Visitor:
     household: bool = False
     """Whether the round has one ballot per household."""
     on_web: bool = True
-    """Whether they can vote online: the round allows it and they have not handed in a paper ballot."""
+    """Whether they can vote online."""
 
 
 PLAN = Offer(
@@ -89,16 +89,14 @@ DISCUSS = Offer(
     "proposals",
     N_("查看提案"),
 )
-VOTE = Offer(
-    N_("请为您支持的项目投票"), N_("投票截止前可修改，以最后一次提交的选票为准。"), "vote", N_("去投票")
-)
+VOTE = Offer(N_("请为您支持的项目投票"), N_("每张选票只能投一次，投出后不能更改。"), "vote", N_("去投票"))
 CAST = replace(VOTE, page="ballot")
 """Eligible voters go straight to the ballot."""
 VOTED = Offer(
     N_("您的选票已经收到"),
-    N_("投票截止前可修改，以最后一次提交的选票为准。结果将在截止后公布。"),
+    N_("结果将在投票截止后公布。"),
     "vote",
-    N_("查看或改投"),
+    N_("查看本轮投票"),
 )
 HOUSEHOLD_VOTED = replace(VOTED, what=N_("您家的选票已经收到"))
 AT_COUNTER = Offer(
@@ -197,7 +195,7 @@ def _list_candidate_offers(visitor: Visitor, stage: CycleProgress | None) -> lis
     if visitor.roles & MANAGING_ROLES and not visitor.on_roll:
         role_offers.append(BOARD)
     if stage.why == "voting" and visitor.voted:
-        return [*role_offers, _build_voted_offer(visitor)]
+        return [*role_offers, HOUSEHOLD_VOTED if visitor.household else VOTED]
     if stage.why == "voting" and not visitor.on_web:
         return [*role_offers, AT_COUNTER]
     if stage.why == "screening":
@@ -213,11 +211,3 @@ def _list_candidate_offers(visitor: Visitor, stage: CycleProgress | None) -> lis
         *((CAST,) if may_vote else _VOTING.get(stage.why, ())),
         *_STARTING.get(stage.why, ()),
     ]
-
-
-def _build_voted_offer(visitor: Visitor) -> Offer:
-    """Return the "ballot received" message, adjusted for household and offline voting."""
-    offer = HOUSEHOLD_VOTED if visitor.household else VOTED
-    return (
-        offer if visitor.on_web else replace(offer, text=N_("结果将在投票截止后公布。"), label=RESULT.label)
-    )

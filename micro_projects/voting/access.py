@@ -41,6 +41,7 @@ ACTS = {
 
 AUDIT_LABELS = {
     "ballot.cast": N_("投票"),
+    "ballot.deny": N_("声明没有投过票"),
     "ballot.cast_by_code": N_("使用投票码投票"),
     "ballot.group": N_("设置互斥组"),
     "ballot.ungroup": N_("取消互斥组"),

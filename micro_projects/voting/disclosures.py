@@ -277,6 +277,7 @@ FACTS = {
     "fingerprint": Fact(N_("密钥份额校验值")),
     "invalid": Fact(N_("无效票")),
     "keepers": Fact(N_("密钥保管人")),
+    "missing_ballots": Fact(N_("声明没有投过票的人数")),
     "least": Fact(N_("入选门槛")),
     "mark_root": Fact(N_("名册登记记录的总校验值")),
     "missing": Fact(N_("尚缺份数")),

@@ -12,6 +12,7 @@ from sqlalchemy import Select, and_, func, or_, select
 from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.people.models import RollEntry
+from micro_projects.deliberation.ballot_box.models import BoxPart
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
@@ -23,12 +24,12 @@ from micro_projects.voting.codes import integrity as code_integrity
 from micro_projects.voting.decryption import queries as decryption_queries
 from micro_projects.voting.exclusive_groups import integrity as exclusive_group_integrity
 from micro_projects.voting.paper import integrity as paper_integrity
-from micro_projects.voting.reconciliation.integrity import beside_paper, reconciled
+from micro_projects.voting.reconciliation.integrity import reconciled
 from micro_projects.voting.rounds import enrolment, queries, record_content, rules
 from micro_projects.voting.rounds import keys as round_keys
 from micro_projects.voting.rounds.actions import few_voted
 from micro_projects.voting.rounds.households import VOTES
-from micro_projects.voting.rounds.models import CastVoteRecord, Round, RoundProject, RoundVoter, SealedBallot
+from micro_projects.voting.rounds.models import CastVoteRecord, Round, RoundProject, RoundVoter
 from micro_projects.voting.trustees import integrity as trustee_integrity
 
 TEXT = "3 text"
@@ -226,12 +227,12 @@ def keys() -> Iterator[Finding]:
     """Report sealed ballots left after decryption, destroyed keys that still exist, and running rounds with a lost
     key.
     """
-    sealed_counts = _count_rows_by_round(SealedBallot)
+    boxes = set(db.session.scalars(select(BoxPart.subject_id).distinct()))
     for round_, code in _list_rounds():
-        if sealed_counts[round_.id] and _is_done_with_sealed_ballots(round_):
+        if round_.id in boxes and _is_done_with_sealed_ballots(round_):
             yield Finding(
                 SECRECY,
-                f"round {code}: {sealed_counts[round_.id]} encrypted ballots should have been deleted",
+                f"round {code}: {queries.sealed_count(round_.id)} encrypted ballots should have been deleted",
             )
         if round_.key_destroyed_at is not None and round_keys.has_private_key(code):
             yield Finding(
@@ -295,7 +296,6 @@ CHECKS = (
     texts,
     one_ballot,
     reconciled,
-    beside_paper,
     recount,
     roots,
     keys,

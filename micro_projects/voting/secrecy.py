@@ -16,4 +16,4 @@ def describe_secrecy(round_: Round) -> str:
         return str(_("纸质选票不记名，由工作人员录入。"))
     if has_trustees(round_):
         return str(_("选票加密封存，密钥由三人分别保管，须合并其中两人的份额才能开启。"))
-    return str(_("选票加密封存，但密钥保存在服务器上，运维人员在技术上可以开启。"))
+    return str(_("选票加密封存，不与姓名对应；密钥保存在服务器上，运维人员在技术上可以开启。"))

@@ -3,7 +3,7 @@
 Each rendered page has a random token that its forms submit. In `PAGE` mode, the same data with the same token is a
 duplicate, whichever process receives it. Going back may re-render the page with a new token, so forms that create
 records use `WORDS` mode: the same data from the same session within some minutes is a duplicate. Never used for
-ballots, which may be recast and must leave no trace.
+ballots, which must leave no trace.
 """
 
 from __future__ import annotations

@@ -19,7 +19,7 @@ def test_signing_in_leads_to_consent_which_can_be_denied(client):
     (back,) = parse_qs(urlsplit(client.get(build_consent_url(scope="vote")).location).query)["next"]
     url = client.post("/sign-in", data={"login": "resident01", "password": PASSWORD, "next": back}).location
     page = client.get(url)
-    assert "投票或改票" in page.text
+    assert "以您的名义投票" in page.text
     assert "以您的名义附议" not in page.text
     assert "form-action 'self' https://app.example;" in page.headers["Content-Security-Policy"]
     denied = client.post(url, data={"decision": "deny", "scope": "vote"})

@@ -127,13 +127,8 @@ def test_resident_votes_and_then_changes_vote(person: Person, script: bool) -> N
     page.get_by_role("button", name="确认投票").click()
     page.get_by_role("heading", name="您的选票已记录", level=1).wait_for()
 
-    page.get_by_role("link", name="重新投票").click()
-    page.wait_for_load_state()
-    assert "您已投过票" in page.inner_text("main")
-    page.get_by_label("为独居老人装一键呼叫器").check()
-    page.get_by_role("button", name="下一步：核对").click()
-    page.get_by_role("button", name="确认投票").click()
-    page.wait_for_url("**/ballot")
+    page.goto(page.url.replace("/ballot", "/vote"))
+    assert page.get_by_role("heading", level=1).inner_text() == "您已经投过票"
     page.goto("/")
     assert "您的选票已经收到" in page.inner_text("main")
 

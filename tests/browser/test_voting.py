@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import suppress
 from typing import TYPE_CHECKING
 
 import pytest
+from playwright.sync_api import Error as PlaywrightError
 
 from micro_projects.demo.founding import again
 from micro_projects.voting.rounds import queries
@@ -99,6 +101,10 @@ def test_budgeted_ballot_counts_once_on_double_click_and_is_refused_after_close(
     page: Page, ballot: Callable[[str], VotingScenario]
 ) -> None:
     story = ballot("budgeted")
+    other = page.context.new_page()
+    other.goto(page.url)
+    other.get_by_label("雨棚").check()
+    other.get_by_role("button", name="下一步：核对").click()
     page.get_by_label("长者饭堂").check()
     assert "合计 ¥20,000，还剩 " in page.inner_text("[data-chosen]")
     page.get_by_role("button", name="下一步：核对").click()
@@ -108,24 +114,36 @@ def test_budgeted_ballot_counts_once_on_double_click_and_is_refused_after_close(
     receipt = page.locator(".receipt-code").inner_text()
     page.reload()
     assert page.locator(".receipt-code").inner_text() == receipt
-    page.go_back()  # to an empty ballot: nothing is sent again
-    assert page.get_by_role("button", name="下一步：核对").is_visible()
+    page.go_back()
+    assert page.get_by_role("heading", level=1).inner_text() == "您已经投过票"
     page.go_forward()
     assert page.locator(".receipt-code").inner_text() == receipt
     assert page.get_by_role("button", name="打印本页").is_visible()
     assert axe.find_problems(page) == [], "cast"
     stored = "[localStorage.length, Object.keys(sessionStorage).filter((key) => !key.startsWith('draft-sent')).length]"
     assert page.evaluate(stored) == [0, 0]
-    other = page.context.new_page()
-    other.goto(page.url.replace("/ballot", "/vote"))
-    other.get_by_label("雨棚").check()
-    other.get_by_role("button", name="下一步：核对").click()
-    other.get_by_text("本选票将替换您此前投出的选票").wait_for()
     with story.app.app_context():
         story.clock.move_to(story.round.closes_at)
         assert queries.turnout(story.round.id) == {"web": 1}
     other.get_by_role("button", name="确认投票").click()
     other.get_by_text("投票已截止，这张选票未被计入").wait_for()
+
+
+def test_going_back_after_casting_shows_no_choices(
+    page: Page, ballot: Callable[[str], VotingScenario]
+) -> None:
+    ballot("approval")
+    page.get_by_label("雨棚").check()
+    for button in ("下一步：核对", "返回修改", "下一步：核对", "确认投票"):
+        page.get_by_role("button", name=button).click()
+        page.wait_for_load_state()
+    page.get_by_role("heading", name="您的选票已记录", level=1).wait_for()
+    for _ in range(3):
+        with suppress(PlaywrightError):  # the browser asks before it sends a form again
+            page.go_back()
+        page.reload()
+        assert page.get_by_role("heading", level=1).inner_text() == "您已经投过票"
+        assert "雨棚" not in page.content()
 
 
 def test_large_print_ballot_shows_one_project_at_a_time(

@@ -24,7 +24,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.ops import backup, doctor
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import actions, queries
-from micro_projects.voting.rounds.models import RollMark, SealedBallot
+from micro_projects.voting.rounds.models import RollMark
 from micro_projects.web.transactions import begin_write
 from support import ballot
 from support.concurrency import reset_session, run_concurrently
@@ -75,26 +75,21 @@ def test_backup_during_voting_contains_all_previously_acknowledged_ballots(
     casts = [make_ballot_caster(f"resident{n:02d}", codes, clock.now()) for n in range(1, 41)]
     acknowledged: set[int] = set()
     before: set[int] = set()
-    begun, over = threading.Event(), threading.Event()
+    begun = threading.Event()
 
     def keep_casting(mine: list[Callable[[], int]]) -> Callable[[], None]:
         def work() -> None:
-            for n in range(2000):
-                acknowledged.add(mine[n % len(mine)]())
+            for cast in mine:
+                acknowledged.add(cast())
                 if len(acknowledged) >= 8:
                     begun.set()
-                if over.is_set() and n >= len(mine):
-                    return
 
         return work
 
     def back_up() -> None:
         assert begun.wait(30)
         before.update(acknowledged)
-        try:
-            backup.back_up(inside, tmp_path / "copy")
-        finally:
-            over.set()
+        backup.back_up(inside, tmp_path / "copy")
 
     answers = run_concurrently(inside, [keep_casting(casts[n::4]) for n in range(4)] + [back_up])
     assert answers == [None] * 5
@@ -103,9 +98,8 @@ def test_backup_during_voting_contains_all_previously_acknowledged_ballots(
     with elsewhere.app_context():
         backup.restore(elsewhere, tmp_path / "copy")
         marks = set(db.session.scalars(select(RollMark.entry_id)))
-        sealed = set(db.session.scalars(select(SealedBallot.entry_id)))
         assert before <= marks <= acknowledged
-        assert marks == sealed
+        assert len(marks) == queries.sealed_count(queries.round_or_404(ballot.ROUND).id)
         if db.engine.dialect.name == "postgresql":  # it knows its tables from the first page on
             assert db.session.scalar(
                 text("SELECT reltuples FROM pg_class WHERE relname = 'roll_mark'")

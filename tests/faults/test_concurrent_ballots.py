@@ -28,8 +28,10 @@ PROCESSES, THREADS, PRESSES = 4, 10, 5
 
 
 def make_ballot_caster(story: VotingScenario, login: str, *codes: str) -> Callable[[], datetime]:
-    """Casts one ballot as the web does; when it was in."""
-    sent = actions.BallotSubmission(story.actor(login), story.round.code, lambda form: Ballot(codes), "", "")
+    """Casts one ballot as the web does, from one page however often; when it was in."""
+    sent = actions.BallotSubmission(
+        story.actor(login), story.round.code, lambda form: Ballot(codes), "", login
+    )
     return lambda: write_in_group(sent, actions.cast_all)[1]
 
 
@@ -49,7 +51,7 @@ def test_concurrent_casts_by_one_voter_store_one_ballot(voting: VotingScenario) 
     assert answers == ["in"] * (PROCESSES * THREADS)
     round_ = queries.round_or_404(code)
     assert queries.turnout(round_.id) == {"web": 1}
-    ((sealed, _),) = queries.sealed(round_.id)
+    (sealed,) = queries.sealed(round_.id)
     opened = sealing.unseal(round_keys.private(code), sealed)
     assert record_content.opened(opened, round_.frozen_hash).ballot.projects[0] in codes
 
@@ -57,21 +59,22 @@ def test_concurrent_casts_by_one_voter_store_one_ballot(voting: VotingScenario) 
 def test_every_ballot_acknowledged_before_closing_counts_and_none_after(voting: VotingScenario) -> None:
     codes, closes, app = voting.codes, voting.round.closes_at, voting.app
     voting.clock.move_to(closes - timedelta(microseconds=1))
-    voters = [f"resident{n:02d}" for n in range(1, 21)]
-    voting.cast_many([[codes[0]]] * 16)  # four more come in the last instant only
+    voters = [f"resident{n:02d}" for n in range(1, 41)]
+    voting.cast_many([[codes[0]]] * 16)  # the others come in the last instant
     last: dict[str, str] = dict.fromkeys(voters[:16], codes[0])
-    casts = {login: [make_ballot_caster(voting, login, c) for c in codes] for login in voters}
+    voters = voters[16:]
+    casts = {login: make_ballot_caster(voting, login, codes[n % 3]) for n, login in enumerate(voters)}
     many = threading.Event()
 
     def keep_casting(n: int, login: str) -> Callable[[], str]:
         def work() -> str:
             for k in range(1000):
                 try:
-                    at = casts[login][(n + k) % 3]()
+                    at = casts[login]()
                 except Refused as refused:
                     return refused.refusal.code
                 assert at < closes, "acknowledged at or after closing"
-                last[login] = codes[(n + k) % 3]
+                last[login] = codes[n % 3]
                 if k == 3:
                     many.set()
             return "never closed"

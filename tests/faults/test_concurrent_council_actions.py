@@ -16,6 +16,7 @@ import pytest
 from sqlalchemy import func, select
 
 from builders.council import Council, FakeAgendaSource
+from micro_projects.deliberation.ballot_box.queries import count_ballots
 from micro_projects.deliberation.council import integrity
 from micro_projects.deliberation.council.live import state_updates
 from micro_projects.deliberation.council.live.models import SessionLive
@@ -26,7 +27,6 @@ from micro_projects.deliberation.council.sessions.models import (
     CouncilVote,
     SecretBallot,
     SecretMark,
-    SecretSealed,
 )
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
@@ -109,11 +109,12 @@ def test_concurrent_votes_by_one_member_count_once(hall: Council, form: str) -> 
     hall.call(1, form)
     answers = run_concurrently(hall.app, votes(hall, {1: "yes"}) * 4 + votes(hall, {1: "no"}) * 4)
     refused = refusals(answers)
-    assert refused == ({"roll_final": 7} if form == "roll_call" else {})
-    tables = (SecretMark, SecretSealed) if form == "secret" else (CouncilVote,)
-    for table in tables:
-        query = select(func.count()).select_from(table)
-        assert db.session.scalar(query) == 1
+    assert refused == {"roll_call": {"roll_final": 7}, "secret": {"voted_already": 7}}.get(form, {})
+    assert (
+        db.session.scalar(select(func.count()).select_from(SecretMark if form == "secret" else CouncilVote))
+        == 1
+    )
+    assert count_ballots(hall.session.id) == (form == "secret")
     assert hall.hall.voted(hall.motion(1)) == {hall.member(1).id}
     assert_session_consistent(hall)
 

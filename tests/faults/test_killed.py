@@ -31,9 +31,9 @@ from micro_projects.kernel.clock import ManualClock
 from micro_projects.ops import doctor
 from micro_projects.proposals.proposal.models import ProposalDraft
 from micro_projects.server.scheduler import tick
+from micro_projects.voting.rounds import casting, queries, record_content
 from micro_projects.voting.rounds import keys as round_keys
-from micro_projects.voting.rounds import queries, record_content
-from micro_projects.voting.rounds.models import CastVoteRecord, RollMark, SealedBallot
+from micro_projects.voting.rounds.models import CastVoteRecord
 from support import ballot
 from support.databases import Databases
 from support.founded import PASSWORD
@@ -75,7 +75,7 @@ def served(environment: dict[str, str], home: Path, run_folder: Path) -> Iterato
 
 @dataclass
 class Voter:
-    """Somebody who votes again and again, and remembers what was acknowledged."""
+    """Somebody who sends one page again and again, and remembers what was acknowledged."""
 
     login: str
     client: httpx.Client
@@ -89,7 +89,7 @@ class Voter:
     def vote(self, choices: tuple[str, ...]) -> bool:
         """Cast; whether the answer came through."""
         self.tried.append(choices)
-        answer = self._post(f"/rounds/{ballot.ROUND}/ballot", {"choices": list(choices)})
+        answer = self._post(f"/rounds/{ballot.ROUND}/ballot", {"choices": list(choices), "sheet": self.login})
         if answer is not None:
             self.acknowledged.append(len(self.tried) - 1)
         return answer is not None
@@ -193,23 +193,20 @@ def test_killing_server_neither_loses_nor_duplicates_acknowledged_writes(
 
 
 def _assert_ballots_stored_once(voters: list[Voter]) -> None:
-    """One mark and one ballot each; it says what was acknowledged last, or what was tried after that."""
+    """One mark and one ballot each; it says what was acknowledged first, or what was tried before that."""
     round_ = queries.round_or_404(ballot.ROUND)
     key = round_keys.private(ballot.ROUND)
-    marks = db.session.scalars(select(RollMark.entry_id).where(RollMark.round_id == round_.id)).all()
-    sealed = {
-        row.entry_id: row.sealed
-        for row in db.session.scalars(select(SealedBallot).where(SealedBallot.round_id == round_.id))
-    }
-    assert sorted(marks) == sorted(sealed)
-    assert len(marks) == len(voters)
+    opened = [
+        record_content.opened(sealing.unseal(key, one), round_.frozen_hash)
+        for one in queries.sealed(round_.id)
+    ]
+    assert len(opened) == queries.turnout(round_.id)["web"] == len(voters)
+    by_receipt = {content.receipt: set(content.ballot.projects) for content in opened}
     for voter in voters:
         entry = db.session.scalar(select(RollEntry.id).where(RollEntry.person_id == _get_person_id(voter)))
-        assert entry is not None
-        opened = sealing.unseal(key, sealed[entry])
-        stored_choices = set(record_content.opened(opened, round_.frozen_hash).ballot.projects)
         assert voter.acknowledged, f"{voter.login} was never answered"
-        assert stored_choices in [set(choices) for choices in voter.tried[voter.acknowledged[-1] :]], voter
+        stored_choices = by_receipt[casting.derive_receipt(round_, entry, "", voter.login).hash]
+        assert stored_choices in [set(choices) for choices in voter.tried[: voter.acknowledged[0] + 1]], voter
 
 
 def _assert_drafts_stored_once(voters: list[Voter]) -> None:
@@ -224,7 +221,7 @@ def _assert_casts_audited(voters: list[Voter]) -> None:
     audit_counts: dict[int | None, int] = defaultdict(int)
     audit_counts |= {row[0]: row[1] for row in db.session.execute(query.group_by(AuditEntry.person_id))}
     for voter in voters:
-        assert len(voter.acknowledged) <= audit_counts[_get_person_id(voter)] <= len(voter.tried), voter.login
+        assert audit_counts[_get_person_id(voter)] == 1, voter.login
 
 
 def _assert_all_ballots_counted(app: Flask, clock: ManualClock, voters: list[Voter]) -> None:

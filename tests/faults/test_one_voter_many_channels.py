@@ -1,4 +1,4 @@
-"""One voter using every channel from four processes of fifty threads is counted once, and paper prevails."""
+"""One voter using every channel from four processes of fifty threads is counted once."""
 
 from __future__ import annotations
 
@@ -103,27 +103,24 @@ def test_concurrent_web_letter_and_booth_votes_count_as_one_ballot(voting: Votin
     voter = Voter(voting)
     works = [voter.web(n) for n in range(3)] + [voter.by_code(voter.letter, n) for n in range(3)]
     answers = at_once(voting, [*works, voter.by_code(voter.checkin, 1)])
-    booth = PROCESSES * THREADS // 7
-    assert answers["in"] + answers["code_used"] == PROCESSES * THREADS, answers
-    assert answers["code_used"] in (booth - 1, booth)  # the code at the booth served once
+    assert answers == {"in": 1, "already_voted": PROCESSES * THREADS - 1}
     round_ = voting.round
     assert sum(queries.turnout(round_.id).values()) == 1
-    ((sealed, _),) = queries.sealed(round_.id)
+    (sealed,) = queries.sealed(round_.id)
     opened = sealing.unseal(round_keys.private(round_.code), sealed)
     assert record_content.opened(opened, round_.frozen_hash).ballot.projects[0] in voter.projects
     figures = code_queries.count_codes(round_.id)
-    assert (figures.letters_used, figures.checkins_used) == (1, 1)
+    assert figures.letters_used + figures.checkins_used == ("web" not in queries.turnout(round_.id))
     voting.cast_many([[voter.projects[0]]] * 16, first=2)
     assert voting.close().ballots == 17
     assert not list(code_integrity.marks())
 
 
-def test_paper_ballot_overrides_concurrent_electronic_ballots(voting: VotingScenario) -> None:
+def test_concurrent_paper_and_electronic_ballots_count_as_one(voting: VotingScenario) -> None:
     voter = Voter(voting)
     works = [voter.web(0), voter.by_code(voter.letter, 1), voter.paper(), voter.web(2)]
     answers = at_once(voting, [*works, voter.by_code(voter.checkin, 2)])
-    assert set(answers) <= {"in", "paper_is_in", "code_used"}, answers
-    assert answers["paper_is_in"] >= PROCESSES * THREADS // 5 - 1  # of all hand-ins one was taken
-    assert queries.turnout(voting.round.id) == {"paper": 1}
-    assert not queries.sealed(voting.round.id)
+    assert answers == {"in": 1, "already_voted": PROCESSES * THREADS - 1}
+    (channel,) = queries.turnout(voting.round.id)
+    assert queries.sealed_count(voting.round.id) == (channel != "paper")
     assert not list(code_integrity.marks())

@@ -74,10 +74,7 @@ CORRUPTIONS: dict[str, str] = {
     "5 groups, two of one funded": "UPDATE round_project SET exclusive_group = 'A' WHERE id IN "
     "(SELECT project_id FROM allocation WHERE funded)",
     "5 recount, the roots": "UPDATE round SET sealed_root = mark_root",
-    "6 secrecy": (
-        "INSERT INTO sealed_ballot (round_id, entry_id, sealed, salt) "
-        "SELECT round_id, entry_id, x'00', x'00' FROM roll_mark LIMIT 1"
-    ),
+    "6 secrecy": ("INSERT INTO ballot_box (subject_id, part, sealed) SELECT id, 0, zeroblob(64) FROM round"),
     "6 secrecy, the journal": (
         'UPDATE journal SET facts = \'{"choices":["FT-LH-2026-001"]}\' '
         "WHERE id = (SELECT MIN(id) FROM journal WHERE act = 'ballot.cast')"

@@ -77,9 +77,8 @@ REFUSED: dict[str, tuple[str, str]] = {
         "INSERT INTO cast_vote_record (round_id, id, content) SELECT id, 'ffff', '{}' FROM round",
     ),
     "6 a ballot sealed after closing": (
-        "sealed_ballot_cast",
-        "INSERT INTO sealed_ballot (round_id, entry_id, sealed, salt) SELECT round_id, entry_id, salt, salt "
-        "FROM roll_mark",
+        "ballot_box_started",
+        "INSERT INTO ballot_box (subject_id, part, sealed) SELECT id, 0, frozen_hash FROM round",
     ),
     "7 a result typed": ("motion_fixed", "UPDATE motion SET ayes = 99 WHERE state = 'carried'"),
     "7 a vote after the declaration": (

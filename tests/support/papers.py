@@ -57,11 +57,11 @@ def hand_out(
         paper_actions.hand_out(*stack, now)
 
 
-def hand_in(story: VotingScenario, login: str, number: int, press: str = "") -> bool:
+def hand_in(story: VotingScenario, login: str, number: int, press: str = "") -> None:
     """Register that a resident handed in the paper ballot with stub `number`."""
     entry = entry_of(story, login)
     with begin_write() as now:
-        return paper_actions.hand_in(story.actor("worker1"), story.round, entry, number, press, now)
+        paper_actions.hand_in(story.actor("worker1"), story.round, entry, number, press, now)
 
 
 def take_back(story: VotingScenario, first: int, last: int) -> int:

@@ -94,7 +94,6 @@ def test_restore_notifies_voters_and_workers_of_lost_ballots(voting, back_up):
     voting.cast("resident01", voting.codes[0])
     restored = back_up(voting)
     voting.to(voting.clock.now() + DAY)
-    voting.cast("resident01", voting.codes[1])
     voting.cast("resident02", voting.codes[1])
     with restored() as again:
         assert all(
@@ -117,7 +116,7 @@ def test_restoring_round_counted_since_backup_files_void_motion(voting, back_up,
     first = voting.round.closes_at
     voting.cast_many([[voting.codes[0]]] * in_the_back_up)
     restored = back_up(voting)
-    voting.cast_many([[voting.codes[1]]] * 20)
+    voting.cast_many([[voting.codes[1]]] * 20, first=17)
     assert voting.close().state == "counted"
     with restored() as again:
         assert (again.round.closes_at, automatic_void_ground(again)) == (first, "key")

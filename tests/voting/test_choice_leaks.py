@@ -133,9 +133,9 @@ def worlds(
 
 
 def vote(world: Installation) -> None:
-    """Everybody's ballot on the web, the first again; two on paper."""
+    """Everybody's ballot on the web; two on paper."""
     codes = world.codes()
-    for n in [*range(1, VOTERS + 1), 1]:
+    for n in range(1, VOTERS + 1):
         with seeded_random(("vote", n)):
             by = world.client(f"resident{n:02d}")
             chosen = world.choices(n, codes)
@@ -193,15 +193,15 @@ def rows(world: Installation) -> dict[str, bytes]:
 
 
 def copy_sealed_ballots(source: Installation, target: Installation) -> None:
-    """Put the sealed bytes of one application into the other, voter by voter."""
+    """Put the sealed bytes of one application into the other."""
     with source.app.app_context():
-        sealed = db.session.execute(sa.text("SELECT sealed, entry_id FROM sealed_ballot")).all()
+        sealed = db.session.execute(sa.text("SELECT sealed, part FROM ballot_box")).all()
         db.session.remove()
     with target.app.app_context(), db.engine.begin() as connection:
-        for body, entry in sealed:
+        for body, part in sealed:
             connection.execute(
-                sa.text("UPDATE sealed_ballot SET sealed = :body WHERE entry_id = :entry"),
-                {"body": body, "entry": entry},
+                sa.text("UPDATE ballot_box SET sealed = :body WHERE part = :part"),
+                {"body": body, "part": part},
             )
 
 
@@ -266,6 +266,6 @@ def test_leak_comparison_detects_one_extra_voter(
     assert {
         f"visitor /rounds/{ballot.ROUND}",
         "table roll_mark",
-        "table sealed_ballot",
+        "table ballot_box",
         "table journal",
     } <= seen

@@ -1,4 +1,4 @@
-"""Invariant 6: ballots are encrypted until closing, and cannot be linked to voters after decryption."""
+"""Invariant 6: ballots are encrypted until closing, and never linked to voters."""
 
 from __future__ import annotations
 
@@ -52,13 +52,13 @@ def test_casting_stores_only_equal_length_ciphertexts(voting: VotingScenario) ->
     a, b, c = voting.codes
     with begin_write() as now:  # from here on the story's acts are done here, not copied from another test
         audit_trail.write_audit_entry(CLOCK_ACTOR, "test.begins", None, now)
-    before = dump_tables({"sealed_ballot", "roll_mark", "journal"})
+    before = dump_tables({"ballot_box", "roll_mark", "journal"})
     voting.cast("resident01", a)
     voting.cast("resident02", a, b, c)
-    assert dump_tables({"sealed_ballot", "roll_mark", "journal"}) == before
+    assert dump_tables({"ballot_box", "roll_mark", "journal"}) == before
     sealed = queries.sealed(voting.round.id)
-    assert len({len(body) for body, _ in sealed}) == 1
-    assert not any(code.encode() in body for body, _ in sealed for code in (a, b, c))
+    assert len({len(body) for body in sealed}) == 1
+    assert not any(code.encode() in body for body in sealed for code in (a, b, c))
     rows = db.session.scalars(select(AuditEntry).where(AuditEntry.act == "ballot.cast")).all()
     assert [row.facts for row in rows] == ["{}", "{}"]
 
@@ -86,7 +86,7 @@ def test_no_table_links_voter_to_choice_after_decryption(voting: VotingScenario)
     a, b, _ = voting.codes
     voting.cast_many([[a]] * 10 + [[b]] * 10)
     round_ = voting.close()
-    assert db.session.execute(text("SELECT count(*) FROM sealed_ballot")).scalar() == 0
+    assert db.session.execute(text("SELECT count(*) FROM ballot_box")).scalar() == 0
     columns = {column["name"] for column in inspect(db.engine).get_columns("cast_vote_record")}
     assert columns == {"round_id", "id", "content"}
     ids = [id_ for id_, _ in queries.records(round_.id)]
@@ -181,15 +181,13 @@ def test_no_file_contains_plaintext_choices_during_vote(
     with begin_write() as now:  # from here on no state is kept: keeping one would empty the WAL
         audit_trail.write_audit_entry(CLOCK_ACTOR, "made.up", None, now)
     voting.cast_many([[voting.codes[n % 3]] for n in range(20)])
-    voting.cast("resident01", *voting.codes)  # replaced, and the old one is overwritten
     backup.back_up(voting.app, tmp_path / "backup")
     kept = on_disk(home, tmp_path / "backup")
     stored = database(voting)
     for file in (stored, stored.with_name(stored.name + "-wal")):
         kept[str(file)] = file.read_bytes()
-    assert len(kept[f"{stored}-wal"]) > 10_000  # the ballots went through it
     sealed = queries.sealed(voting.round.id)
-    assert any(sealed[0][0] in body for body in kept.values())
+    assert any(sealed[0] in body for body in kept.values())
     for where, body in kept.items():
         assert not any(plain in body for plain in PLAIN), where
     assert not any(plain.decode() in caplog.text for plain in PLAIN)
@@ -198,19 +196,17 @@ def test_no_file_contains_plaintext_choices_during_vote(
     assert any(PLAIN[0] in file.read_bytes() for file in ours)
 
 
-def test_without_trustees_database_and_key_together_reveal_votes(
+def test_without_trustees_the_key_opens_the_box_but_is_in_no_backup(
     voting: VotingScenario, tmp_path: Path
 ) -> None:
-    """Without keepers whoever copies both while people vote knows who voted what: docs/security/ballot-secrecy.md says so."""
     voting.cast("resident01", voting.codes[2])
     backup.back_up(voting.app, tmp_path)
-    key = PrivateKey(key_file(voting).read_bytes())
-    with sqlite3.connect(tmp_path / backup.SQLITE) as copy:
-        ((entry, sealed),) = copy.execute("SELECT entry_id, sealed FROM sealed_ballot").fetchall()
-    assert entry == voting.actor("resident01").roll_entry(voting.round.place_id)
-    content = record_content.opened(sealing.unseal(key, sealed), voting.round.frozen_hash)
+    (sealed,) = queries.sealed(voting.round.id)
+    content = record_content.opened(
+        sealing.unseal(PrivateKey(key_file(voting).read_bytes()), sealed), voting.round.frozen_hash
+    )
     assert content.ballot.projects == (voting.codes[2],)
-    assert not any(file.suffix == ".key" for file in tmp_path.rglob("*"))  # never in a back-up
+    assert not any(file.suffix == ".key" for file in tmp_path.rglob("*"))
     with pytest.raises(CryptoError):
         sealing.unseal(PrivateKey.generate(), sealed)
 
@@ -249,7 +245,7 @@ def test_pages_and_letters_say_who_can_open_the_ballots(
     for page in (*texts, client.get("/").text):
         assert not re.search("没有人能(看到|打开)|谁也(看不到|打不开)|对不上是谁", page)
     client.post("/sign-out")
-    assert "技术上可以查看每个人的选择" in client.get("/ballot-secrecy").text
+    assert "可能推断出您的选择" in client.get("/ballot-secrecy").text
 
 
 def test_without_trustees_no_page_claims_ballots_are_unreadable(voting: VotingScenario, sees) -> None:
@@ -311,7 +307,7 @@ def test_sealed_ballots_are_deleted_in_crash_safe_batches(voting: VotingScenario
         round_ = voting.close()
     finally:
         event.remove(Session, "before_commit", look)
-    under_way = [(left, 22, False) for left in (22, 17, 12, 7, 2)]
+    under_way = [(left, 22, False) for left in (22, 0)]
     assert list(dict.fromkeys(seen)) == [(22, None, False), *under_way, (0, 22, True)]
     assert round_.state == "counted"
     assert [line.tally.votes for line in queries.result(round_id)] == [15, 7, 0]

@@ -43,7 +43,7 @@ class Receipt(Schema):
 
     receipt = fields.String(
         allow_none=True,
-        **describe("Null if the round gives none, has closed, or has a newer ballot of this voter."),
+        **describe("Null if the round gives none, or has closed."),
     )
 
 
@@ -69,9 +69,9 @@ def get_voter_status(code: str) -> casting_queries.VoterStatus:
 @v1.arguments(NewBallot)
 @v1.response(200, Receipt)
 def cast_ballot(body: dict[str, Any], code: str) -> dict[str, Any]:
-    """Cast a ballot, replacing any earlier electronic one.
+    """Cast the resident's ballot. It is final: any later one is refused with `already_voted`.
 
-    To change a vote, use a new Idempotency-Key: choices are not stored with a key, so they cannot be compared.
+    Send an Idempotency-Key, so that a retry returns the same receipt. Choices are not stored with the key.
     """
     by = get_actor()
     round_ = round_queries.round_or_404(code)
@@ -83,10 +83,23 @@ def cast_ballot(body: dict[str, Any], code: str) -> dict[str, Any]:
     # Mixing in the token keeps it secret even if the app's keys are guessable.
     sheet = hash_with_token("receipt", get_key() or secrets.token_hex()).hex()
 
-    def cast(at: datetime) -> str:
-        """Cast the ballot and return the random value that tells it from a later one."""
-        receipt = actions.cast(by, round_, ballot, word, at, sheet=sheet)
-        return receipt.seal if receipt else ""
+    def cast(at: datetime) -> None:
+        actions.cast(by, round_, ballot, word, at, sheet=sheet)
 
-    seal = write_once(cast, secret=True, shared=True)
-    return {"receipt": casting.recall_receipt(round_, by.id, sheet, seal)}
+    write_once(cast, secret=True, shared=True)
+    entry_id = round_queries.voter_of(round_.id, by.id) if round_.state == "open" else None
+    receipt = casting.derive_receipt(round_, entry_id, word, sheet) if entry_id else None
+    return {"receipt": receipt.code if receipt else None}
+
+
+@v1.post("/rounds/<code>/missing-ballot")
+@allow("ballot.cast")
+@require_token("vote")
+@v1.response(204)
+def report_missing_ballot(code: str) -> None:
+    """Say that the resident has not voted, although a ballot is recorded in their name.
+
+    Offer it after `already_voted`, until closing. It counts once, as a missing ballot against the margin.
+    """
+    round_ = round_queries.round_or_404(code)
+    write_once(lambda at: actions.deny_voting(get_actor(), round_, at))

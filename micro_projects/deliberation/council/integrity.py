@@ -11,9 +11,11 @@ from sqlalchemy.orm import aliased
 from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.deliberation.ballot_box.models import BoxPart
 from micro_projects.deliberation.council.live import integrity as live_integrity
 from micro_projects.deliberation.council.motions import vote_rules
 from micro_projects.deliberation.council.seats import integrity as seat_integrity
+from micro_projects.deliberation.council.secret_votes import queries as secret_vote_queries
 from micro_projects.deliberation.council.sessions import rules
 from micro_projects.deliberation.council.sessions.models import (
     AgendaItem,
@@ -25,7 +27,6 @@ from micro_projects.deliberation.council.sessions.models import (
     Recusal,
     SecretBallot,
     SecretMark,
-    SecretSealed,
     SecretVote,
 )
 from micro_projects.deliberation.council.summaries import integrity as summary_integrity
@@ -213,13 +214,14 @@ def secret_votes() -> Iterator[Finding]:
     """
     ballots = select(func.count()).where(SecretBallot.motion_id == Motion.id).scalar_subquery()
     marks = select(func.count()).where(SecretMark.motion_id == Motion.id).scalar_subquery()
-    sealed = exists().where(SecretSealed.motion_id == Motion.id)
+    sealed = exists().where(BoxPart.subject_id == Motion.session_id)
     runs = exists().where(SecretVote.motion_id == Motion.id)
+    in_progress = secret_vote_queries.list_sessions_voting()
     query = select(Motion, SubjectRow.code, ballots, marks, sealed, runs).join(
         SubjectRow, SubjectRow.id == Motion.session_id
     )
     for motion, code, opened, marked, closed, running in db.session.execute(
-        query.where(or_(Motion.form == "secret", sealed, runs, marks > 0, ballots > 0))
+        query.where(or_(Motion.form == "secret", runs, marks > 0, ballots > 0))
     ):
         label = f"motion {motion.number} of session {code}"
         voting = motion.state == "voting" and motion.form == "secret"
@@ -231,7 +233,7 @@ def secret_votes() -> Iterator[Finding]:
             )
         if motion.declared_at is None and opened:
             yield Finding(CHECK, f"{label}: secret ballots were decrypted, but no result was declared")
-        if (closed or running) and not voting:
+        if (running and not voting) or (closed and motion.session_id not in in_progress):
             yield Finding(CHECK, f"{label}: encrypted votes are still stored although the vote has ended")
 
 

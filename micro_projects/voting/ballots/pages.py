@@ -42,8 +42,8 @@ class ChannelContext:
     `choose`: URL of the ballot; POST filters, compares or reviews.
     `cast`: URL to which the ballot is posted; GET shows the confirmation.
     `leave`: URL for leaving, with or without voting.
-    `again`: URL for voting again; empty if there is none.
-    `mine`: the voter's status in the round.
+    `deny`: URL to which "I have not voted" is posted.
+    `mine`: the voter's status in the round. A code's holder is not shown whether its voter has voted.
     `crumbs`: breadcrumbs; none on a booth tablet.
     `carried`: hidden fields included in every form.
     `voter`: text naming the voter when no account identifies them.
@@ -56,7 +56,7 @@ class ChannelContext:
     cast: str
     leave: str
     mine: VoterStatus
-    again: str = ""
+    deny: str = ""
     crumbs: Sequence[tuple[str, str]] = ()
     carried: Mapping[str, str] = field(default_factory=dict)
     voter: str = ""
@@ -70,7 +70,10 @@ def render_ballot(
 ) -> Response:
     """Render the ballot with the choices so far, projects in this voter's random order, and any `refused` error."""
     in_time = round_.state == "open" and round_.opens_at <= now() < round_.closes_at
-    barred = rules.barred(round_.channels, way.channel, way.mine.channel) if in_time else None
+    if in_time and (way.mine.channel or (refused and refused.refusal is rules.ALREADY_VOTED)):
+        page = _render_page("voting/ballots/voted.html", round_, None, way, refused=refused is not None)
+        return build_uncached_response(page, rules.ALREADY_VOTED.status if refused else 200)
+    barred = rules.NOT_ON_WEB if in_time and _is_off_web(round_, way) else None
     if seems_closed(round_, now()):
         barred = DAYS_OWED
     open_ = in_time and not barred
@@ -106,8 +109,14 @@ def render_ballot(
     return build_uncached_response(page, refused.refusal.status if refused else 200)
 
 
+def _is_off_web(round_: Round, way: ChannelContext) -> bool:
+    return way.channel == "web" and not round_.on_web
+
+
 def handle_ballot_step(round_: Round, form: BallotForm, way: ChannelContext) -> Response:
     """Dispatch on the button clicked on the ballot: compare, filter, continue choosing, or review before casting."""
+    if way.mine.channel:  # Going back after casting sends an earlier step again, and must show none of it.
+        return render_ballot(round_, BallotForm(formdata=None), way)
     if form.page.data.do == "compare":
         return render_comparison(round_, form, way)
     if form.page.data.do in ("filter", "choose"):
@@ -119,8 +128,8 @@ def render_review(
     round_: Round, form: BallotForm, way: ChannelContext, wrong: Refused | None = None
 ) -> Response:
     """Render the review page, or the ballot with an error if the choices cannot be cast. Writes nothing."""
-    if barred := rules.barred(round_.channels, way.channel, way.mine.channel):
-        return render_ballot(round_, form, way, Refused(barred))
+    if _is_off_web(round_, way):
+        return render_ballot(round_, form, way, Refused(rules.NOT_ON_WEB))
     lines = queries.lines(round_.id)
     terms = queries.terms_of(round_, lines)
     try:
@@ -179,7 +188,7 @@ def render_comparison(round_: Round, form: BallotForm, way: ChannelContext) -> R
 
 def render_refused_ballot(round_: Round, form: BallotForm, way: ChannelContext, refused: Refused) -> Response:
     """Render the page on which a refused ballot can be corrected, with all input preserved."""
-    if refused.refusal is ballot_rules.LONG_WORD:
+    if refused.refusal is ballot_rules.LONG_WORD and not way.mine.channel:
         return render_review(round_, form, way, refused)
     return render_ballot(round_, form, way, refused)
 

@@ -19,15 +19,12 @@ class StoredReceipt(NamedTuple):
     round: str
     code: str = ""
     word: str = ""
-    seal: str = ""
     voter: str = ""
 
 
 def build_receipt(round_code: str, receipt: Receipt | None, word: str) -> StoredReceipt:
     """Build the confirmation for a cast ballot; without a receipt it holds only the round code."""
-    return (
-        StoredReceipt(round_code, receipt.code, word, receipt.seal) if receipt else StoredReceipt(round_code)
-    )
+    return StoredReceipt(round_code, receipt.code, word) if receipt else StoredReceipt(round_code)
 
 
 def store_receipt(
@@ -36,7 +33,7 @@ def store_receipt(
     """Store a cast ballot's receipt and check word in the session for the page at URL `at`, replacing any earlier
     one. Return the URL that shows them. `voter` names somebody who voted by code, whom nothing else identifies then.
     """
-    return store_secret(at, [*build_receipt(round_code, receipt, word), voter], now)
+    return store_secret(at, build_receipt(round_code, receipt, word)._replace(voter=voter), now)
 
 
 def load_receipt(at: str, now: datetime, life: timedelta | None = LIFE) -> StoredReceipt | None:
@@ -44,4 +41,4 @@ def load_receipt(at: str, now: datetime, life: timedelta | None = LIFE) -> Store
     expired.
     """
     stored = read_secret(at, now, life)
-    return StoredReceipt(*stored) if stored else None
+    return StoredReceipt(*stored) if stored and len(stored) == len(StoredReceipt._fields) else None

@@ -15,16 +15,16 @@ from micro_projects.voting.ballots import pages as ballot_pages
 from micro_projects.voting.ballots import receipt_store
 from micro_projects.voting.ballots.forms import BallotForm, SubmittedBallot
 from micro_projects.voting.ballots.pages import ChannelContext
-from micro_projects.voting.ballots.receipt_store import StoredReceipt
 from micro_projects.voting.ballots.result_time import describe_result_time
 from micro_projects.voting.blueprint import bp
-from micro_projects.voting.rounds import actions, casting, pages, queries, rules
+from micro_projects.voting.rounds import actions, pages, queries, rules
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.queries import VoterStatus
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.group_commit import write_in_group
 from micro_projects.web.secret_flash import by_browser
+from micro_projects.web.transactions import begin_write
 
 
 def _build_channel_context(round_: Round) -> ChannelContext:
@@ -44,7 +44,7 @@ def _build_ballot_urls(round_: Round) -> ChannelContext:
         choose=url_for("voting.review", code=round_.code),
         cast=url_for("voting.cast", code=round_.code),
         leave=url_for("voting.round", code=round_.code),
-        again=url_for("voting.vote", code=round_.code),
+        deny=url_for("voting.deny", code=round_.code),
         mine=VoterStatus(True, "web"),
         channel="web",
     )
@@ -99,7 +99,7 @@ def _try_fast_cast(code: str) -> Response | None:
 @bp.post("/rounds/<code>/ballot")
 @allow("ballot.cast", first=_try_fast_cast)
 def cast(code: str) -> ResponseReturnValue:
-    """Cast or replace the voter's ballot (until closing) and redirect to the receipt."""
+    """Cast the voter's ballot and redirect to the receipt."""
     submission = SubmittedBallot.of(request.form)
     if submission.change:
         round_ = queries.round_or_404(code)
@@ -116,28 +116,38 @@ def cast(code: str) -> ResponseReturnValue:
 @bp.get("/rounds/<code>/ballot")
 @allow("ballot.cast")
 def was_cast(code: str) -> ResponseReturnValue:
-    """Show the receipt of the ballot just cast; redirect to the voter's status page if it was replaced or the round
-    has closed.
-    """
+    """Show the receipt of the ballot just cast, but not after closing, when it could reveal the choices."""
     round_ = queries.round_or_404(code)
     context = _build_ballot_urls(round_)
     receipt = receipt_store.load_receipt(context.cast, now(), None)
-    if receipt is None or not _is_current_receipt(round_, receipt):
+    if receipt is None or round_.state != "open":
         return ballot_pages.build_uncached_response(redirect(url_for("voting.recorded", code=code), 303))
     return ballot_pages.render_receipt(round_, context, receipt)
 
 
-def _is_current_receipt(round_: Round, receipt: StoredReceipt) -> bool:
-    """Return whether the receipt may still be shown: the round is open and this is the voter's current ballot.
+@bp.post("/rounds/<code>/not-voted")
+@allow("ballot.cast")
+def deny(code: str) -> ResponseReturnValue:
+    """Record "I have not voted"."""
+    round_ = queries.round_or_404(code)
+    with begin_write() as at:
+        actions.deny_voting(get_actor(), round_, at)
+    return redirect(url_for("voting.recorded", code=code), 303)
 
-    A receipt reveals nothing about the ballot until the count.
+
+@bp.app_template_global()
+def get_denial_state(round_: Round) -> str:
+    """Return ``made`` if the signed-in voter has said "I have not voted", ``offered`` if they can, else "".
+
+    It is not offered in the session that cast the ballot, where only a slip of the finger would press it.
     """
-    if round_.state != "open":
-        return False
-    entry = queries.voter_of(round_.id, get_actor().id)
-    return not receipt.code or (
-        entry is not None and casting.is_current_ballot(round_.id, entry, receipt.seal)
-    )
+    voter = queries.get_voter_status(round_.id, get_actor().id)
+    if voter.entry_id is None or voter.channel is None:
+        return ""
+    if queries.is_ballot_missing(round_.id, voter.entry_id):
+        return "made"
+    has_cast_here = receipt_store.load_receipt(url_for("voting.cast", code=round_.code), now(), None)
+    return "offered" if round_.state == "open" and now() < round_.closes_at and not has_cast_here else ""
 
 
 @bp.get("/rounds/<code>/recorded")
@@ -154,8 +164,8 @@ def recorded(code: str) -> ResponseReturnValue:
         crumbs=pages.breadcrumbs(round_),
         mine=voter_status,
         open=round_.state == "open" and now() < round_.closes_at,
-        barred=rules.barred(round_.channels, "web", voter_status.channel) is not None,
-        receipt=bool(receipt and receipt.code and _is_current_receipt(round_, receipt)),
+        barred=not round_.on_web,
+        receipt=bool(receipt and receipt.code and round_.state == "open"),
         channel=_(rules.CHANNELS[voter_status.channel]) if voter_status.channel else "",
     )
     return ballot_pages.build_uncached_response(page)

@@ -19,7 +19,7 @@ from micro_projects.voting.codes import notifications as code_notifications
 from micro_projects.voting.codes import queries as code_queries
 from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.models import BoothCheckin, BoothShift
-from micro_projects.voting.rounds import casting, households, queries, rules
+from micro_projects.voting.rounds import casting, households, rules
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.trustees.queries import get_closing_time
 from micro_projects.web.access import permit
@@ -115,8 +115,7 @@ def check_in(by: Actor, round_: Round, shift: BoothShift, entry_id: int, now: da
     require(not shift.taken_back, code_rules.BOOTH_TAKEN_BACK)
     staffed = shift.round_id == round_.id and code_rules.staffed(shift, now)
     require(staffed, code_rules.BOOTH_NOT_OPEN, **hours(shift))
-    require(queries.get_entry_status(round_.id, entry_id).channel != "paper", code_rules.HAS_PAPER)
-    casting.require_voter(round_, entry_id, now)
+    require(casting.require_voter(round_, entry_id, now).channel != "paper", code_rules.HAS_PAPER)
     code_keys.make()
     db.session.execute(
         update(BoothCheckin)

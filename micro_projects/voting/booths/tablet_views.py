@@ -90,21 +90,21 @@ def tablet_typed(token: str) -> ResponseReturnValue:
     return response
 
 
-def _load_ballot_context(token: str) -> CodeBallotContext | None:
+def _load_ballot_context(token: str, *, is_casting: bool = False) -> CodeBallotContext | None:
     """Return the ballot context for this tablet request, or None if no code was typed or it has expired or been
-    used.
+    used. A used code may still send its ballot again, for the receipt.
     """
     shift = booth_queries.tablet_or_404(token)
     proof = code_ticket.current("booth", _build_start_url(shift), now())
     checkin, name = find_named_checkin(proof.id) if proof else (None, "")
-    if proof is None or checkin is None or checkin.used or checkin.shift_id != shift.id:
+    if proof is None or checkin is None or (checkin.used and not is_casting) or checkin.shift_id != shift.id:
         return None
-    if not is_unchanged(proof.id):  # A stale page from the previous voter.
+    if not is_unchanged(proof.visit):  # A stale page from the previous voter.
         return None
-    record_version(proof.id)
+    record_version(proof.visit)
     round_ = queries.by_id(shift.round_id)
     voter = _("投票人：%(name)s", name=name)
-    voter_status = queries.get_entry_status(round_.id, checkin.entry_id)
+    voter_status = code_views.get_blind_status(round_, checkin.entry_id)
     return CodeBallotContext(proof, round_, _build_channel_context(shift, voter_status, voter))
 
 
@@ -114,6 +114,7 @@ def _build_channel_context(shift: BoothShift, voter_status: VoterStatus, voter: 
         choose=url_for("voting.tablet_step", token=shift.token),
         cast=_build_cast_url(shift),
         leave=_build_start_url(shift),
+        deny=url_for("voting.tablet_deny", token=shift.token),
         mine=voter_status,
         voter=voter,
         frame=FRAME,
@@ -156,8 +157,16 @@ def tablet_step(token: str) -> ResponseReturnValue:
 @allow("ballot.cast_by_code")
 def tablet_cast(token: str) -> ResponseReturnValue:
     """Cast the tablet's ballot, using up the one-time code."""
-    context = _load_ballot_context(token)
+    context = _load_ballot_context(token, is_casting="change" not in request.form)
     return _redirect_timed_out(token) if context is None else code_views.cast(context, context.way.leave)
+
+
+@bp.post("/booth/<token>/not-voted")
+@allow("ballot.cast_by_code")
+def tablet_deny(token: str) -> ResponseReturnValue:
+    """Record "I have not voted" for the voter at the tablet."""
+    context = _load_ballot_context(token)
+    return _redirect_timed_out(token) if context is None else code_views.deny(context)
 
 
 @bp.get("/booth/<token>/cast")

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from datetime import datetime
 
 from sqlalchemy import func, select, update
@@ -14,11 +14,11 @@ from micro_projects.disclosure.extensions.rules import DAYS_OWED
 from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_, Refused, require, require_found
+from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.kernel.tlog import merkle
 from micro_projects.voting.codes import keys, notifications, queries, rules
 from micro_projects.voting.codes.models import BoothCheckin, CodeRun, VotingCode
-from micro_projects.voting.codes.rules import Kind, VerifiedCode
+from micro_projects.voting.codes.rules import VerifiedCode
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import casting, households, receipts
 from micro_projects.voting.rounds.models import Round, RoundVoter
@@ -133,52 +133,29 @@ def cast_by_code(
     """
     permit(by, "ballot.cast_by_code", round_.place_id, round_.path)
     require_in_time(round_, now)
-    entry_id = _USE_CODE_BY_KIND[proof.kind](round_.id, proof.id)
-    receipt = casting.put_ballot(
-        round_, entry_id, channel=proof.kind, ballot=ballot, word=word, now=now, sheet=sheet
-    )
-    audit_trail.write_at_once([(by, "ballot.cast_by_code", round_.ref)], now)
+    casting.lock_box(round_.id)
+    code = _require_in_force(proof, round_)
+    code.used = True  # before the mark, which a trigger allows only with a used code
+    db.session.flush()
+    receipt, is_new = casting.put_ballot(round_, code.entry_id, proof.kind, ballot, word, now, sheet=sheet)
+    if is_new:
+        audit_trail.write_at_once([(by, "ballot.cast_by_code", round_.ref)], now)
     return receipt
 
 
-def _use_letter_code(round_id: int, code_id: int) -> int:
-    """Mark a letter code as used and return its roll entry id. Raises `Refused` if it was cancelled.
+def deny_by_code(by: Actor, proof: VerifiedCode, round_: Round, now: datetime) -> None:
+    """Record "I have not voted" for the voter whose code `proof` identifies."""
+    permit(by, "ballot.cast_by_code", round_.place_id, round_.path)
+    casting.deny(by, round_, _require_in_force(proof, round_).entry_id, now)
 
-    The code can be used again until closing.
-    """
-    statement = (
-        update(VotingCode)
-        .where(VotingCode.id == code_id, VotingCode.round_id == round_id, VotingCode.cancelled_at.is_(None))
-        .values(used=True)
-        .returning(VotingCode.entry_id)
+
+def _require_in_force(proof: VerifiedCode, round_: Round) -> VotingCode | BoothCheckin:
+    """Return a verified code's row. Raises `Refused` if it has been cancelled since."""
+    query = select(BoothCheckin) if proof.kind == "booth" else select(VotingCode)
+    code: VotingCode | BoothCheckin | None = db.session.scalar(
+        query.filter_by(id=proof.id, round_id=round_.id, cancelled_at=None)
     )
-    return require_found(db.session.execute(statement).scalar(), rules.CANCELLED)
-
-
-def _use_checkin(round_id: int, checkin_id: int) -> int:
-    """Use up a booth code and return its roll entry id. Raises `Refused` if it was used or cancelled."""
-    statement = (
-        update(BoothCheckin)
-        .where(
-            BoothCheckin.id == checkin_id,
-            BoothCheckin.round_id == round_id,
-            BoothCheckin.cancelled_at.is_(None),
-            ~BoothCheckin.used,
-        )
-        .values(used=True)
-        .returning(BoothCheckin.entry_id)
-    )
-    entry_id = db.session.execute(statement).scalar()
-    if entry_id is None:
-        was_used = db.session.scalar(select(BoothCheckin.used).where(BoothCheckin.id == checkin_id))
-        raise Refused(rules.USED if was_used else rules.LAPSED)
-    return entry_id
-
-
-_USE_CODE_BY_KIND: Mapping[Kind, Callable[[int, int], int]] = {
-    "letter_code": _use_letter_code,
-    "booth": _use_checkin,
-}
+    return require_found(code, rules.LAPSED if proof.kind == "booth" else rules.CANCELLED)
 
 
 # Wrong codes

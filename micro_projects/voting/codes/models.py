@@ -178,15 +178,14 @@ add_check_trigger(
     ),
 )
 # A letter or booth roll mark requires a used code or check-in of that voter (invariant 4).
-for _when in ("INSERT", "UPDATE"):
-    add_check_trigger(
-        f"roll_mark_by_code_{_when.lower()}",
-        "roll_mark",
-        when=_when,
-        sqlite_if=(
-            "(NEW.channel = 'letter_code' AND NOT EXISTS (SELECT 1 FROM voting_code AS c "
-            "WHERE c.round_id = NEW.round_id AND c.entry_id = NEW.entry_id AND c.used AND c.cancelled_at IS NULL)) "
-            "OR (NEW.channel = 'booth' AND NOT EXISTS (SELECT 1 FROM booth_checkin AS c "
-            "WHERE c.round_id = NEW.round_id AND c.entry_id = NEW.entry_id AND c.used))"
-        ),
-    )
+add_check_trigger(
+    "roll_mark_by_code_insert",
+    "roll_mark",
+    when="INSERT",
+    sqlite_if=(
+        "(NEW.channel = 'letter_code' AND NOT EXISTS (SELECT 1 FROM voting_code AS c "
+        "WHERE c.round_id = NEW.round_id AND c.entry_id = NEW.entry_id AND c.used AND c.cancelled_at IS NULL)) "
+        "OR (NEW.channel = 'booth' AND NOT EXISTS (SELECT 1 FROM booth_checkin AS c "
+        "WHERE c.round_id = NEW.round_id AND c.entry_id = NEW.entry_id AND c.used))"
+    ),
+)

@@ -73,12 +73,10 @@ def _build_letter_data(recipient: Recipient, name: str, code: str) -> dict[str, 
 
 
 def _describe_one_vote_rule(round_: Round) -> str:
-    """Return the voting letter's sentence on one vote per person or household and on voting again."""
+    """Return the voting letter's sentence on one vote per person or household."""
     if round_.unit == "household":
-        return str(_("每户一票，任何家庭成员都可代表全家投票。截止前可重新投票，以最后一次为准。"))
-    if not round_.on_web:
-        return str(_("一人一票。截止前可重新投票，以最后一次为准。"))
-    return str(_("一人一票，截止前可重新投票。无论登录账号投票还是凭本投票码投票，均以最后一次为准。"))
+        return str(_("每户一票，任何家庭成员都可代表全家投票。投出后不能更改，请先与家人商量。"))
+    return str(_("一人一票。无论用哪种方式投票，投出后都不能更改。"))
 
 
 def _describe_voting_period(round_: Round, now: datetime) -> dict[str, str]:
@@ -105,7 +103,6 @@ def _build_common_texts(round_: Round, now: datetime) -> dict[str, Any]:
     by_household = round_.unit == "household"
     notes = [
         _describe_one_vote_rule(round_),
-        *([_("如已交纸质选票，以纸质选票为准，本投票码随即失效。")] if round_.on_paper else []),
         _("投票码仅供您家使用，请勿向外人出示或拍照转发。如信件丢失，可到窗口补领，原码随即作废。")
         if by_household
         else _("投票码仅供您本人使用，请勿向他人出示或拍照转发。如信件丢失，可到窗口补领，原码随即作废。"),

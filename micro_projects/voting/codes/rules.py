@@ -38,6 +38,8 @@ class VerifiedCode:
 
     kind: Kind
     id: int
+    visit: str = ""
+    """Random, and new each time the code is typed, so that the pages of an earlier visit cannot be sent again."""
 
 
 MISTYPED = Refusal(
@@ -76,11 +78,11 @@ LAPSED = Refusal(
 USED = Refusal(
     "code_used",
     N_("该现场码已用于投票，不能再次使用。"),
-    N_("如非本人投票，请立即告知工作人员。如需改票，请重新领取现场码。"),
+    N_("如非本人投票，请立即告知工作人员。"),
 )
 OTHER_LETTER = Refusal(
     "other_letter",
-    N_("选票未提交。打开本页后，有人在同一浏览器中输入了另一封信的投票码。"),
+    N_("选票未提交。打开本页后，有人在同一浏览器中再次输入了投票码。"),
     N_("请再次输入投票码或现场码，并重新选择项目。"),
 )
 TICKET_OVER = Refusal(
@@ -112,7 +114,7 @@ LETTER_AGAIN = Refusal(
 HAS_PAPER = Refusal(
     "has_paper",
     N_("该居民已交纸质选票。"),
-    N_("该居民的投票以纸质选票为准，不得再使用投票码。如本人表示未交过纸质选票，请立即核对。"),
+    N_("不得再使用投票码。如本人表示没有投过票，请在“登记交票”页记下其声明。"),
 )
 NO_RUN = Refusal("no_code_run", N_("未找到该批投票信。"), N_("请从列表中选择。"), 404)
 NO_BOOTHS = Refusal("no_booths", N_("本轮未设投票点。"), N_("可用的投票方式见本轮投票页面。"))

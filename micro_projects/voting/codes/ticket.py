@@ -6,6 +6,7 @@ casts or leaves, and becomes invalid on sign-out. The code is checked again when
 
 from __future__ import annotations
 
+import secrets
 from datetime import UTC, datetime
 
 from flask import Response, current_app, request
@@ -23,7 +24,7 @@ def begin(answer: Response, proof: VerifiedCode, path: str, now: datetime) -> No
     """
     answer.set_cookie(
         COOKIE,
-        str(_build_signer().dumps([proof.kind, proof.id, path, now.timestamp()])),
+        str(_build_signer().dumps([proof.kind, proof.id, secrets.token_urlsafe(9), path, now.timestamp()])),
         max_age=TICKET_LIFE,
         path=path,
         httponly=True,
@@ -37,12 +38,14 @@ def current(kind: Kind, path: str, now: datetime) -> VerifiedCode | None:
     cookie is missing, invalid, expired or for another path or channel.
     """
     try:
-        ticket_kind, id_, ticket_path, issued_at = _build_signer().loads(request.cookies.get(COOKIE, ""))
+        ticket_kind, id_, visit, ticket_path, issued_at = _build_signer().loads(
+            request.cookies.get(COOKIE, "")
+        )
     except (BadSignature, ValueError, TypeError):
         return None
     age = now - datetime.fromtimestamp(issued_at, UTC)
     is_valid = (ticket_kind, ticket_path) == (kind, path) and age < TICKET_LIFE
-    return VerifiedCode(kind, id_) if is_valid else None
+    return VerifiedCode(kind, id_, visit) if is_valid else None
 
 
 def end(answer: Response, path: str) -> None:

@@ -20,7 +20,7 @@ from micro_projects.voting.codes import actions
 from micro_projects.voting.codes import queries as code_queries
 from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.models import BoothCheckin, BoothShift, VotingCode
-from micro_projects.voting.rounds import queries, rules
+from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.outage_extension import require_in_time
 from micro_projects.web.context import now
 from micro_projects.web.transactions import begin_attempt
@@ -64,15 +64,13 @@ def booth(shift: BoothShift, typed: str) -> BoothCheckin:
 
 
 def _require_can_vote(round_id: int, entry_id: int) -> None:
-    """Raise `Refused` if the round is not open or the voter cannot cast, before the ballot is filled in.
+    """Raise `Refused` if the round is not open or the entry has no vote.
 
-    Casting checks this again.
+    Only casting tells whether the voter has voted, so that nobody can pick out idle codes for free.
     """
     round_ = queries.by_id(round_id)
     require_in_time(round_, now())
-    voter_status = queries.get_entry_status(round_id, entry_id)
-    require(voter_status.voter, code_rules.JOINED)
-    require(voter_status.channel != "paper", rules.PAPER_IS_IN)
+    require(queries.get_entry_status(round_id, entry_id).voter, code_rules.JOINED)
 
 
 def _record_failed_attempt(limits: Mapping[str, int]) -> Refused:

@@ -94,18 +94,21 @@ def _load_ballot_context() -> CodeBallotContext:
     Raises `Refused` if their admission cookie is missing, expired or for another letter.
     """
     proof = require_found(ticket.current("letter_code", PATH, now()), rules.TICKET_OVER)
-    require(is_unchanged(proof.id), rules.OTHER_LETTER)
-    record_version(proof.id)
+    require(is_unchanged(proof.visit), rules.OTHER_LETTER)
+    record_version(proof.visit)
     letter = db.session.get_one(VotingCode, proof.id)
     round_ = queries.by_id(letter.round_id)
     voter_text = _describe_voter(round_, code_queries.public_name_of(letter.entry_id))
     return CodeBallotContext(
         proof,
         round_,
-        _build_channel_context(
-            queries.get_entry_status(round_.id, letter.entry_id), voter_text, f"letter {letter.id}"
-        ),
+        _build_channel_context(get_blind_status(round_, letter.entry_id), voter_text, f"letter {letter.id}"),
     )
+
+
+def get_blind_status(round_: Round, entry_id: int) -> VoterStatus:
+    """Return a voter's status as a code's holder may see it: a used code looks like an unused one until it is cast."""
+    return queries.get_entry_status(round_.id, entry_id)._replace(channel=None)
 
 
 def _build_channel_context(voter_status: VoterStatus, voter: str = "", voter_key: str = "") -> ChannelContext:
@@ -114,6 +117,7 @@ def _build_channel_context(voter_status: VoterStatus, voter: str = "", voter_key
         choose=url_for("voting.code_step"),
         cast=url_for("voting.code_cast"),
         leave=url_for("voting.code_start"),
+        deny=url_for("voting.code_deny"),
         mine=voter_status,
         voter=voter,
         voter_key=voter_key,
@@ -159,8 +163,15 @@ def code_step() -> ResponseReturnValue:
 @bp.post(f"{PATH}/cast")
 @allow("ballot.cast_by_code")
 def code_cast() -> ResponseReturnValue:
-    """Cast the ballot and redirect to the receipt. Casting again requires typing the code again."""
+    """Cast the ballot and redirect to the receipt."""
     return cast(_load_ballot_context(), PATH)
+
+
+@bp.post(f"{PATH}/not-voted")
+@allow("ballot.cast_by_code")
+def code_deny() -> ResponseReturnValue:
+    """Record "I have not voted" for a letter's voter."""
+    return deny(_load_ballot_context())
 
 
 @bp.get(f"{PATH}/cast")
@@ -191,6 +202,13 @@ def cast(at: CodeBallotContext, start: str) -> Response:
     response = set_no_referrer(ballot_pages.cast(at.round, at.way, receipt, word, cast_at))
     ticket.end(response, start)
     return response
+
+
+def deny(at: CodeBallotContext) -> Response:
+    """Record "I have not voted" for a code's voter, and return to code entry, which confirms it."""
+    with begin_write() as denied_at:
+        actions.deny_by_code(actions.VISITOR, at.proof, at.round, denied_at)
+    return build_private_response(redirect(f"{at.way.leave}?denied=1", 303))
 
 
 def was_cast(way: ChannelContext) -> Response:

@@ -10,13 +10,13 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import delete, select
-
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.inbox.actions import batch_notifications
 from micro_projects.community.inbox.queries import preload_followers
 from micro_projects.community.places import queries as place_queries
 from micro_projects.db import bulk
+from micro_projects.deliberation.ballot_box import actions as box_actions
+from micro_projects.deliberation.ballot_box.models import SLOTS
 from micro_projects.disclosure.log import random_draws
 from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.extensions import db
@@ -42,7 +42,6 @@ from micro_projects.voting.rounds.models import (
     CastVoteRecord,
     Round,
     RoundProject,
-    SealedBallot,
     Tally,
 )
 from micro_projects.voting.rounds.record_content import Content
@@ -51,7 +50,7 @@ from micro_projects.web.access import permit
 
 COUNTED = N_("%(round)s计票完成：%(ballots)d张选票，%(winners)d个项目入选，共%(spent)s，等待议事会确认。")
 TIE = N_("%(round)s有项目得票和费用都相同，先后由公开抽签决定；签号与项目的对应已公布。")
-AT_ONCE = 2000
+AT_ONCE = 32 * SLOTS
 """Sealed ballots deleted per transaction; each is overwritten on disk."""
 COUNTED_AT_ONCE = 200
 """The most ballots that a greedy rule recounts within the tie-breaking draw's own transaction."""
@@ -79,7 +78,7 @@ def decrypt_ballots(round_: Round) -> list[Content]:
     key = round_keys.private(round_.code)
     return [
         record_content.opened(sealing.unseal(key, sealed), round_.frozen_hash)
-        for sealed, _salt in queries.sealed(round_.id)
+        for sealed in queries.sealed(round_.id)
     ]
 
 
@@ -126,12 +125,10 @@ def delete_sealed_batch(round_: Round) -> bool:
     Nothing is deleted if they are still needed or at most one batch remains.
     """
     unneeded = round_.ballots is not None or round_.state == "void" or round_.resolve_by == "council"
-    in_round = SealedBallot.round_id == round_.id
-    query = select(SealedBallot.entry_id).where(in_round).order_by(SealedBallot.entry_id)
-    first_kept_id = db.session.scalar(query.offset(AT_ONCE).limit(1)) if unneeded else None
-    if first_kept_id is not None:
-        db.session.execute(delete(SealedBallot).where(in_round, SealedBallot.entry_id < first_kept_id))
-    return first_kept_id is not None
+    surplus = queries.sealed_count(round_.id) - AT_ONCE if unneeded else 0
+    if surplus > 0:
+        box_actions.discard(round_.id, keep=surplus)
+    return surplus > 0
 
 
 def finish_opening(by: Actor, round_: Round, now: datetime) -> None:
@@ -250,6 +247,7 @@ def _count_and_publish(
         ballots=round_.ballots,
         winners=len(counted.winners),
         spent=Money(int(counted.spent)),
+        missing_ballots=queries.count_missing_ballots(round_.id),
         least={"score": round_.least},
         result=as_disclosed(counted, in_points=round_.in_points),
     )

@@ -64,11 +64,11 @@ def write_issue(
     return issue
 
 
-def hand_in(by: Actor, round_: Round, entry: RollEntry, number: int, press: str, now: datetime) -> bool:
-    """Register a voter's paper ballot: mark the roll, use stub `number` and delete any electronic ballot.
+def hand_in(by: Actor, round_: Round, entry: RollEntry, number: int, press: str, now: datetime) -> None:
+    """Register a voter's paper ballot: mark the roll and use stub `number`.
 
-    Returns whether an earlier ballot was replaced. No row or audit entry links the voter to the stub. `press` is
-    the form's token, which makes a repeated submission harmless.
+    No row or audit entry links the voter to the stub. `press` is the form's token, which makes a repeated submission
+    harmless.
     """
     permit(by, "paper.hand_in", round_.place_id, round_.path)
     require("paper" in round_.channels.split(), paper_rules.NO_PAPER)
@@ -76,17 +76,25 @@ def hand_in(by: Actor, round_: Round, entry: RollEntry, number: int, press: str,
     voter = require_found(queries.voter_of(round_.id, entry.person_id), rules.NOT_VOTER)
     voter_status = queries.get_entry_status(round_.id, voter)
     if voter_status.channel == "paper" and stub.ended == "used" and press and stub.press == press:
-        return False
+        return
     require_in_time(round_, now)
-    require(voter_status.channel != "paper", paper_rules.PAPER_IS_IN)
-    _require_outstanding(stub)
+    _require_outstanding(
+        stub
+    )  # first, so that asking whether somebody has voted risks a ballot in their name
+    require(voter_status.channel is None, paper_rules.HAS_VOTED)
     casting.hand_in(round_, voter, now)
     stub.ended = "used"
     stub.press = press
     db.session.flush()
     audit_trail.write_audit_entry(by, "paper.hand_in", round_.ref, now, on_behalf_of=entry.person_id)
     notifications.handed_in(households.people_of(round_.id, [voter]), round_, now)
-    return voter_status.channel is not None
+
+
+def deny_at_counter(by: Actor, round_: Round, entry: RollEntry, now: datetime) -> None:
+    """Record "I have not voted" for a resident whose paper ballot was refused."""
+    permit(by, "paper.hand_in", round_.place_id, round_.path)
+    voter = require_found(queries.voter_of(round_.id, entry.person_id), rules.NOT_VOTER)
+    casting.deny(by, round_, voter, now, on_behalf_of=entry.person_id)
 
 
 def spoil(by: Actor, round_: Round, number: int, serial: str, now: datetime) -> None:

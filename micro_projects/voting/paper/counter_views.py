@@ -5,7 +5,7 @@ from __future__ import annotations
 import secrets
 from datetime import datetime
 
-from flask import request, url_for
+from flask import redirect, request, url_for
 from flask.typing import ResponseReturnValue
 
 from micro_projects.kernel.refusal import Refused, require_found
@@ -45,19 +45,16 @@ def paper_find(code: str) -> ResponseReturnValue:
 @bp.post("/rounds/<code>/paper/hand-in/voter")
 @allow("paper.hand_in")
 def paper_hand_in(code: str) -> ResponseReturnValue:
-    """Register the voter's stub, marking the roll and deleting any electronic ballot in one transaction."""
+    """Register the voter's stub and mark the roll."""
     round_ = round_for(code, "paper.hand_in")
     form = HandInForm()
     search_form = FindForm()
     voter_code = request.form.get("voter", "")
 
-    def register_ballot(at: datetime) -> bool:
-        """Register the submitted paper ballot stub for the selected voter; return whether it replaced their
-        electronic ballot.
-        """
+    def register_ballot(at: datetime) -> None:
         entry = require_found(sheet_queries.voter(round_, voter_code), rules.NO_ENTRY)
         number = numbers.read_stub(form.stub.data or "", round_.code)
-        return actions.hand_in(get_actor(), round_, entry, number, form.press.data or "", at)
+        actions.hand_in(get_actor(), round_, entry, number, form.press.data or "", at)
 
     def render_page(refused: Refused | None) -> ResponseReturnValue:
         """Render the counter page with the voter search repeated and any error."""
@@ -68,9 +65,20 @@ def paper_hand_in(code: str) -> ResponseReturnValue:
         None,
         register_ballot,
         render_page,
-        url_for("voting.paper_counter", code=code, done="new"),  # the same whether or not they had voted
+        url_for("voting.paper_counter", code=code, done="new"),
         within=begin_write,
     )
+
+
+@bp.post("/rounds/<code>/paper/hand-in/not-voted")
+@allow("paper.hand_in")
+def paper_deny(code: str) -> ResponseReturnValue:
+    """Record that the resident at the counter says that they have not voted."""
+    round_ = round_for(code, "paper.hand_in")
+    with begin_write() as at:
+        entry = require_found(sheet_queries.voter(round_, request.form.get("voter", "")), rules.NO_ENTRY)
+        actions.deny_at_counter(get_actor(), round_, entry, at)
+    return redirect(url_for("voting.paper_counter", code=code, denied=1), 303)
 
 
 def _render_counter(
@@ -96,6 +104,7 @@ def _render_counter(
         owed=seems_closed(round_, now()),
         form=form,
         extra=format_refusal_lines(refused),
+        has_voted=refused is not None and refused.refusal is rules.HAS_VOTED,
         handed_in=sheet_queries.handed_in(round_.id),
         done=request.args.get("done", ""),
     )

@@ -11,14 +11,8 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.i18n.messages import build_message
 
-HANDED_IN = N_(
-    "%(round)s：窗口已登记您的纸质选票，此前的网上选票（如有）已作废。如您未交过纸质选票，请向居务监督委员会反映。"
-)
-
-HANDED_IN_HOME = N_(
-    "%(round)s：窗口已登记您家的纸质选票，此前的网上选票（如有）已作废。如您家未交过纸质选票，"
-    "请向居务监督委员会反映。"
-)
+HANDED_IN = N_("%(round)s：窗口已登记您的纸质选票。如您未交过纸质选票，请向居务监督委员会反映。")
+HANDED_IN_HOME = N_("%(round)s：窗口已登记您家的纸质选票。如您家未交过纸质选票，请向居务监督委员会反映。")
 
 
 def handed_in(people: Sequence[int], round_: Round, now: datetime) -> None:

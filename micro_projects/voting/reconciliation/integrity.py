@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 
-from sqlalchemy import and_, func, select
+from sqlalchemy import func, select
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.extensions import db
@@ -14,7 +14,7 @@ from micro_projects.voting.decryption import queries as decryption_queries
 from micro_projects.voting.reconciliation import queries
 from micro_projects.voting.reconciliation.models import RoundAccount
 from micro_projects.voting.reconciliation.rules import PileCount, count_missing_and_surplus, differing
-from micro_projects.voting.rounds.models import RollMark, Round, SealedBallot
+from micro_projects.voting.rounds.models import RollMark, Round
 
 ONE_BALLOT = "4 one ballot"
 
@@ -85,23 +85,3 @@ def _are_explained(round_: Round, discrepancies: list[PileCount]) -> bool:
 def _is_harmless(round_: Round, discrepancies: list[PileCount]) -> bool:
     """Recompute from stored data whether these differences cannot change a winner."""
     return not decryption_queries.could_change(round_, *count_missing_and_surplus(discrepancies)).could
-
-
-def beside_paper() -> Iterator[Finding]:
-    """Yield a finding for each round in which voters who handed in a paper ballot still have an encrypted
-    electronic one.
-    """
-    query = (
-        select(SubjectRow.code, func.count())
-        .join(RollMark, RollMark.round_id == SubjectRow.id)
-        .join(
-            SealedBallot,
-            and_(SealedBallot.round_id == RollMark.round_id, SealedBallot.entry_id == RollMark.entry_id),
-        )
-        .where(RollMark.channel == "paper")
-        .group_by(SubjectRow.code)
-    )
-    for code, ballots in db.session.execute(query):
-        yield Finding(
-            ONE_BALLOT, f"round {code}: electronic ballots remain for {ballots} of its paper voters"
-        )

@@ -20,7 +20,7 @@ from micro_projects.voting.paper.models import PaperFinish
 from micro_projects.voting.reconciliation.models import RoundAccount, RoundDifference, RoundProof
 from micro_projects.voting.reconciliation.rules import EXPLAIN_DAYS, REMIND_DAYS, PileCount, differing
 from micro_projects.voting.rounds import keys, queries, rules
-from micro_projects.voting.rounds.models import RollMark, Round, SealedBallot, VoidRequest
+from micro_projects.voting.rounds.models import RollMark, Round, VoidRequest
 
 _UNEXPLAINED = (
     RoundDifference.superseded_at.is_(None),
@@ -49,8 +49,7 @@ def lines(round_: Round) -> list[PileCount]:
     """
     marks = queries.turnout(round_.id)
     on_paper = marks.pop("paper", 0)
-    query = select(func.count()).select_from(SealedBallot).where(SealedBallot.round_id == round_.id)
-    piles = [PileCount("sealed", sum(marks.values()), db.session.scalar(query) or 0)]
+    piles = [PileCount("sealed", sum(marks.values()), queries.sealed_count(round_.id))]
     if "paper" in round_.channels.split():
         entered = paper_queries.entered(round_.id)
         sheets = paper_queries.account(round_.id)

@@ -118,13 +118,7 @@ def mine() -> ResponseReturnValue:
         }
         for participation in participations
     ]
-    has_open_paper_round = any(
-        participation.round.on_paper and participation.round.state == "open"
-        for participation in participations
-    )
-    return _build_uncached_response(
-        render_template("voting/results/mine.html", rows=rows, paper=has_open_paper_round)
-    )
+    return _build_uncached_response(render_template("voting/results/mine.html", rows=rows))
 
 
 def _describe_participation(participation: receipt_queries.Participation) -> str:

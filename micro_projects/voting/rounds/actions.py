@@ -6,17 +6,15 @@ from collections.abc import Callable, Mapping, Sequence
 from datetime import datetime, timedelta
 from typing import Any, NamedTuple
 
-from sqlalchemy import delete
-
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people.sign_in.tokens import find_live
+from micro_projects.deliberation.ballot_box import actions as box_actions
 from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.jobs import require_due
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refused, require, require_found
-from micro_projects.kernel.subject import Subject
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import (
     announcements,
@@ -30,10 +28,9 @@ from micro_projects.voting.rounds import (
 )
 from micro_projects.voting.rounds.casting_queries import get_voter_statuses
 from micro_projects.voting.rounds.households import IN_HOUSEHOLDS
-from micro_projects.voting.rounds.models import Round, SealedBallot
-from micro_projects.voting.rounds.outage_extension import after_outages
+from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.rounds.outage_extension import after_outages, require_in_time
 from micro_projects.voting.rounds.queries import NOBODY, CastingRound
-from micro_projects.voting.rounds.replacements import notify_of_replacement
 from micro_projects.voting.rounds.roots import Roots, refresh_roots
 from micro_projects.voting.rounds.rules import MACHINE
 from micro_projects.voting.trustees import queries as trustee_queries
@@ -55,19 +52,25 @@ FEW = 500
 def cast(
     by: Actor, round_: Round | CastingRound, ballot: Ballot, word: str, now: datetime, *, sheet: str = ""
 ) -> receipts.Receipt | None:
-    """Cast a signed-in voter's ballot, replacing any earlier one (invariant 4), and return the receipt if there is
-    one.
+    """Cast a signed-in voter's ballot, and return the receipt if there is one.
 
     Call within ``begin_write(shared=True)``. `now` is read under the lock, so a ballot is in time exactly if it got
     the lock before closing.
     """
     permit(by, "ballot.cast", round_.place_id, round_.path)
-    voter_status = queries.get_voter_status(round_.id, by.id)
-    sealed = casting.seal(round_, voter_status, channel="web", ballot=ballot, word=word, now=now, sheet=sheet)
-    casting.write([sealed])
-    notify_of_replacement(round_, voter_status, "web", now, by.id)
-    audit_trail.write_at_once([(by, "ballot.cast", round_.ref)], now)
-    return sealed.receipt
+    require_in_time(round_, now)
+    casting.lock_box(round_.id)
+    entry_id = require_found(queries.voter_of(round_.id, by.id), rules.NOT_VOTER)
+    receipt, is_new = casting.put_ballot(round_, entry_id, "web", ballot, word, now, sheet=sheet)
+    if is_new:
+        audit_trail.write_at_once([(by, "ballot.cast", round_.ref)], now)
+    return receipt
+
+
+def deny_voting(by: Actor, round_: Round, now: datetime) -> None:
+    """Record a signed-in voter's "I have not voted"."""
+    permit(by, "ballot.cast", round_.place_id, round_.path)
+    casting.deny(by, round_, require_found(queries.voter_of(round_.id, by.id), rules.NOT_VOTER), now)
 
 
 class BallotSubmission(NamedTuple):
@@ -82,50 +85,49 @@ class BallotSubmission(NamedTuple):
     """The sign-in's token, if it has yet to be verified."""
 
 
-def cast_all(sent: Sequence[BallotSubmission], now: datetime) -> list[receipts.Receipt | Refused | None]:
-    """Cast a batch of web ballots with as few queries as one; return a receipt, None or `Refused` for each, in
-    order.
-    """
-    rounds = {code: queries.casting_of(code) for code in {submission.code for submission in sent}}
-    voters = {
-        code: get_voter_statuses(
-            round_.id, {submission.by.id for submission in sent if submission.code == code}
-        )
-        for code, round_ in rounds.items()
-        if round_
+Outcome = receipts.Receipt | Refused | None
+
+
+def cast_all(sent: Sequence[BallotSubmission], now: datetime) -> list[Outcome]:
+    """Cast a batch of web ballots with as few queries as one; return a receipt, None or `Refused` for each."""
+    outcomes = {
+        code: iter(_cast_in_round(code, [submission for submission in sent if submission.code == code], now))
+        for code in sorted({submission.code for submission in sent})  # locks in one order cannot deadlock
     }
+    return [next(outcomes[submission.code]) for submission in sent]
+
+
+def _cast_in_round(code: str, sent: Sequence[BallotSubmission], now: datetime) -> list[Outcome]:
+    round_ = queries.casting_of(code)
+    if round_ is None:
+        return [Refused(rules.NO_ROUND) for _ in sent]
+    casting.lock_box(round_.id)
+    voters = get_voter_statuses(round_.id, {submission.by.id for submission in sent})
     live_tokens = find_live([submission.token for submission in sent if submission.token])
-    results: list[receipts.Receipt | Refused | None] = []
-    sealed: list[casting.Sealed] = []
-    audit_entries: list[tuple[Actor, str, Subject]] = []
-    for submission in sent:
+    outcomes: list[Outcome] = []
+    accepted: dict[int, casting.Sealed] = {}
+    casters: list[Actor] = []
+    for by, _code, read, word, sheet, token in sent:
         try:
-            round_ = require_found(rounds[submission.code], rules.NO_ROUND)
-            permit(submission.by, "ballot.cast", round_.place_id, round_.path)
-            voter_status = voters[submission.code].get(submission.by.id, NOBODY)
-            require(not submission.token or submission.token in live_tokens, NOT_ALLOWED)
-            ballot = submission.read(round_.form)
-            sealed.append(
-                casting.seal(
-                    round_,
-                    voter_status,
-                    channel="web",
-                    ballot=ballot,
-                    word=submission.word,
-                    now=now,
-                    sheet=submission.sheet,
-                )
-            )
+            permit(by, "ballot.cast", round_.place_id, round_.path)
+            voter = voters.get(by.id, NOBODY)
+            require(not token or token in live_tokens, NOT_ALLOWED)
+            sealed = casting.seal(round_, voter, "web", read(round_.form), word, now, sheet=sheet)
+            if voter.channel:
+                casting.require_resent(round_.id, sealed)
+            elif first := accepted.get(sealed.entry_id):
+                require(first.salt == sealed.salt, rules.ALREADY_VOTED)
+            else:
+                accepted[sealed.entry_id] = sealed
+                casters.append(by)
         except Refused as refused:
-            results.append(refused)
+            outcomes.append(refused)
         else:
-            notify_of_replacement(round_, voter_status, "web", now, submission.by.id)
-            results.append(sealed[-1].receipt)
-            audit_entries.append((submission.by, "ballot.cast", round_.ref))
-    if sealed:
-        casting.write(sealed)
-        audit_trail.write_at_once(audit_entries, now)
-    return results
+            outcomes.append(sealed.receipt)
+    if accepted:
+        casting.write(round_.id, list(accepted.values()))
+        audit_trail.write_at_once([(by, "ballot.cast", round_.ref) for by in casters], now)
+    return outcomes
 
 
 def open_round(by: Actor, round_: Round, now: datetime) -> None:
@@ -206,8 +208,7 @@ def few_voted(round_: Round) -> bool:
 
 def drop_sealed(round_: Round) -> None:
     """Delete all the round's sealed ballots, once they have been decrypted or never will be."""
-    db.session.flush()
-    db.session.execute(delete(SealedBallot).where(SealedBallot.round_id == round_.id))
+    box_actions.discard(round_.id)
 
 
 def disclose_step(

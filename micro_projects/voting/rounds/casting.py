@@ -1,31 +1,58 @@
-"""Store a voter's ballot from any channel. A constraint allows one row per voter (invariant 4).
+"""Store a voter's one ballot from any channel. The first is final (invariant 4).
 
-Electronic ballots go through `put_ballot` and paper ones through `hand_in`. The caller holds the lock, has read
-`now` under it, has checked permission and has identified the voter.
+The caller holds the write lock and `lock_box`, has read `now` under it, has checked permission and has identified
+the voter. Nothing that is stored names both a voter and their ballot or receipt (invariant 6).
 """
 
 from __future__ import annotations
 
-import hashlib
+import hmac
+import json
 import os
-from collections.abc import Iterable
-from dataclasses import replace
+from collections.abc import Sequence
 from datetime import datetime
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from flask import current_app
-from sqlalchemy import delete, select
+from sqlalchemy import bindparam, select
 
+from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.db.bulk import insert_few
+from micro_projects.deliberation.ballot_box import actions as box_actions
 from micro_projects.extensions import db
 from micro_projects.kernel import sealing
-from micro_projects.kernel.refusal import Refused, require_found
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.voting.counting import Ballot
-from micro_projects.voting.rounds import ballot_rules, queries, receipts, record_content, rules
-from micro_projects.voting.rounds.models import RollMark, Round, SealedBallot
+from micro_projects.voting.rounds import (
+    ballot_rules,
+    households,
+    notifications,
+    queries,
+    receipts,
+    record_content,
+    rules,
+)
+from micro_projects.voting.rounds.models import MissingBallot, RollMark, Round
 from micro_projects.voting.rounds.outage_extension import require_in_time
 from micro_projects.voting.rounds.queries import CastingRound, VoterStatus
-from micro_projects.voting.rounds.replacements import notify_of_replacement
+
+_LOCK = select(Round.id).where(Round.id == bindparam("round_id")).with_for_update(key_share=True)
+
+
+def lock_box(round_id: int) -> None:
+    """Let one transaction at a time mark a round's voters. On PostgreSQL, shared transactions overlap."""
+    db.session.connection().execute(_LOCK, {"round_id": round_id}).all()
+
+
+class Sealed(NamedTuple):
+    """An encrypted ballot with its voter's mark and receipt. It exists only in memory."""
+
+    entry_id: int
+    channel: str
+    salt: bytes
+    sealed: bytes
+    receipt: receipts.Receipt | None
 
 
 def put_ballot(
@@ -37,33 +64,20 @@ def put_ballot(
     now: datetime,
     *,
     sheet: str = "",
-) -> receipts.Receipt | None:
-    """Encrypt and store the voter's ballot, replacing any earlier one; return the receipt if the round gives any.
-
-    `word` is the voter's check word, which prevents showing two voters the same record. `sheet` is the review
-    page's token: submitting that page twice gives the same receipt.
-    """
-    before = queries.get_entry_status(round_.id, entry_id)
-    sealed = seal(round_, before, channel, ballot, word, now, sheet=sheet)
-    write([sealed])
-    notify_of_replacement(round_, before, channel, now)
-    return sealed.receipt
-
-
-class Sealed(NamedTuple):
-    """An encrypted ballot ready to be written, with its voter, channel and receipt."""
-
-    round_id: int
-    entry_id: int
-    channel: str
-    sealed: bytes
-    salt: bytes
-    receipt: receipts.Receipt | None
+) -> tuple[receipts.Receipt | None, bool]:
+    """Cast one ballot. Return its receipt, if the round gives any, and whether it is new rather than resent."""
+    voter = queries.get_entry_status(round_.id, entry_id)
+    sealed = seal(round_, voter, channel, ballot, word, now, sheet=sheet)
+    if voter.channel is None:
+        write(round_.id, [sealed])
+    else:
+        require_resent(round_.id, sealed)
+    return sealed.receipt, voter.channel is None
 
 
 def seal(
     round_: Round | CastingRound,
-    mine: VoterStatus,
+    voter: VoterStatus,
     channel: str,
     ballot: Ballot,
     word: str,
@@ -71,105 +85,78 @@ def seal(
     *,
     sheet: str = "",
 ) -> Sealed:
-    """Validate and encrypt a ballot for the voter whose status is `mine`; return it with its receipt, without
-    writing it.
+    """Validate and encrypt a ballot, whether or not its voter has voted.
 
-    Raises `Refused` if it cannot be cast.
+    `word` is the voter's check word, which prevents showing two voters the same record. `sheet` is a random token that
+    only the voter's page or app holds. The receipt and the mark's salt are derived from it separately, so sending it
+    again finds both, and without it neither leads to the other.
     """
-    entry_id = _require_may_vote(round_, mine, channel, now)
+    entry_id = _require_on_roll(round_, voter, now)
+    require(channel != "web" or "web" in round_.channels.split(), rules.NOT_ON_WEB)
     normalized = ballot_rules.require_ballot(queries.terms(round_), ballot)
-    receipt = (
-        receipts.new(word, _derive_receipt_code(round_.id, entry_id, sheet)) if round_.receipts else None
-    )
+    sheet = sheet or os.urandom(16).hex()
+    receipt = derive_receipt(round_, entry_id, word, sheet)
     content = record_content.Content(normalized, receipt.hash if receipt else "")
     assert round_.public_key is not None
     payload = record_content.payload(round_.frozen_hash, content)
-    sealed = sealing.seal(round_.public_key, payload, round_.ballot_size)
-    salt = os.urandom(32)
-    if receipt:
-        receipt = replace(receipt, seal=_hash_salt(salt))
-    return Sealed(round_.id, entry_id, channel, sealed, salt, receipt)
-
-
-def write(ballots: Iterable[Sealed]) -> None:
-    """Store the encrypted ballots and record their voters as having voted, replacing earlier ballots; for a
-    repeated voter, the last wins.
-
-    Rows are written in voter order to avoid deadlocks.
-    """
-    rows = [
-        ballot._asdict() for ballot in sorted(ballots, key=lambda sealed: (sealed.round_id, sealed.entry_id))
-    ]
-    _upsert_rows(
-        RollMark, [_build_roll_mark(row["round_id"], row["entry_id"], row["channel"]) for row in rows]
+    salt = hmac.digest(sheet.encode(), json.dumps(["mark", round_.id, entry_id, word]).encode(), "sha256")
+    return Sealed(
+        entry_id, channel, salt, sealing.seal(round_.public_key, payload, round_.ballot_size), receipt
     )
-    _upsert_rows(SealedBallot, [{name: row[name] for name in _SEALED_COLUMNS} for row in rows])
 
 
-_SEALED_COLUMNS = ("round_id", "entry_id", "sealed", "salt")
-
-
-def _derive_receipt_code(round_id: int, entry_id: int, sheet: str) -> str:
-    """Derive a ballot receipt code from the voter and the review page's token `sheet`, so that a resubmission gets
-    the same one; "" if there is no token.
-    """
+def derive_receipt(
+    round_: Round | CastingRound, entry_id: int, word: str, sheet: str
+) -> receipts.Receipt | None:
+    """Return the receipt of the ballot cast with `sheet`, or None if the round gives none."""
     key: str = current_app.extensions["settings"].secret_key
-    return receipts.derive_code(key, round_id, entry_id, sheet) if sheet else ""
-
-
-def recall_receipt(round_: Round, person_id: int, sheet: str, seal: str) -> str | None:
-    """Return the receipt code of the ballot cast with `sheet`; None once it is replaced or the round has closed."""
-    entry_id = queries.voter_of(round_.id, person_id) if seal and round_.state == "open" else None
-    if entry_id is None or not is_current_ballot(round_.id, entry_id, seal):
-        return None
-    return receipts.new("", _derive_receipt_code(round_.id, entry_id, sheet)).code
-
-
-def is_current_ballot(round_id: int, entry_id: int, seal: str) -> bool:
-    """Return whether the ballot identified by a receipt's `seal` is still the voter's, not replaced by a later or
-    paper one.
-    """
-    salt = db.session.scalar(
-        select(SealedBallot.salt).where(SealedBallot.round_id == round_id, SealedBallot.entry_id == entry_id)
+    return (
+        receipts.new(word, receipts.derive_code(key, round_.id, entry_id, sheet)) if round_.receipts else None
     )
-    return salt is not None and _hash_salt(salt) == seal
 
 
-def _hash_salt(salt: bytes) -> str:
-    """Return a short hash of a sealed ballot's salt, used to tell whether it is still the voter's current ballot."""
-    return hashlib.sha256(b"ballot" + salt).hexdigest()[:16]
+def require_resent(round_id: int, ballot: Sealed) -> None:
+    """Refuse a marked voter's ballot, unless it is the submission that made the mark."""
+    salt = db.session.scalar(select(RollMark.salt).filter_by(round_id=round_id, entry_id=ballot.entry_id))
+    require(salt == ballot.salt, rules.ALREADY_VOTED)
+
+
+def write(round_id: int, ballots: Sequence[Sealed]) -> None:
+    """Mark the voters and put their ballots in the box."""
+    marks = [
+        {"round_id": round_id, "entry_id": ballot.entry_id, "channel": ballot.channel, "salt": ballot.salt}
+        for ballot in ballots
+    ]
+    insert_few(db.session.connection(), RollMark.__table__, marks)
+    box_actions.put(round_id, [ballot.sealed for ballot in ballots])
 
 
 def hand_in(round_: Round, entry_id: int, now: datetime) -> None:
-    """Mark the voter as having handed in a paper ballot, which is final, and delete their sealed ballot."""
-    require_voter(round_, entry_id, now)
-    _upsert_rows(RollMark, [_build_roll_mark(round_.id, entry_id, "paper")])
-    db.session.execute(
-        delete(SealedBallot).where(SealedBallot.round_id == round_.id, SealedBallot.entry_id == entry_id)
-    )
+    """Mark a voter as having handed in a paper ballot."""
+    require(require_voter(round_, entry_id, now).channel is None, rules.ALREADY_VOTED)
+    db.session.add(RollMark(round_id=round_.id, entry_id=entry_id, channel="paper", salt=os.urandom(32)))
 
 
-def require_voter(round_: Round, entry_id: int, now: datetime) -> None:
-    """Raise `Refused` unless voting is open, the entry is on the frozen roll and no paper ballot was handed in."""
-    _require_may_vote(round_, queries.get_entry_status(round_.id, entry_id), "paper", now)
+def deny(by: Actor, round_: Round, entry_id: int, now: datetime, *, on_behalf_of: int | None = None) -> None:
+    """Record, once, that a marked voter says that they have not voted, and tell them or their household.
+
+    It does nothing for an unmarked voter, without saying so: the button must not show who has voted.
+    """
+    voter = require_voter(round_, entry_id, now)
+    if voter.channel is None or queries.is_ballot_missing(round_.id, entry_id):
+        return
+    db.session.add(MissingBallot(round_id=round_.id, entry_id=entry_id))
+    audit_trail.write_audit_entry(by, "ballot.deny", round_.ref, now, on_behalf_of=on_behalf_of)
+    notifications.ballot_denied(households.people_of(round_.id, [entry_id]), round_, now)
 
 
-def _require_may_vote(
-    round_: Round | CastingRound, voter_status: VoterStatus, channel: str, now: datetime
-) -> int:
-    """Return the voter's roll entry id; raises `Refused` if voting is closed or they may not vote in this channel."""
+def require_voter(round_: Round, entry_id: int, now: datetime) -> VoterStatus:
+    """Return an entry's status. Raises `Refused` unless voting is open and it is on the frozen roll."""
+    voter = queries.get_entry_status(round_.id, entry_id)
+    _require_on_roll(round_, voter, now)
+    return voter
+
+
+def _require_on_roll(round_: Round | CastingRound, voter: VoterStatus, now: datetime) -> int:
     require_in_time(round_, now)
-    entry_id = require_found(voter_status.entry_id, rules.NOT_VOTER)
-    if refusal := rules.barred(round_.channels, channel, voter_status.channel):
-        raise Refused(refusal)
-    return entry_id
-
-
-def _build_roll_mark(round_id: int, entry_id: int, channel: str) -> dict[str, Any]:
-    """Return the column values, with a random salt, for the row that marks a voter as having voted."""
-    return {"round_id": round_id, "entry_id": entry_id, "channel": channel, "salt": os.urandom(32)}
-
-
-def _upsert_rows(table: type[RollMark | SealedBallot], rows: list[dict[str, Any]]) -> None:
-    """Upsert rows by (round, voter), so that simultaneous submissions leave one row."""
-    insert_few(db.session.connection(), table.__table__, rows, key=("round_id", "entry_id"))
+    return require_found(voter.entry_id, rules.NOT_VOTER)

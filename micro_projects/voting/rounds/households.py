@@ -1,4 +1,4 @@
-"""One ballot per household (一户一票): any member may cast it, and the last one cast counts.
+"""One ballot per household (一户一票): any member may cast it, and the first one cast is final.
 
 A household votes under one member's row on the frozen roll (`RoundVoter`); `RoundMember` lists who shares it. In a
 per-resident round there are no member rows and each entry votes under its own.

@@ -1,4 +1,4 @@
-"""Models for rounds, their projects and frozen rolls, roll marks, sealed ballots, cast-vote records and results."""
+"""Models for rounds, their projects and frozen rolls, roll marks, cast-vote records and results."""
 
 from datetime import datetime
 
@@ -227,12 +227,13 @@ class RollMark(Base):
     entry_id: Mapped[int] = mapped_column(primary_key=True)
     channel: Mapped[str]
     salt: Mapped[bytes]
+    """Hides the mark in the published root, and recognises a resent ballot (`casting`)."""
 
 
-class SealedBallot(Base):
-    """An encrypted ballot: one per voter, replaced by casting again and deleted on decryption."""
+class MissingBallot(Base):
+    """A marked voter's statement that they have not voted. It counts as one missing ballot against the margin."""
 
-    __tablename__ = "sealed_ballot"
+    __tablename__ = "missing_ballot"
     __table_args__ = (
         ForeignKeyConstraint(["round_id", "entry_id"], ["roll_mark.round_id", "roll_mark.entry_id"]),
         {"sqlite_with_rowid": False},
@@ -240,8 +241,6 @@ class SealedBallot(Base):
 
     round_id: Mapped[int] = mapped_column(primary_key=True)
     entry_id: Mapped[int] = mapped_column(primary_key=True)
-    sealed: Mapped[bytes]
-    salt: Mapped[bytes]
 
 
 class CastVoteRecord(Base):
@@ -313,12 +312,12 @@ class VoidRequest(Base):
 
 
 limit_column_statistics(RoundVoter.round_id, RoundMember.round_id)
-limit_column_statistics(RollMark.round_id, SealedBallot.round_id, CastVoteRecord.round_id)
+limit_column_statistics(RollMark.round_id, CastVoteRecord.round_id)
 
 enforce_transitions("round", MACHINE)
 for table in ("round", "round_project", "round_voter", "round_member", "roll_mark", "void_request"):
     never_deleted(table)
-for table in ("cast_vote_record", "tally", "allocation"):
+for table in ("cast_vote_record", "tally", "allocation", "missing_ballot"):
     append_only(table)
 add_check_trigger("round_project_fixed", "round_project", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
 add_check_trigger("round_voter_fixed", "round_voter", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
@@ -362,30 +361,20 @@ add_check_trigger(
     columns="state",
     sqlite_if="NEW.state <> OLD.state AND EXISTS (SELECT 1 FROM round_enrolment WHERE round_id = NEW.id)",
 )
-# Invariant 4: no ballot or mark is written or replaced outside the voting period.
-add_check_trigger("sealed_ballot_cast", "sealed_ballot", when="INSERT", sqlite_if=f"{_OF_NEW} <> 'open'")
-add_check_trigger("sealed_ballot_recast", "sealed_ballot", when="UPDATE", sqlite_if=f"{_OF_NEW} <> 'open'")
+# Invariant 4: nothing is cast outside the voting period, and the first ballot is final.
 add_check_trigger("roll_mark_cast", "roll_mark", when="INSERT", sqlite_if=f"{_OF_NEW} <> 'open'")
-# A paper ballot is final: its mark cannot change and no sealed ballot may accompany it.
+add_check_trigger("roll_mark_fixed", "roll_mark", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
+add_check_trigger("missing_ballot_open", "missing_ballot", when="INSERT", sqlite_if=f"{_OF_NEW} <> 'open'")
+_IS_SHUT = "(SELECT state FROM round WHERE id = NEW.subject_id) <> 'open'"
+add_check_trigger("ballot_box_started", "ballot_box", when="INSERT", sqlite_if=_IS_SHUT)
+add_check_trigger("ballot_box_filled", "ballot_box", when="UPDATE", sqlite_if=_IS_SHUT)
 add_check_trigger(
-    "roll_mark_fixed",
-    "roll_mark",
-    when="UPDATE",
-    sqlite_if=f"{_OF_NEW} <> 'open' OR NEW.entry_id <> OLD.entry_id OR OLD.channel = 'paper'",
-)
-_CHANNEL = "(SELECT channel FROM roll_mark WHERE round_id = {row}.round_id AND entry_id = {row}.entry_id)"
-_PAPER = f"{_CHANNEL} = 'paper'"
-add_check_trigger("sealed_ballot_beside", "sealed_ballot", when="INSERT", sqlite_if=_PAPER.format(row="NEW"))
-add_check_trigger("sealed_ballot_after", "sealed_ballot", when="UPDATE", sqlite_if=_PAPER.format(row="NEW"))
-_IMPORTED = "(SELECT imported FROM round WHERE id = NEW.round_id)"
-# A sealed ballot can be deleted only after the roots are fixed, or when a paper ballot replaces it.
-_ROOTS = "(SELECT sealed_root FROM round WHERE id = {row}.round_id) IS NULL"
-add_check_trigger(
-    "sealed_ballot_opened",
-    "sealed_ballot",
+    "ballot_box_opened",
+    "ballot_box",
     when="DELETE",
-    sqlite_if=f"{_ROOTS.format(row='OLD')} AND {_CHANNEL.format(row='OLD')} <> 'paper'",
+    sqlite_if="EXISTS (SELECT 1 FROM round WHERE id = OLD.subject_id AND sealed_root IS NULL)",
 )
+_IMPORTED = "(SELECT imported FROM round WHERE id = NEW.round_id)"
 add_check_trigger(
     "cast_vote_record_opened",
     "cast_vote_record",

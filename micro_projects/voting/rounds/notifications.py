@@ -61,6 +61,15 @@ NO_MONEY = N_("年度资金已无余额，不再重新表决，您的提案“%(
 TOO_LITTLE = N_("因剩余资金不足，您的提案“%(title)s”不再重新表决，本批次无法实施。您可在下一批次重新提出。")
 ROLL = N_("%(round)s因名册有误而作废。请在%(until)s前更正名册，下一轮投票将以届时的名册为准。")
 BOX = N_("%(round)s延长至%(closes)s截止。请勿开启票箱，照常接收纸质选票。")
+DENIED = N_(
+    "%(round)s：已登记您或您家“没有投过票”的声明，计票时按少一张选票处理。如未作过该声明，请向居务监督委员会反映。"
+)
+
+
+def ballot_denied(people: Sequence[int], round_: Round, now: datetime) -> None:
+    """Tell a voter or household of "I have not voted", which anybody with their letter, or a worker, can press."""
+    message = build_message(DENIED, round=round_.code, alert=True)
+    send_notification(people, message, _build_round_url(round_), now, at_once=True)
 
 
 def leave_box_shut(round_: Round, now: datetime) -> None:

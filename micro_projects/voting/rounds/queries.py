@@ -25,6 +25,7 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.query_cache import built_once, get_alias
+from micro_projects.deliberation.ballot_box import queries as box_queries
 from micro_projects.disclosure.log.models import Notice, NoticeSubject, RandomDraw
 from micro_projects.extensions import db
 from micro_projects.kernel.batch import Slug, slug_to_ordinal
@@ -47,13 +48,13 @@ from micro_projects.voting.rounds.households import channel_of, row_of
 from micro_projects.voting.rounds.models import (
     Allocation,
     CastVoteRecord,
+    MissingBallot,
     RollMark,
     Round,
     RoundEnrolment,
     RoundMember,
     RoundProject,
     RoundVoter,
-    SealedBallot,
     Tally,
 )
 from micro_projects.voting.rounds.rules import CHANNELS, COUNTED, NO_ROUND, RUNNING
@@ -245,16 +246,22 @@ def marks_for_root(round_id: int) -> Sequence[tuple[str, str, bytes]]:
     return [(row[0], row[1], row[2]) for row in db.session.execute(query)]
 
 
-def sealed(round_id: int) -> Sequence[tuple[bytes, bytes]]:
-    """Return (ciphertext, salt) for each sealed ballot, without its voter."""
-    query = select(SealedBallot.sealed, SealedBallot.salt).where(SealedBallot.round_id == round_id)
-    return [(row[0], row[1]) for row in db.session.execute(query)]
+def sealed(round_id: int) -> Sequence[bytes]:
+    """Return the encrypted ballots in the round's box."""
+    return box_queries.list_ballots(round_id)
 
 
 def sealed_count(round_id: int) -> int:
-    """Count the round's sealed ballots."""
-    query = select(func.count()).select_from(SealedBallot).where(SealedBallot.round_id == round_id)
-    return db.session.scalar(query) or 0
+    return box_queries.count_ballots(round_id)
+
+
+def count_missing_ballots(round_id: int) -> int:
+    """Count the marked voters who said before closing that they have not voted."""
+    return db.session.scalar(select(func.count()).where(MissingBallot.round_id == round_id)) or 0
+
+
+def is_ballot_missing(round_id: int, entry_id: int) -> bool:
+    return db.session.get(MissingBallot, (round_id, entry_id)) is not None
 
 
 def records(round_id: int) -> Sequence[tuple[str, str]]:

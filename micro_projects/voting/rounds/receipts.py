@@ -23,14 +23,10 @@ UNCHECKED = 26
 
 @dataclass(frozen=True, slots=True)
 class Receipt:
-    """A receipt: `code` is shown to the voter and `hash` (hex) is encrypted with the ballot.
-
-    `seal` identifies the sealed ballot, to detect that a later one replaced it.
-    """
+    """A receipt: `code` is shown to the voter and `hash` (hex) is encrypted with the ballot."""
 
     code: str
     hash: str
-    seal: str = ""
 
 
 def new(word: str, code: str = "") -> Receipt:

@@ -111,11 +111,10 @@ NOT_VOTER = Refusal(
     N_("如您认为有误，请到社区服务窗口核对。名册冻结前可申请更正。"),
     403,
 )
-PAPER_IS_IN = Refusal(
-    "paper_is_in",
-    N_("已收到纸质选票，本轮不能再通过其他方式投票。"),
-    N_("您的投票以纸质选票为准。如您未交过纸质选票，请立即到社区服务窗口核对。"),
-    403,
+ALREADY_VOTED = Refusal(
+    "already_voted",
+    N_("您或您家已经投过票，这张选票未被计入。"),
+    N_("选票投出后不能更改。如没有投过票，请在截止前声明。"),
 )
 NOT_ON_WEB = Refusal(
     "no_web_channel",
@@ -174,16 +173,6 @@ FRACTION_OF_FEN = Refusal(
     N_("请将金额保留至两位小数以内，再重新导入。"),
     422,
 )
-
-
-def barred(channels: str, channel: str, marked: str | None) -> Refusal | None:
-    """Return the reason why a voter cannot cast by `channel`, or None.
-
-    `marked` is the channel they already used, if any.
-    """
-    if marked == "paper":
-        return PAPER_IS_IN
-    return NOT_ON_WEB if channel == "web" and channel not in channels.split() else None
 
 
 def require_in_time(state: str, opens_at: datetime, closes_at: datetime, now: datetime) -> None:

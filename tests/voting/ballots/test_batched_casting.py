@@ -81,8 +81,10 @@ def test_unreadable_ballot_does_not_block_rest_of_batch(voting: VotingScenario) 
 
 def test_two_ballots_of_one_voter_in_a_batch_store_one(voting: VotingScenario) -> None:
     a, b, _ = voting.codes
-    answers, _ = cast_in_one_batch(voting, [sent(voting, "resident01", a), sent(voting, "resident01", b)])
-    assert len({answer.code for answer in answers}) == 2
+    first = sent(voting, "resident01", a)._replace(sheet="one page")
+    with begin_write(shared=True) as now:
+        receipt, resent, second = cast_all([first, first, sent(voting, "resident01", b)], now)
+    assert (resent, second.refusal.code) == (receipt, "already_voted")
     assert queries.turnout(voting.round.id) == {"web": 1}
     assert len(queries.sealed(voting.round.id)) == 1
 

@@ -1,4 +1,4 @@
-"""Casting: one voter one ballot, in time, replaced until closing, and only by those on the frozen roll."""
+"""Casting: one voter one ballot, in time, final, and only by those on the frozen roll."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import actions, queries
-from micro_projects.voting.rounds.models import RollMark, SealedBallot
+from micro_projects.voting.rounds.models import MissingBallot, RollMark
 from micro_projects.web.transactions import begin_write
 from support.concurrency import TIMEOUT
 from support.voting import VotingScenario
@@ -28,25 +28,23 @@ def refusal_code(story: VotingScenario, login: str, *codes: str) -> str:
     return caught.value.refusal.code
 
 
-def insert_row(row: RollMark | SealedBallot) -> None:
+def insert_row(row: RollMark | MissingBallot) -> None:
     with begin_write():
         db.session.add(row)
         db.session.flush()
 
 
-def test_voting_again_replaces_earlier_ballot(voting: VotingScenario) -> None:
+def test_first_ballot_is_final(voting: VotingScenario) -> None:
     a, b, c = voting.codes
     voting.cast("resident01", a)
     first = queries.sealed(voting.round.id)
-    voting.cast("resident01", b, c)
-    second = queries.sealed(voting.round.id)
-    assert len(first) == len(second) == 1
-    assert first != second
+    assert refusal_code(voting, "resident01", b, c) == "already_voted"
+    assert queries.sealed(voting.round.id) == first
     voting.cast_many([[a]] * 20, first=2)
     round_ = voting.close()
     assert round_.ballots == 21
     votes = {line.project.code: line.tally.votes for line in queries.result(round_.id) if line.tally}
-    assert votes == {a: 20, b: 1, c: 1}
+    assert votes == {a: 21, b: 0, c: 0}
 
 
 def test_ballot_is_accepted_until_just_before_closing_time(voting: VotingScenario) -> None:
@@ -110,14 +108,15 @@ def test_database_rejects_invalid_ballot_rows_and_round_changes(voting: VotingSc
     stranger = voting.actor("neighbour01").rolls[0].entry_id
     twice = RollMark(round_id=round_.id, entry_id=entry, channel="web", salt=b"")
     unlisted = RollMark(round_id=round_.id, entry_id=stranger, channel="web", salt=b"")
-    unmarked = SealedBallot(round_id=round_.id, entry_id=entry + 5, sealed=b"", salt=b"")
+    unmarked = MissingBallot(round_id=round_.id, entry_id=entry + 5)
     for row in (twice, unlisted, unmarked):
         with pytest.raises(IntegrityError):
             insert_row(row)
         db.session.expunge_all()
     for statement in (
         "DELETE FROM roll_mark",
-        "DELETE FROM sealed_ballot",
+        "UPDATE roll_mark SET channel = 'paper'",
+        "DELETE FROM ballot_box",
         "UPDATE round SET budget = budget + 1",
         "UPDATE round SET closes_at = opens_at",
         "UPDATE round_project SET cost = 1",
@@ -135,13 +134,13 @@ def test_database_rejects_voter_mark_after_closing(voting: VotingScenario) -> No
         insert_row(RollMark(round_id=round_.id, entry_id=entry, channel="web", salt=b""))
 
 
-def test_casting_needs_at_most_eight_queries(voting: VotingScenario) -> None:
+def test_casting_needs_at_most_twelve_queries(voting: VotingScenario) -> None:
     by, round_, codes = voting.actor("resident01"), voting.round, voting.codes
     statements: list[str] = []
     event.listen(db.engine, "before_cursor_execute", lambda *a: statements.append(a[2]))
     with begin_write(shared=True) as now:
         actions.cast(by, round_, Ballot(tuple(codes[:1])), "", now)
-    assert len(statements) <= 8, statements
+    assert len(statements) <= 12, statements
 
 
 @pytest.mark.each_database
@@ -165,6 +164,6 @@ def test_concurrent_submissions_by_one_voter_store_one_ballot(voting: VotingScen
     for thread in threads:
         thread.join(TIMEOUT)
     db.session.rollback()
-    assert not faults
+    assert [fault.refusal.code for fault in faults] == ["already_voted"] * 7
     assert queries.turnout(voting.round.id) == {"web": 1}
     assert len(queries.sealed(voting.round.id)) == 1

@@ -28,7 +28,7 @@ from micro_projects.voting.next_steps import list_steps
 from micro_projects.voting.paper import sheet_queries
 from micro_projects.voting.results import receipt_queries
 from micro_projects.voting.rounds import queries
-from micro_projects.voting.rounds.models import RollMark, SealedBallot
+from micro_projects.voting.rounds.models import RollMark
 from micro_projects.web.transactions import begin_write
 from support import papers
 from support.client import Client
@@ -93,29 +93,25 @@ def test_household_members_share_one_ballot_across_channels(voting: VotingScenar
     assert voting.round.roll_size == 150
     voting.cast("resident01", first)
     assert list_package_tasks("voting", voting.actor("resident02"), voting.clock.now()) == []
-    voting.cast("resident02", other)
-    assert turnout(voting) == {"web": 1}
-    by_letter(voting, "resident01", first)
-    assert turnout(voting) == {"letter_code": 1}
-    at_booth(voting, "resident02", other)
-    assert turnout(voting) == {"booth": 1}
-    assert db.session.scalar(select(func.count()).select_from(SealedBallot)) == 1
+    for cast in (VotingScenario.cast, by_letter, at_booth):
+        with pytest.raises(Refused, match="already_voted"):
+            cast(voting, "resident02", other)
+    assert (turnout(voting), queries.sealed_count(voting.round.id)) == ({"web": 1}, 1)
     for login in ("resident01", "resident02"):
         rows = receipt_queries.list_participation(voting.actor(login).id)
-        assert [row.channel for row in rows] == ["booth"]
+        assert [row.channel for row in rows] == ["web"]
 
 
 @pytest.mark.each_database
 def test_paper_ballot_from_one_member_is_final_for_household(voting: VotingScenario) -> None:
-    voting.cast("resident03", voting.codes[0])
     papers.print_sheets(voting, 3)
     papers.hand_out(voting, 1, 3)
-    assert papers.hand_in(voting, "resident04", 1)  # what was cast online is gone
+    papers.hand_in(voting, "resident04", 1)
     assert turnout(voting) == {"paper": 1}
     for login in ("resident03", "resident04"):
         with pytest.raises(Refused) as refused:
             voting.cast(login, voting.codes[0])
-        assert refused.value.refusal.code == "paper_is_in"
+        assert refused.value.refusal.code == "already_voted"
     with pytest.raises(Refused) as refused:
         papers.hand_in(voting, "resident03", 2)
     assert refused.value.refusal.code == "paper_is_in_already"
@@ -131,7 +127,8 @@ def test_changing_household_during_vote_gives_no_second_ballot(voting: VotingSce
         other = papers.entry_of(voting, "resident03").household
         mine = papers.entry_of(voting, "resident02").id
         db.session.execute(update(RollEntry).where(RollEntry.id == mine).values(household=other))
-    voting.cast("resident02", voting.codes[1])
+    with pytest.raises(Refused, match="already_voted"):
+        voting.cast("resident02", voting.codes[1])
     voting.cast("resident03", voting.codes[1])
     assert turnout(voting) == {"web": 2}
     with pytest.raises(DatabaseError, match="round_member_fixed"), begin_write():
@@ -173,13 +170,13 @@ def test_round_pages_report_turnout_in_households(
     address = f"/rounds/{voting.round.code}"
     sign_in("resident02")
     assert "每户限一票，任何家庭成员都可投票" in client.get(f"{address}/vote").get_data(as_text=True)
-    for n in range(1, 25):
+    for n in range(1, 25, 2):
         voting.cast(f"resident{n:02d}", voting.codes[0])
     page = client.get(address).get_data(as_text=True)
     assert "名册共 150 户，每户一票" in page
     assert "您家已经投过票" in page
     assert "投票户数：12 户，占名册 8.0%" in page
-    assert "您家已投过票" in client.get(f"{address}/vote").get_data(as_text=True)
+    assert "我家没有人投过票" in client.get(f"{address}/vote").get_data(as_text=True)
     voting.close()
     assert (voting.round.state, voting.round.ballots) == ("counted", 12)
     assert db.session.scalar(select(func.count()).select_from(RollMark)) == 12
@@ -215,11 +212,10 @@ def test_letters_to_print_are_counted_in_households(voting: VotingScenario, sees
 def test_receipt_pages_explain_that_another_household_member_may_have_voted(
     voting: VotingScenario, sees
 ) -> None:
-    for n in range(2, 25):
+    for n in range(2, 25, 2):
         voting.cast(f"resident{n:02d}", voting.codes[0])
     assert "有，由您或家人投出" in sees("resident01", "/rounds/mine")
-    voting.close()
-    assert "如家人之后投过票" in sees("resident03", f"/rounds/{voting.round.code}/find")
+    assert "家里有人投过票吗" in sees("resident01", f"/rounds/{voting.round.code}/recorded")
 
 
 @pytest.mark.each_database

@@ -41,9 +41,10 @@ def test_husband_gets_his_own_ballot_and_not_his_wifes_receipt(app, voting: Voti
         phone.get(url).text,
         phone.post(f"{url}/vote", data=ballot | {"do": "compare"}).text,
         phone.post(f"{url}/vote", data=ballot).text,
-        phone.post(f"{url}/ballot", data=ballot, headers=BROWSER, follow_redirects=True).text,
-        phone.get(f"{url}/recorded").text,
     ]
+    receipt = phone.post(f"{url}/ballot", data=ballot, headers=BROWSER, follow_redirects=True).text
+    assert ("您的回执码" in receipt, "/account/switch" in receipt) == (True, False)
+    pages.append(phone.get(f"{url}/recorded").text)
     assert {read_voter(page) for page in pages} == {queries.secret(wife, "name")}
     assert all("可以用这里每个人的名义投票" in page for page in pages)
     assert "您的回执码" in phone.get(f"{url}/ballot").text
@@ -51,13 +52,14 @@ def test_husband_gets_his_own_ballot_and_not_his_wifes_receipt(app, voting: Voti
     data = {"person": husband, "next": f"{url}/vote"}
     his_ballot = phone.post("/account/switch", data=data, follow_redirects=True).text
     assert read_voter(his_ballot) == queries.secret(husband, "name")
+    assert read_ballot_key(his_ballot) != read_ballot_key(her_ballot)
+    assert phone.get(f"{url}/ballot").location == f"{url}/recorded"
     assert not get_voter_status(voting.round.id, husband).channel
     phone.post(f"{url}/ballot", data=ballot, headers=BROWSER)
     assert all(get_voter_status(voting.round.id, voter).channel == "web" for voter in (husband, wife))
 
     phone.post("/account/switch", data={"person": wife})
     assert phone.get(f"{url}/ballot").location == f"{url}/recorded"
-    assert read_ballot_key(phone.get(f"{url}/vote").text) != read_ballot_key(her_ballot)
 
 
 def test_form_left_open_before_a_switch_casts_nothing(app, voting: VotingScenario, monkeypatch) -> None:

@@ -153,6 +153,7 @@ def test_non_browser_client_gets_receipt_directly_and_browser_is_redirected(
     address, chosen = f"/rounds/{voting.round.code}/ballot", {"choices": voting.codes[0], "word": "玉兰花"}
     sign_in("resident01")
     client.browser = False
+    chosen["sheet"] = "one page, sent three times"
     for asks in ({}, {"Accept": "*/*"}):
         cast = client.post(address, data=chosen, headers=asks)
         assert (cast.status_code, cast.headers["Cache-Control"]) == (200, "no-store")
@@ -163,7 +164,7 @@ def test_non_browser_client_gets_receipt_directly_and_browser_is_redirected(
     assert queries.turnout(voting.round.id) == {"web": 1}
 
 
-def test_receipt_matches_latest_ballot_and_survives_reload(
+def test_receipt_matches_first_ballot_and_survives_reload(
     client: Client, voting: VotingScenario, sign_in: SignIn
 ) -> None:
     address, a = f"/rounds/{voting.round.code}", voting.codes[0]
@@ -178,7 +179,7 @@ def test_receipt_matches_latest_ballot_and_survives_reload(
     assert "再次查看回执码" in client.get(f"{address}/recorded").text
     client.post(f"{address}/ballot", data={"choices": [a], "word": "玉兰花"})
     (last,) = RECEIPT.findall(client.get(f"{address}/ballot").text)
-    assert last != code  # a new ballot has a new receipt
+    assert last == code  # the second ballot was refused
     assert last not in client.get(f"{address}/recorded").text
     voting.cast_many([[a]] * 20, first=2)
     voting.close()
@@ -186,7 +187,6 @@ def test_receipt_matches_latest_ballot_and_survives_reload(
         text for _, text in queries.records(voting.round.id)
     )
     assert receipts.hash_of(last, "玉兰花") in records
-    assert receipts.hash_of(code, "玉兰花") not in records
     assert (
         client.get(f"{address}/ballot").headers["Location"] == f"{address}/recorded"
     )  # counted: it would tell
@@ -210,15 +210,9 @@ def test_ballot_form_submitted_twice_gives_same_receipt(
     assert codes.isdisjoint(RECEIPT.findall(client.get(f"{address}/ballot").text))
 
 
-def test_receipt_is_hidden_after_sign_out_or_ballot_replacement(
-    client: Client, voting: VotingScenario, sign_in: SignIn
-) -> None:
+def test_receipt_is_hidden_after_sign_out(client: Client, voting: VotingScenario, sign_in: SignIn) -> None:
     address, a = f"/rounds/{voting.round.code}", voting.codes[0]
     sign_in("resident01")
-    client.post(f"{address}/ballot", data={"choices": [a]})
-    voting.cast("resident01", a)  # on another telephone
-    assert client.get(f"{address}/ballot").headers["Location"] == f"{address}/recorded"
-    assert "再次查看回执码" not in client.get(f"{address}/recorded").text
     client.post(f"{address}/ballot", data={"choices": [a]})
     assert client.get(f"{address}/ballot").status_code == 200
     client.post("/sign-out")

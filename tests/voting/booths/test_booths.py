@@ -156,7 +156,7 @@ def test_check_in_code_is_shown_only_on_workers_check_in_page(
     assert caught.value.refusal is code_rules.HAS_PAPER
 
 
-def test_web_voter_is_flagged_at_check_in_and_can_replace_ballot(
+def test_check_in_does_not_show_a_web_voter_whose_second_ballot_is_refused(
     client: Client, voting: VotingScenario, shift: BoothShift, sign_in: SignIn
 ) -> None:
     a, b, _ = voting.codes
@@ -166,13 +166,13 @@ def test_web_voter_is_flagged_at_check_in_and_can_replace_ballot(
     found = client.post(
         f"/rounds/{voting.round.code}/booths/1/find", data={"household": row.household}
     ).get_data(as_text=True)
-    assert found.count("如已投过票，新选票将替换原票") == found.count('name="entry"') > 1  # voted or not
+    assert found.count("如已投过票，再投的选票不予计入") == found.count('name="entry"') > 1  # voted or not
     assert "网上" not in found.partition("<tbody")[2].partition("</tbody")[0]
     assert a not in found
     client.post("/sign-out")
     enter_code(client, shift, check_in(voting, shift).code)
-    assert cast(client, shift, b)[0] == 200
-    assert queries.turnout(voting.round.id) == {"booth": 1}
+    assert cast(client, shift, b)[0] == 409
+    assert queries.turnout(voting.round.id) == {"web": 1}
 
 
 # -- the tablet ----------------------------------------------------------------------------------------------
@@ -342,10 +342,10 @@ def test_void_round_refuses_booth_codes_and_check_ins(
 def test_reconciliation_discloses_used_and_lapsed_code_counts(
     client: Client, voting: VotingScenario, shift: BoothShift
 ) -> None:
-    """Who came to the booth twice used two codes and is marked once."""
-    for login in ("resident01", "resident01", "resident02"):
+    """Who came to the booth twice used one code and is marked once."""
+    for login, status in (("resident01", 200), ("resident01", 409), ("resident02", 200)):
         enter_code(client, shift, check_in(voting, shift, login).code)
-        assert cast(client, shift, voting.codes[0])[0] == 200
+        assert cast(client, shift, voting.codes[0])[0] == status
     check_in(voting, shift, "resident03")
     voting.cast_many([voting.codes[:1]] * 20, first=4)
     voting.close()
@@ -356,8 +356,8 @@ def test_reconciliation_discloses_used_and_lapsed_code_counts(
     assert facts["turnout"]["booth"] == 2
     assert facts["voting_codes"] == {
         "checkins": 4,
-        "checkins_lapsed": 1,
-        "checkins_used": 3,
+        "checkins_lapsed": 2,
+        "checkins_used": 2,
         "letters_cancelled": 0,
         "letters_issued": 0,
         "letters_used": 0,
@@ -406,7 +406,7 @@ def test_database_rejects_tampering_with_check_ins_and_shifts(
         ("booth_shift_fixed", "UPDATE booth_shift SET ends_at = '2030-01-01 00:00:00'"),
         ("booth_shift_no_delete", "DELETE FROM booth_shift"),
         (
-            "roll_mark_by_code_update",
+            "roll_mark_fixed",
             f"UPDATE roll_mark SET channel = 'letter_code' WHERE round_id = {voting.round.id}",
         ),
     ):
@@ -422,6 +422,6 @@ def test_database_rejects_tampering_with_check_ins_and_shifts(
             "",
             now,
         )
-    assert caught.value.refusal is code_rules.USED
+    assert caught.value.refusal.code == "already_voted"
     count = db.session.scalar(select(func.count()).where(AuditEntry.act == "ballot.cast_by_code"))
     assert count == 1

@@ -238,7 +238,7 @@ def test_non_browser_client_gets_receipt_without_redirect(
     assert client.get("/vote/ballot").status_code == 303  # the code is typed again
 
 
-def test_letter_code_casts_and_replaces_ballot_without_account(
+def test_letter_code_casts_one_ballot_without_account(
     client: Client, voting: VotingScenario, letter: str
 ) -> None:
     a, b, c = voting.codes
@@ -253,13 +253,13 @@ def test_letter_code_casts_and_replaces_ballot_without_account(
     status, page = cast(client, a, b)
     assert (status, "您的回执码" in page) == (200, True)
     assert queries.turnout(voting.round.id) == {"letter_code": 1}
-    assert client.get("/vote/ballot").status_code == 303  # to cast again the code is typed again
+    assert client.get("/vote/ballot").status_code == 303
     first = queries.sealed(voting.round.id)
     enter_code(client, letter)
-    assert cast(client, c)[0] == 200
+    assert cast(client, c)[0] == 409
     assert queries.turnout(voting.round.id) == {"letter_code": 1}
     assert len(queries.sealed(voting.round.id)) == 1
-    assert queries.sealed(voting.round.id) != first
+    assert queries.sealed(voting.round.id) == first
     assert code_queries.count_codes(voting.round.id).letters_used == 1
 
 
@@ -277,23 +277,16 @@ def test_invalid_ballot_by_code_keeps_choices_and_leaves_code_unused(
     assert "checked" in back.get_data(as_text=True)
 
 
-def test_web_and_letter_ballots_replace_each_other_until_paper_is_handed_in(
+def test_letter_casts_nothing_once_paper_is_handed_in(
     client: Client, voting: VotingScenario, letter: str, sign_in: SignIn
 ) -> None:
-    a, b, _ = voting.codes
-    enter_code(client, letter)
-    cast(client, a)
-    voting.cast("resident01", b)
-    assert queries.turnout(voting.round.id) == {"web": 1}
-    enter_code(client, letter)
-    cast(client, a)
-    assert queries.turnout(voting.round.id) == {"letter_code": 1}
+    a = voting.codes[0]
     enter_code(client, letter)
     with begin_write() as now:
         casting.hand_in(voting.round, entry_of(voting, "resident01"), now)
     status, page = cast(client, a)
-    assert (status, "已收到纸质选票" in page) == (403, True)
-    assert enter_code(client, letter)[0] == 403
+    assert (status, "您已经投过票" in page) == (409, True)
+    assert enter_code(client, letter)[0] == 303
     assert queries.turnout(voting.round.id) == {"paper": 1}
     sign_in("worker1")
     refused = client.post(
@@ -442,7 +435,7 @@ def test_ballot_is_refused_when_code_is_reissued_during_voting(
 def test_voting_code_works_only_in_its_own_round(voting: VotingScenario, letter: str) -> None:
     row = db.session.scalars(select(VotingCode)).one()
     with pytest.raises(Refused) as caught, begin_write():
-        code_actions._use_letter_code(voting.round.id + 1, row.id)
+        code_actions._require_in_force(code_rules.VerifiedCode("letter_code", row.id), voting.cycle)
     assert caught.value.refusal is code_rules.CANCELLED
 
 

@@ -50,7 +50,7 @@ def test_concurrent_hand_ins_use_each_voter_and_stub_once(voting: VotingScenario
     for thread in threads:
         thread.join(TIMEOUT)
     db.session.rollback()
-    assert paper_queries.account(round_id).used == 2
-    assert sheet_queries.handed_in(round_id) == 2
-    assert not queries.sealed(round_id)
-    assert set(outcomes) <= {"done", "paper_is_in", "paper_is_in_already", "stub_ended"}
+    on_paper = 2 - queries.sealed_count(round_id)
+    assert paper_queries.account(round_id).used == sheet_queries.handed_in(round_id) == on_paper
+    assert outcomes.count("done") == 2
+    assert set(outcomes) <= {"done", "already_voted", "paper_is_in_already", "stub_ended"}

@@ -12,7 +12,7 @@ from micro_projects.voting.double_entry.next_steps import RULE
 from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.paper import sheet_queries
 from micro_projects.voting.rounds import queries, record_content
-from micro_projects.voting.rounds.models import RollMark, SealedBallot
+from micro_projects.voting.rounds.models import RollMark
 from support import papers
 from support.voting import VotingScenario
 
@@ -58,22 +58,19 @@ def test_paper_records_have_receipts_like_web_records(voting: VotingScenario) ->
     assert len(set(receipts)) == 21
 
 
-def test_paper_ballot_replaces_web_ballot_and_is_final(voting: VotingScenario) -> None:
+def test_paper_ballot_neither_replaces_nor_is_replaced(voting: VotingScenario) -> None:
     a = voting.codes[0]
     papers.print_sheets(voting, 3)
     papers.hand_out(voting, 1, 3)
     voting.cast("resident01", a)
-    assert papers.hand_in(voting, "resident01", 1) is True
-    mark = db.session.scalars(select(RollMark)).one()
-    assert mark.channel == "paper"
-    assert not db.session.scalars(select(SealedBallot)).all()
-    with pytest.raises(Refused) as no:
-        voting.cast("resident01", a)
-    assert no.value.refusal.code == "paper_is_in"
-    with pytest.raises(Refused) as no:
-        papers.hand_in(voting, "resident01", 2)
-    assert no.value.refusal.code == "paper_is_in_already"
-    assert papers.hand_in(voting, "resident02", 2) is False
+    papers.hand_in(voting, "resident02", 2)
+    for login in ("resident01", "resident02"):
+        with pytest.raises(Refused, match="already_voted"):
+            voting.cast(login, a)
+        with pytest.raises(Refused, match="paper_is_in_already"):
+            papers.hand_in(voting, login, 1)
+    assert sorted(db.session.scalars(select(RollMark.channel))) == ["paper", "web"]
+    assert (queries.sealed_count(voting.round.id), paper_queries.account(voting.round.id).used) == (1, 1)
     with pytest.raises(Refused) as no:
         papers.hand_in(voting, "resident03", 2)
     assert no.value.refusal.code == "stub_ended"

@@ -55,7 +55,6 @@ def test_paper_ballot_goes_from_printing_to_count_through_pages(
     holder = str(open_round.actor("worker1").id)
     assert client.post(f"{PAPER}/stacks/out", data={**sheets, "to": holder}).status_code == 303
 
-    open_round.cast("resident01", open_round.codes[0])
     entry = papers.entry_of(open_round, "resident01")
     found = client.post(f"{PAPER}/hand-in", data={"who": entry.household})
     assert entry.code in found.text
@@ -64,8 +63,8 @@ def test_paper_ballot_goes_from_printing_to_count_through_pages(
     done = client.post(f"{PAPER}/hand-in/voter", data=sent)
     assert done.status_code == 303
     assert entry.code not in done.headers["Location"]
-    assert done.headers["Location"].endswith("done=new")  # as for somebody who had not voted
-    assert "如此前投过票，以这张选票为准" in client.get(done.headers["Location"]).text
+    assert done.headers["Location"].endswith("done=new")
+    assert "交票已登记" in client.get(done.headers["Location"]).text
     again = client.post(f"{PAPER}/hand-in/voter", data=sent)
     assert again.status_code == 303
     other = {**sent, "press": "another form's"}

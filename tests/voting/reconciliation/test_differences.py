@@ -11,6 +11,7 @@ from sqlalchemy.exc import DatabaseError
 
 from builders import outages
 from micro_projects.community.inbox.models import Notification
+from micro_projects.deliberation.ballot_box.models import SLOTS
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
@@ -347,10 +348,9 @@ def tamper_with_database(trigger: str, statement: str) -> None:
 
 def test_deleted_sealed_ballot_shows_as_difference(voting: VotingScenario) -> None:
     voting.cast_many([[voting.codes[0]]] * 20)
-    tamper_with_database(
-        "sealed_ballot_opened",
-        "DELETE FROM sealed_ballot WHERE entry_id = (SELECT MIN(entry_id) FROM sealed_ballot)",
-    )
+    kept = queries.sealed(voting.round.id)[1:]
+    tampered = b"".join(kept).ljust(SLOTS * len(kept[0]), b"\0")
+    tamper_with_database("ballot_box_filled", f"UPDATE ballot_box SET sealed = x'{tampered.hex()}'")
     voting.close()
     row = reconciliation_queries.in_force(voting.round.id)[0]
     assert (voting.round.state, row.pile, row.expected, row.actual) == ("entering", "sealed", 20, 19)
@@ -358,13 +358,3 @@ def test_deleted_sealed_ballot_shows_as_difference(voting: VotingScenario) -> No
     voting.to(voting.clock.now())
     assert (voting.round.state, voting.round.ballots) == ("counted", 19)
     assert doctor(voting) == []
-
-
-def test_doctor_reports_voter_with_both_sealed_and_paper_ballot(voting: VotingScenario) -> None:
-    papers.handed_in(voting, ["resident01"])
-    tamper_with_database(
-        "sealed_ballot_beside",
-        "INSERT INTO sealed_ballot (round_id, entry_id, sealed, salt) SELECT round_id, entry_id, x'00', x'00' "
-        "FROM roll_mark",
-    )
-    assert doctor(voting) == ["round FT-LH-2026-R1: electronic ballots remain for 1 of its paper voters"]

@@ -5,7 +5,6 @@ import re
 import pytest
 from sqlalchemy import select
 
-from builders.phones import admit_phone
 from micro_projects.community.inbox.disputes.queries import list_records
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.people import actions as people_actions
@@ -91,33 +90,13 @@ def test_result_counts_additions_recoveries_and_a_removal_undone_after_the_vote(
     assert "本批次开始后列入或改名的人数" in client.get(f"/notices/{story.cycle.code}-D3").text
 
 
-def test_changing_ones_own_ballot_tells_nobody_and_a_letter_over_it_tells_the_voter(voting, sees):
-    voting.cast("resident01", voting.codes[0])
-    voting.cast("resident01", voting.codes[1])
-    assert list_told(voting, "resident01") == []
-    cast_by_letter(voting, print_letters(voting, "resident01", "resident02"))
-    assert "被一张新选票取代（投票渠道：投票码）" in sees("resident01", "/letters")
-    assert "被一张新选票取代" not in sees("worker1", "/letters")
-
-
-def test_ballot_replaced_after_a_recovery_is_told_once_to_the_old_phone(voting):
-    phone = admit_phone(voting.app, voting.actor("resident01").id)
-    voting.cast("resident01", voting.codes[0])
-    reset_password(voting, "resident01")
-    voting.cast("resident01", voting.codes[1])
-    voting.cast("resident01", voting.codes[2])
-    assert len(list_told(voting, "resident01")) == 2
-    assert "有人用找回后的账号重新投票" in phone.get("/").text
-
-
 def test_voter_with_only_a_cancelled_letter_is_told_and_only_the_supervisor_hears_of_it(voting, client, sees):
     first_code = print_letters(voting, "resident01", "resident02")
-    cast_by_letter(voting, first_code)
-    cast_by_letter(voting, print_letters(voting, "resident01", "resident02"))
+    cast_by_letter(voting, print_letters(voting, "resident01"))
     page = client.post("/vote", data={"code": first_code}).text
-    assert "被一张新选票取代" in page
+    assert "工作人员已为您打印" in page
     assert "已交核查" in client.post(re.search(r"/letters/\d+/dispute", page)[0], follow_redirects=True).text
     client.get("/vote")
-    assert "被一张新选票取代" not in client.get("/letters/own").text
+    assert "工作人员已为您打印" not in client.get("/letters/own").text
     assert "向本人核实记录" in sees("affairs", "/desk")
     assert "向本人核实记录" not in sees("worker1", "/desk")

@@ -322,7 +322,7 @@ def test_scheduler_finishes_voiding_large_round_in_batches(voting: VotingScenari
         voting.pass_days(1)
     finally:
         event.remove(Session, "before_commit", look)
-    under_way = [(left, True, False) for left in (12, 7, 2)]
+    under_way = [(left, True, False) for left in (12, 0)]
     assert list(dict.fromkeys(seen)) == [(12, False, False), *under_way, (0, True, True)]
     entry = db.session.scalars(select(LogEntry).where(LogEntry.kind == "round.void_roots")).one()
     facts = json.loads(next(part.body for part in log_queries.parts(entry) if part.name == "facts"))

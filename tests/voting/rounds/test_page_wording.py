@@ -242,7 +242,8 @@ def test_paper_voter_is_not_invited_to_vote_again(voting: VotingScenario, client
     own = f"/rounds/{voting.round.code}"
     assert pages_containing(client, f"您的{RECEIVED}") == list(FRONT)
     pages = (*FRONT, own, f"{own}/recorded", f"{own}/vote")
-    assert pages_containing(client, "已收到纸质选票", pages) == list(pages[3:])
+    assert pages_containing(client, "您已经投过票", pages) == [own, f"{own}/vote"]
+    assert pages_containing(client, "我没有投过票", pages) == list(pages[3:])
     for phrase in ("改投", "重新投", "再投一次"):
         assert pages_containing(client, phrase, pages) == []
 

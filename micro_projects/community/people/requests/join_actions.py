@@ -35,7 +35,7 @@ from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
 _RECOVERED = N_(
-    "您的账号已在一部手机上找回，原有的登录和密码均已失效。持该手机的人可以用您的名义投票、改票。如非本人申请，请向居务监督委员会反映。"
+    "您的账号已在一部手机上找回，原有的登录和密码均已失效。持该手机的人可以用您的名义投票。如非本人申请，请向居务监督委员会反映。"
 )
 
 

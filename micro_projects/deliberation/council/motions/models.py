@@ -154,10 +154,11 @@ add_check_trigger("roll_pass_kept", "roll_pass", when="DELETE", sqlite_if=f"NOT 
 add_check_trigger("secret_mark_entitled", "secret_mark", when="INSERT", sqlite_if=_SECRETLY)
 add_check_trigger("secret_mark_no_update", "secret_mark", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
 add_check_trigger("secret_mark_kept", "secret_mark", when="DELETE", sqlite_if=f"NOT {_IS_RUNNING}")
-add_check_trigger("secret_sealed_cast", "secret_sealed", when="INSERT", sqlite_if=_SECRETLY)
-add_check_trigger(
-    "secret_sealed_changed", "secret_sealed", when="UPDATE", sqlite_if=f"{_MOVED_AWAY} OR {_SECRETLY}"
+_NO_SECRET_VOTE = (
+    "EXISTS (SELECT 1 FROM council_session WHERE id = NEW.subject_id) AND NOT EXISTS (SELECT 1 FROM motion m "
+    "WHERE m.session_id = NEW.subject_id AND m.state = 'voting' AND m.form = 'secret')"
 )
+add_check_trigger("ballot_box_secret_vote", "ballot_box", when="INSERT", sqlite_if=_NO_SECRET_VOTE)
 add_check_trigger("secret_vote_no_update", "secret_vote", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
 add_check_trigger(
     "secret_ballot_opened",
@@ -217,7 +218,7 @@ _WRONG_RESULT = (
     # a secret vote needs one ballot per voter, enough for anonymity, and none still sealed
     f"(NEW.form = 'secret' AND ({_MARKS} < {vote_rules.SMALLEST_SECRET} "  # noqa: S608 # nosec B608 - our own words
     f"OR {_MARKS} <> (SELECT count(*) FROM secret_ballot b WHERE b.motion_id = NEW.id) "
-    "OR EXISTS (SELECT 1 FROM secret_sealed s WHERE s.motion_id = NEW.id)))",
+    "OR EXISTS (SELECT 1 FROM ballot_box s WHERE s.subject_id = NEW.session_id)))",
 )
 add_check_trigger(
     "motion_counted",
@@ -234,7 +235,7 @@ add_check_trigger(
     columns="state",
     sqlite_if=(
         "OLD.state = 'voting' AND NEW.state = 'seconded' AND (OLD.form <> 'secret' "  # noqa: S608 # nosec B608 - our own words
-        f"OR {_MARKS} > 0 OR EXISTS (SELECT 1 FROM secret_sealed s WHERE s.motion_id = NEW.id))"
+        f"OR {_MARKS} > 0 OR EXISTS (SELECT 1 FROM ballot_box s WHERE s.subject_id = NEW.session_id))"
     ),
 )
 # A vote that ends without a result must leave no sealed ballots.
@@ -245,7 +246,7 @@ add_check_trigger(
     columns="state",
     sqlite_if=(
         "NEW.state = 'lapsed' AND OLD.state = 'voting' "
-        "AND EXISTS (SELECT 1 FROM secret_sealed s WHERE s.motion_id = NEW.id)"
+        "AND EXISTS (SELECT 1 FROM ballot_box s WHERE s.subject_id = NEW.session_id)"
     ),
 )
 _DECLARED = ("ayes", "noes", "abstentions", "entitled", "base", "quorum", "needed")

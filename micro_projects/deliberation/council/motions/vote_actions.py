@@ -15,6 +15,7 @@ from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.committee import limits as committee_limits
 from micro_projects.deliberation.council.live.state_updates import in_session
 from micro_projects.deliberation.council.motions import vote_effects, vote_refusals, vote_rules
+from micro_projects.deliberation.council.motions.vote_removal import stop_secret_vote
 from micro_projects.deliberation.council.recusals import actions as recusal_actions
 from micro_projects.deliberation.council.secret_votes import actions as secret_vote_actions
 from micro_projects.deliberation.council.sessions import actions, queries, rules, state
@@ -85,7 +86,7 @@ def call_vote(
 
 @in_session
 def vote(by: Actor, session: CouncilSession, motion: Motion, choice: str, now: datetime) -> None:
-    """Cast the member's own vote on a motion, or change it unless the vote is a roll call."""
+    """Cast the member's own vote on a motion, or change it in an open vote."""
     permit(by, "motion.vote", session.place_id, session.path)
     _cast_vote(by, state.load_session_state(session), motion, by.id, choice, now)
 
@@ -217,8 +218,7 @@ def call_off(by: Actor, session: CouncilSession, motion: Motion, now: datetime) 
     session_state = state.load_session_state(session)
     too_few = len(session_state.voted(motion)) < vote_rules.SMALLEST_SECRET
     require(too_few or not secret_vote_actions.can_open(motion), vote_refusals.NOT_CALLED_OFF)
-    secret_vote_actions.drop(motion)
-    audit_trail.apply_transition(motion, rules.MOTION, "call_off", by=by, at=now, session=session.code)
+    stop_secret_vote(by, session_state, motion, now)
 
 
 @in_session
@@ -238,6 +238,8 @@ def declare(by: Actor, session: CouncilSession, motion: Motion, now: datetime, *
         require(ends, refusals.WOULD_ADJOURN, **session_state.count()._asdict())
         actions.end_without_quorum(by, session, session_state, now)
         return "adjourned"
+    if motion.state != "voting":  # the box held the ballot of a member who has just lost their vote
+        return "called_off"
     if vote_effects.postpone_if_outdated(by, session_state, item, now):
         return "put_off"
     count = session_state.count(item, motion)

@@ -96,7 +96,7 @@ SLIP_IN_ROOM = Refusal(
 HAS_VOTED = Refusal(
     "has_voted",
     N_("该成员已投票，无法再发放表决码。"),
-    N_("凭表决码所投的票不可更改；用本人手机所投的票可在手机上更改。"),
+    N_("无记名投票提交后不能更改。如非本人所投，请立即告知召集人。"),
 )
 NO_SLIP = Refusal(
     "no_slip",
@@ -112,8 +112,8 @@ SLIP_MISTYPED = Refusal(
 )
 VOTED_ALREADY = Refusal(
     "voted_already",
-    N_("领取该表决码的成员已用本人手机投票。"),
-    N_("该表决码已失效。如需改票，请本人在手机上操作。"),
+    N_("这位成员已经投过票，本次未计入。"),
+    N_("无记名投票提交后不能更改。如非本人所投，请立即告知召集人。"),
 )
 SLIP_USED = Refusal(
     "slip_used",

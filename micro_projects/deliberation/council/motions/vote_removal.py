@@ -13,18 +13,29 @@ from micro_projects.deliberation.council.sessions import rules
 from micro_projects.deliberation.council.sessions.models import CouncilVote, Motion, RollPass
 from micro_projects.deliberation.council.sessions.state import SessionState
 from micro_projects.extensions import db
-from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 
 
-def take_back_vote(hall: SessionState, person_id: int) -> None:
-    """Remove a member's vote from the vote in progress, if any. A sealed ballot is discarded unopened."""
+def take_back_vote(hall: SessionState, person_id: int, now: datetime) -> None:
+    """Remove a member's vote from the vote in progress, if any.
+
+    Nobody can find one ballot in the box, so a secret vote in which they have voted is called off.
+    """
     motion = hall.voting
-    if motion is None:
+    if motion is None or motion.state != "voting":
         return
     for table in (CouncilVote, RollPass):
         db.session.execute(delete(table).where(table.motion_id == motion.id, table.person_id == person_id))
     if motion.form == "secret":
-        secret_vote_actions.remove_ballot(motion, person_id)
+        secret_vote_actions.cancel_slip(motion, person_id)
+        if has_voted_now(hall, person_id):
+            stop_secret_vote(CLOCK_ACTOR, hall, motion, now)
+
+
+def stop_secret_vote(by: Actor, hall: SessionState, motion: Motion, now: datetime) -> None:
+    """Discard a secret vote's ballots unopened, so that it can be called again."""
+    secret_vote_actions.drop(motion)
+    audit_trail.apply_transition(motion, rules.MOTION, "call_off", by=by, at=now, session=hall.session.code)
 
 
 def has_voted_now(hall: SessionState, person_id: int) -> bool:

@@ -189,7 +189,7 @@ def record_recusal(
     Open challenges to the member become moot, unless the recusal results from a challenge.
     """
     if hall.voting is not None and hall.voting.item_id == item.id:
-        take_back_vote(hall, person_id)
+        take_back_vote(hall, person_id, now)
     db.session.add(
         Recusal(item_id=item.id, person_id=person_id, source=source, ground=ground, reason=reason, at=now)
     )

@@ -7,10 +7,12 @@ import secrets
 from collections import Counter
 from datetime import datetime
 
-from sqlalchemy import delete, insert, select, update
+from sqlalchemy import delete, insert
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people.actions import record_attempts
+from micro_projects.deliberation.ballot_box import actions as box_actions
+from micro_projects.deliberation.ballot_box import queries as box_queries
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.live.state_updates import in_session
 from micro_projects.deliberation.council.motions import vote_refusals, vote_rules
@@ -21,7 +23,6 @@ from micro_projects.deliberation.council.sessions.models import (
     Motion,
     SecretBallot,
     SecretMark,
-    SecretSealed,
     SecretSlip,
     SecretVote,
 )
@@ -46,28 +47,16 @@ def begin(motion: Motion) -> None:
 
 
 def cast(hall: SessionState, motion: Motion, person_id: int, choice: str) -> None:
-    """Encrypt and store a member's secret ballot, replacing any earlier one.
-
-    The caller checks that the member may vote. Raises `Refused` if they attend by phone.
-    """
+    """Mark a member as having voted and put their encrypted ballot in the box. The caller checks that they may vote."""
     require(hall.here[person_id].channel != "phone", vote_refusals.SECRET_BY_PHONE)
+    require(person_id not in hall.marks.get(motion.id, ()), vote_refusals.VOTED_ALREADY)
     vote = db.session.get_one(SecretVote, motion.id)
-    key = (SecretSealed.motion_id == motion.id, SecretSealed.person_id == person_id)
-    sealed = sealing.seal(vote.public_key, choice.encode(), keys.SEALED_SIZE)
-    if person_id in hall.marks.get(motion.id, ()):
-        db.session.execute(update(SecretSealed).where(*key).values(sealed=sealed))
-        return
-    row = {"motion_id": motion.id, "person_id": person_id}
-    db.session.execute(insert(SecretMark).values(row))
-    db.session.execute(insert(SecretSealed).values(**row, sealed=sealed))
+    db.session.execute(insert(SecretMark).values(motion_id=motion.id, person_id=person_id))
+    box_actions.put(motion.session_id, [sealing.seal(vote.public_key, choice.encode(), keys.SEALED_SIZE)])
 
 
-def remove_ballot(motion: Motion, person_id: int) -> None:
-    """Delete a member's encrypted ballot, has-voted mark and one-time code in a secret vote, because they left or
-    were recused.
-    """
-    for table in (SecretSealed, SecretMark, SecretSlip):
-        db.session.execute(delete(table).where(table.motion_id == motion.id, table.person_id == person_id))
+def cancel_slip(motion: Motion, person_id: int) -> None:
+    db.session.execute(delete(SecretSlip).filter_by(motion_id=motion.id, person_id=person_id))
 
 
 def open_ballots(hall: SessionState, motion: Motion) -> Counter[str]:
@@ -80,8 +69,7 @@ def open_ballots(hall: SessionState, motion: Motion) -> Counter[str]:
     minimum = vote_rules.SMALLEST_SECRET
     require(len(marks) >= minimum, vote_refusals.TOO_FEW_BALLOTS, voted=len(marks), least=minimum)
     key = require_found(queries.key(motion.id), vote_refusals.KEY_GONE)
-    query = select(SecretSealed.sealed).where(SecretSealed.motion_id == motion.id)
-    choices = [sealing.unseal(key, sealed).decode() for sealed in db.session.scalars(query)]
+    choices = [sealing.unseal(key, sealed).decode() for sealed in box_queries.list_ballots(motion.session_id)]
     random.SystemRandom().shuffle(choices)
     numbers = sorted(secrets.token_hex(16) for _ in choices)
     rows = [
@@ -95,7 +83,6 @@ def open_ballots(hall: SessionState, motion: Motion) -> Counter[str]:
 
 def drop(motion: Motion) -> None:
     """End a secret vote without a result, deleting its sealed ballots, voter register and key."""
-    db.session.execute(delete(SecretSealed).where(SecretSealed.motion_id == motion.id))
     db.session.execute(delete(SecretMark).where(SecretMark.motion_id == motion.id))
     _destroy_vote_secrets(motion)
 
@@ -103,7 +90,8 @@ def drop(motion: Motion) -> None:
 def _destroy_vote_secrets(motion: Motion) -> None:
     """Delete a secret vote's sealed ballots, one-time codes and record, and destroy its key after the commit."""
     keys.destroy_after_commit(db.session.get_one(SecretVote, motion.id).public_key)
-    for table in (SecretSealed, SecretSlip, SecretVote):
+    box_actions.discard(motion.session_id)
+    for table in (SecretSlip, SecretVote):
         db.session.execute(delete(table).where(table.motion_id == motion.id))
     db.session.flush()
 
@@ -112,8 +100,7 @@ def _destroy_vote_secrets(motion: Motion) -> None:
 def give_slip(by: Actor, session: CouncilSession, motion: Motion, person_id: int, now: datetime) -> str:
     """Issue and return a one-time code with which a member present in person votes on the shared tablet.
 
-    Only its HMAC is stored. A new code replaces an unused one; none is issued once the member has voted, so nobody
-    can overwrite the ballot.
+    Only its HMAC is stored. A new code replaces an unused one; none is issued once the member has voted.
     """
     permit(by, "motion.give_slip", session.place_id, session.path)
     session_state = state.load_session_state(session)
@@ -124,8 +111,7 @@ def give_slip(by: Actor, session: CouncilSession, motion: Motion, person_id: int
     require(person_id not in session_state.marks.get(motion.id, ()), vote_refusals.HAS_VOTED)
     code = base32.generate_code(SLIP_LENGTH)
     mac = keys.slip_mac(require_found(queries.key(motion.id), vote_refusals.KEY_GONE), code)
-    slip_conditions = (SecretSlip.motion_id == motion.id, SecretSlip.person_id == person_id)
-    db.session.execute(delete(SecretSlip).where(*slip_conditions))
+    cancel_slip(motion, person_id)
     row = {"motion_id": motion.id, "person_id": person_id, "mac": mac, "used": False}
     db.session.execute(insert(SecretSlip).values(row))
     audit_trail.write_audit_entry(
@@ -148,8 +134,6 @@ def vote_by_slip(
     slip = require_found(queries.slip(motion.id, code), vote_refusals.NO_SLIP)
     require(not slip.used, vote_refusals.SLIP_USED)
     require(slip.person_id in {member.person_id for member in session_state.voters(motion)}, refusals.RECUSED)
-    # A copy of the code must not overwrite a ballot cast on the member's own phone.
-    require(slip.person_id not in session_state.marks.get(motion.id, ()), vote_refusals.VOTED_ALREADY)
     cast(session_state, motion, slip.person_id, choice)
     slip.used = True
     db.session.flush()

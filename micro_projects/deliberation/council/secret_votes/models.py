@@ -4,7 +4,7 @@ them.
 Their triggers are in `motions.models`, with those for named votes.
 """
 
-from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint
+from sqlalchemy import CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.extensions import Base
@@ -27,20 +27,6 @@ class SecretMark(Base):
 
     motion_id: Mapped[int] = mapped_column(ForeignKey("motion.id"), primary_key=True)
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), primary_key=True)
-
-
-class SecretSealed(Base):
-    """A member's encrypted ballot during the vote; replaced if they change it, deleted when the ballots are opened."""
-
-    __tablename__ = "secret_sealed"
-    __table_args__ = (
-        ForeignKeyConstraint(["motion_id", "person_id"], ["secret_mark.motion_id", "secret_mark.person_id"]),
-        {"sqlite_with_rowid": False},
-    )
-
-    motion_id: Mapped[int] = mapped_column(primary_key=True)
-    person_id: Mapped[int] = mapped_column(primary_key=True)
-    sealed: Mapped[bytes]
 
 
 class SecretBallot(Base):

@@ -42,6 +42,13 @@ def running(session_id: int) -> Motion | None:
     return db.session.scalar(query)
 
 
+def list_sessions_voting() -> set[int]:
+    """Return the ids of the sessions in which a secret vote is in progress."""
+    return set(
+        db.session.scalars(select(Motion.session_id).join(SecretVote, SecretVote.motion_id == Motion.id))
+    )
+
+
 def public_keys() -> set[bytes]:
     """Return the public keys of all secret votes in progress, across sessions."""
     return set(db.session.scalars(select(SecretVote.public_key)))

@@ -182,7 +182,7 @@ def leave(by: Actor, session: CouncilSession, person_id: int, now: datetime) -> 
     session_state = state.load_session_state(session)
     require(person_id in session_state.here, refusals.NOT_HERE)
     require(by.id == person_id or not has_voted_now(session_state, person_id), vote_refusals.VOTED_NOW)
-    take_back_vote(session_state, person_id)
+    take_back_vote(session_state, person_id, now)
     session_state.here[person_id].left_at = now
     db.session.flush()
     audit_trail.write_audit_entry(by, "session.leave", session.ref, now, person=person_id)
@@ -192,7 +192,7 @@ def without_former_members(hall: SessionState, now: datetime) -> SessionState:
     """Check out attendees whose term has ended, removing any vote in progress; return the refreshed session state."""
     former = [row for row in hall.attendance if row.left_at is None and row.person_id not in hall.names]
     for attendance in former:
-        take_back_vote(hall, attendance.person_id)
+        take_back_vote(hall, attendance.person_id, now)
         attendance.left_at = now
     db.session.flush()
     return state.load_session_state(hall.session) if former else hall

@@ -23,7 +23,6 @@ from micro_projects.deliberation.council.seats.models import CouncilMember
 from micro_projects.deliberation.council.secret_votes.models import (
     SecretBallot,
     SecretMark,
-    SecretSealed,
     SecretSlip,
     SecretVote,
 )
@@ -44,7 +43,6 @@ __all__ = [
     "RollPass",
     "SecretBallot",
     "SecretMark",
-    "SecretSealed",
     "SecretSlip",
     "SecretVote",
     "apology_models",

@@ -61,7 +61,7 @@ MOTION = Machine(
         step("moved", "lapse", "lapsed", _LAPSING, "sessions"),
         step("seconded", "lapse", "lapsed", _LAPSING, "sessions"),
         # A secret vote with too few ballots or a lost key can be called again, in any form.
-        step("voting", "call_off", "seconded", "moderator", "sessions"),
+        step("voting", "call_off", "seconded", f"moderator {CLOCK}", "sessions"),
         step("voting", "lapse", "lapsed", _LAPSING, "sessions"),
         step("to_office", "grant", "granted", "officer district", "sessions"),
         step("to_office", "deny", "denied", "officer district", "sessions"),

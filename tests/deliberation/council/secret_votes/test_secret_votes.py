@@ -15,6 +15,8 @@ from sqlalchemy import text
 
 from builders.council import Council, FakeAgendaSource
 from micro_projects import registry
+from micro_projects.community.audit_trail.integrity import transitions
+from micro_projects.deliberation.ballot_box.queries import list_ballots
 from micro_projects.deliberation.council import integrity
 from micro_projects.deliberation.council.live import state_updates
 from micro_projects.deliberation.council.motions import actions as motion_actions
@@ -30,7 +32,7 @@ from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 registry.load_models()
-ENDED = ("secret_sealed", "secret_slip", "secret_vote")
+ENDED = ("ballot_box", "secret_slip", "secret_vote")
 
 
 @contextmanager
@@ -109,9 +111,10 @@ def by_slip(council: Council, code: str, choice: str) -> None:
         )
 
 
-def test_secret_vote_can_be_cast_changed_and_counted(secret: Council) -> None:
-    secret.vote(yes=range(1, 10), no=range(10, 13))
-    secret.vote(no=[1], abstain=[16])
+def test_secret_vote_can_be_cast_once_and_counted(secret: Council) -> None:
+    secret.vote(yes=range(2, 10), no=(1, 10, 11, 12), abstain=[16])
+    with refused("voted_already"):
+        secret.vote(yes=[1])
     with refused("secret_by_phone"):
         secret.vote(yes=[15])
     with refused("secret_is_own"), begin_write() as now:
@@ -166,16 +169,16 @@ def whose_turn_is(council: Council, n: int) -> bool:
     return turn is not None and turn.person_id == council.member(n).id
 
 
-def test_leaving_or_recusal_removes_sealed_vote(secret: Council) -> None:
+@pytest.mark.parametrize("way_out", ["go", "recuse"])
+def test_vote_is_repeated_only_if_a_member_who_has_voted_drops_out(secret: Council, way_out: str) -> None:
     secret.vote(yes=range(1, 10), no=(10, 11))
     slip(secret, 12)
-    secret.go(1, 12)
-    secret.recuse(2)
-    assert len(rows("secret_sealed")) == len(rows("secret_mark")) == 9
-    assert rows("secret_slip") == []
-    assert len(secret.hall.voted(secret.motion())) == 9
-    assert secret.declare() == "put_off"
-    assert rows("secret_sealed") == rows("secret_ballot") == []
+    secret.go(12)
+    assert (len(list_ballots(secret.session.id)), rows("secret_slip")) == (11, [])
+    getattr(secret, way_out)(2)
+    assert (secret.motion().state, files()) == ("seconded", [])
+    assert rows("ballot_box") == rows("secret_mark") == rows("secret_ballot") == []
+    assert list(integrity.secret_votes()) == list(transitions()) == []
 
 
 @pytest.mark.each_database
@@ -239,9 +242,9 @@ def test_stored_data_does_not_reveal_individual_votes(secret: Council) -> None:
             for n in sorted(choice):
                 vote_actions.vote(secret.member(n), session, motion, choice[n], now)
             before = dump_tables(secret)
-            sealed = [len(row[2]) for row in db.session.execute(text("SELECT * FROM secret_sealed"))]
+            sealed = [len(ballot) for ballot in list_ballots(session.id)]
             assert vote_actions.declare(secret.moderator, session, motion, now + PATIENCE) == "carried"
-            assert rows("secret_sealed") == rows("secret_vote") == []
+            assert rows("ballot_box") == rows("secret_vote") == []
             seen.append((before, set(sealed), dump_tables(secret), state_updates.state(session)))
     assert seen[0] == seen[1]
     assert len(seen[0][1]) == 1
@@ -261,7 +264,7 @@ def test_ballots_are_stored_in_random_order(secret: Council) -> None:
     columns = {t.name: set(t.columns.keys()) for t in Base.metadata.sorted_tables}
     assert columns["secret_ballot"] == {"motion_id", "id", "choice"}
     assert columns["secret_mark"] == {"motion_id", "person_id"}
-    assert columns["secret_sealed"] == {"motion_id", "person_id", "sealed"}
+    assert columns["ballot_box"] == {"subject_id", "part", "sealed"}
 
 
 def test_audit_trail_records_participation_but_not_choice(secret: Council) -> None:
@@ -283,13 +286,13 @@ def test_sealed_votes_open_only_with_key_that_is_deleted_after_count(
     from micro_projects.kernel import sealing
 
     secret.vote(yes=[1], no=[2])
-    sealed = dict(db.session.execute(text("SELECT person_id, sealed FROM secret_sealed")).all())
+    sealed = list_ballots(secret.session.id)
     (file,) = files()
-    for body in sealed.values():
+    for body in sealed:
         with pytest.raises(CryptoError):
             sealing.unseal(sealing.PrivateKey.generate(), body)
     key = sealing.PrivateKey(file.read_bytes())
-    assert sealing.unseal(key, sealed[secret.member(2).id]) == b"no"
+    assert {sealing.unseal(key, body) for body in sealed} == {b"yes", b"no"}
     secret.vote(yes=range(3, 9))
     secret.declare()
     assert not file.exists()
@@ -324,12 +327,12 @@ def test_voting_slip_is_single_use_replaceable_and_cannot_override_vote(secret: 
     assert second.replace("-", "") not in entries
 
 
-def test_only_signed_in_member_can_override_vote_cast_by_code(secret: Council) -> None:
+def test_vote_cast_by_code_is_final(secret: Council) -> None:
     by_slip(secret, slip(secret, 1), "yes")
-    (before,) = rows("secret_sealed")
-    secret.vote(no=[1])
-    (after,) = rows("secret_sealed")
-    assert after != before
+    (before,) = rows("ballot_box")
+    with refused("voted_already"):
+        secret.vote(no=[1])
+    assert rows("ballot_box") == [before]
 
 
 # -- what the database refuses ------------------------------------------------------------------------
@@ -365,7 +368,7 @@ def test_database_enforces_secret_vote_rules(secret: Council) -> None:
                 m=motion.id,
                 i=f"{n:032x}",
             )
-        sql("DELETE FROM secret_sealed")
+        sql("DELETE FROM ballot_box")
         sql(typed, n=11)
     with rejected_by_trigger("motion_called_off"):
         sql("UPDATE motion SET state = 'seconded'")

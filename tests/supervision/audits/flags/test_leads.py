@@ -150,7 +150,7 @@ def test_participation_is_counted_only_after_the_round_closes(inside, clock, fou
     code = story.close().code
     with record_statements() as statements:
         records = load_records()
-    assert not re.search("sealed_ballot|cast_vote_record|paper_entry", " ".join(statements))
+    assert not re.search("ballot_box|cast_vote_record|paper_entry", " ".join(statements))
     assert Share(code, "web", 2, 3) in set(records.nights) & set(records.bursts)
     assert Share(code, "paper", 1, 4) in records.channels
     assert [share[:4] for share in records.assisted] == [(code, "paper", 1, 4)]
