@@ -1,4 +1,4 @@
-"""The server's health, from which `doctor`, the administrator's tasks and the health page all report.
+"""The server's health, from which `doctor`, staff's tasks and the health page all report.
 
 Ages are measured in real time, because the files that record them ignore a rehearsal's clock.
 """
@@ -14,6 +14,7 @@ from pathlib import Path
 from cryptography import x509
 
 from micro_projects.community.people.vault import MASTER_VERSION
+from micro_projects.disclosure.extensions.uptime_watch import INSTALLER_MARK
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
 from micro_projects.monitoring.gauges import BACKUP_MARK
@@ -28,7 +29,6 @@ _STALE_AFTER = timedelta(days=2)
 """One nightly run may fail before anybody is asked to act."""
 _CERTIFICATE_MARGIN = timedelta(days=14)
 # Files in HOME that the server installer writes.
-_INSTALLER_MARK = "installed_by_script"
 _OFFSITE_MARK = "last_offsite_copy"
 _CERTIFICATE = "certificate.pem"
 
@@ -71,7 +71,7 @@ def check_health(settings: Settings, now: datetime | None = None) -> list[Readin
         # of several hosts, only one makes the backups
         is_expected = settings.base_url.startswith("https://") and not settings.shared
         readings.append(_check_copy("backup", settings.home / BACKUP_MARK, settings, now, is_expected))
-        if (settings.home / _INSTALLER_MARK).exists():
+        if (settings.home / INSTALLER_MARK).exists():
             readings.append(_check_copy("offsite", settings.home / _OFFSITE_MARK, settings, now, True))
             readings.append(_check_certificate(settings.home / _CERTIFICATE, now))
     return readings + [_check_disk(path, free) for path, free in _measure_free_space(settings).items()]

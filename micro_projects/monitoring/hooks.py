@@ -1,4 +1,4 @@
-"""Put the server's failures on the administrator's task list."""
+"""Put the server's failures on staff's task lists."""
 
 from micro_projects.monitoring import tasks
 from micro_projects.web import hookspecs as web_hookspecs

@@ -1,4 +1,4 @@
-"""The administrator's health page, and the endpoint that Prometheus scrapes."""
+"""Staff's health page, and the endpoint that Prometheus scrapes."""
 
 from __future__ import annotations
 
@@ -7,10 +7,9 @@ from hmac import compare_digest
 from flask import Response, abort, current_app, render_template, request
 
 from micro_projects import __version__
-from micro_projects.community.places import queries as place_queries
 from micro_projects.monitoring import health
 from micro_projects.monitoring.blueprint import bp
-from micro_projects.web.access import allow, permit
+from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
 
 
@@ -18,8 +17,6 @@ from micro_projects.web.context import get_actor
 @allow("monitoring.read_health")
 def show_health() -> str:
     """Show the state of the backups, the certificate and the disks, and the version."""
-    root = place_queries.district() or abort(404)
-    permit(get_actor(), "monitoring.read_health", root.id, root.path)
     readings = health.check_health(current_app.extensions["settings"])
     return render_template(
         "monitoring/health.html",
@@ -27,6 +24,7 @@ def show_health() -> str:
         labels=health.LABELS,
         remedies=health.REMEDIES,
         version=__version__,
+        is_admin="admin" in get_actor().roles,
     )
 
 

@@ -1,4 +1,4 @@
-"""A failure of the server's upkeep reaches the administrator's tasks, the health page and `doctor` alike."""
+"""A failure of the server's upkeep reaches staff's tasks and channels, the health page and `doctor` alike."""
 
 from __future__ import annotations
 
@@ -15,10 +15,15 @@ from click.testing import CliRunner
 from cryptography import x509
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from cryptography.hazmat.primitives.serialization import Encoding
+from sqlalchemy import select
 
 from micro_projects import __version__
 from micro_projects.cli.main import register_commands
+from micro_projects.community.inbox.models import Notification
+from micro_projects.community.inbox.rules import ORDINARY
+from micro_projects.extensions import db
 from micro_projects.monitoring.health import check_health
+from micro_projects.server import scheduler
 from support.ballot import stamp_newest_migration
 from support.founded import PASSWORD
 from support.statements import record_statements
@@ -126,8 +131,9 @@ def test_healthy_site_gives_no_task_and_shows_its_version(installed, client) -> 
 
 @pytest.mark.each_database
 @pytest.mark.essential
-def test_each_failure_is_a_task_and_is_on_the_page(neglected, client) -> None:
-    sign_in(client, "admin")
+@pytest.mark.parametrize("login", ["admin", "worker1"])
+def test_each_failure_is_a_task_and_is_on_the_page(neglected, client, login) -> None:
+    sign_in(client, login)
     desk = client.get("/desk").text
     assert [title for title in TASKS.values() if title not in desk] == []
     assert 'href="/admin/health"' in desk
@@ -135,10 +141,30 @@ def test_each_failure_is_a_task_and_is_on_the_page(neglected, client) -> None:
 
 
 @pytest.mark.essential
-def test_other_staff_see_neither_tasks_nor_page(neglected, client) -> None:
-    sign_in(client, "worker1")
+def test_council_members_see_neither_tasks_nor_page(neglected, client) -> None:
+    sign_in(client, "council02")
     assert "/admin/health" not in client.get("/desk").text
     assert client.get("/admin/health").status_code == 403
+
+
+def test_failure_is_sent_to_the_top_areas_staff_once_a_week(inside, installed, founded, clock) -> None:
+    def list_sent(login):
+        db.session.rollback()
+        scheduler.tick(inside)
+        query = select(Notification).filter_by(url="/admin/health")
+        return db.session.scalars(query.filter_by(person_id=founded.actor(login, clock.now()).id)).all()
+
+    inside.extensions["settings"] = installed
+    assert list_sent("admin") == []
+    write_certificate(installed.home, 10)
+    clock.forward(timedelta(hours=1))
+    [message] = list_sent("admin")
+    assert "证书未能自动续期" in message.facts
+    assert message.weight > ORDINARY  # forwarded at once
+    assert [len(list_sent(login)) for login in ("district", "worker1", "resident01")] == [1, 0, 0]
+    for days, count in ((1, 1), (6, 2)):
+        clock.forward(days * DAY)
+        assert len(list_sent("admin")) == count
 
 
 def test_doctor_tells_operational_findings_from_the_others(neglected, environment, database_url) -> None:
