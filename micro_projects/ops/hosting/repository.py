@@ -88,6 +88,7 @@ def run_restic(machine: Machine, sheet: Sheet, *arguments: str | Path, folder: P
     except OSError as error:
         raise StepError("unreachable", str(error), host=url.netloc) from None
     variables = {"RESTIC_PASSWORD": sheet.passphrase}
+    ssh = ""
     if url.scheme == "sftp":
         ssh = (
             f"ssh -F none -p {port} -l {sheet.account} -o StrictHostKeyChecking=accept-new "
@@ -112,7 +113,7 @@ def run_restic(machine: Machine, sheet: Sheet, *arguments: str | Path, folder: P
         for code, pattern in _REFUSALS.items():
             if re.search(pattern, str(error), re.I):
                 raise StepError(code) from error
-        if url.scheme != "sftp" or not _forget_changed_key(machine, ssh, host, port):
+        if not ssh or not _forget_changed_key(machine, ssh, host, port):
             raise
     return run_restic(machine, sheet, *arguments, folder=folder)
 
