@@ -205,7 +205,7 @@ def _find_recreated_tables(operations: ops.UpgradeOps) -> set[str]:
 def _works_in_place(operation: ops.MigrateOperation) -> bool:
     """Return whether SQLite can apply and revert an operation without recreating its table."""
     if isinstance(operation, ops.AddColumnOp):
-        return bool(operation.column.nullable) and operation.column.server_default is None
+        return bool(operation.column.nullable) or operation.column.server_default is not None
     return isinstance(operation, ops.CreateIndexOp | ops.DropIndexOp)
 
 

@@ -85,6 +85,9 @@ class Posting(Base):
     voucher_id: Mapped[int | None]
     """The id of the supporting record, such as a payment request; for a reversal, of the reversed posting."""
     at: Mapped[datetime]
+    """When it was booked. Closings and signed statements go by this."""
+    happened_at: Mapped[datetime | None] = mapped_column(default=None)
+    """The real day of the paper behind it, but no earlier than the project's approval."""
 
 
 append_only("posting")

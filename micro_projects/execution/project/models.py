@@ -56,6 +56,8 @@ class Project(IsSubject, HasState, Base):
     """Whether it is an urgent project whose notices E8 and E1 hold its payments instead of its start."""
     stopped_at: Mapped[datetime | None] = mapped_column(default=None)
     """When an upheld objection or the council's refusal stopped further work on such a project."""
+    on_paper: Mapped[bool] = mapped_column(default=False, server_default=false())
+    """Whether its state follows its register of papers. There is no way back."""
 
     @property
     def procedure_amount(self) -> Money:

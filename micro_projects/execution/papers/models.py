@@ -1,0 +1,131 @@
+"""The register. A confirmed paper never changes: a wrong one is withdrawn by a further row with its own two people."""
+
+from datetime import date, datetime
+
+from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
+from sqlalchemy.orm import Mapped, mapped_column, relationship
+
+from micro_projects.db.triggers import add_check_trigger
+from micro_projects.db.user_text import UserText
+from micro_projects.extensions import Base
+from micro_projects.kernel.money import ZERO, Money
+
+
+class Paper(Base):
+    """A signed paper (单据), as one person copied it and another compared it with its scans."""
+
+    __tablename__ = "paper"
+    __table_args__ = (
+        UniqueConstraint("project_id", "number"),
+        CheckConstraint("confirmed_by <> entered_by AND confirmed_by <> payee_id", name="two_people"),
+        CheckConstraint(
+            "confirmed_at IS NULL OR (confirmed_by IS NOT NULL AND entered_by IS NOT NULL "
+            "AND number IS NOT NULL AND day IS NOT NULL)",
+            name="complete",
+        ),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    project_id: Mapped[int] = mapped_column(ForeignKey("project.id"))
+    number: Mapped[int | None]
+    """Its place in the public register, given on confirmation."""
+    kind: Mapped[str]
+    """A key of `rules.KINDS`."""
+    day: Mapped[date | None]
+    """When it really happened. Only a draft may lack it."""
+    amount: Mapped[Money] = mapped_column(default=ZERO)
+    """For a payment, what left the account. Negative only for a change that lowers the cost."""
+    withheld: Mapped[Money] = mapped_column(default=ZERO)
+    """The retention kept back beside a payment."""
+    penalty: Mapped[Money] = mapped_column(default=ZERO)
+    party: Mapped[str] = mapped_column(default="")
+    """The supplier or payee, as the paper names them."""
+    contractor_id: Mapped[int | None] = mapped_column(ForeignKey("contractor.id"), index=True)
+    payee_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    """The person who is reimbursed."""
+    payer: Mapped[str] = mapped_column(default="")
+    """The body that paid, such as the sub-district's finance office."""
+    document_number: Mapped[str] = mapped_column(default="")
+    text: Mapped[UserText] = mapped_column(default="")
+    """What was changed, delivered or found; why a dearer bid won; why a paper is withdrawn."""
+    is_passed: Mapped[bool | None]
+    """The result of an inspection or acceptance."""
+    changes_scope: Mapped[bool] = mapped_column(default=False)
+    until: Mapped[date | None]
+    """The last day of a posted notice, or the agreed day of completion."""
+    in_use_on: Mapped[date | None]
+    retention_share: Mapped[int | None]
+    """In basis points. Like the other terms, None if the contract agrees none."""
+    daily_penalty_share: Mapped[int | None]
+    warranty_months: Mapped[int | None]
+    repair_days: Mapped[int | None]
+    finding_id: Mapped[int | None] = mapped_column(ForeignKey("finding.id"))
+    """The finding that a refund answers."""
+    withdraws_id: Mapped[int | None] = mapped_column(ForeignKey("paper.id"), unique=True)
+    entered_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    entered_at: Mapped[datetime | None]
+    """None while it is a draft, or after it was returned."""
+    returned_reason: Mapped[str] = mapped_column(default="")
+    confirmed_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    confirmed_at: Mapped[datetime | None]
+
+    scans: Mapped[list["PaperScan"]] = relationship(cascade="all, delete-orphan", order_by="PaperScan.id")
+    signers: Mapped[list["PaperSigner"]] = relationship(
+        cascade="all, delete-orphan", order_by="PaperSigner.id"
+    )
+    lines: Mapped[list["PaperLine"]] = relationship(cascade="all, delete-orphan", order_by="PaperLine.id")
+
+
+class PaperScan(Base):
+    """A private photograph or PDF of a paper."""
+
+    __tablename__ = "paper_scan"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    paper_id: Mapped[int] = mapped_column(ForeignKey("paper.id"), index=True)
+    file_id: Mapped[int] = mapped_column(ForeignKey("file.id"), index=True)
+
+
+class PaperSigner(Base):
+    """Somebody who signed a paper: a person of this site, or an outsider by name."""
+
+    __tablename__ = "paper_signer"
+    __table_args__ = (UniqueConstraint("paper_id", "person_id"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    paper_id: Mapped[int] = mapped_column(ForeignKey("paper.id"))
+    person_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), index=True)
+    name: Mapped[str] = mapped_column(default="")
+
+
+class PaperLine(Base):
+    """A quotation of a comparison, or an invoice or receipt of a payment."""
+
+    __tablename__ = "paper_line"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    paper_id: Mapped[int] = mapped_column(ForeignKey("paper.id"), index=True)
+    name: Mapped[str]
+    """The bidder or seller."""
+    amount: Mapped[Money]
+    day: Mapped[date | None]
+    invoice_number: Mapped[str] = mapped_column(default="", index=True)
+    share: Mapped[Money | None]
+    """The part of a receipt that this project claims, if it is declared as shared."""
+
+
+for when in ("UPDATE", "DELETE"):
+    add_check_trigger(
+        f"paper_no_{when.lower()}_once_confirmed",
+        "paper",
+        when=when,
+        sqlite_if="OLD.confirmed_at IS NOT NULL",
+    )
+for table in ("paper_scan", "paper_signer", "paper_line"):
+    for when, row in (("INSERT", "NEW"), ("UPDATE", "OLD"), ("DELETE", "OLD")):
+        add_check_trigger(
+            f"{table}_no_{when.lower()}_once_confirmed",
+            table,
+            when=when,
+            sqlite_if=f"(SELECT confirmed_at FROM paper WHERE id = {row}.paper_id) IS NOT NULL",  # noqa: S608 # nosec B608 - ours
+        )
