@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from micro_projects.disclosure.boards import rules as board_rules
 from micro_projects.disclosure.departures import rules as departure_rules
-from micro_projects.disclosure.facts import common
+from micro_projects.disclosure.facts import shared_keys
 from micro_projects.disclosure.log import random_draws
 from micro_projects.disclosure.objections import rules as objection_rules
 from micro_projects.disclosure.redactions import rules as redaction_rules
@@ -332,7 +332,7 @@ CODES = {
 }
 """Labels for the coded values in these entries, by fact key (see `kernel.disclosure.Codes`)."""
 
-FACTS = common.FACTS | {
+FACTS = shared_keys.FACTS | {
     "against": Fact(N_("针对事项")),
     "board": Fact(N_("张贴地点")),
     "channel": Fact(N_("渠道")),
