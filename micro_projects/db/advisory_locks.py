@@ -30,15 +30,6 @@ def hold_lock(engine: Engine, whose: int) -> Iterator[None]:
 
 
 @contextmanager
-def try_lock(engine: Engine, whose: int) -> Iterator[bool]:
-    """Try to take the advisory lock `whose` without waiting, and yield whether it was acquired (always true on
-    SQLite).
-    """
-    with try_long_lock(engine, whose) as keep_alive:
-        yield keep_alive is not None
-
-
-@contextmanager
 def try_long_lock(engine: Engine, whose: int) -> Iterator[Callable[[], object] | None]:
     """Try to take the advisory lock `whose` without waiting; yield a keep-alive function, or None if it is taken.
 

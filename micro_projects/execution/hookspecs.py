@@ -67,11 +67,6 @@ def has_evaluated(evaluation_id: int, entry_id: int, /) -> bool:
 
 
 @Hook
-def find_supervised_projects(person_id: int, /) -> set[int]:
-    """Return the ids of the projects that a person supervises."""
-
-
-@Hook
 def select_defect_count(
     project_id: SQLColumnExpression[int],
     during: Callable[[SQLColumnExpression[datetime]], ColumnElement[bool]] | None = None,
@@ -83,14 +78,6 @@ def select_defect_count(
 @Hook
 def count_contractor_defects(contractor_id: int, /) -> tuple[int, int, int]:
     """Return the counts of warranty defects for a contractor's record: reported, repaired in time, late."""
-
-
-@Hook
-def count_contractor_evaluations(contractor_id: int, /) -> tuple[int, int]:
-    """Return how many of a contractor's projects were evaluated, and judged solved.
-
-    Only external programs call this.
-    """
 
 
 @Event

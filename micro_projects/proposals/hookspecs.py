@@ -15,7 +15,6 @@ from micro_projects.disclosure.log.models import Notice
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import Event, Hook, KindHook
 from micro_projects.kernel.money import Money
-from micro_projects.proposals.conditions.rules import ConditionRecord
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.web.i18n.messages import AgendaDue, Sentence
 
@@ -106,12 +105,7 @@ def check_minuted_in_other_cycle(proposal: Proposal, /) -> bool:
 
 @Hook
 def get_estimated_price(proposal_id: int, /) -> Money | None:
-    """Return the price in the current cost opinion. Only external programs call this."""
-
-
-@Hook
-def get_legality_opinions(proposal_ids: Sequence[int], /) -> dict[int, ConditionRecord]:
-    """Return each proposal's newest legality opinion. Only external programs call this."""
+    """Return the price in the current cost opinion."""
 
 
 @Hook
@@ -271,11 +265,6 @@ def render_proposal_sections(proposal: Proposal, actor: Actor | None, now: datet
 @Event
 def collect_proposal_history(proposal_id: int, /) -> dict[str, str] | Sequence[HistoryEntry] | None:
     """Return a later stage of the proposal's timeline, or dated entries to add to it."""
-
-
-@Event
-def collect_proposal_costs(proposal_id: int, /) -> Money | None:
-    """Return the proposal's estimated price. Only external programs emit this."""
 
 
 @Event

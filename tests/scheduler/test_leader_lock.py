@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+from contextlib import contextmanager
 from datetime import datetime
 
 import pytest
 from sqlalchemy import NullPool, text
 from sqlalchemy.exc import OperationalError
 
-from micro_projects.db.advisory_locks import CLOCK, SIGNER, hold_lock, try_lock, try_long_lock
+from micro_projects.db.advisory_locks import CLOCK, SIGNER, hold_lock, try_long_lock
 from micro_projects.db.engine import create_engine
 
 LOSE = "SELECT pg_terminate_backend(pid) FROM pg_locks WHERE locktype = 'advisory' AND granted AND objid = :whose"
@@ -51,3 +52,9 @@ def test_leader_lock_is_always_granted_on_sqlite(database_url: str) -> None:
     with try_lock(engine, CLOCK) as first, try_lock(engine, CLOCK) as second:
         assert first
         assert second
+
+
+@contextmanager
+def try_lock(engine, whose):
+    with try_long_lock(engine, whose) as keep_alive:
+        yield keep_alive is not None

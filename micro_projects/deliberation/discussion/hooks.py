@@ -29,7 +29,6 @@ from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals import hookspecs as proposal_hookspecs
-from micro_projects.proposals.conditions.rules import ConditionRecord
 from micro_projects.proposals.proposal import procedure
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
@@ -103,21 +102,10 @@ def motion_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> No
     council_actions.apply_decision(subject_id, choice, by, now)
 
 
-def legality(ids: Sequence[int]) -> dict[int, ConditionRecord]:
-    """Return the latest legality opinion of each proposal that has one, as a ballot condition keyed by id (P10)."""
-    return {
-        proposal_id: ConditionRecord("legality", row.version, row.favourable, row.given_by_told, row.at)
-        for proposal_id, row in opinion_queries.newest_legality(ids).items()
-    }
-
-
-price = opinion_queries.price
-
 BINDINGS = (
     disclosure_hookspecs.list_correctable.bind("proposal", list_price_records),
-    proposal_hookspecs.get_legality_opinions.bind(legality),
     proposal_hookspecs.select_legality_opinions.bind(page_queries.legality_rows),
-    proposal_hookspecs.get_estimated_price.bind(price),
+    proposal_hookspecs.get_estimated_price.bind(opinion_queries.price),
     cycle_hookspecs.list_due_motions.bind("proposal.advance", agenda_due),
     cycle_hookspecs.list_due_motions_for_subject.bind("proposal.advance", agenda_due),
     cycle_hookspecs.apply_motion_decision.bind("proposal.advance", motion_decided),
@@ -145,5 +133,4 @@ BINDINGS = (
     proposal_hookspecs.proposals_transitioned.bind(cancel_visits_of_ended),
     hookspecs.minutes_finalized.bind(council_actions.post_d2),
     proposal_hookspecs.render_deliberation.bind(proposal_page_section.render_deliberation),
-    proposal_hookspecs.collect_proposal_costs.bind(price),
 )

@@ -82,14 +82,6 @@ def list_hidden_card_passages(proposal_ids: Sequence[int], /) -> dict[int, list[
     """
 
 
-@Hook
-def get_opinion_groups(place_id: int, person_ids: Sequence[int], /) -> dict[int, int]:
-    """Return each person's opinion group in the community's newest open viewpoint survey, keyed by person id.
-
-    For external programs; never show it on a page.
-    """
-
-
 @Event
 def minutes_finalized(session: IsSubject, motions: Sequence[Motion], by: Actor, now: datetime, /) -> None:
     """The minutes of a council session became final."""

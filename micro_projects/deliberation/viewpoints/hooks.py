@@ -15,7 +15,6 @@ from micro_projects.deliberation.moderation.rules import ContributionText
 from micro_projects.deliberation.viewpoints import argument_card, next_steps
 from micro_projects.deliberation.viewpoints.arguments import queries as argument_queries
 from micro_projects.deliberation.viewpoints.arguments.models import Argument
-from micro_projects.deliberation.viewpoints.groups import queries as group_queries
 from micro_projects.deliberation.viewpoints.models import Conversation, Statement
 from micro_projects.extensions import db
 from micro_projects.kernel.subject import SubjectLink
@@ -73,7 +72,6 @@ BINDINGS = (
     moderation_hookspecs.get_contributions.bind("statement", load_statement_texts),
     moderation_hookspecs.get_contributions.bind("argument", load_argument_texts),
     discussion_hookspecs.get_argument_cards.bind(argument_card.cards),
-    discussion_hookspecs.get_opinion_groups.bind(group_queries.people_in),
     next_step_hookspecs.list_next_steps.bind("viewpoints", next_steps.list_steps),
     proposal_hookspecs.render_proposal_sections.bind(argument_card.render_section),
 )

@@ -16,7 +16,7 @@ from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.actor import Actor
-from micro_projects.supervision.evaluations import actions, answer_box, rate_queries, rules
+from micro_projects.supervision.evaluations import actions, answer_box, rules
 from micro_projects.supervision.evaluations.next_steps import list_steps
 from micro_projects.supervision.evaluations.queries import has_answered
 
@@ -41,7 +41,6 @@ def project_links(project: Project, actor: Actor | None) -> list[tuple[str, str]
 BINDINGS = (
     people_hookspecs.personal_data_erased.bind(answer_box.unlink_answers_of),
     disclosure_hookspecs.select_lot_needed.bind(rules.PURPOSE, is_draw_needed),
-    execution_hookspecs.count_contractor_evaluations.bind(rate_queries.count_for_contractor),
     next_step_hookspecs.list_next_steps.bind("evaluations", list_steps),
     disclosure_hookspecs.lot_drawn.bind(rules.PURPOSE, drawn),
     execution_hookspecs.has_evaluated.bind(has_answered),

@@ -129,13 +129,3 @@ def figures() -> Sequence[Figure]:
         )
     )
     return [Figure(*row) for row in db.session.execute(query.order_by(Evaluation.id))]
-
-
-def count_for_contractor(contractor_id: int) -> tuple[int, int]:
-    """Return how many of a contractor's projects got a verdict in their first evaluation, and how many were solved."""
-    query = _join_closed_evaluations(select(func.count(), _count_matching(Evaluation.solved)))
-    query = query.where(
-        Contractor.id == contractor_id, Evaluation.number == FIRST, Evaluation.solved.is_not(None)
-    )
-    row = db.session.execute(query).one()
-    return int(row[0]), int(row[1])

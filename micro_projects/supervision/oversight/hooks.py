@@ -228,7 +228,6 @@ BINDINGS = (
     execution_hookspecs.collect_project_links.bind(list_project_links),
     disclosure_hookspecs.select_lot_needed.bind(queries.PURPOSE, lot_wanted),
     execution_hookspecs.find_project_supervisors.bind(supervisors),
-    execution_hookspecs.find_supervised_projects.bind(queries.supervised_by),
     inbox_hookspecs.describe_subjects.bind("finding", describe),
     execution_hookspecs.select_defect_count.bind(finding_queries.count_about),
     next_step_hookspecs.list_next_steps.bind("oversight", list_steps),

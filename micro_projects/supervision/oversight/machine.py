@@ -16,8 +16,6 @@ SEAT = Machine(
     ),
     finals=("ended",),
 )
-SEAT_STATES = {"reserve": N_("候补"), "serving": N_("在任"), "ended": N_("已卸任")}
-assert SEAT.states == set(SEAT_STATES)
 
 _RAISERS = "supervisor auditor affairs"
 _ANSWERERS = "worker officer moderator contractor finance district"

@@ -24,6 +24,7 @@ from micro_projects.deliberation.discussion.opinions import actions as opinion_a
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.deliberation.discussion.opinions import rules as opinion_rules
 from micro_projects.deliberation.discussion.opinions.actions import OpinionInput
+from micro_projects.deliberation.discussion.opinions.models import Opinion
 from micro_projects.deliberation.discussion.opinions.rules import Item
 from micro_projects.demo.pictures import picture
 from micro_projects.disclosure.log.models import LogEntry
@@ -133,7 +134,10 @@ def test_each_opinion_kind_is_validated(story: Story) -> None:
         conditions.give_opinions(officer, proposal, Money.yuan(17_000), now)
         conditions.give_legality_opinion(officer, proposal, now)
     assert proposal_hookspecs.get_estimated_price(proposal.id) == Money.yuan(17_000)
-    assert proposal_hookspecs.get_legality_opinions([proposal.id])[proposal.id].who == "莲花社区法律顾问"
+    assert (
+        db.session.scalars(db.select(Opinion).filter_by(kind="legality")).all()[-1].given_by_told
+        == "莲花社区法律顾问"
+    )
     assert codes("proposal.opinion") == [proposal.code] * 4
 
 

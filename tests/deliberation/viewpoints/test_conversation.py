@@ -260,9 +260,9 @@ def test_scheduler_regroups_only_with_enough_new_participants(talk: SurveyScenar
     assert found.sizes == (14, 12)
     mine = sealed_answers.load_sheet(talk.row.id, talk.as_("resident20").rolls[0].entry_id)
     assert mine.cluster == 0
-    ids = [talk.as_(f"resident{n:02d}").id for n in (1, 2, 20)]
-    groups = group_queries.people_in(talk.founded.place().id, ids)
-    assert [groups[person_id] for person_id in ids] == [1, 1, 0]
+    ids = [talk.as_(f"resident{n:02d}").rolls[0].entry_id for n in (1, 2, 20)]
+    groups = group_queries.clusters(talk.founded.place().id)
+    assert [groups[entry_id] for entry_id in ids] == [1, 1, 0]
     version = queries.load_survey_page(talk.code).result.version  # type: ignore[union-attr]
     assert version == talk.row.answers
     talk.answer("resident01", s1="pass")

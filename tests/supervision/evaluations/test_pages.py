@@ -17,7 +17,6 @@ from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.activation.queries import ties
 from micro_projects.community.people.models import Account, PersonSecret
-from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import Base, db
 from micro_projects.supervision.evaluations import queries, rate_queries
 from micro_projects.web.context import now
@@ -149,9 +148,6 @@ def test_hidden_figures_cannot_be_found_by_subtraction(works: Works, client: Cli
     figures = {row["project"]: row for row in csv.DictReader(io.StringIO(file))}
     assert [figures[few][key] for key in ("answers", "said_solved", "marks")] == ["9", "", ""]
     assert [figures[many][key] for key in ("answers", "said_solved", "marks")] == ["11", "8", "44"]
-    contractor = project_queries.contractor_of(works.as_("contractor1").id)
-    assert contractor is not None
-    assert rate_queries.count_for_contractor(contractor.id) == (1, 1)
 
 
 def test_call_note_is_refused_when_resident_answered_meanwhile(works: Works) -> None:

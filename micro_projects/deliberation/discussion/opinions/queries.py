@@ -125,12 +125,6 @@ def files(ids: Sequence[int]) -> dict[int, list[File]]:
     return by_opinion
 
 
-def newest_legality(ids: Sequence[int]) -> dict[int, Opinion]:
-    """Return each proposal's latest legality opinion, on any version, keyed by proposal id."""
-    query = select(Opinion).where(Opinion.proposal_id.in_(ids), Opinion.kind == "legality")
-    return {row.proposal_id: row for row in db.session.scalars(query.order_by(Opinion.id))}
-
-
 def get_awaited_since(proposal: Proposal) -> datetime:
     """Return when a proposal's opinions were first awaited: its last state change or current version, whichever is
     later.

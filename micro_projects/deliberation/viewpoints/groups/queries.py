@@ -115,15 +115,3 @@ def clusters(place_id: int) -> dict[int, int]:
         .order_by(Conversation.id.desc())
     )
     return next(filter(None, map(sealed_answers.load_clusters, db.session.scalars(grouped).all())), {})
-
-
-def people_in(place_id: int, ids: Sequence[int]) -> dict[int, int]:
-    """Return these people's opinion groups in the community's latest open survey, keyed by person id.
-
-    Never display it.
-    """
-    groups = clusters(place_id)
-    query = select(RollEntry.id, RollEntry.person_id).where(
-        RollEntry.place_id == place_id, RollEntry.person_id.in_(ids)
-    )
-    return {row[1]: groups[row[0]] for row in db.session.execute(query) if row[0] in groups}

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from datetime import datetime
-from typing import Any, NamedTuple
+from typing import Any
 
 from sqlalchemy import (
     ColumnElement,
@@ -148,33 +148,6 @@ def _join_raiser(query: Select[Finding, str]) -> Select[Finding, str]:
     """Join a findings query to the raiser, load the display text and order it newest first."""
     joined = query.join(Person, Person.id == Finding.raised_by)
     return joined.options(undefer(Finding.told)).order_by(Finding.id.desc())
-
-
-class FindingResponse(NamedTuple):
-    """An answer or review of a finding, with its author."""
-
-    at: datetime
-    by: str
-    by_id: int
-    text: str
-    file_id: int | None
-    settled: bool | None
-    """Whether a review accepted the answer; None for an answer."""
-
-
-def list_responses(finding_id: int) -> list[FindingResponse]:
-    """Return a finding's answers and reviews, oldest first, with redaction applied."""
-    answers = list_answers(finding_id)
-    reviews = list_reviews(finding_id)
-    responses = [
-        FindingResponse(answer.at, name, answer.by_id, text, answer.file_id, None)
-        for answer, name, text in answers
-    ]
-    responses += [
-        FindingResponse(review.at, name, review.by_id, text, None, review.settled)
-        for review, name, text in reviews
-    ]
-    return sorted(responses, key=lambda response: response.at)
 
 
 @built_once

@@ -51,7 +51,8 @@ def test_finding_is_answered_reviewed_and_closed(drawn: SupervisionScenario) -> 
     assert finding.state == "closed"
     assert parties.open_findings(drawn.project) == []
     assert {"finding.raised", "finding.answered", "finding.closed"} <= set(disclosed_kinds(drawn))
-    assert [word.settled for word in queries.list_responses(finding.id)] == [None, True]
+    assert len(queries.list_answers(finding.id)) == 1
+    assert [review.settled for review, *_ in queries.list_reviews(finding.id)] == [True]
 
 
 @pytest.mark.parametrize(
