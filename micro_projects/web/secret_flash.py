@@ -1,8 +1,7 @@
 """Show a secret (a code, a receipt) after a POST, in a way that survives reloading.
 
 The POST calls `store_secret` and redirects to a GET that calls `read_secret`. The value is encrypted in the session
-cookie and never appears in a table, log or URL. The next secret replaces it, and signing out clears it. Where the
-first release returned the page directly, non-browser clients still get it that way (see `by_browser`).
+cookie and never appears in a table, log or URL. The next secret replaces it, and signing out clears it.
 """
 
 from __future__ import annotations
@@ -44,11 +43,6 @@ def read_secret(at: str, now: datetime, life: timedelta | None = LIFE) -> Any:
     return (
         value if path == at and (life is None or now.timestamp() - stored_at < life.total_seconds()) else None
     )
-
-
-def by_browser() -> bool:
-    """Return whether the request comes from a browser: it accepts text/html or has an Origin header."""
-    return "text/html" in request.headers.get("Accept", "") or "Origin" in request.headers
 
 
 def clear_secret(at: str, now: datetime) -> None:

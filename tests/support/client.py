@@ -50,13 +50,12 @@ class _Response(TestResponse, Response):
 class Client(FlaskClient):
     """A test client that adds CSRF tokens, checks HTML responses and confirms publication previews.
 
-    Set `form_token`, `inspect` or `confirms` to False to turn each off, and `browser` to post like an API client.
+    Set `form_token`, `inspect` or `confirms` to False to turn each off.
     """
 
     form_token = True
     inspect = True
     confirms = True
-    browser = True
 
     def __init__(self, application: Any, _response_wrapper: Any = None, **options: Any) -> None:
         super().__init__(application, _Response, **options)
@@ -87,8 +86,7 @@ class Client(FlaskClient):
         data = kwargs.get("data")
         if self.form_token and "json" not in kwargs and (data is None or isinstance(data, dict)):
             kwargs["data"] = {"csrf_token": self._token(kwargs.get("base_url")), **(data or {})}
-        if self.browser:
-            kwargs["headers"] = {"Accept": "text/html", **dict(kwargs.get("headers") or {})}
+        kwargs["headers"] = {"Accept": "text/html", **dict(kwargs.get("headers") or {})}
         response = super().post(*args, **kwargs)
         if self.inspect and resubmission.is_reloadable_post_page(self.application, response):
             resubmission.assert_reload_is_harmless(response, self.open)

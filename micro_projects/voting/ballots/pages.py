@@ -32,7 +32,6 @@ from micro_projects.voting.rounds.queries import VoterStatus
 from micro_projects.voting.rounds.receipts import Receipt
 from micro_projects.web.context import now
 from micro_projects.web.errors import translate_refusal
-from micro_projects.web.secret_flash import by_browser
 
 
 @dataclass(frozen=True, slots=True)
@@ -194,14 +193,9 @@ def render_refused_ballot(round_: Round, form: BallotForm, way: ChannelContext, 
 
 
 def cast(round_: Round, way: ChannelContext, receipt: Receipt | None, word: str, at: datetime) -> Response:
-    """Respond to a cast ballot: store the receipt in the session and redirect a browser to the confirmation page.
-
-    Other clients get the page directly.
-    """
+    """Store a cast ballot's receipt in the session and redirect to the confirmation page."""
     receipt_url = receipt_store.store_receipt(way.cast, round_.code, receipt, word, at, voter=way.voter)
-    if by_browser():
-        return build_uncached_response(redirect(receipt_url, 303))
-    return render_receipt(round_, way, receipt_store.build_receipt(round_.code, receipt, word))
+    return build_uncached_response(redirect(receipt_url, 303))
 
 
 def redirect_to_receipt(code: str, to: str, receipt: Receipt | None, word: str, at: datetime) -> Response:

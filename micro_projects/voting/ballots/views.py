@@ -23,7 +23,6 @@ from micro_projects.voting.rounds.queries import VoterStatus
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.group_commit import write_in_group
-from micro_projects.web.secret_flash import by_browser
 from micro_projects.web.transactions import begin_write
 
 
@@ -67,16 +66,13 @@ def review(code: str) -> ResponseReturnValue:
 
 
 def _cast_ballot(code: str, submission: SubmittedBallot, by: Actor, token: str = "") -> Response:
-    """Cast the signed-in voter's ballot and respond with its receipt, by redirect for a browser."""
+    """Cast the signed-in voter's ballot and redirect to its receipt."""
     word = submission.own_word()
     receipt, at = write_in_group(
         actions.BallotSubmission(by, code, submission.ballot, word, submission.page.sheet, token),
         actions.cast_all,
     )
-    if by_browser():
-        return ballot_pages.redirect_to_receipt(code, url_for("voting.cast", code=code), receipt, word, at)
-    round_ = queries.round_or_404(code)
-    return ballot_pages.cast(round_, _build_ballot_urls(round_), receipt, word, at)
+    return ballot_pages.redirect_to_receipt(code, url_for("voting.cast", code=code), receipt, word, at)
 
 
 def _try_fast_cast(code: str) -> Response | None:

@@ -147,19 +147,18 @@ def test_choices_never_appear_in_urls_titles_headers_or_logs(
 RECEIPT = re.compile(r'receipt-code"[^>]*>([0-9A-Z-]{29})<')
 
 
-def test_non_browser_client_gets_receipt_directly_and_browser_is_redirected(
+def test_any_client_is_redirected_to_its_receipt(
     client: Client, voting: VotingScenario, sign_in: SignIn
 ) -> None:
     address, chosen = f"/rounds/{voting.round.code}/ballot", {"choices": voting.codes[0], "word": "玉兰花"}
     sign_in("resident01")
-    client.browser = False
     chosen["sheet"] = "one page, sent three times"
     for asks in ({}, {"Accept": "*/*"}):
         cast = client.post(address, data=chosen, headers=asks)
-        assert (cast.status_code, cast.headers["Cache-Control"]) == (200, "no-store")
-        assert "玉兰花" in cast.text
-        (code,) = RECEIPT.findall(cast.text)
-        assert RECEIPT.findall(client.get(address).text) == [code]
+        assert (cast.status_code, cast.headers["Cache-Control"]) == (303, "no-store")
+        page = client.get(cast.location).text
+        assert "玉兰花" in page
+        assert len(RECEIPT.findall(page)) == 1
     assert client.post(address, data=chosen, headers={"Accept": "*/*", "Origin": "null"}).status_code == 303
     assert queries.turnout(voting.round.id) == {"web": 1}
 

@@ -227,12 +227,12 @@ def test_voter_search_finds_household_and_reports_no_match(
 # -- voting ----------------------------------------------------------------------------------------------
 
 
-def test_non_browser_client_gets_receipt_without_redirect(
+def test_receipt_is_private_and_the_code_is_forgotten(
     client: Client, voting: VotingScenario, letter: str
 ) -> None:
-    client.browser = False
     enter_code(client, letter)
     answer = client.post("/vote/cast", data={"choices": voting.codes[0]})
+    answer = client.get(answer.location)
     assert (answer.status_code, "您的回执码" in answer.text) == (200, True)
     assert (answer.headers["Cache-Control"], answer.headers["Referrer-Policy"]) == ("no-store", "no-referrer")
     assert client.get("/vote/ballot").status_code == 303  # the code is typed again
