@@ -52,7 +52,8 @@ def _emit_begin(connection: Connection) -> None:
         return
     if is_sqlite:
         sqlite.before_beginning(connection.connection, write=write, shared=bool(options.get("shared")))
-        connection.exec_driver_sql("BEGIN IMMEDIATE" if write else "BEGIN")
+        with sqlite.limit_wait(connection.connection, options.get("lock_seconds")):
+            connection.exec_driver_sql("BEGIN IMMEDIATE" if write else "BEGIN")
     else:
         direct = connection.connection.direct
         one_moment = options.get("one_moment", has_request_context())

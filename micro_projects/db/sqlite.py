@@ -9,10 +9,11 @@ import stat
 from collections.abc import Iterator
 from contextlib import closing, contextmanager, suppress
 from pathlib import Path
-from typing import Any
+from threading import BoundedSemaphore, Thread
+from typing import IO, Any
 
 from sqlalchemy import Engine
-from sqlalchemy.exc import SQLAlchemyError
+from sqlalchemy.exc import OperationalError, SQLAlchemyError
 
 from micro_projects.kernel import atomic_file
 from micro_projects.kernel.refusal import N_, Refusal, require
@@ -37,6 +38,8 @@ PRAGMAS = (
     f"busy_timeout={BUSY_MS}",
     "secure_delete=ON",  # overwrite deleted data on disk, whatever SQLite's build options
 )
+_WAITERS = BoundedSemaphore(64)
+"""Threads that wait for the file lock. They outlive their deadline, so a stuck holder must not multiply them."""
 _IN_MEMORY = (None, "", ":memory:")
 _SHARED = stat.S_ISGID | stat.S_IWGRP
 
@@ -103,28 +106,70 @@ def list_foreign_key_violations(connection: Any) -> Iterator[str]:
 
 
 @contextmanager
-def queue(database: str | None) -> Iterator[None]:
+def queue(database: str | None, seconds: float | None = None) -> Iterator[None]:
     """Hold the write lock, using a fair file lock because SQLite's busy handler starves writers.
 
-    Raises `Refused` (503) during and after a move to PostgreSQL.
+    Raises `OperationalError` after waiting `seconds`, and `Refused` (503) during and after a move to PostgreSQL.
     """
     if database in _IN_MEMORY:
         yield
         return
     require(not is_closed(database), MOVING)
-    with _hold_file_lock(database):
+    with _hold_file_lock(database, seconds):
         require(not is_closed(database), MOVING)  # the previous lock holder may have moved the database
         yield
 
 
 @contextmanager
-def _hold_file_lock(database: str | None) -> Iterator[None]:
+def _hold_file_lock(database: str | None, seconds: float | None = None) -> Iterator[None]:
     """Hold the exclusive file lock that serialises writers."""
     path = Path(f"{database}.queue")
     open_to_group(path)
     with path.open("a", encoding="utf-8") as lock_file:
-        fcntl.flock(lock_file, fcntl.LOCK_EX)
+        if not _try_lock(lock_file):
+            _wait_for_lock(lock_file, seconds)
+            if not _try_lock(lock_file):
+                raise OperationalError(None, None, sqlite3.OperationalError("database is locked"))
         yield
+
+
+def _try_lock(lock_file: IO[str]) -> bool:
+    try:
+        fcntl.flock(lock_file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        return False
+    return True
+
+
+def _wait_for_lock(lock_file: IO[str], seconds: float | None) -> None:
+    """Queue for the lock in a thread, because `flock` has no timeout and polling would starve writers."""
+
+    def wait(descriptor: int) -> None:
+        try:
+            fcntl.flock(descriptor, fcntl.LOCK_EX)
+        finally:
+            os.close(descriptor)  # the lock stays with `lock_file`, unless its owner gave up and closed it
+            _WAITERS.release()
+
+    if _WAITERS.acquire(blocking=False):
+        waiter = Thread(target=wait, args=(os.dup(lock_file.fileno()),), daemon=True)
+        waiter.start()
+        waiter.join(seconds)
+
+
+@contextmanager
+def limit_wait(pooled: Any, seconds: float | None) -> Iterator[None]:
+    """Within the block, wait only `seconds` for another program's lock; None keeps the usual time."""
+    if seconds is None:
+        yield
+        return
+    driver = pooled.dbapi_connection
+    driver.execute(f"PRAGMA busy_timeout={max(0, round(seconds * 1000))}")
+    try:
+        yield
+    finally:
+        with suppress(sqlite3.ProgrammingError):  # the failure closed the connection
+            driver.execute(f"PRAGMA busy_timeout={BUSY_MS}")
 
 
 def moved_mark(database: str | None) -> Path:

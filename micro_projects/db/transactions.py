@@ -18,17 +18,21 @@ from micro_projects.db import sqlite
 from micro_projects.db.engine import configure_engine
 from micro_projects.db.session import db
 
+LOCK_SECONDS = 30
+"""Longest wait for the write lock, in all."""
 lock_acquired = Signal()
 """Sent with the `seconds` that a transaction waited for the write lock."""
 
 
 @contextmanager
-def write_transaction(session: Session, *, shared: bool = False) -> Iterator[None]:
+def write_transaction(
+    session: Session, *, shared: bool = False, seconds: float = LOCK_SECONDS
+) -> Iterator[None]:
     """Run the block in a write transaction under the global write lock; commit on success, else roll back.
 
     `shared` transactions (ballots) exclude only non-shared ones. SQLite uses a fair file lock before BEGIN
     IMMEDIATE, because its busy handler starves writers; PostgreSQL uses an advisory lock. Reads inside see the
-    latest data.
+    latest data. Raises `OperationalError` if the lock is not free within `seconds`.
     """
     session.rollback()
     session.expire_all()  # a rollback does not expire objects left by an earlier commit
@@ -36,10 +40,12 @@ def write_transaction(session: Session, *, shared: bool = False) -> Iterator[Non
     assert isinstance(engine, Engine)
     configure_engine(engine)  # the caller may have brought an engine of its own
     started = perf_counter()
-    with _hold_sqlite_lock(engine):
+    with _hold_sqlite_lock(engine, seconds):
         try:
-            connection = _begin_write(session, engine, shared)
+            connection = _begin_write(session, engine, shared, seconds - (perf_counter() - started))
             if connection.dialect.name == "postgresql":
+                if seconds < LOCK_SECONDS:
+                    connection.exec_driver_sql(f"SET LOCAL lock_timeout = {round(seconds * 1000)}")
                 _import_postgresql().acquire_write_lock(connection, shared)
             lock_acquired.send(seconds=perf_counter() - started)
             yield
@@ -51,9 +57,9 @@ def write_transaction(session: Session, *, shared: bool = False) -> Iterator[Non
             sqlite.checkpoint(engine)
 
 
-def _begin_write(session: Session, engine: Engine, shared: bool) -> Connection:
+def _begin_write(session: Session, engine: Engine, shared: bool, seconds: float) -> Connection:
     """Begin a write transaction, reconnecting if SQLite opened the connection while the disk was read-only."""
-    options = {"write": True, "shared": shared}
+    options = {"write": True, "shared": shared, "lock_seconds": seconds}
     try:
         return session.connection(execution_options=options)
     except OperationalError as error:
@@ -65,12 +71,12 @@ def _begin_write(session: Session, engine: Engine, shared: bool) -> Connection:
 
 
 @contextmanager
-def _hold_sqlite_lock(engine: Engine) -> Iterator[None]:
+def _hold_sqlite_lock(engine: Engine, seconds: float) -> Iterator[None]:
     """Hold SQLite's write lock for the block; does nothing on PostgreSQL."""
     if engine.dialect.name != "sqlite":
         yield
         return
-    with sqlite.queue(engine.url.database):
+    with sqlite.queue(engine.url.database, seconds):
         yield
 
 

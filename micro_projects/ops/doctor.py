@@ -8,18 +8,20 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator
+from contextlib import suppress
 from datetime import UTC, datetime
 from pathlib import Path
 
 from flask import Flask
-from sqlalchemy.exc import DatabaseError
+from sqlalchemy.exc import DatabaseError, OperationalError
 
 from micro_projects import registry
 from micro_projects.community.files import integrity as file_integrity
 from micro_projects.db import sqlite
-from micro_projects.db.transactions import begin_snapshot
+from micro_projects.db.transactions import begin_snapshot, write_transaction
 from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
+from micro_projects.kernel.refusal import Refused
 from micro_projects.monitoring import health
 from micro_projects.ops import going_live, migrations, rehearsal, schema
 from micro_projects.ops.damage import find_damage
@@ -31,6 +33,7 @@ from micro_projects.web.i18n.locale import in_english
 from micro_projects.web.transactions import measure_clock_jump
 
 MOST_DRIFT = 60
+WRITE_SECONDS = 10
 
 
 def examine(app: Flask, *, files: bool = False) -> list[Finding]:
@@ -75,6 +78,7 @@ def _check_installation(app: Flask) -> Iterator[Finding]:
         yield Finding("database", fault)
     if settings.production and db.engine.dialect.name == "postgresql":
         yield from _check_durability()
+    yield from _try_writing()
     if not schema.is_newest(db.engine):
         yield Finding("schema", "the database is not at the newest migration; run micro-projects init")
         return
@@ -101,6 +105,20 @@ def _check_installation(app: Flask) -> Iterator[Finding]:
             yield Finding("keys", f"this account may not read {key}; was a command run with sudo?")
         if key.is_file() and key.stat().st_mode & 0o077:
             yield Finding("keys", f"others may read {Path(key).name}; it should be 0600")
+
+
+def _try_writing() -> Iterator[Finding]:
+    """Yield a finding if no write can begin. Other checks name an unwritable folder and a move to PostgreSQL."""
+    try:
+        with suppress(OSError, Refused), write_transaction(db.session(), seconds=WRITE_SECONDS):
+            pass
+    except OperationalError as error:
+        cause = " ".join(str(error.orig).split())
+        yield Finding(
+            "database",
+            f"no write could begin within {WRITE_SECONDS} seconds ({cause}); "
+            "end any other program that holds a transaction on the database",
+        )
 
 
 def _check_server(settings: Settings) -> Iterator[Finding]:

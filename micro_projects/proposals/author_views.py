@@ -263,6 +263,7 @@ def submit(code: str) -> ResponseReturnValue:
     """Submit a draft proposal and redirect to its receipt (P2)."""
     proposal = queries.by_code(code)
     expired_drafts.redirect_if_expired(proposal, now())
+    was_draft = proposal.state == "draft"
 
     def render_page(refused: Refused | None) -> str:
         """Re-render the submission page with the error."""
@@ -273,6 +274,9 @@ def submit(code: str) -> ResponseReturnValue:
         """Submit the draft unless its text changed since the preview."""
         if proposal.state == "draft":
             require_unchanged(queries.draft(proposal.id).words.hash().hex())
+        elif was_draft and proposal.version:  # a simultaneous request has submitted it
+            require_author(get_actor(), proposal)
+            return
         actions.submit(get_actor(), proposal, at, may_wait=True)
 
     return handle_form(

@@ -122,9 +122,10 @@ class _TableParser(HTMLParser):
     def _begin_row(self, row_number: int) -> None:
         """Start a row, padding with empty rows up to the one-based index `row_number` if it is given."""
         rows = self._open[-1].rows
-        while row_number and len(rows) < row_number - 1 and len(rows) < MOST_CELLS:
-            rows.append([])
-        rows.append([])
+        added = max(1, row_number - len(rows))
+        self._count += added
+        require(self._count <= MOST_CELLS, TOO_MANY)
+        rows.extend([] for _ in range(added))
 
     def _begin_cell(self, attributes: dict[str, str | None]) -> None:
         """Start an HTML table cell with the attributes `attributes`, skipping columns spanned from above and recording
@@ -136,6 +137,7 @@ class _TableParser(HTMLParser):
         column_number = min(_parse_int_attribute(attributes.get("ss:index"), 0), WIDEST)
         while spanned.get(len(row), -1) >= top or len(row) < column_number - 1:
             row.append("")
+            self._count += 1
         row_span = (
             _parse_int_attribute(
                 attributes.get("rowspan"), 1 + _parse_int_attribute(attributes.get("ss:mergedown"), 0)

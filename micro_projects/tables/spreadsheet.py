@@ -3,25 +3,32 @@
 from __future__ import annotations
 
 import io
+import os
 import re
+import subprocess  # nosec B404
+import sys
 import zipfile
 import zlib
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
+from pathlib import Path
+from threading import Lock
 
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.tables import cell_details, hidden_rows
 from micro_projects.tables.choices import parse_letter
 from micro_projects.tables.hidden_rows import RowMarks
-from micro_projects.tables.workbook import OTHER_KIND, Sheet
+from micro_projects.tables.workbook import MOST_CELLS, OTHER_KIND, TOO_MUCH, Sheet
 
 UNPACKED = 256 * 1024 * 1024
 # Unpacked size limit: `SMALL` bytes plus `DENSEST` times the file size. Real spreadsheets compress about tenfold.
 SMALL = 8 * 1024 * 1024
 DENSEST = 50
 MEMBERS = 2000
-MOST_CELLS = 6_000_000
-"""Maximum cells in a sheet's bounding range; empty ones count because they also use memory."""
+MOST_MEMORY = 768 * 1024 * 1024
+MOST_SECONDS = 60
+_TRIAL = Path(__file__).with_name("trial_load.py")
+_ONE_TRIAL = Lock()
 
 BROKEN = Refusal(
     "not_a_table",
@@ -35,30 +42,15 @@ LOCKED = Refusal(
     N_("请在表格软件中取消密码，另存后重新上传。"),
     422,
 )
-TOO_MUCH = Refusal(
-    "table_too_big",
-    N_("表格过大，未能读取。"),
-    N_("请仅将需导入的行和列复制到新表格后上传。如行数较多，请分次上传。"),
-    413,
-)
 NO_RESULT = "#=?"
 """Placeholder for a formula without a cached result: ignored in a total row, an error in a data row."""
 _ZIP = b"PK\x03\x04"
 _OLE = b"\xd0\xcf\x11\xe0"
 _ALLOWED_COMPRESSION = (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED)
 _SHEET = re.compile(r"xl/worksheets/[^/]+\.xml", re.IGNORECASE)
-_ROW = re.compile(rb"<(?:\w+:)?row\b[^>]*?\br=[\"'](\d+)[\"']")
-_MULTI_LETTER_COLUMN = re.compile(rb"\br=[\"']([A-Z]{2,3})\d+[\"']")
 _UNCACHED_FORMULA = re.compile(
     rb"<c ([^>]*)>\s*<f\b(?:[^>]*/>|[^>]*>[^<]*</f>)\s*(?:<v\s*/>|<v>\s*</v>)?\s*</c>"
 )
-_REPEATED_CELL = re.compile(rb"<table:table-cell\b[^>]*?-repeated=\"(\d+)\"[^>]*(?<!/)>")
-_REPEATED_ROW = re.compile(
-    rb"<table:table-row\b[^>]*?-repeated=\"(\d+)\"[^>]*(?<!/)>(.*?)</table:table-row>", re.DOTALL
-)
-_EMPTY_CELL = re.compile(rb"<(?:\w+:)?c\b[^<>]*(?:/>|>\s*</(?:\w+:)?c>)")
-_EMPTY_ROW = re.compile(rb"<(?:\w+:)?row\b[^<>]*(?:/>|>\s*</(?:\w+:)?row>)(?=\s*(?:</|<[^<>]*\br=))")
-MOST_REPEATED = 1000
 
 
 def is_spreadsheet(data: bytes) -> bool:
@@ -75,6 +67,7 @@ def sheets(data: bytes, *, with_formats: bool = False) -> tuple[Sheet, ...]:
         uncached_formulas = _validate_archive(data)
     elif "EncryptedPackage".encode("utf-16-le") in data:
         raise Refused(LOCKED)
+    _require_loadable(data, Path(calamine.__file__).parents[1])
     try:
         book = calamine.load_workbook(io.BytesIO(data))
         visible = [
@@ -102,6 +95,19 @@ def sheets(data: bytes, *, with_formats: bool = False) -> tuple[Sheet, ...]:
         raise
     except BaseException as error:  # a damaged file can cause a Rust panic, which is not an Exception
         raise Refused(BROKEN) from error
+
+
+def _require_loadable(data: bytes, libraries: Path) -> None:
+    """Raise `Refused` (413) unless a separate process loads the file within the limits on cells, memory and time."""
+    with _ONE_TRIAL:
+        trial = subprocess.run(  # nosec B603
+            [sys.executable, "-S", "-P", _TRIAL, *map(str, (MOST_CELLS, MOST_MEMORY, MOST_SECONDS))],
+            input=data,
+            capture_output=True,
+            env={**os.environ, "PYTHONPATH": str(libraries)},
+            check=False,
+        )
+    require(trial.returncode == 0, TOO_MUCH)
 
 
 def _scan_archive(data: bytes, names: Sequence[str], with_formats: bool) -> Mapping[str, RowMarks] | None:
@@ -172,8 +178,6 @@ def _load_sheet(book: object, name: str, uncached_formulas: Sequence[tuple[int, 
     except unsupported:
         sheet = book.get_sheet_by_name(name, **dict.fromkeys(options, False))
         merged = ()
-    last = sheet.end or (0, 0)
-    require((last[0] + 1) * (last[1] + 1) <= MOST_CELLS, TOO_MUCH)
     rows = sheet.to_python(skip_empty_area=False)
     for cells in rows:  # older systems pad cells with NUL
         cells[:] = [cell.replace("\0", "") if isinstance(cell, str) else cell for cell in cells]
@@ -211,10 +215,7 @@ def _validate_archive(data: bytes) -> list[list[tuple[int, int]]]:
                 body = archive.read(member)
                 require(len(body) == declared_size and b"<!DOCTYPE" not in body, BROKEN)
                 if _SHEET.fullmatch(member.filename):
-                    _require_within_cell_limit(body)
                     uncached_formulas[member.filename.rpartition("/")[2]] = [*_find_uncached_formulas(body)]
-                elif member.filename == "content.xml":
-                    _require_few_repeats(body)
             if uncached_formulas:
                 order = _list_worksheet_files(
                     archive.read("xl/workbook.xml"), archive.read("xl/_rels/workbook.xml.rels")
@@ -235,32 +236,9 @@ def _list_worksheet_files(workbook: bytes, relations: bytes) -> list[str]:
     ]
 
 
-def _require_within_cell_limit(body: bytes) -> None:
-    """Raise `Refused` (413) if a worksheet's values span more than `MOST_CELLS` cells."""
-    if _count_cells(body) > MOST_CELLS:  # cells that are only formatted are never loaded
-        require(_count_cells(_EMPTY_ROW.sub(b"", _EMPTY_CELL.sub(b"", body))) <= MOST_CELLS, TOO_MUCH)
-
-
-def _count_cells(body: bytes) -> int:
-    """Return an upper bound for the number of cells that a worksheet's XML spans."""
-    rows = max((int(row) for row in _ROW.findall(body)), default=1)
-    columns = max(
-        (parse_letter(letters.decode()) + 1 for letters in set(_MULTI_LETTER_COLUMN.findall(body))),
-        default=26,
-    )
-    return rows * columns
-
-
 def _find_uncached_formulas(body: bytes) -> Iterator[tuple[int, int]]:
     """Yield the zero-based (row, column) of each formula without a cached result."""
     for match in _UNCACHED_FORMULA.finditer(body):
         cell = re.search(rb"\br=[\"']([A-Z]+)(\d+)", match[1])
         if cell and b't="str"' not in match[1]:
             yield int(cell[2]) - 1, parse_letter(cell[1].decode())
-
-
-def _require_few_repeats(body: bytes) -> None:
-    """Raise `Refused` (413) if an ODS file repeats a filled row or cell more than `MOST_REPEATED` times."""
-    cells = [int(times) for times in _REPEATED_CELL.findall(body)]
-    rows = [int(times) for times, content in _REPEATED_ROW.findall(body) if b"<text:" in content]
-    require(max([*cells, *rows], default=0) <= MOST_REPEATED, TOO_MUCH)

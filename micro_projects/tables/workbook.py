@@ -12,6 +12,9 @@ from micro_projects.kernel.refusal import N_, Refusal, require
 
 _FENCE = re.compile(r"^[ \t]*```[^\r\n]*", re.MULTILINE)
 LARGEST = 32 * 1024 * 1024
+MOST_CELLS = 6_000_000
+"""In all sheets together. Empty cells before the last filled one count, because they also use memory."""
+_MOST_LINES = 1_048_576  # as in a worksheet
 TOP_ROWS = 40
 HIDDEN = "hidden"
 FILTERED = "filtered"
@@ -27,6 +30,12 @@ TOO_BIG = Refusal(
     "file_too_big",
     N_("文件超过 %(most)d MB 的上限，未能读取。"),
     N_("请拆分为多个较小的文件，分次上传。"),
+    413,
+)
+TOO_MUCH = Refusal(
+    "table_too_big",
+    N_("表格过大，未能读取。"),
+    N_("请仅将需导入的行和列复制到新表格后上传。如行数较多，请分次上传。"),
     413,
 )
 EMPTY = Refusal("no_lines", N_("文件内容为空。"), N_("请确认所选文件是否正确。"), 422)
@@ -98,7 +107,9 @@ class Workbook:
         if self.sheets:
             yield self.sheets
             return
+        require(max(map(self.text.count, "\r\n")) <= _MOST_LINES, TOO_MUCH)
         for delimiter in delimited.detect_delimiters(self.text):
+            require(self.text.count(delimiter) <= MOST_CELLS, TOO_MUCH)
             yield (Sheet("", delimited.split_rows(self.text, delimiter)),)
 
 

@@ -8,7 +8,7 @@ from datetime import datetime, timedelta
 
 from flask import Flask, current_app, has_request_context, request
 
-from micro_projects.db.transactions import write_transaction
+from micro_projects.db.transactions import LOCK_SECONDS, write_transaction
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import read_unmoved_time
 from micro_projects.kernel.clock_jump import ClockJumpDetector
@@ -29,15 +29,15 @@ ACTED = "micro_projects.acted"
 
 
 @contextmanager
-def begin_write(*, shared: bool = False, once: str = "") -> Iterator[datetime]:
+def begin_write(*, shared: bool = False, once: str = "", seconds: float = LOCK_SECONDS) -> Iterator[datetime]:
     """Open a write transaction and yield the current time: ``with begin_write() as now:``.
 
     Commits on exit and rolls back on any exception. Rows loaded earlier are reloaded under the write lock. `shared`
     is only for casting ballots: shared transactions may run alongside each other, but not alongside other writes.
     `once` (`PAGE` or `WORDS`, see `web.idempotency`) raises `DuplicateSubmission` for a duplicate submission. Raises
-    `Refused` (503) after a clock jump.
+    `Refused` (503) after a clock jump. `seconds` is the longest wait for the lock.
     """
-    with write_transaction(db.session(), shared=shared):
+    with write_transaction(db.session(), shared=shared, seconds=seconds):
         at = now()
         require(measure_clock_jump(current_app) is None, CLOCK_LEAPT)
         sole_community.load()

@@ -1,6 +1,6 @@
 // Sends a form with photos in the background, so that a lost connection or session leaves the page as it is, with a
 // retry. Warns if the files are too large together. Without it the form is submitted normally.
-const MAX_MEGABYTES = 30; // leaves room for the text within MAX_REQUEST (app.py)
+const MAX_MEGABYTES = 30; // leaves room for the text within MAX_REQUEST (web/request_size.py)
 const STALLED_MS = 120_000;
 const words = document.querySelector("script[data-upload]").dataset;
 const create = (tag, properties) => Object.assign(document.createElement(tag), properties);

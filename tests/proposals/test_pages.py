@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
-from datetime import timedelta
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from datetime import datetime, timedelta
 
 import pytest
 import sqlalchemy as sa
@@ -13,8 +16,10 @@ from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.demo.founding import Founded
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
+from micro_projects.proposals import author_views
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
 from support.statements import PROPOSAL, record_statements
@@ -159,6 +164,28 @@ def test_draft_is_inaccessible_to_visitors_and_other_residents(story: Story, cli
     assert client.get(f"/proposals/{code}").status_code == 200
     assert client.get(f"/proposals/{code}/withdraw").status_code == 200
     assert client.post(f"/proposals/{code}/withdraw").status_code == 303
+
+
+def test_draft_that_is_submitted_while_a_request_waits_leads_it_to_the_receipt(
+    story: Story, client: Client
+) -> None:
+    sign_in(client, "resident01")
+    url = client.post(f"{LIST}/new", data=proposal_fields(go_on="1")).location
+    client.get(url)
+    other = story.app.test_client()
+    sign_in(other, "resident01")
+
+    @contextmanager
+    def after_the_other() -> Iterator[datetime]:
+        patch.undo()
+        with ThreadPoolExecutor() as pool:
+            assert pool.submit(other.post, url).result().status_code == 303
+        with begin_write() as at:
+            yield at
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(author_views, "begin_write", after_the_other)
+        assert client.post(url).location == "/proposals/FT-LH-2026-001/receipt"
 
 
 def test_proposal_list_filters_searches_and_paginates(story: Story, client: Client) -> None:

@@ -292,6 +292,17 @@ def xlsx_with_wrong_size() -> bytes:
     return good.replace(size, (packed.file_size - 1).to_bytes(4, "little"))
 
 
+def xlsx_with_stray_cells() -> bytes:
+    """Each sheet is within the limit on cells."""
+    book = openpyxl.Workbook()
+    for _ in range(16):
+        sheet = book.create_sheet()
+        sheet["A1"], sheet["Z190000"] = "姓名", "x"
+    kept = io.BytesIO()
+    book.save(kept)
+    return kept.getvalue()
+
+
 def xlsx_with_distant_cell() -> bytes:
     book = openpyxl.Workbook()
     book.active["A1"], book.active["XFD1048576"] = "姓名", "x"
@@ -309,7 +320,10 @@ def xlsx_with_distant_cell() -> bytes:
         (b"PK\x03\x04" + bytes(100), "not_a_table"),
         (xlsx_with_wrong_size(), "not_a_table"),
         (xlsx_with_distant_cell(), "table_too_big"),
-        (ods(ROWS, 900_000), "table_too_big"),
+        (ods(ROWS * 200, 900_000), "table_too_big"),
+        pytest.param(xlsx_with_stray_cells(), "table_too_big", id="many sheets"),
+        pytest.param(b"a,b" + b"\n" * 1_100_000, "table_too_big", id="many lines"),
+        pytest.param(b"<table><tr ss:index=1100000><td>a</table>" * 2, "table_too_big", id="many tables"),
         (b"\x00\x01\x02\xff\xfe" * 20, "not_csv"),
         (('姓名,证件号码,户号\n"张莲,1,2\n' + "李禾,1,2\n" * 9).encode(), "open_quote"),
         (LINES.splitlines()[0].encode(), "no_lines"),

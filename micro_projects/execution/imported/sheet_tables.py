@@ -16,8 +16,7 @@ from micro_projects.tables.columns import fold_heading, normalize_heading
 from micro_projects.tables.headings import Headings
 from micro_projects.tables.number_formats import apply_formats
 from micro_projects.tables.reading import TOO_MANY_ROWS
-from micro_projects.tables.spreadsheet import TOO_MUCH
-from micro_projects.tables.workbook import Value
+from micro_projects.tables.workbook import TOO_MUCH, Value
 
 MOST_TABLES = 300
 APPROVED_READ = N_("预算取自“%(approved)s”，未采用“%(requested)s”。")

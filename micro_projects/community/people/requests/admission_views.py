@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from datetime import datetime
+
 from flask import render_template, url_for
 from flask.typing import ResponseReturnValue
 
@@ -18,6 +20,7 @@ from micro_projects.community.people.requests.pasted_chat import (
     read_choices,
     render_chat,
 )
+from micro_projects.community.people.requests.sender_rules import Directory
 from micro_projects.community.places import queries as place_queries
 from micro_projects.kernel.refusal import N_
 from micro_projects.web import paging
@@ -34,11 +37,17 @@ def match_applicants(place: str) -> ResponseReturnValue:
     """Show whom a check number or a pasted chat names, beside their entries on the roll."""
     community = place_queries.community(place)
     form = PastedChat()
+
+    def enter(at: datetime, token: str) -> str:
+        join_actions.enter_numbers(get_actor(), community, form.lines.data, at)
+        return token
+
     return handle_form(
         form,
-        lambda at: join_actions.enter_numbers(get_actor(), community, form.lines.data, at),
+        enter,
         lambda refused: render_waiting_page(community, form, refused),
-        lambda _: keep_chat(community, KeptChat(form.lines.data)),
+        lambda token: url_for("people.person_requests", place=place, chat=token),
+        ahead=lambda: keep_chat(community, KeptChat(form.lines.data)),
         within=begin_write,
     )
 
@@ -50,11 +59,18 @@ def confirm_applicants(place: str) -> ResponseReturnValue:
     community = place_queries.community(place)
     form = PastedChat()
     chat = KeptChat(form.lines.data or "", is_reviewed=True)
+
+    def confirm(at: datetime, prepared: tuple[str, Directory | None]) -> str:
+        token, directory = prepared
+        count = join_actions.confirm_many(get_actor(), community, chat.lines, read_choices(), at, directory)
+        return url_for("people.person_requests", place=place, chat=token, confirmed=count)
+
     return handle_form(
         form,
-        lambda at: join_actions.confirm_many(get_actor(), community, chat.lines, read_choices(), at),
+        confirm,
         lambda refused: render_chat(community, chat, refused),
-        lambda count: keep_chat(community, chat, count),
+        lambda url: url,
+        ahead=lambda: (keep_chat(community, chat), join_queries.load_directory(community.id, chat.lines)),
     )
 
 

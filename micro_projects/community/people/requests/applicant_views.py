@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from flask import redirect, render_template, request, session, url_for
+from flask import current_app, redirect, render_template, request, session, url_for
 from flask.typing import ResponseReturnValue
 from flask_login import current_user
+from sqlalchemy.exc import OperationalError
 from werkzeug.wrappers import Response
 
 from micro_projects.community.people import hookspecs as people_hookspecs
@@ -21,6 +22,7 @@ from micro_projects.community.people.requests.queries import decrypt_form_data
 from micro_projects.community.people.sign_in import phones, resident_views, sessions
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
+from micro_projects.kernel.refusal import Refused
 from micro_projects.web import remembered_phone
 from micro_projects.web.access import allow
 from micro_projects.web.context import now
@@ -29,6 +31,7 @@ from micro_projects.web.transactions import begin_write
 
 _RETURNING = ("people.show_application", "people.join", "people.register", "front.home")
 """The pages that an applicant reopens to see whether they are confirmed."""
+_PAGE_WAIT_SECONDS = 3
 
 bp.add_app_template_global(join_queries.joins_by_link)
 bp.add_app_template_global(applicant_phone.list_held, "list_held_applications")
@@ -67,10 +70,21 @@ def _sign_in_confirmed_applicant() -> Response | None:
     if held is None:
         return None
     was_signed_in = current_user.is_authenticated
-    with begin_write() as at:
-        account = join_actions.claim_account(VISITOR, held.application, at)
+    try:
+        with begin_write(seconds=_PAGE_WAIT_SECONDS) as at:
+            account = join_actions.claim_account(VISITOR, held.application, at)
+        is_in = account is not None and resident_views.remember_resident(
+            account, at, shown_policy=held.policy
+        )
+    except (
+        Refused,
+        OperationalError,
+        OSError,
+    ) as error:  # writes fail: show the page, and try again on the next
+        current_app.logger.warning("a confirmed applicant could not be signed in: %s", type(error).__name__)
+        return None
     applicant_phone.drop_application(held)
-    if account is None or not resident_views.remember_resident(account, at, shown_policy=held.policy):
+    if account is None or not is_in:
         return None
     return redirect(_choose_first_page(held, account.person_id, is_current=not was_signed_in), 303)
 

@@ -23,6 +23,7 @@ from micro_projects.community.people.requests import actions as request_actions
 from micro_projects.community.people.requests import join_queries, join_rules, rules
 from micro_projects.community.people.requests import queries as request_queries
 from micro_projects.community.people.requests.join_models import JoinApplication, PendingAction
+from micro_projects.community.people.requests.sender_rules import Directory
 from micro_projects.community.people.roll.resident_actions import Details, add_resident
 from micro_projects.community.people.roll.restore_actions import restore_resident
 from micro_projects.community.people.sign_in.resident_actions import open_without_password
@@ -116,21 +117,31 @@ def withdraw_application(by: Actor, application: JoinApplication, now: datetime)
 def enter_numbers(by: Actor, place: Place, pasted: str, now: datetime) -> None:
     """Record who was given these applicants' check numbers, so that the auditor sees who left them waiting."""
     permit(by, "people.decide_request", place.id, place.path)
-    found = join_queries.match_chat(place, pasted, now).found
-    for _line, match in found:
-        match.application.entered_by = by.id
-    request_ids = [match.application.id for _line, match in found]
+    numbers = {line.number for line in join_rules.read_chat(pasted)}
+    found = [
+        row for row in join_queries.list_waiting(place.id) if join_queries.get_check_number(row) in numbers
+    ]
+    for application in found:
+        application.entered_by = by.id
+    request_ids = [application.id for application in found]
     audit_trail.write_audit_entry(by, "people.enter_numbers", None, now, place=place.id, requests=request_ids)
 
 
-def confirm_many(by: Actor, place: Place, pasted: str, choices: Collection[str], now: datetime) -> int:
+def confirm_many(
+    by: Actor,
+    place: Place,
+    pasted: str,
+    choices: Collection[str],
+    now: datetime,
+    directory: Directory | None = None,
+) -> int:
     """Confirm the chosen applicants of a pasted chat, all or none, and return how many.
 
     `choices` are keys of `Match.bulk_choices`. Raises `Refused` if one is set apart or no longer matches as shown.
     """
     permit(by, "people.decide_request", place.id, place.path)
     require(choices, join_rules.NONE_CHOSEN)
-    found = join_queries.match_chat(place, pasted, now).found
+    found = join_queries.match_chat(place, pasted, now, directory).found
     chosen = [
         (match, candidate, match.additions.get(choice, match.flat))
         for _line, match in found

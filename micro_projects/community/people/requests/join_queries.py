@@ -29,6 +29,7 @@ from micro_projects.community.people.roll.flat_rules import (
     compare_flats,
     find_alike_flats,
     folded,
+    index_roll,
     read_building,
 )
 from micro_projects.community.people.roll.models import RollClue
@@ -275,8 +276,9 @@ def match_waiting(place: Place, now: datetime) -> list[Match]:
         )
         # two unlisted namesakes may be one person twice, wherever they say that they live
         rival_flats = flats_by_name[fold_name(name)]
-        rival_flats = find_alike_flats(flat, rival_flats) if candidates else rival_flats
-        shared_flats = [] if listed else claimed_flats.find_alike(flat)
+        if candidates and len(rival_flats) <= join_rules.MOST_COMPARED:
+            rival_flats = find_alike_flats(flat, rival_flats)
+        shared_flats = [] if listed else claimed_flats.find_alike(flat, join_rules.MOST_COMPARED)
         fellows = [other for shared in shared_flats for other in names_by_flat[shared] if other != name]
         phone_flats = flats_by_phone.get(application.phone_mac, {})
         matches.append(
@@ -418,30 +420,32 @@ def _load_names_like(place_id: int, names: Collection[str]) -> dict[int, str]:
 
 def _find_households(homes: Mapping[int, str], flats: Collection[str]) -> dict[str, list[int]]:
     """Return who may live in each flat, those who certainly do first. `homes` has the flats by person id."""
+    if not flats:
+        return {}
     residents: defaultdict[str, list[int]] = defaultdict(list)
     for person_id, home in homes.items():
         residents[home].append(person_id)
-    index = FlatIndex(residents if flats else ())
+    index = index_roll(tuple(residents))
     return {
-        flat: [key for home in index.find_alike(flat) for key in residents[home]][
+        flat: [key for home in index.find_alike(flat, join_rules.MOST_COMPARED) for key in residents[home]][
             : join_rules.MOST_HOUSEMATES
         ]
         for flat in flats
     }
 
 
-def match_chat(place: Place, pasted: str, now: datetime) -> ChatReading:
+def match_chat(place: Place, pasted: str, now: datetime, directory: Directory | None = None) -> ChatReading:
     """Find the application behind each pasted number, and what its line shows of the sender.
 
-    A number entered alone needs no name: the applicant is there, and staff are shown whose it is.
+    A number entered alone needs no name: the applicant is there, and staff are shown whose it is. A caller that
+    holds the write lock brings the `directory`.
     """
     lines = join_rules.read_chat(pasted)
     by_number: defaultdict[str, list[Match]] = defaultdict(list)
     for match in match_waiting(place, now):
         by_number[get_check_number(match.application)].append(match)
     outcomes = _load_outcomes(place.id)
-    is_number_alone = len(lines) == 1 and not lines[0].words
-    directory = None if is_number_alone or not by_number else _load_directory(place.id)
+    directory = directory or (load_directory(place.id, pasted) if by_number else None)
     readings: defaultdict[int, list[tuple[join_rules.ChatLine, Match]]] = defaultdict(list)
     faults = []
     confirmed = []
@@ -488,9 +492,14 @@ def _load_outcomes(place_id: int) -> dict[str, str | None]:
     return {get_check_number(row): row.request.outcome for row in reversed(decided)}
 
 
-def _load_directory(place_id: int) -> Directory:
+def load_directory(place_id: int, pasted: str) -> Directory | None:
+    """Return the roll's names and flats to look for in a chat; None for a number alone. It decrypts every name."""
+    lines = join_rules.read_chat(pasted)
+    if len(lines) == 1 and not lines[0].words:
+        return None
     homes = _load_homes(place_id)
-    return Directory((name, homes[key]) for key, name in queries.secrets(list(homes), "name").items())
+    names = queries.secrets(list(homes), "name")
+    return Directory([(names[key], home) for key, home in homes.items() if key in names])
 
 
 def _read_senders(

@@ -17,6 +17,8 @@ IN_ALL = 1_000
 MOST_ACTIONS = 10
 """Pending actions per application."""
 MOST_HOUSEMATES = 20
+MOST_COMPARED = 60
+"""Flats compared with one that an applicant wrote, those of the same spelling first."""
 """Residents shown beside one applicant; a flat written vaguely may fit the whole roll."""
 MOST_LINES = 1_000
 LONGEST_LINE = 200

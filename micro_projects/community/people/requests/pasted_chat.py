@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from dataclasses import asdict, dataclass
 
-from flask import render_template, request, url_for
+from flask import render_template, request
 
 from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people import pending_files
@@ -29,10 +29,12 @@ class KeptChat:
     """Whether they have submitted their ticks. Whoever they left out is then never ticked for them again."""
 
 
-def keep_chat(place: Place, chat: KeptChat, confirmed: int | None = None) -> str:
-    """Store a chat, encrypted and for an hour, and return the URL of its page."""
-    token = pending_files.keep(json.dumps(asdict(chat)), f"chat {place.id}")
-    return url_for("people.person_requests", place=place.code, chat=token, confirmed=confirmed)
+def keep_chat(place: Place, chat: KeptChat) -> str:
+    """Store a chat, encrypted and for an hour, and return its token. Call it before the write, which a full disk
+    must not leave without a page.
+    """
+    permit(get_actor(), "people.decide_request", place.id, place.path)
+    return pending_files.keep(json.dumps(asdict(chat)), f"chat {place.id}")
 
 
 def find_chat(place: Place) -> KeptChat | None:

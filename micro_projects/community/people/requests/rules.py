@@ -17,7 +17,7 @@ KINDS = {
 TRIES = 10
 PER_NUMBER = 5
 ALL_TRIES = 300
-MOST_WAITING = 300
+MOST_WAITING = 1_000
 """Maximum pending requests per community."""
 LAPSES = timedelta(days=60)
 

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field
 
-from micro_projects.community.people.roll.flat_rules import FlatIndex, FlatMatch, compare_flats
+from micro_projects.community.people.requests.join_rules import MOST_COMPARED
+from micro_projects.community.people.roll.flat_rules import FlatMatch, compare_flats, index_roll
 from micro_projects.kernel.chinese import to_simplified
 from micro_projects.kernel.rare_characters import fold_letters
 
@@ -37,12 +38,12 @@ class Sender:
 class Directory:
     """A roll's names and flats, to be looked for in chat lines."""
 
-    def __init__(self, residents: Iterable[tuple[str, str]]) -> None:
+    def __init__(self, residents: Collection[tuple[str, str]]) -> None:
         """Index (name, flat) pairs."""
         self._homes: defaultdict[str, list[str]] = defaultdict(list)
         for name, flat in residents:
             self._homes[_fold_name(name)].append(flat)
-        self._flats = FlatIndex(flat for flats in self._homes.values() for flat in flats)
+        self._flats = index_roll(tuple(dict.fromkeys(flat for _name, flat in residents)))
 
     def read_sender(self, words: str, name: str, flat: str) -> Sender:
         """Read a `ChatLine`'s words for an applicant. Whoever lives in the same flat may send it for them."""
@@ -81,7 +82,7 @@ class Directory:
         """Yield listed flats other than the applicant's. A year or a lucky number only resembles one."""
         for written in _WRITTEN_FLAT.findall(_MENTION.sub(" ", words).upper()):
             if compare_flats(written, own_flat) is FlatMatch.DIFFERENT:
-                for listed in self._flats.find_alike(written)[:1] if len(written) > 2 else ():
+                for listed in self._flats.find_alike(written, MOST_COMPARED)[:1] if len(written) > 2 else ():
                     if _ENDS_IN_DOOR.search(written) or compare_flats(written, listed) is FlatMatch.SAME:
                         yield listed
 

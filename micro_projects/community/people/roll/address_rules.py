@@ -36,7 +36,7 @@ _DECORATION = re.compile(r"^[\W_]+|[^\w#]+$|[()【】\[\]·:]")
 _REGION = re.compile(
     r"^(?:\w{2,7}?(?:省|自治区))?\w{2,6}?市(?:\w{1,5}?[区县])?(?:\w{2,5}?(?:街道|镇))?(?=\D)"  # zh only
 )
-_OWN_BUILDING = re.compile(r"[栋幢座#弄巷]|号楼|\d号\d|-.*-\d{3}")  # zh only
+_OWN_BUILDING = re.compile(r"[栋幢座#弄巷]|号楼|\d号\d|^[^-]*-.*-\d{3}")  # zh only
 _FIGURE = re.compile("[0-9A-Za-z一二两三四五六七八九十]+")  # zh only
 
 

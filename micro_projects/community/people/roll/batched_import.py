@@ -6,7 +6,8 @@ Staged entries are invisible until all are written. If the process dies, another
 from __future__ import annotations
 
 import secrets
-from collections.abc import Callable, Iterator, Sequence
+from collections import defaultdict
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from datetime import datetime, timedelta
@@ -14,6 +15,7 @@ from typing import TypeVar
 
 from sqlalchemy import func, select
 
+from micro_projects.community.people import queries
 from micro_projects.community.people.models import Person, PersonSecret, RollEntry
 from micro_projects.community.people.roll import (
     blind_index,
@@ -23,7 +25,11 @@ from micro_projects.community.people.roll import (
     resident_rules,
 )
 from micro_projects.community.people.roll.import_comparison import Renewal
-from micro_projects.community.people.roll.import_encryption import PreparedImport, StagedEntries
+from micro_projects.community.people.roll.import_encryption import (
+    IncomingResident,
+    PreparedImport,
+    StagedEntries,
+)
 from micro_projects.community.people.roll.models import RollImport
 from micro_projects.community.people.roll.rules import TAKEN_OVER, UNDER_WAY
 from micro_projects.community.places.models import Place
@@ -143,6 +149,7 @@ class BatchedImport:
             roll_import.people = len(incoming)
             staging = StagedEntries(WAITING + roll_import.code, roll_import.first_entry)
         staged_ids = self._written(staging)
+        incoming = _recognise_staged(incoming, staged_ids)
         missing = [resident for resident in incoming if resident.person_id not in staged_ids]
         self._leave_out({*staged_ids} - {resident.person_id for resident in incoming}, staging)
         done = len(incoming) - len(missing)
@@ -170,16 +177,16 @@ class BatchedImport:
         ]
         return PreparedImport(found, stubs, (), leave, staging)
 
-    def _written(self, ahead: StagedEntries) -> set[int | None]:
-        """Return the ids of the people whom this roll import has already inserted as inactive entries."""
-        query = select(RollEntry.person_id).where(
+    def _written(self, ahead: StagedEntries) -> dict[int, str]:
+        """Return, by person id, the flats of those whom this roll import has already inserted as inactive entries."""
+        query = select(RollEntry.person_id, RollEntry.household).where(
             RollEntry.place_id == self.place.id,
             RollEntry.id >= ahead.first_entry,
             RollEntry.removed_reason == ahead.mark,
         )
-        return set(db.session.scalars(query))
+        return {row.person_id: row.household for row in db.session.execute(query.order_by(RollEntry.id))}
 
-    def _leave_out(self, persons: set[int | None], ahead: StagedEntries) -> None:
+    def _leave_out(self, persons: set[int], ahead: StagedEntries) -> None:
         """Abandon the inactive entries that this roll import inserted for `persons`, who were added to a roll in
         the meantime.
         """
@@ -228,6 +235,24 @@ class BatchedImport:
                 if roll_import.worker == self.worker and roll_import.ended_at is None:
                     roll_import.ended_at = now
                     roll_import.why = why
+
+
+def _recognise_staged(
+    incoming: Sequence[IncomingResident], staged: Mapping[int, str]
+) -> list[IncomingResident]:
+    """Give the lines without an ID number the people who were staged for them, found by name and flat."""
+    known = {resident.person_id for resident in incoming}
+    names = queries.secrets([key for key in staged if key not in known], "name")
+    unclaimed: defaultdict[tuple[str, str], list[int]] = defaultdict(list)
+    for person_id, name in sorted(names.items()):
+        unclaimed[name, staged[person_id]].append(person_id)
+
+    def recognise(resident: IncomingResident) -> IncomingResident:
+        found = unclaimed.get((resident.line.name, resident.line.household))
+        is_unknown = resident.person_id is None and not resident.line.national_id
+        return replace(resident, person_id=found.pop(0)) if found and is_unknown else resident
+
+    return [recognise(resident) for resident in incoming]
 
 
 def _split_into_batches(items: Sequence[T]) -> Iterator[Sequence[T]]:

@@ -48,6 +48,9 @@ _LOOKALIKES = str.maketrans("OIL", "011")
 _NOT_PLACE_NAME = re.compile(r"[\W0-9A-Z号楼层室房门户梯第]|单元|小区|花园")  # zh only
 _MOST_PARTS = 7
 _FLATS_IN_BUILDING = 5
+_LONGEST = 120
+"""Longer text is no address and is left as written: some expressions here take quadratic time."""
+_CACHED = 32_768
 
 
 class FlatMatch(Enum):
@@ -70,9 +73,9 @@ def compare_flats(first: str, second: str) -> FlatMatch:
         return FlatMatch.POSSIBLY_SAME
     if one == other:
         return FlatMatch.SAME
-    buildings = [_BUILDING.findall(_normalize(flat)) for flat in (first, second)]
-    names = [list(_NOT_PLACE_NAME.sub("", flat)) for flat in (one, other)]
-    if _are_nested(*buildings) and _are_nested(*names) and _may_have_same_numbers(one, other):
+    if max(len(first), len(second)) > _LONGEST:
+        return FlatMatch.DIFFERENT
+    if all(map(_are_nested, _read_place(first), _read_place(second))) and _may_have_same_numbers(one, other):
         return FlatMatch.POSSIBLY_SAME
     if _LETTERS_IN_NUMBER.search(f"{one} {other}"):
         is_alike = (
@@ -80,6 +83,12 @@ def compare_flats(first: str, second: str) -> FlatMatch:
         )
         return FlatMatch.POSSIBLY_SAME if is_alike else FlatMatch.DIFFERENT
     return FlatMatch.DIFFERENT
+
+
+@lru_cache(maxsize=4096)
+def _read_place(flat: str) -> tuple[list[str], list[str]]:
+    """Return the buildings that a flat names, and the characters of its place name."""
+    return _BUILDING.findall(_normalize(flat)), list(_NOT_PLACE_NAME.sub("", folded(flat)))
 
 
 def _replace_lookalikes(flat: str) -> str:
@@ -103,7 +112,7 @@ class FlatParts:
 
 def split_flat(flat: str) -> FlatParts:
     """Divide ``6栋2单元302`` into ``6栋2单元`` and ``302``, and ``6-2-302`` into ``6-2`` and ``302``."""  # zh only
-    door = _DOOR.search(flat)
+    door = _DOOR.search(flat) if len(flat) <= _LONGEST else None
     if door is None:
         return FlatParts("", flat)
     start = door.start()
@@ -142,27 +151,48 @@ class FlatIndex:
         self._order = {flat: position for position, flat in enumerate(dict.fromkeys(flats))}
         self._by_part: defaultdict[str, set[str]] = defaultdict(set)
         self._by_whole: defaultdict[str, set[str]] = defaultdict(set)
+        self._by_spelling: defaultdict[str, set[str]] = defaultdict(set)
         for flat in self._order:
+            self._by_spelling[folded(flat)].add(flat)
             for parts in _list_index_readings(flat):
                 self._by_whole["".join(parts)].add(flat)
                 for part in parts:
                     self._by_part[part].add(flat)
 
-    def find_alike(self, flat: str) -> list[str]:
-        """Return the flats that are the same as this one, then those that possibly are, each in the given order."""
+    def find_near(self, flat: str) -> set[str]:
+        """Return the flats that share this one's numbers, without comparing them."""
         near: set[str] = set()
         for parts in _list_index_readings(flat):
             near |= set.intersection(*sorted((self._by_part.get(part, set()) for part in parts), key=len))
             for count in range(1, len(parts) + 1):
                 for fewer in combinations(parts, count):
                     near.update(self._by_whole.get("".join(fewer), ()))
-        alike = find_alike_flats(flat, near)
-        return sorted(alike, key=lambda other: (folded(other) != folded(flat), self._order[other]))
+        return near
+
+    def find_alike(self, flat: str, most: int | None = None) -> list[str]:
+        """Return the flats that are the same as this one, then those that possibly are, each in the given order.
+
+        Only the first `most` are compared: a vague flat shares its number with much of a roll.
+        """
+        same = self._by_spelling.get(folded(flat), set())
+        near = self.find_near(flat)
+        ordered = [
+            other
+            for some in (near & same, near - same)
+            for other in sorted(some, key=self._order.__getitem__)
+        ]
+        return find_alike_flats(flat, ordered[:most])
+
+
+@lru_cache(maxsize=2)
+def index_roll(flats: tuple[str, ...]) -> FlatIndex:
+    """Return the index of a roll's flats, built once for as long as they stay the same."""
+    return FlatIndex(flats)
 
 
 def _list_index_readings(flat: str) -> list[list[str]]:
     """Return a flat's `_list_readings`, also with digits for letters that look like them, or else its characters."""
-    spelling = "" if says_none(flat) else folded(flat)
+    spelling = "" if len(flat) > _LONGEST or says_none(flat) else folded(flat)
     readings = [
         parts for written in {spelling, _replace_lookalikes(spelling)} for parts in _list_readings(written)
     ]
@@ -194,16 +224,18 @@ def _read_ends(flat: str) -> tuple[str, str]:
     return parts[0], parts[-1]
 
 
-@lru_cache(maxsize=4096)
+@lru_cache(maxsize=_CACHED)
 def folded(household: str) -> str:
     """Return a flat's canonical spelling: ``三栋0502室`` and ``3#502`` both give ``3-502``."""  # zh only
+    if len(household) > _LONGEST:
+        return household
     if household.isascii() and household.isdigit():  # 0101 may be a serial number while 101 is a door
         return household
     flat = _STAIRCASE.sub(r"\1-", _SEPARATORS.sub("-", _normalize(household)))
     return _REDUNDANT_CHARS.sub("", _REPEATED_FLOOR.sub("", _LETTERED_BUILDING.sub(r"\1-", flat)))
 
 
-@lru_cache(maxsize=4096)
+@lru_cache(maxsize=_CACHED)
 def _normalize(flat: str) -> str:
     """Return a flat in simplified half-width upper case, with Arabic numerals, from the building down to the door."""
     flat = compact(_GAP.sub("-", to_simplified(flat).translate(_ROMAN))).upper().translate(_OTHER_CHARS)
@@ -238,6 +270,7 @@ def _are_run_together(parts: list[str], other_parts: list[str]) -> bool:
     return "".join(parts) == "".join(other_parts) and (ends <= other_ends or other_ends <= ends)
 
 
+@lru_cache(maxsize=4096)
 def _list_readings(flat: str) -> list[list[str]]:
     """Return a flat's numbers and letters as written, and with a floor and its door joined into one number."""
     joined = _FLOOR_AND_DOOR.sub(lambda found: (found[1] or found[3]) + (found[2] or found[4]).zfill(2), flat)

@@ -13,7 +13,7 @@ from sqlalchemy.orm import aliased
 from micro_projects.community.people import queries
 from micro_projects.community.people.matching import fold_name
 from micro_projects.community.people.models import RollEntry
-from micro_projects.community.people.roll.flat_rules import FlatIndex
+from micro_projects.community.people.roll.flat_rules import FlatIndex, FlatMatch, compare_flats
 from micro_projects.community.people.roll.resident_rules import (
     ABANDONED,
     MERGED,
@@ -62,13 +62,17 @@ def find_removed(
     """
     entries = _load_last_entries(community_id) if claims else []
     index = FlatIndex(entry.household for entry in entries)
-    alike = {flat: {"", flat, *index.find_alike(flat)} for _name, flat in claims} if entries else {}
+    alike = {flat: {"", flat, *index.find_near(flat)} for _name, flat in claims} if entries else {}
     wanted = set().union(*alike.values())
     by_name: defaultdict[str, list[RemovedResident]] = defaultdict(list)
     for resident in _add_names([entry for entry in entries if entry.household in wanted]):
         by_name[fold_name(resident.name)].append(resident)
     return {
-        (name, flat): [resident for resident in by_name[fold_name(name)] if resident.flat in alike[flat]]
+        (name, flat): [
+            resident
+            for resident in by_name[fold_name(name)]
+            if resident.flat in alike[flat] and compare_flats(flat, resident.flat) is not FlatMatch.DIFFERENT
+        ]
         for name, flat in claims
     }
 

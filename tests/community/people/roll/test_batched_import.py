@@ -216,3 +216,28 @@ def test_roll_of_only_new_people_is_compared_once(inside: Flask, founded: Any) -
     )
     assert size(founded.place()) == MANY
     assert batched_import.under_way(founded.community) is None
+
+
+def test_resumed_import_without_id_numbers_writes_nobody_again(
+    inside: Flask, founded: Any, clock: Any
+) -> None:
+    place = founded.place()
+    lines = [RollLine(n, "司马" + chr(0x6C40 + n), "", "", f"{n}栋101", None) for n in range(250)]
+    with begin_write():
+        place.needs_id_number = False
+    before = db.session.scalar(select(func.count(Person.id)))
+
+    def die(done: int, of: int) -> None:
+        raise ProcessKilled
+
+    first = BatchedImport(CLOCK_ACTOR, place, report=die)
+    with pytest.raises(ProcessKilled):
+        first.write_ahead(import_comparison.compare_with_roll(place, lines), leave=False, arrivals=False)
+    clock.forward(batched_import.ALONE + timedelta(seconds=1))
+    second = BatchedImport(CLOCK_ACTOR, place, first.key)
+    assert second.take()
+    ready = second.write_ahead(import_comparison.compare_with_roll(place, lines), leave=False, arrivals=False)
+    with begin_write() as now:
+        import_actions.renew(CLOCK_ACTOR, ready, now)
+    assert size(place) == 300 + len(lines)
+    assert db.session.scalar(select(func.count(Person.id))) == before + len(lines)

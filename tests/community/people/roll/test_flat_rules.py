@@ -7,6 +7,7 @@ from micro_projects.community.people.roll.flat_rules import (
     FlatMatch,
     FlatParts,
     compare_flats,
+    folded,
     join_flat,
     pair_alike_flats,
     split_flat,
@@ -126,3 +127,15 @@ def test_stray_spelling_is_paired_but_regular_buildings_are_not():
     regular = [f"{building}{door}" for building in ("1-1-", "11-", "6栋") for door in range(301, 306)]
 
     assert pair_alike_flats(["6302", *regular, ""]) == [("6栋302", "6302")]
+
+
+def test_a_vague_flat_is_compared_with_few_and_its_own_spelling_comes_first():
+    index = FlatIndex([*(f"{building}栋1单元101" for building in range(2, 300)), "一单元"])
+    assert index.find_alike("1单元", 3) == ["一单元", "2栋1单元101", "3栋1单元101"]
+
+
+def test_overlong_text_is_left_out_of_comparisons():
+    long = "1" * 200 + "栋302"
+    assert folded(long) == long
+    assert compare_flats(long, "302") is FlatMatch.DIFFERENT
+    assert FlatIndex([long, "6栋302"]).find_alike("302") == ["6栋302"]
