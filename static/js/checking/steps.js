@@ -300,8 +300,9 @@ async function maskedPart(seen, line, copy) {
     const digest = hex(await partHash(unhex(copy.figures_salt, 32), figures));
     if (digest !== line.figures) return bad("partChanged", {}, shown);
   }
-  const word = seen.paper && at.log !== log ? "partWithheldElsewhere" : "partMasked";
-  return open(word, { redaction: at.index, log: at.log }, shown);
+  const values = { redaction: at.index, log: at.log };
+  if (seen.paper && at.log !== log) return open("partWithheldElsewhere", values, shown);
+  return open("partMasked", values, shown);
 }
 
 const PROSE_KEY = /^(title|name|text|reason|topic|said|why|note|lesson|question|venue|terms|location)$|facts$/;
