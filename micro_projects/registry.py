@@ -94,7 +94,10 @@ def _import_all(pattern: str) -> None:
 
 
 def connect() -> None:
-    """Register what each package declares in its ``access.py``, ``disclosures.py`` and ``hooks.py``."""
+    """Register what each package declares in its ``access.py``, ``disclosures.py``, ``hooks.py`` and
+    ``protections.py``.
+    """
+    modules("protections")
     for module in modules("access"):
         AUDIT_LABELS.update(getattr(module, "AUDIT_LABELS", {}))
         AUDIT_TOPICS.update(getattr(module, "AUDIT_TOPICS", {}))

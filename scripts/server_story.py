@@ -95,9 +95,7 @@ def set_up_council(network: Network, setup_code: str) -> Council:
     admin.submit("/start", code=setup_code)
     page = admin.submit("/start/community", name="柳荫社区", budget="20万", preset="standalone")
     page = admin.submit(admin.submit(page, **COUNCIL), password=PASSWORD)
-    secret = page.form(names=frozenset({"secret"})).values["secret"][0]
-    step = int(time.time()) // two_step_rules.SECONDS
-    admin.submit(page, password=PASSWORD, code=two_step_rules.code(secret, step))
+    secret, step = set_up_two_step(admin, page)
     joining.import_list(admin, [(RESIDENT, "5栋302")])
     phone = Browser(network)
     joining.confirm(admin, [joining.read_chat_line(phone.submit("/join", name=RESIDENT, household="5栋302"))])
@@ -106,6 +104,14 @@ def set_up_council(network: Network, setup_code: str) -> Council:
     check_people(network, council)
     report("set up a council over HTTPS, with two-step verification, and admitted a resident")
     return council
+
+
+def set_up_two_step(admin: Browser, page: Page) -> tuple[str, int]:
+    """Enrol an authenticator on this page; return its secret and the time step that was used."""
+    secret = page.form(names=frozenset({"secret"})).values["secret"][0]
+    step = int(time.time()) // two_step_rules.SECONDS
+    admin.submit(page, password=PASSWORD, code=two_step_rules.code(secret, step))
+    return secret, step
 
 
 def sign_in_administrator(network: Network, council: Council, domain: str = DOMAIN) -> Browser:
@@ -182,12 +188,18 @@ def restore(network: Network, council: Council, sheet: list[str]) -> None:
     settings = network.disk / "etc/micro-projects/environment"
     secret = re.findall(r"(?m)^MICRO_PROJECTS_SECRET_KEY=(\w+)", settings.read_text(encoding="utf-8"))[0]
     network.replace_server()
-    network.run_on_server(f"{UNPACK} && {SCRIPT} restore", *sheet)
+    output = network.run_on_server(f"{UNPACK} && {SCRIPT} restore --ended-roles none", *sheet)
+    admin = Browser(network)
+    page = admin.submit("/activate", code=re.findall(r"(?m)^  (\S+)  admin ", output)[0])
+    admin.submit(page, password=PASSWORD)
+    council.two_step_secret, council.last_step = set_up_two_step(admin, admin.get("/account/two-step"))
     assert secret not in settings.read_text(encoding="utf-8")
     check_health(network)
     check_people(network, council)
     network.run_on_server("micro-projects-server backup")
-    report("wiped and restored under a new secret: names, two-step verification and the phone work")
+    report(
+        "wiped and restored under a new secret: the administrator enrolled again; names and the phone work"
+    )
 
 
 def prepare_release(network: Network, *statements: str) -> None:

@@ -27,7 +27,9 @@ from sqlalchemy.orm import Session
 from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.community.files import queries, storage, storage_copy
 from micro_projects.community.files.models import File
+from micro_projects.community.files.protections import list_withheld
 from micro_projects.community.files.storage_backends import Folder, Store
+from micro_projects.community.people import protection_record
 from micro_projects.disclosure.extensions.uptime_models import Heartbeat
 from micro_projects.disclosure.integrity import log_findings
 from micro_projects.disclosure.log.models import Log
@@ -36,9 +38,11 @@ from micro_projects.disclosure.signing import succession as signing_succession
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import is_rehearsal
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
-from micro_projects.ops import migrations, pg_dump, rehearsal, startup
+from micro_projects.ops import migrations, new_server, pg_dump, rehearsal, startup
 from micro_projects.ops.damage import find_damage
+from micro_projects.settings import Settings
 from micro_projects.web import hookspecs as web_hookspecs
+from micro_projects.web.context import now as read_clock
 from micro_projects.web.transactions import CLOCK_LEAPT, begin_write, measure_clock_jump
 
 NOT_EMPTY = Refusal("not_empty", N_("目标数据库中已有数据，未执行恢复。"), N_("请改用空数据库进行恢复。"))
@@ -74,6 +78,9 @@ UNREADABLE = Refusal(
 SQLITE = "database.sqlite3"
 POSTGRES = "database.dump"
 KINDS = (SQLITE, POSTGRES)
+POSITION = "position"
+"""The file that says how far this server's record of protections had got."""
+NEWER_UPLOADS = "newer-uploads"
 
 
 def back_up(app: Flask, folder: Path) -> None:
@@ -92,15 +99,40 @@ def back_up(app: Flask, folder: Path) -> None:
     backup_file = folder / (SQLITE if engine.dialect.name == "sqlite" else POSTGRES)
     unfinished = backup_file.with_name(f"{backup_file.name}.part")
     try:
+        _write_position(folder)
         damage = _copy_database(engine, unfinished)
         _copy_files(storage.store(), Folder(folder / "files"), engine)
     except BaseException:
         unfinished.unlink(missing_ok=True)
+        (folder / POSITION).unlink(missing_ok=True)
         shutil.rmtree(folder if is_new_folder else folder / "files", ignore_errors=True)
         raise
     if damage:
         raise Refused(DAMAGED, what=damage[0], file=str(unfinished.replace(f"{backup_file}.damaged")))
     unfinished.replace(backup_file)
+
+
+def _write_position(folder: Path) -> None:
+    try:
+        position = protection_record.read_position()
+    except (OSError, sqlite3.Error) as error:  # the database matters more
+        click.echo(
+            f"keys/{protection_record.FILE}: {error}. This backup restores as on a new server", err=True
+        )
+    else:
+        (folder / POSITION).write_text(f"{position}\n", encoding="ascii")
+
+
+def _read_protections(folder: Path) -> tuple[list[protection_record.Entry], bool]:
+    """Return the protections recorded since this backup, and whether they are all of them."""
+    position = 0
+    with suppress(FileNotFoundError, ValueError):  # made by 1.5.0 or earlier
+        position = int((folder / POSITION).read_bytes())
+    try:
+        return protection_record.read_entries(position)
+    except (OSError, sqlite3.Error) as error:
+        click.echo(f"keys/{protection_record.FILE}: {error}. Restoring as on a new server", err=True)
+        return [], False
 
 
 def _copy_database(engine: Engine, file: Path) -> list[str]:
@@ -131,13 +163,12 @@ def find_restore_fault(folder: Path) -> str:
     return ""
 
 
-def restore(app: Flask, folder: Path) -> Log | None:
-    """Verify a backup's log, restore it into the empty database and migrate it. Raises `Refused` if either is
-    unsuitable.
+def restore(app: Flask, folder: Path, ended_roles: str | None = None) -> Log | None:
+    """Verify a backup, restore it into the empty database and migrate it. Raises `Refused` if either is unsuitable.
 
-    Redactions made since the backup are reapplied, and `backup_restored` is emitted to warn users who might repeat
-    an action. If the signer has signed more than the backup holds, a successor log is started and returned;
-    otherwise the result is None. The database stays empty if the files cannot be copied.
+    Redactions and protections since the backup are applied again. Without a full record of them, the operator is
+    asked for `ended_roles`, and staff enrol again. Returns the successor log, if the signer has signed more than the
+    backup holds. On any failure the database is left empty.
     """
     engine = db.engine
     backup_file = folder / (SQLITE if engine.dialect.name == "sqlite" else POSTGRES)
@@ -146,21 +177,68 @@ def restore(app: Flask, folder: Path) -> Log | None:
     )
     require(migrations.is_empty(engine), NOT_EMPTY)
     require(measure_clock_jump(app) is None, CLOCK_LEAPT)  # the steps after the copy need write transactions
-    if engine.dialect.name == "sqlite":
-        _restore_sqlite(engine, backup_file)
-    else:
-        _restore_postgres(engine, backup_file)
-    needs_rebuild = startup.upgrade()
-    since = _get_backup_time()
-    rehearsal.resume(app)
-    successor_log = _start_successor_log(app)
-    external_record.reapply_all(app.extensions["settings"].common)
-    if needs_rebuild:
-        startup.rebuild_derived_data()
-    if since is not None:
-        with begin_write() as now:
-            web_hookspecs.backup_restored.emit(since, now)
+    settings = app.extensions["settings"]
+    with protection_record.pause_recording():
+        with _all_or_nothing(engine, settings.home / startup.RESTORING):
+            (_restore_sqlite if engine.dialect.name == "sqlite" else _restore_postgres)(engine, backup_file)
+            needs_rebuild = startup.upgrade()
+            since = _get_backup_time()
+            rehearsal.resume(app)
+            entries, is_same_server = _read_protections(folder)
+            ended = set() if is_same_server else new_server.ask_ended_roles(ended_roles, read_clock())
+            successor_log = _start_successor_log(app)
+            external_record.reapply_all(settings.common)
+            with begin_write() as now:
+                for failure in protection_record.reapply(entries, now):
+                    click.echo(f"repeat this change by hand: {failure}", err=True)
+                staff = [] if is_same_server else new_server.end_access(ended, now)
+            _keep_newer_uploads(folder, settings, list_withheld(entries))
+            if needs_rebuild:
+                startup.rebuild_derived_data()
+            if since is not None:
+                with begin_write() as now:
+                    web_hookspecs.backup_restored.emit(since, now)
+        if staff:
+            new_server.print_slips(staff)
     return successor_log
+
+
+@contextmanager
+def _all_or_nothing(engine: Engine, mark: Path) -> Iterator[None]:
+    """Empty the database if the block fails. If the process is killed, `mark` keeps the server from starting."""
+    mark.parent.mkdir(parents=True, exist_ok=True)
+    mark.touch()
+    try:
+        yield
+    except BaseException:
+        db.session.rollback()
+        if engine.dialect.name == "postgresql":
+            migrations.clear(engine)
+        else:
+            with closing(sqlite3.connect(":memory:")) as empty, closing(_open_sqlite(engine)) as target:
+                empty.backup(target)
+        mark.unlink()
+        raise
+    mark.unlink()
+
+
+def _keep_newer_uploads(folder: Path, settings: Settings, withheld: set[str]) -> None:
+    """Copy the uploads that the backup in `folder` lacks out of the scheduler's reach, except withheld ones."""
+    withheld |= {
+        token for line in external_record.lines(settings.common) for token in line.get("files", "").split()
+    }
+    newer = queries.find_orphaned_tokens() - set(Folder(folder / "files").tokens()) - withheld
+    db.session.rollback()
+    store, kept = storage.store(), Folder(settings.home / NEWER_UPLOADS)
+    for token in newer - set(kept.tokens()):
+        kept.write(token, {part: store.read(token, part) for part in store.parts(token)})
+    if newer:
+        click.echo(
+            f"{len(newer)} stored files are not in this backup. They are kept in {kept.root} until you delete it. "
+            "Before starting the server, look for a newer backup and check that no running district uses this "
+            "MICRO_PROJECTS_STORAGE_URL",
+            err=True,
+        )
 
 
 def _get_backup_time() -> datetime | None:
@@ -195,17 +273,6 @@ def say_lost() -> bool:
         )
     store = storage.store()  # a local store retains the subdirectories of deleted files
     return bool(lost) and not any(store.root.glob("??") if isinstance(store, Folder) else store.tokens())
-
-
-def say_newer(folder: Path) -> None:
-    """Warn about stored files unknown to the backup in `folder`, which the scheduler would delete."""
-    if newer := queries.find_orphaned_tokens() - set(Folder(folder / "files").tokens()):
-        click.echo(
-            f"{len(newer)} stored files are not in this backup, and the scheduler will delete them. Before "
-            "starting the server, look for a newer backup and check that no running district uses this "
-            "MICRO_PROJECTS_STORAGE_URL. To keep the files, run micro-projects files copy",
-            err=True,
-        )
 
 
 def say_damaged(store: Store) -> None:
@@ -319,7 +386,7 @@ def _restore_sqlite(engine: Engine, backup_file: Path) -> None:
 
 
 def _restore_postgres(engine: Engine, backup_file: Path) -> None:
-    """Restore a PostgreSQL dump and then verify it, clearing the database if that fails."""
+    """Restore a PostgreSQL dump and then verify it."""
     try:
         pg_dump.restore(engine, backup_file)
     except Refused as failed:
@@ -328,13 +395,9 @@ def _restore_postgres(engine: Engine, backup_file: Path) -> None:
         raise Refused(NOT_WHOLE, what=failed.facts["what"]) from failed
     with engine.begin() as connection:
         connection.exec_driver_sql("ANALYZE")  # a dump has no planner statistics
-    try:
-        _check_log(engine)
-        rehearsal.require_no_conflict(current_app.extensions["settings"], engine)
-        _restore_files(backup_file, engine)
-    except BaseException:
-        migrations.clear(engine)
-        raise
+    _check_log(engine)
+    rehearsal.require_no_conflict(current_app.extensions["settings"], engine)
+    _restore_files(backup_file, engine)
 
 
 def _check_log(engine: Engine) -> None:

@@ -16,6 +16,8 @@ from micro_projects.settings import WrongSetting
 
 SERVED = "district_served"
 """Marker file in HOME: real data was served from here, so the demo must not touch its keys."""
+RESTORING = "restore_begun"
+"""Marker file in HOME: the database may be a backup without the protections that followed it."""
 
 
 def migrate() -> None:
@@ -32,6 +34,11 @@ def migrate_to_serve() -> None:
     """Migrate before serving a real district. Raises `WrongSetting` first if the personal data key is wrong."""
     from micro_projects.community.people.integrity import require_own_key
 
+    if (mark := current_app.extensions["settings"].home / RESTORING).exists():
+        raise WrongSetting(
+            "a restore is unfinished: empty the database and restore again. "
+            f"If you put the former database back instead, delete {mark}"
+        )
     check_database()  # before a row is read
     require_own_key()
     _upgrade_and_rebuild()

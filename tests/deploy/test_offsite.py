@@ -100,7 +100,8 @@ def test_sheet_restores_the_site_and_holds_nothing_that_signs_in(app, server, an
     assert fresh.run(f"install {DOMAIN}") == "unfinished"
     fresh.fails = lambda call: False
     typed = (*astuple(sheet)[:3], sheet.passphrase[:-1], sheet.passphrase.lower().replace("-", " "))
-    assert fresh.run("restore", *typed) == ""
+    assert fresh.run("restore --ended-roles 3,17", *typed) == ""
+    assert f"micro-projects restore --ended-roles=3,17 {fresh.home}/restoring" in fresh.calls
     assert (fresh.home / "keys/people-1.key").read_text() == "content of keys/people-1.key"
     assert (fresh.home / "withheld.jsonl").exists()
     assert fresh.read_settings()["STAFF_IDLE_MINUTES"] == "30"

@@ -227,7 +227,7 @@ def test_restore_notifies_finance_to_check_bank_payments(inside, settings, found
 
 def test_restore_and_doctor_report_missing_personal_data_key(copy, environment, settings, tmp_path):
     other_env = another_machine(environment, tmp_path / "new")
-    done = run(other_env, "restore", copy)
+    done = run(other_env, "restore", copy, "--ended-roles=none")
     assert (done.exit_code, "people-1.key" in done.output) == (0, True)
     assert "people-1.key" in run(other_env, "doctor").output
     (tmp_path / "new" / "keys" / "people-1.key").write_bytes((settings.keys / "people-1.key").read_bytes())
@@ -242,7 +242,10 @@ def test_trial_restore_warns_about_live_messaging_and_sends_nothing(
     shutil.copy(settings.keys / "people-1.key", tmp_path / "trial" / "keys")
     with socket.create_server(("127.0.0.1", 0)) as provider:
         other_env["MICRO_PROJECTS_SMS_URL"] = f"http://127.0.0.1:{provider.getsockname()[1]}/"
-        done, examined = run(other_env, "restore", copy), run(other_env, "doctor", "--files", "--json")
+        done, examined = (
+            run(other_env, "restore", copy, "--ended-roles=none"),
+            run(other_env, "doctor", "--files", "--json"),
+        )
         provider.setblocking(False)
         with pytest.raises(BlockingIOError):
             provider.accept()
@@ -316,7 +319,7 @@ def test_backup_reports_missing_stored_files(named, copy, environment, tmp_path)
 
 def test_restore_reports_files_missing_from_backup(named, copy, environment, tmp_path):
     shutil.rmtree(copy / "files")
-    done = run(another_machine(environment, tmp_path / "new"), "restore", copy)
+    done = run(another_machine(environment, tmp_path / "new"), "restore", copy, "--ended-roles=none")
     assert (done.exit_code, "2 of the files" in done.stderr) == (0, True)
 
 
@@ -375,7 +378,7 @@ def test_restore_keeps_longer_copy_of_unhashed_file(copy, emptied):
 def test_restore_reports_damaged_file_without_intact_copy(named, copy, environment, tmp_path):
     (backup_file,) = copy.rglob(f"{named[0]}/document")
     backup_file.write_bytes(b"damaged")
-    done = run(another_machine(environment, tmp_path / "new"), "restore", copy)
+    done = run(another_machine(environment, tmp_path / "new"), "restore", copy, "--ended-roles=none")
     assert (done.exit_code, [token in done.stderr for token in named]) == (0, [True, False])
 
 

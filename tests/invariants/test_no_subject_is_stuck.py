@@ -153,7 +153,7 @@ ACTS: dict[str, dict[str, str]] = {
         "keep": "conduct.decide",
         "hide": "conduct.decide",
         "abridge": "conduct.abridge",
-        "suspend": "conduct.hide",
+        "suspend": "conduct.hide conduct.hold",
         "hold": "conduct.hold",
         "rewrite": "proposal.correct deliberation.amend",
         "appeal": "conduct.appeal",

@@ -138,7 +138,7 @@ def test_production_refuses_rehearsal_data_and_its_backup(run, databases, databa
     ):
         assert result.exit_code
         assert rehearsal.NOT_FOR_PRODUCTION in result.output
-    result = run("restore", tmp_path / "backup", **elsewhere)
+    result = run("restore", tmp_path / "backup", "--ended-roles=none", **elsewhere)
     assert "this is a rehearsal" in result.output
     assert days_ahead(RehearsalClock(tmp_path / "home" / "rehearsal_clock")) == 2
 

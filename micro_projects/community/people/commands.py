@@ -186,7 +186,7 @@ def import_people(file: Path, slips: Path | None, columns: Sequence[str]) -> Non
     )
     waiting = activation_queries.without_password(list(dict.fromkeys(person_ids)))
     if slips and waiting:
-        _print_slips(db.session.get_one(Place, lines[0].place_id), waiting, slips)
+        write_slips(db.session.get_one(Place, lines[0].place_id), waiting, slips)
     elif waiting:
         click.echo(
             f"{len(waiting)} people without an account: micro-projects people slips PLACE FILE.pdf", err=True
@@ -269,11 +269,11 @@ def print_slips(place: str, to: Path) -> None:
             f"{len(waiting)} role holders in {area.code} have no account, but a file holds at most "
             f"{MOST_SLIPS} slips: name a smaller area, or print them at /people/{area.code}/slips"
         )
-    _print_slips(area, waiting, to)
+    write_slips(area, waiting, to)
 
 
-def _print_slips(place: Place, person_ids: list[int], target: Path) -> None:
-    """Write the slips to an owner-only PDF file, and only then activate their codes."""
+def write_slips(place: Place, person_ids: list[int], target: Path) -> dict[int, str]:
+    """Write the slips to an owner-only PDF file, and only then activate their codes; return those by person id."""
     new_codes = activation_actions.generate_codes(person_ids)
     pdf = slip_pdf.slips(place, new_codes, now())
     target.unlink(missing_ok=True)
@@ -286,6 +286,7 @@ def _print_slips(place: Place, person_ids: list[int], target: Path) -> None:
                 CLOCK_ACTOR, place.id, dict(code_items[start : start + AT_ONCE]), at
             )
     click.echo(f"{len(new_codes)} slips in {target}: print them, hand them out, delete the file", err=True)
+    return new_codes
 
 
 # A person's token may start with "-h", which must not be parsed as an option.

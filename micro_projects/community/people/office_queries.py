@@ -76,6 +76,13 @@ def password_typed_by_other(person_id: int) -> AuditEntry | None:
     return None if db.session.scalar(changed.limit(1)) else last
 
 
+def awaits_enrolment(person_id: int) -> bool:
+    """Return whether a restore ended the person's password, and they have not had one since."""
+    acts = (*SET_BY_OTHERS, "people.enrol_again", "people.end_password")
+    query = select(AuditEntry.act).where(AuditEntry.on_behalf_of == person_id, AuditEntry.act.in_(acts))
+    return db.session.scalar(query.order_by(AuditEntry.id.desc()).limit(1)) == "people.end_password"
+
+
 def held_beside(holding: RoleHolding, on: date) -> bool:
     """Return whether another term of the same role in the same area is in force on the date `on`."""
     query = select(RoleHolding.id).where(

@@ -15,6 +15,7 @@ from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people.leave import queries as leave_queries
 from micro_projects.community.people.leave.duty_roster import load_roster
+from micro_projects.community.people.protection_record import note_change
 from micro_projects.community.places.queries import due_after
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.deliberation.moderation import (
@@ -72,7 +73,7 @@ def report(by: Actor, words: Contribution | rules.PostKey, ground: str, text: st
     if review is None or review.state != "open":
         key = rules.PostKey(words.kind, words.said_id)
         deciders = review_queries.find_deciders(key, content, (by.id,), now)
-        review = _open_review(key, content, deciders.office(), now)
+        review = open_review(key, content, deciders.office(), now)
         notifications.to_office(review, deciders, notifications.REPORTED, now)
     row = Report(review_id=review.id, reporter_id=by.id, ground=ground, text=text, at=now)
     db.session.add(row)
@@ -120,7 +121,7 @@ def _escalate_review(
     notifications.to_office(review, deciders, msgid, now)
 
 
-def _open_review(
+def open_review(
     key: rules.PostKey, content: rules.ContributionText, office: str, now: datetime, token: str = ""
 ) -> ModerationReview:
     """Create and return a moderation review of a post."""
@@ -164,21 +165,28 @@ def hide_at_once(by: Actor, key: rules.PostKey, ground: str, reason: str, now: d
     if review is None or review.state != "open":
         # Not random, because the preview and its confirmation must produce the same log entry.
         token = hashlib.sha256(f"{key.token}:{review.token if review else ''}".encode()).hexdigest()[:16]
-        review = _open_review(key, content, office, now, token)
+        review = open_review(key, content, office, now, token)
     _require_no_quotation(review, reason)
     hiding = InterimHiding(
         review_id=review.id, office=office, by_id=by.id, ground=ground, reason=reason, at=now
     )
-    db.session.add(hiding)
-    db.session.flush()
-    _assign_reviewer(review, now)
-    audit_trail.apply_transition(review, MACHINE, "suspend", by=by, at=now, ground=ground)
-    _mask_post(review, now)
-    notifications.notify([review.author_id], notifications.SUSPENDED, review, now)
     is_concerned = by.id in review_queries.find_deciders(key, content, (), now).concerned
-    log_entries.disclose_interim_hiding(review, hiding, is_concerned=is_concerned)
+    suspend_post(by, review, hiding, is_concerned=is_concerned)
     signed_copies.request_redaction(by, review.token, ground, now)
     return review
+
+
+def suspend_post(
+    by: Actor, review: ModerationReview, hiding: InterimHiding, *, is_concerned: bool = False
+) -> None:
+    """Store and publish an interim hiding, and mask the post. The caller checks permission."""
+    db.session.add(hiding)
+    db.session.flush()
+    _assign_reviewer(review, hiding.at)
+    audit_trail.apply_transition(review, MACHINE, "suspend", by=by, at=hiding.at, ground=hiding.ground)
+    _mask_post(review, hiding.at)
+    notifications.notify([review.author_id], notifications.SUSPENDED, review, hiding.at)
+    log_entries.disclose_interim_hiding(review, hiding, is_concerned=is_concerned)
 
 
 def find_hiding_bar(
@@ -223,7 +231,7 @@ def hold_post(by: Actor, key: rules.PostKey, now: datetime) -> None:
     permit(by, "conduct.hold", content.place_id, content.path)
     review = review_queries.find_latest_review(*key)
     if review is None or review.state != "open":
-        review = _open_review(key, content, rules.CHAIN[0], now)
+        review = open_review(key, content, rules.CHAIN[0], now)
     _assign_reviewer(review, now, is_held=True)
     audit_trail.apply_transition(review, MACHINE, "hold", by=by, at=now)
     _mask_post(review, now)
@@ -245,12 +253,14 @@ def _assign_reviewer(review: ModerationReview, now: datetime, *, is_held: bool =
 
 def _mask_post(review: ModerationReview, now: datetime) -> None:
     """Replace the reviewed post and its unsigned copies with a placeholder."""
+    note_change(review)
     for row in post_queries.load_series(review.kind, review.said_id):
         mask_actions.hide(review.token, row, review.place_id, now, held=review.state == "held")
 
 
 def _show_again(by: Actor, review: ModerationReview, now: datetime) -> None:
     """Put a post back, and restart the time to answer or second it."""
+    note_change(review)
     signed_copies.withdraw_requests(by, review.token, now)
     content = review_queries.get_contribution_text(review.kind, review.said_id)
     original = content._replace(text="\n\n".join(mask_queries.list_originals(review.token)))

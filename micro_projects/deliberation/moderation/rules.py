@@ -125,7 +125,8 @@ MACHINE = Machine(
         step("open", "keep", "kept", _DECIDERS, "conduct"),
         step("open", "hide", "hidden", _DECIDERS, "conduct"),
         step("open", "hold", "held", CLOCK, "conduct"),
-        step("open", "suspend", "suspended", _DECIDERS, "conduct"),
+        # The scheduler only hides again what a restored backup shows.
+        step("open", "suspend", "suspended", f"{_DECIDERS} {CLOCK}", "conduct"),
         step("held", "keep", "released", _DECIDERS, "conduct"),
         step("held", "hide", "hidden", _DECIDERS, "conduct"),
         step("suspended", "keep", "released", _DECIDERS, "conduct"),

@@ -40,6 +40,7 @@ def _parse_arguments(arguments: Sequence[str]) -> argparse.Namespace:
     parsers["install"].add_argument("domain")
     parsers["restore"].add_argument("domain", nargs="?", default="")
     parsers["restore"].add_argument("--day", type=date.fromisoformat)
+    parsers["restore"].add_argument("--ended-roles", default="")
     parsers["upgrade"].add_argument("--accept", action="append", default=[])
     return parser.parse_args(arguments)
 
@@ -64,7 +65,7 @@ def run_command(machine: Machine, source: Path, arguments: Sequence[str]) -> Non
         if asked.command == "install":
             install.install_site(machine, source, asked.domain)
         elif asked.command == "restore":
-            restore.restore_site(machine, source, asked.domain, asked.day)
+            restore.restore_site(machine, source, asked.domain, asked.day, asked.ended_roles)
         elif asked.command == "upgrade":
             upgrade.upgrade_site(machine, source, asked.accept)
         else:

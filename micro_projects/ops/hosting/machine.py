@@ -42,8 +42,9 @@ class Machine:
         variables: Mapping[str, str] | None = None,
         folder: Path | None = None,
         timeout: float | None = None,
+        attached: bool = False,
     ) -> subprocess.CompletedProcess[str]:
-        """Run a program without a terminal, and return its exit code and output."""
+        """Run a program and return its exit code and output. If `attached`, it has the terminal instead."""
         # The caller's own settings, repository or credentials must not redirect a command.
         foreign = (settings_file.PREFIX, "RESTIC_", "AWS_")
         inherited = {name: value for name, value in os.environ.items() if not name.startswith(foreign)}
@@ -52,8 +53,8 @@ class Machine:
                 command,
                 env=inherited | dict(variables or {}),
                 cwd=folder or self.root,
-                stdin=subprocess.DEVNULL,
-                capture_output=True,
+                stdin=None if attached else subprocess.DEVNULL,
+                capture_output=not attached,
                 encoding="utf-8",
                 errors="replace",
                 timeout=timeout,

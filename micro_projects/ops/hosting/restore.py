@@ -15,7 +15,9 @@ from micro_projects.ops.hosting.terminal import StepError, print_message
 _BEIJING = timezone(timedelta(hours=8))
 
 
-def restore_site(machine: Machine, source: Path, typed_domain: str = "", day: date | None = None) -> None:
+def restore_site(
+    machine: Machine, source: Path, typed_domain: str = "", day: date | None = None, ended_roles: str = ""
+) -> None:
     """Install the software and the newest copy, or that of `day`, under its own domain unless another is given."""
     new_domain = preflight.parse_domain(typed_domain) if typed_domain else ""
     preflight.check_server(machine)
@@ -43,7 +45,7 @@ def restore_site(machine: Machine, source: Path, typed_domain: str = "", day: da
         machine.write_file(machine.unfinished, "restore", 0o644)
         machine.run_program("systemctl", "stop", "micro-projects", "micro-projects-backup")
         _restore_settings(machine, manifest["settings"] | {"BASE_URL": f"https://{domain}"}, domain)
-        _restore_data(machine, incoming)
+        _restore_data(machine, incoming, ended_roles)
     finally:
         shutil.rmtree(incoming)
     offsite.save_sheet(machine, sheet)
@@ -71,7 +73,7 @@ def _restore_settings(machine: Machine, sent: dict[str, str], domain: str) -> No
     machine.write_file(machine.environment, settings_file.restore_settings(text, sent))
 
 
-def _restore_data(machine: Machine, incoming: Path) -> None:
+def _restore_data(machine: Machine, incoming: Path, ended_roles: str) -> None:
     """Replace the data of an empty site or of an interrupted restore, and begin a log with a new key."""
     backup = machine.home / "restoring"
     kept_paths = (machine.installed_mark, machine.home / "certificate.pem")
@@ -82,7 +84,9 @@ def _restore_data(machine: Machine, incoming: Path) -> None:
             shutil.move(incoming / name, machine.home / name)
     shutil.move(incoming / "backup", backup)
     machine.run_program("chown", "-R", f"{ACCOUNT}:", machine.home)
-    machine.run_program("micro-projects", "restore", backup)
+    answer = [f"--ended-roles={ended_roles}"] if ended_roles else []
+    if machine.try_program("micro-projects", "restore", *answer, backup, attached=True).returncode:
+        raise StepError("program_failed", program="micro-projects restore")
     if machine.has_row("SELECT 1 FROM log_checkpoint WHERE log_id = (SELECT max(id) FROM log) AND size > 0"):
         machine.run_program("micro-projects", "log", "succeed", "--lost-key")
     shutil.rmtree(backup)

@@ -17,6 +17,7 @@ from micro_projects.community.people.activation import rules as activation_rules
 from micro_projects.community.people.activation.models import Activation
 from micro_projects.community.people.activation.notifications import RENEWED
 from micro_projects.community.people.models import Account
+from micro_projects.community.people.office_queries import awaits_enrolment
 from micro_projects.community.people.own_records import mark_disputable
 from micro_projects.community.people.sign_in.two_step_actions import forget as forget_two_step
 from micro_projects.community.places.models import Place
@@ -129,12 +130,27 @@ def activate(
         people_hookspecs.account_activated.emit(slip.person_id, now)
         return account
     facts = {"origin": origin} if origin else {}
+    is_from_operator = slip.issued_by is None and not slip.channel
+    act = "people.enrol_again" if is_from_operator and awaits_enrolment(slip.person_id) else "people.activate"
     audit_trail.write_audit_entry(
-        by, "people.activate", None, now, on_behalf_of=slip.person_id, place=slip.place_id, **facts
+        by, act, None, now, on_behalf_of=slip.person_id, place=slip.place_id, **facts
     )
     account = set_credentials(slip.person_id, login, password_hash, now, keep_two_step=bool(slip.channel))
     people_hookspecs.account_activated.emit(slip.person_id, now)
     return account
+
+
+def require_enrolment(by: Actor, account: Account, place_id: int, now: datetime) -> None:
+    """End a password after a restore. The operator's slip that replaces it starts no waiting period.
+
+    Two-step verification stays until then, so that a code sent by message is not enough.
+    """
+    account.password_hash = ""
+    revocation.end_codes([account.person_id], now)
+    revocation.end_wechat_link(account.person_id)
+    audit_trail.write_audit_entry(
+        by, "people.end_password", None, now, on_behalf_of=account.person_id, place=place_id
+    )
 
 
 def set_credentials(
