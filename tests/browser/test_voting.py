@@ -139,7 +139,10 @@ def test_going_back_after_casting_shows_no_choices(
         page.wait_for_load_state()
     page.get_by_role("heading", name="您的选票已记录", level=1).wait_for()
     for _ in range(3):
-        with suppress(PlaywrightError):  # the browser asks before it sends a form again
+        with (
+            page.expect_event("load"),
+            suppress(PlaywrightError),
+        ):  # the browser asks before it resends a form
             page.go_back()
         page.reload()
         assert page.get_by_role("heading", level=1).inner_text() == "您已经投过票"

@@ -7,8 +7,13 @@ from collections import Counter
 from collections.abc import Callable
 
 import pytest
+from sqlalchemy import update
 
-from micro_projects.voting.rounds import queries, record_content
+from micro_projects.deliberation.ballot_box.models import SLOTS, BoxPart
+from micro_projects.extensions import db
+from micro_projects.voting.counting import Ballot
+from micro_projects.voting.rounds import casting, queries, record_content
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.statements import record_statements
 from support.voting import VotingScenario
@@ -24,7 +29,7 @@ def page(client: Client, address: str, status: int = 200) -> str:
     return answer.get_data(as_text=True)
 
 
-def test_resident_reviews_casts_and_replaces_ballot_on_web(
+def test_resident_reviews_and_casts_one_ballot_on_web(
     client: Client, voting: VotingScenario, sign_in: SignIn
 ) -> None:
     code, (a, b, _) = voting.round.code, voting.codes
@@ -47,7 +52,7 @@ def test_resident_reviews_casts_and_replaces_ballot_on_web(
     assert a not in recorded
     assert "您已经投过票" in page(client, f"/rounds/{code}")
     again = client.post(f"/rounds/{code}/ballot", data={"choices": [b]})
-    assert again.status_code == 303
+    assert again.status_code == 409
     assert queries.turnout(voting.round.id) == {"web": 1}
 
 
@@ -134,7 +139,10 @@ def test_counts_are_hidden_until_counted(client: Client, voting: VotingScenario,
     voting.cast_many([[a]] * 16, first=10)
     looking = ("", "resident01", "moderator", "officer", "auditor", "admin")
     first = [pages(login) for login in looking]
-    voting.cast_many([[b, c]] * 16, first=10)
+    with begin_write() as at:
+        voter = queries.get_voter_status(voting.round.id, voting.actor("resident10").id)
+        other = casting.seal(voting.round, voter, "web", Ballot((b, c)), "", at).sealed
+        db.session.execute(update(BoxPart).values(sealed=(other * 16).ljust(SLOTS * len(other), b"\0")))
     for login, before in zip(looking, first, strict=True):
         for address, was, now in zip(addresses, before, pages(login), strict=True):
             assert now == was, (login, address)

@@ -155,10 +155,10 @@ def test_round_with_minimum_turnout_is_counted_without_extension(voting: VotingS
 
 
 @pytest.mark.each_database
-def test_closing_roots_include_ballot_replaced_after_precomputation(voting: VotingScenario) -> None:
+def test_closing_roots_include_ballot_cast_after_precomputation(voting: VotingScenario) -> None:
     voting.cast_many([[voting.codes[0]]] * 15)
     ahead = roots.compute_roots(voting.round)
-    voting.cast("resident03", voting.codes[1])
+    voting.cast("resident16", voting.codes[1])
     voting.clock.move_to(voting.round.closes_at)
     with begin_write() as now:
         round_actions.close_round(CLOCK_ACTOR, voting.round, now, ahead)

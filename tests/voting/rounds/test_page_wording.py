@@ -208,7 +208,7 @@ def test_web_only_round_does_not_mention_paper_voting(story: VotingScenario, cli
 
 
 @pytest.mark.parametrize("channel", ["web", "paper"])
-def test_voting_letter_mentions_only_enabled_channels(
+def test_voting_letter_says_that_the_vote_is_final_and_names_no_other_channel(
     story: VotingScenario, client, sign_in, channel
 ) -> None:
     story.open_cycle(channels=f"{channel} letter_code")
@@ -221,9 +221,9 @@ def test_voting_letter_mentions_only_enabled_channels(
     letter_text = "".join(
         PdfReader(BytesIO(letter.data)).pages[0].extract_text().replace("\u200b", "").split()
     )
-    assert ("登录" in letter_text, "纸质" in letter_text) == (channel == "web", channel == "paper")
+    assert ("不能更改" in letter_text, "登录" in letter_text, "纸质" in letter_text) == (True, False, False)
     sign_in("resident01")
-    assert ("纸质" in client.get("/rounds/mine").text) == (channel == "paper")
+    assert "纸质" not in client.get("/rounds/mine").text
 
 
 @pytest.mark.parametrize("ballots", [19, 20])
