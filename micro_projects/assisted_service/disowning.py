@@ -32,6 +32,7 @@ from micro_projects.web.access import permit
 MOST_SHOWN = 100
 _DISOWNED_COMMENT = "（账号本人声明：此发言并非本人发表。）"  # zh only
 _STEPS_ON_THE_WAY = (
+    "lot.prepare",
     "proposal.draft",
     "proposal.edit",
     "proposal.show_similar",

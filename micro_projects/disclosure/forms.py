@@ -55,10 +55,7 @@ class ObjectionForm(Form):
     )
     shielded = BooleanField(
         _l("不公开我的身份"),
-        description=_l(
-            "您的身份仅办理人可以查看，每次查看均有记录。请注意：异议办结前，"
-            "如社区工作人员代您就同一事项再次登记异议，系统会拒绝，对方可由此得知您已提出异议。"
-        ),
+        description=_l("您的身份仅办理人可以查看，每次查看均有记录。"),
     )
     submit = SubmitField(_l("提出异议"))
 
@@ -70,8 +67,6 @@ class AssistedObjectionForm(ObjectionForm):
     shielded = BooleanField(
         _l("不公开我的身份"), description=_l("提出人身份仅办理人可查看，每次查看均有记录。")
     )
-    """The description omits the privacy caveat, which would tell a worker what `NOT_ENTERED` means."""
-
     name = StringField(_l("提出人姓名"), [required(_l("请填写提出人的姓名。")), at_most(40)])
     phone = TelField(_l("提出人电话"), [at_most(20)], render_kw={"autocomplete": "off"})
     channel = RadioField(

@@ -37,6 +37,15 @@ SECRET_ENDPOINTS = frozenset(
     }
 )
 """Ballots and anonymous answers outside the voting package."""
+OBJECTORS_ENDPOINTS = frozenset(
+    {
+        *(f"notices.{name}" for name in "object_form object_post objection slip".split()),
+        *(f"notices.{name}" for name in "withdraw accept appeal renew_objection".split()),
+        *(f"api_v1.{name}" for name in "file_objection get_objection list_my_objections".split()),
+        *(f"api_v1.{name}" for name in "withdraw_objection accept_objection_answer appeal_objection".split()),
+    }
+)
+"""What an objector opens. Each step's time is public, so the account or address would identify a confidential one."""
 IGNORED_ENDPOINTS = frozenset({"static", "front.healthz", "front.readyz"})
 POLLED_ENDPOINTS = frozenset({"council.state", "monitoring.show_metrics"})
 """Requested every few seconds, so only their failures are logged."""
@@ -53,7 +62,9 @@ def is_logged(endpoint: str, status: int) -> bool:
         return endpoint in LOGGED_VOTING_ENDPOINTS
     if endpoint in POLLED_ENDPOINTS:
         return status >= 400
-    return endpoint not in SECRET_ENDPOINTS and endpoint not in IGNORED_ENDPOINTS
+    return not any(
+        endpoint in left_out for left_out in (SECRET_ENDPOINTS, OBJECTORS_ENDPOINTS, IGNORED_ENDPOINTS)
+    )
 
 
 def _log_response(app: Flask, response: Response) -> None:

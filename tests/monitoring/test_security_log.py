@@ -108,7 +108,7 @@ def test_cast_and_refused_ballots_leave_no_line(inside, clock, founded, read_log
     cast = api.browser.post(f"{round_url}/ballot", data=ballot)
     assert api.browser.get(cast.location).status_code == 200
     assert api.get(f"{round_url}/ballot")["channel"] == "web"
-    api.post(f"{round_url}/ballot", ballot, status=200)
+    api.post(f"{round_url}/ballot", ballot, status=409)
     api.post(f"{round_url}/ballot", {"choices": ["x"]}, status=422)
     for path in ("/vote", "/booth/unknown/cast", f"{round_url}/letters"):
         assert api.browser.post(path, data={"code": "wrong"}).status_code >= 400
@@ -126,8 +126,21 @@ def test_no_ballot_booth_or_voting_letter_route_is_logged(app):
     ] == []
 
 
+def test_of_the_routes_about_objections_only_those_of_staff_and_the_public_list_are_logged(app):
+    endpoints = {rule.endpoint for rule in app.url_map.iter_rules() if "/object" in rule.rule}
+    assert {name for name in endpoints if security_log.is_logged(name, 403)} == {
+        *(f"notices.{name}" for name in "acknowledge decide vote identity objections_of_place".split()),
+        *(f"notices.{name}" for name in "together acknowledge_together decide_together".split()),
+        "audits.read_objection",
+    }
+
+
 def test_listed_endpoints_exist(app):
-    listed = security_log.SECRET_ENDPOINTS | security_log.LOGGED_VOTING_ENDPOINTS
+    listed = (
+        security_log.SECRET_ENDPOINTS
+        | security_log.OBJECTORS_ENDPOINTS
+        | security_log.LOGGED_VOTING_ENDPOINTS
+    )
     assert (
         listed | security_log.IGNORED_ENDPOINTS | security_log.POLLED_ENDPOINTS <= app.view_functions.keys()
     )

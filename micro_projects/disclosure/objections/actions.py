@@ -304,8 +304,8 @@ def _create_objection(
     if content.subject and content.subject.kind == rules.WHOLE:
         subject_id = None
     require(legal_standing, rules.SAY_HOW)
-    duplicate = filing_queries.open_of_person(notice.id, person_id, subject_id)
-    require(duplicate is None or not duplicate.shielded or by.id == person_id, rules.NOT_ENTERED)
+    # A refusal would tell a worker that this person has objected in confidence.
+    duplicate = filing_queries.open_of_person(notice.id, person_id, subject_id, only_named=by.id != person_id)
     require(duplicate is None, rules.ALREADY_OPEN, code=duplicate.code if duplicate else "")
     number = filing_queries.next_number(notice.id)
     objection = Objection(

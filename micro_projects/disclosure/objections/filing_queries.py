@@ -28,7 +28,9 @@ def _select_next_number(notice_id: int) -> Select[int]:
     return select(func.max(Objection.number)).where(Objection.notice_id == notice_id)
 
 
-def open_of_person(notice_id: int, person_id: int, subject_id: int | None) -> Objection | None:
+def open_of_person(
+    notice_id: int, person_id: int, subject_id: int | None, *, only_named: bool = False
+) -> Objection | None:
     """Return the person's open objection to this subject of the notice (None: the procedure), or None."""
     query = select(Objection).where(
         Objection.notice_id == notice_id, Objection.person_id == person_id, Objection.state.in_(OPEN)
@@ -36,6 +38,8 @@ def open_of_person(notice_id: int, person_id: int, subject_id: int | None) -> Ob
     same_subject = (
         Objection.subject_id.is_(None) if subject_id is None else Objection.subject_id == subject_id
     )
+    if only_named:
+        query = query.where(~Objection.shielded)
     return db.session.scalar(query.where(same_subject).limit(1))
 
 

@@ -29,7 +29,7 @@ from micro_projects.disclosure.log.writer import disclose
 from micro_projects.disclosure.objections import conflict_queries, queries, rules
 from micro_projects.disclosure.objections.models import Objection, ObjectionVote
 from micro_projects.extensions import db
-from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.mentions import names_person
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Subject
@@ -257,8 +257,9 @@ def _prepare_panel(
     draw_at = now.astimezone(ZONE).replace(hour=DRAW_HOUR, minute=0, second=0, microsecond=0)
     draw_at += timedelta(days=1)
     source = build_message(NUMBER, on={"day": draw_at.isoformat()}).chinese()
+    preparer = CLOCK_ACTOR if by.person_id == objection.person_id else by  # the objector only set it off
     draw = random_draws.prepare(
-        by, "panel", subject_row(objection, notice), candidate_ids, source, draw_at, now
+        preparer, "panel", subject_row(objection, notice), candidate_ids, source, draw_at, now
     )
     objection.office = "panel"
     objection.panel_lot_id = draw.id

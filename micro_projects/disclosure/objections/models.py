@@ -22,6 +22,7 @@ from micro_projects.extensions import Base
 
 OPEN_STATES = OPEN
 _OPEN = ", ".join(f"'{state}'" for state in OPEN)
+_IS_UNIQUE = f"state IN ({_OPEN}) AND (NOT shielded OR channel = 'web')"
 
 
 class Objection(HasState, Base):
@@ -45,23 +46,25 @@ class Objection(HasState, Base):
     __table_args__ = (
         Index("ix_objection_notice_id_state", "notice_id", "state"),
         UniqueConstraint("notice_id", "number"),
-        # one open objection per person and target; a closed one never blocks the next
+        # One open objection per person and target, except that staff must not learn of a confidential one.
         Index(
             "uq_objection_open_subject",
             "notice_id",
             "person_id",
             "subject_id",
+            "shielded",
             unique=True,
-            sqlite_where=text(f"state IN ({_OPEN}) AND subject_id IS NOT NULL"),
-            postgresql_where=text(f"state IN ({_OPEN}) AND subject_id IS NOT NULL"),
+            sqlite_where=text(f"{_IS_UNIQUE} AND subject_id IS NOT NULL"),
+            postgresql_where=text(f"{_IS_UNIQUE} AND subject_id IS NOT NULL"),
         ),
         Index(
             "uq_objection_open_procedure",
             "notice_id",
             "person_id",
+            "shielded",
             unique=True,
-            sqlite_where=text(f"state IN ({_OPEN}) AND subject_id IS NULL"),
-            postgresql_where=text(f"state IN ({_OPEN}) AND subject_id IS NULL"),
+            sqlite_where=text(f"{_IS_UNIQUE} AND subject_id IS NULL"),
+            postgresql_where=text(f"{_IS_UNIQUE} AND subject_id IS NULL"),
         ),
         CheckConstraint(
             "outcome IS NULL OR outcome IN ('fact','substance','procedure','rejected')", name="outcome"

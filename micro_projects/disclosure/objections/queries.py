@@ -134,9 +134,18 @@ def upheld(subject_id: int, outcome: str = "fact") -> ColumnElement[bool]:
     return and_(Objection.outcome == outcome, concerns_subject)
 
 
+def _has_same_objector(objection: Objection) -> ColumnElement[bool]:
+    """Return the SQL condition for the objector's objections. A confidential one is linked to no other, as that
+    would identify them without an audit record.
+    """
+    if objection.shielded:
+        return Objection.id == objection.id
+    return (Objection.person_id == objection.person_id) & ~Objection.shielded
+
+
 def handler_of_related(objection: Objection) -> int | None:
     """Return the handler of an undecided objection to the same notice with the same objector or subject, or None."""
-    same_objector = Objection.person_id == objection.person_id
+    same_objector = _has_same_objector(objection)
     same_subject = (
         Objection.subject_id.is_(None)
         if objection.subject_id is None
@@ -166,14 +175,8 @@ class RelatedObjection(NamedTuple):
 
 
 def list_related(objection: Objection) -> Sequence[RelatedObjection]:
-    """Return this objection and the handler's other undecided ones to the notice, the same objector's first.
-
-    A confidential objection is never linked to others by objector, as that would identify them without an audit
-    record.
-    """
-    same_objector = Objection.id == objection.id
-    if not objection.shielded:
-        same_objector = (Objection.person_id == objection.person_id) & ~Objection.shielded
+    """Return this objection and the handler's other undecided ones to the notice, the same objector's first."""
+    same_objector = _has_same_objector(objection)
     query = (
         select(Objection, SubjectRow, same_objector)
         .outerjoin(SubjectRow, SubjectRow.id == Objection.subject_id)

@@ -163,12 +163,6 @@ ALREADY_OPEN = Refusal(
     N_("您已就同一事项提出异议%(code)s，目前正在办理。"),
     N_("请等待答复。如需补充，请联系办理人。您仍可对其他事项提出异议。"),
 )
-NOT_ENTERED = Refusal(
-    "not_entered",
-    N_("该异议无法代为登记。"),
-    N_("请告知提出人自行登录查看，或直接向街道咨询。对其他事项的异议仍可登记。"),
-)
-"""Shown to a worker instead of `ALREADY_OPEN`, which would identify a confidential objector."""
 BOX_DATE = Refusal(
     "box_date",
     N_("交信日期不在公示期内，不能登记为异议。"),

@@ -101,6 +101,7 @@ def test_grouped_page_does_not_link_shielded_objection_to_named_one(d1, client, 
     filed = [
         file(d1, shielded=shielded[0]),
         file(d1, "resident02"),
+        file(d1, "resident02", about=1),  # brings the second subject to the same handler
         file(d1, about=1, shielded=shielded[1]),
     ]
     sign_in(client, handler(d1, filed[0]))

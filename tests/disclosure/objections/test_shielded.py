@@ -12,9 +12,10 @@ from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.people import queries as people_queries
 from micro_projects.disclosure.log import notifications
-from micro_projects.disclosure.log.models import ContentPart, LogEntry
+from micro_projects.disclosure.log.models import ContentPart, LogEntry, NoticeSubject
 from micro_projects.disclosure.objections import actions as objection_actions
 from micro_projects.disclosure.objections import decision_actions
+from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections.actions import ObjectionInput
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
@@ -135,29 +136,40 @@ def test_assisted_objection_text_is_visible_only_to_handler(story, client):
         )
 
 
-@pytest.mark.parametrize("channel", ["counter", "letter"])
-def test_assisted_duplicate_does_not_reveal_shielded_objection(story, client, channel):
+@pytest.mark.each_database
+@pytest.mark.parametrize(("channel", "shielded"), [("counter", ""), ("letter", "y")])
+def test_entering_objections_goes_alike_for_the_objector_and_a_neighbour(story, client, channel, shielded):
     code = story.post("D1", story.subjects(1))
     details = ObjectionInput(None, OBJECTION_TEXT, shielded=True)
     filed = story.do(objection_actions.file_objection, "resident01", story.notice(code), details)
-    typed = {"about": "procedure", "text": "信里这样写", "channel": channel, "box_on": "2026-03-02"}
+    typed = {"about": "procedure", "channel": channel, "box_on": "2026-03-02", "shielded": shielded}
     switch_user(client, "worker1")
-    resident = people_queries.entry_of(filed.person_id).code
-    answer = client.post(f"/notices/{code}/enter", data={**typed, "resident": resident})
-    assert answer.status_code == 409
-    assert (filed.code in answer.text, "已就同一事项提出" in answer.text, typed["text"] in answer.text) == (
-        False,
-        False,
-        True,
+
+    def enter_twice(login):
+        data = typed | {"resident": people_queries.entry_of(story.actor(login).id).code}
+        answers = [
+            client.post(f"/notices/{code}/enter", data=data | {"text": text})
+            for text in ("信里这样写", "又写")
+        ]
+        assert not any(f"{filed.code}，" in answer.text for answer in answers)
+        return [answer.status_code for answer in answers]
+
+    assert enter_twice("resident01") == enter_twice("resident02") == [303, 303 if shielded else 409]
+    switch_user(client, "resident01")
+    assert client.post(f"/notices/{code}/object", data=typed | {"text": "再提"}).refusal == "already_open"
+
+
+def test_handler_of_a_named_objection_says_nothing_of_a_confidential_one(case):
+    other = select(NoticeSubject.subject_id).filter_by(notice_id=case.made.notice_id)
+    subject_id = db.session.scalar(other.where(NoticeSubject.subject_id != case.made.subject_id))
+    named = Objection(
+        id=0,
+        notice_id=case.made.notice_id,
+        subject_id=subject_id,
+        person_id=case.made.person_id,
+        shielded=False,
     )
-    switch_user(client, "resident01")
-    assert f"已就同一事项提出异议{filed.code}" in client.post(f"/notices/{code}/object", data=typed).text
-
-
-def test_objection_form_warns_that_worker_could_infer_shielded_objection(story, client):
-    code = story.post("D1", story.subjects(1))
-    switch_user(client, "resident01")
-    assert "系统会拒绝，对方可由此得知" in client.get(f"/notices/{code}/object").text
+    assert objection_queries.handler_of_related(named) is None
 
 
 def test_counter_pages_are_unchanged_by_shielded_objection(story, client):
@@ -229,6 +241,7 @@ def test_panel_draw_does_not_reveal_objector(story, heard, client):
     )
     assert story.do(objection_actions.file_objection, "resident01", notice, details).office == "panel"
     number = db.session.scalars(select(AuditEntry.id).filter_by(act="lot.prepare")).one()
+    assert db.session.get_one(AuditEntry, number).person_id is None  # or recovering the account asks about it
     switch_user(client, "auditor")
     for address in ("/audit/journal?act=lot.", f"/audit/journal/{number}"):
         page = client.get(address).text
