@@ -12,22 +12,19 @@ from community.people.sign_in.test_two_step import code_of, set_up, sign_in, sub
 from micro_projects.cli.main import register_commands
 from micro_projects.community.people import actions, queries
 from micro_projects.community.people.vault import Vault
-from micro_projects.community.places import queries as place_queries
-from micro_projects.extensions import db
-from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.transactions import begin_write
 from support.ballot import stamp_newest_migration
-from support.founded import PASSWORD
-
-pytestmark = [pytest.mark.founded, pytest.mark.logs_errors]
 
 
-def lose_key(app) -> None:
+def lose_key(app, *, is_declared=True, two_step=True) -> None:
     settings = app.extensions["settings"]
     (settings.keys / "people-1.key").unlink()
-    app.extensions.update(vault=Vault.at(settings.keys), settings=replace(settings, two_step=True))
+    if is_declared:
+        (settings.common / "people_key_lost").touch()
+    app.extensions.update(vault=Vault.at(settings.keys), settings=replace(settings, two_step=two_step))
 
 
+@pytest.mark.founded
 def test_administrator_gets_back_in_with_two_step_verification(
     app, client, clock, settings, environment
 ) -> None:
@@ -35,10 +32,9 @@ def test_administrator_gets_back_in_with_two_step_verification(
     sign_in(client, "admin")
     secret, _codes = set_up(client, clock)
     lose_key(app)
-    (settings.common / "people_key_lost").touch()
     client = app.test_client()
     sign_in(client, "admin")
-    assert submit_code(client, code_of(secret, clock)).refusal == "other_key"
+    assert submit_code(client, code_of(secret, clock)).refusal == "wrong_sign_in_code"
 
     reset = CliRunner().invoke(register_commands(), ["people", "reset", "admin"], env=environment)
     password = reset.stdout.split(",")[-1].strip()
@@ -48,17 +44,26 @@ def test_administrator_gets_back_in_with_two_step_verification(
     client.post(
         "/account/two-step", data={"secret": secret, "code": code_of(secret, clock), "password": password}
     )
-    for path in ("/admin/health", "/desk", "/account"):
+    for path in ("/admin/health", "/desk", "/account", "/people/FT-LH"):
         assert client.get(path).status_code == 200
 
 
-def test_reset_destroys_nothing_while_the_key_is_only_misplaced(inside) -> None:
-    account = queries.account("admin")
-    wrapped = queries.key_of(account.person_id)
+@pytest.mark.founded
+@pytest.mark.logs_errors
+def test_details_are_not_taken_for_erased_while_the_key_is_only_misplaced(app, client) -> None:
+    lose_key(app, is_declared=False, two_step=False)
+    sign_in(client, "worker1")
+    assert client.get("/c/FT-LH/roll").refusal == "other_key"
+
+
+@pytest.mark.founded
+def test_lost_details_can_be_entered_again_and_the_rest_return_with_the_key(inside) -> None:
+    person_id, vault = queries.account("resident01").person_id, queries.vault()
+    name = queries.secret(person_id, "name")
     lose_key(inside)
-    with begin_write() as now:
-        actions.force_password_reset(
-            CLOCK_ACTOR, place_queries.district(), account, actions.hash_password(PASSWORD), now
-        )
-    db.session.rollback()
-    assert queries.key_of(account.person_id) == wrapped
+    assert queries.secret(person_id, "name") is None
+    with begin_write():
+        actions.keep_secret(person_id, "phone", "13900000001")
+    assert queries.secret(person_id, "phone") == "13900000001"
+    inside.extensions["vault"] = vault
+    assert queries.secret(person_id, "name") == name

@@ -252,10 +252,10 @@ def codes(messages: Sequence[Dispatch]) -> dict[int, Code]:
     )
     decrypted = {}
     for id_, wrapped in db.session.execute(query):
-        if wrapped is not None:
-            code, _, phone = (
-                people_queries.vault().open(wrapped, CODE, sealed[id_].sealed or b"").partition(" ")
-            )
+        if wrapped is not None and (
+            said := people_queries.vault().open(wrapped, CODE, sealed[id_].sealed or b"")
+        ):
+            code, _, phone = said.partition(" ")
             decrypted[id_] = Code(code, phone)
     return decrypted
 

@@ -9,7 +9,6 @@ from datetime import date, datetime
 
 from argon2 import PasswordHasher
 from argon2.exceptions import InvalidHashError, VerifyMismatchError
-from flask import current_app
 from sqlalchemy import delete, select
 
 from micro_projects.community.audit_trail import actions as audit_trail
@@ -39,7 +38,7 @@ from micro_projects.community.people.own_records import mark_disputable, notify_
 from micro_projects.community.people.role_conflicts import SUPERVISES_ITSELF
 from micro_projects.community.people.roll.blind_index_rules import part_of
 from micro_projects.community.people.sign_in.two_step_actions import forget as forget_two_step
-from micro_projects.community.people.vault import KEY_LOST, MASTER_VERSION
+from micro_projects.community.people.vault import MASTER_VERSION
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -249,24 +248,11 @@ def force_password_reset(
     revocation.end_codes([account.person_id], now)
     revocation.end_wechat_link(account.person_id)
     if not keep_two_step:
-        _replace_lost_key(account.person_id)
         forget_two_step(account.person_id)  # this is also the recovery path for a lost phone
     audit_trail.write_audit_entry(
         by, "people.reset_password", None, now, on_behalf_of=account.person_id, place=place.id
     )
     hookspecs.password_reset.emit(account.person_id, place, now)
-
-
-def _replace_lost_key(person_id: int) -> None:
-    """Give a person a new data key if theirs went with the master key, so that they can set up two-step verification.
-
-    Their unreadable fields are deleted, so the operator must have declared the loss: a misplaced key may turn up.
-    """
-    key = db.session.get(PersonKey, person_id)
-    is_declared = (current_app.extensions["settings"].common / KEY_LOST).exists()
-    if is_declared and key is not None and key.wrapped is not None and not queries.vault().fits(key.wrapped):
-        db.session.execute(delete(PersonSecret).where(PersonSecret.person_id == person_id))
-        key.wrapped = queries.vault().new_key()
 
 
 def require_independent_signer(by: Actor, now: datetime) -> None:

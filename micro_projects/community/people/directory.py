@@ -210,7 +210,7 @@ def _load_matching(*conditions: ColumnElement[bool]) -> list[KnownPerson]:
         KnownPerson(
             id=person.id,
             token=person.token,
-            name=details.get((person.id, "name"), person.public_name),
+            name=details.get((person.id, "name")) or person.public_name,
             phone=details.get((person.id, "phone"), ""),
             household=household or ("" if held_role else details.get((person.id, "address"), "")),
             login=login or "",

@@ -46,7 +46,7 @@ def secret(person_id: int, kind: str) -> str | None:
     ).first()
     if row is None or row[0] is None or row[1] is None:
         return None
-    return vault().open(row[1], kind, row[0])
+    return vault().open(row[1], kind, row[0]) or None
 
 
 def sealed_fields(person_ids: Sequence[int], kinds: Sequence[str]) -> Iterator[tuple[int, str, bytes, bytes]]:
@@ -99,7 +99,7 @@ def secrets(person_ids: Sequence[int], kind: str) -> dict[int, str]:
         row for batch in batches for row in db.session.execute(query.where(PersonSecret.person_id.in_(batch)))
     ]
     return {
-        person: vault().open(wrapped, kind, sealed)
+        person: value
         for person, sealed, wrapped in rows
-        if sealed is not None and wrapped is not None
+        if sealed is not None and wrapped is not None and (value := vault().open(wrapped, kind, sealed))
     }

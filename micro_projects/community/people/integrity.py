@@ -220,8 +220,10 @@ def one_person_each() -> Iterator[Finding]:
 
 
 def own_key() -> Iterator[Finding]:
-    """Yield a finding unless the master key unwraps both the first and the last person's data key."""
-    if not all(_probe_master_key()):
+    """Yield a finding unless the master key unwraps both the first and the last person's data key, or the former
+    one was declared lost.
+    """
+    if not all(_probe_master_key()) and not (current_app.extensions["settings"].common / KEY_LOST).exists():
         yield Finding("keys", OTHER_KEY)
 
 

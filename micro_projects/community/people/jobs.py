@@ -11,6 +11,7 @@ from micro_projects.community.audit_trail.time_placeholders import NOW, TODAY, a
 from micro_projects.community.people.data_retention import actions as data_retention_actions
 from micro_projects.community.people.data_retention import queries as data_retention_queries
 from micro_projects.community.people.data_retention import rules as data_retention_rules
+from micro_projects.community.people.encrypted_field_queries import vault
 from micro_projects.community.people.leave import actions as leave_actions
 from micro_projects.community.people.leave import queries as leave_queries
 from micro_projects.community.people.leave.models import Substitution
@@ -62,6 +63,12 @@ def old_requests(now: datetime) -> Iterator[Due]:
     )
     for key, asked_at in db.session.execute(query.order_by(PersonRequest.id).limit(AT_ONCE)):
         yield Due(str(key), asked_at + LAPSES)
+    if vault().is_former_lost:  # nobody can decide an unreadable request
+        for key, wrapped in db.session.execute(
+            select(PersonRequest.id, PersonRequest.wrapped).where(_UNDECIDED)
+        ):
+            if vault().is_lost(wrapped):
+                yield Due(str(key), now)
 
 
 def lapse_request(due: Due, now: datetime) -> None:

@@ -76,5 +76,6 @@ def marks_of(person_ids: Collection[int]) -> dict[int, frozenset[tuple[str, byte
     """
     marks_by_person: dict[int, set[tuple[str, bytes]]] = {person_id: set() for person_id in person_ids}
     for person_id, kind, ciphertext, wrapped in sealed_fields(list(marks_by_person), KINDS):
-        marks_by_person[person_id].add((kind, mark(kind, vault().open(wrapped, kind, ciphertext))))
+        if value := vault().open(wrapped, kind, ciphertext):
+            marks_by_person[person_id].add((kind, mark(kind, value)))
     return {person_id: frozenset(marks) for person_id, marks in marks_by_person.items()}

@@ -49,6 +49,8 @@ def load_pending_file(token: str, purpose: str) -> str:
         raise Refused(PENDING_GONE)
     content = path.read_bytes()
     size = int.from_bytes(content[:2], "big")
+    if vault().is_lost(content[2 : 2 + size]):
+        raise Refused(PENDING_GONE)
     try:
         return vault().open(content[2 : 2 + size], purpose, content[2 + size :])
     except InvalidTag as error:

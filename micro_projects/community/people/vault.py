@@ -19,8 +19,13 @@ KEY_LOST = "people_key_lost"
 class Vault:
     """Encrypts, decrypts and blind-indexes personal data with keys derived from the master key."""
 
-    def __init__(self, master: bytes) -> None:
-        """Derive from the `master` key the keys that wrap personal data keys and compute blind indexes."""
+    def __init__(self, master: bytes, *, is_former_lost: bool = False) -> None:
+        """Derive from the `master` key the keys that wrap personal data keys and compute blind indexes.
+
+        If the former master key is lost, what it protected reads as empty, and can be stored anew. Nothing is deleted.
+        """
+        self.is_former_lost = is_former_lost
+        self._substitute = hashlib.sha256(b"substitute" + master).digest()
         self._wrap = AESGCM(hashlib.sha256(b"wrap" + master).digest())
         self._index = hashlib.sha256(b"index" + master).digest()
 
@@ -39,7 +44,7 @@ class Vault:
             except OSError:
                 path.unlink()  # an empty file would be mistaken for the key
                 raise
-        return cls(path.read_bytes())
+        return cls(path.read_bytes(), is_former_lost=folder.with_name(KEY_LOST).exists())
 
     def new_key(self) -> bytes:
         """Generate a data key and return it wrapped for storage."""
@@ -49,10 +54,14 @@ class Vault:
     def fits(self, wrapped: bytes) -> bool:
         """Return whether a data key was wrapped by this master key."""
         try:
-            self._data_key(wrapped)
+            self._unwrap(wrapped)
         except InvalidTag:
             return False
         return True
+
+    def is_lost(self, wrapped: bytes | None) -> bool:
+        """Return whether a data key went with a master key that was declared lost."""
+        return self.is_former_lost and wrapped is not None and not self.fits(wrapped)
 
     def seal(self, wrapped: bytes, kind: str, value: str) -> bytes:
         """Encrypt a field with a wrapped data key, binding it to its `kind`."""
@@ -70,18 +79,35 @@ class Vault:
         return encrypt_field
 
     def open(self, wrapped: bytes, kind: str, ciphertext: bytes) -> str:
-        """Decrypt a field. Raises `InvalidTag` if the key or `kind` is wrong or the data was altered."""
+        """Decrypt a field. It is empty if it went with a lost master key.
+
+        Raises `InvalidTag` if the key or `kind` is wrong or the data was altered.
+        """
         return self.opener(wrapped)(kind, ciphertext)
 
     def opener(self, wrapped: bytes) -> Callable[[str, bytes], str]:
         """Return a function ``(kind, ciphertext)`` that decrypts several fields while unwrapping the key only once."""
         key = self._data_key(wrapped)
-        return lambda kind, sealed: key.decrypt(sealed[:12], sealed[12:], kind.encode()).decode()
+
+        def decrypt_field(kind: str, sealed: bytes) -> str:
+            try:
+                return key.decrypt(sealed[:12], sealed[12:], kind.encode()).decode()
+            except InvalidTag:
+                if self.fits(wrapped):
+                    raise
+                return ""
+
+        return decrypt_field
 
     def index(self, kind: str, value: str) -> bytes:
         """Return the blind index of a value: an HMAC of `kind` and the trimmed, upper-cased text."""
         return hmac.digest(self._index, f"{kind}:{value.strip().upper()}".encode(), "sha256")
 
     def _data_key(self, wrapped: bytes) -> AESGCM:
-        """Unwrap a data key and return its cipher."""
-        return AESGCM(self._wrap.decrypt(wrapped[:12], wrapped[12:], b"person"))
+        """Return a data key's cipher, or that of a substitute for a lost one."""
+        if self.is_lost(wrapped):
+            return AESGCM(hmac.digest(self._substitute, wrapped, "sha256"))
+        return AESGCM(self._unwrap(wrapped))
+
+    def _unwrap(self, wrapped: bytes) -> bytes:
+        return self._wrap.decrypt(wrapped[:12], wrapped[12:], b"person")

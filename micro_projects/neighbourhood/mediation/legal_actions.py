@@ -115,7 +115,7 @@ def handle_deadline(by: Actor, row: LegalQuestion, now: datetime) -> None:
     """Handle a legal question's deadline: alert the committee if it is overdue, or destroy its key after retention."""
     permit(by, "legal.keep_time", row.place_id, "")
     require(row.key is not None and (row.due_at or row.asked_at + rules.FORGOTTEN) <= now, rules.NOT_DUE)
-    if row.answered_at is not None or row.is_overdue:
+    if row.answered_at is not None or row.is_overdue or sealing.is_lost(row.key):
         row.key = None
         row.due_at = None
         audit_trail.write_audit_entry(UNNAMED, "legal.forget", None, now, place=row.place_id)

@@ -10,7 +10,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.subject import Subject
 from micro_projects.kernel.text import clean_paragraphs
-from micro_projects.neighbourhood.mediation import notifications, queries, rules
+from micro_projects.neighbourhood.mediation import notifications, queries, rules, sealing
 from micro_projects.neighbourhood.mediation.actions import add_history_entry, transition
 from micro_projects.neighbourhood.mediation.models import Mediation
 from micro_projects.neighbourhood.mediation.queries import Case
@@ -146,7 +146,7 @@ def handle_deadline(by: Actor, mediation: Mediation, now: datetime) -> None:
     """Handle a mediation's expired deadline: advance or end the case, or destroy the key of an ended one."""
     permit(by, "mediation.keep_time", 0, "")
     require(mediation.due_at is not None and mediation.due_at <= now, rules.NOT_DUE)
-    if mediation.state in MACHINE.finals:
+    if mediation.state in MACHINE.finals or sealing.is_lost(mediation.key):
         # makes the case unreadable
         mediation.key = None
         mediation.due_at = None

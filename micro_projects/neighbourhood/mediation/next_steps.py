@@ -69,7 +69,7 @@ def list_legal_steps(scope: Scope) -> list[NextStep]:
     query = query.where(
         LegalQuestion.answered_at.is_(None), LegalQuestion.key.is_not(None), Place.id.in_(scope.place_ids)
     )
-    rows = db.session.execute(query).all()
+    rows = [row for row in db.session.execute(query) if not sealing.is_lost(row[0].key)]
     if not rows:
         return []
     steps = []

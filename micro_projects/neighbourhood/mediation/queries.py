@@ -256,7 +256,11 @@ def out_of_office(now: datetime, mediation_id: int | None = None) -> list[Mediat
         person = sealing.opened(key, part.person)["person"]
         return any((person, above) in holdings for above in people_queries.list_ancestor_paths(path))
 
-    return [part for part, key, path in rows if not is_in_office(part, key, path)]
+    return [
+        part
+        for part, key, path in rows
+        if key and not (sealing.is_lost(key) or is_in_office(part, key, path))
+    ]
 
 
 # Legal questions
@@ -274,7 +278,9 @@ def question(by: Actor, token: str) -> tuple[LegalQuestion, Place]:
     can_read = legal_question.who == sealing.hash_person_id(by.id) or (
         by.holds(COUNSEL, place.path) and not _is_about(legal_question, by)
     )
-    require(can_read and legal_question.key is not None, rules.NO_CASE)
+    require(
+        can_read and legal_question.key is not None and not sealing.is_lost(legal_question.key), rules.NO_CASE
+    )
     return legal_question, place
 
 

@@ -32,12 +32,17 @@ def seal(key: bytes | None, said: dict[str, Any]) -> bytes:
 
 def opened(key: bytes | None, sealed: bytes | None) -> dict[str, Any]:
     """Decrypt a dictionary stored for a mediation or legal question with the case's data key; return an empty one
-    if the key or value is None.
+    if the key is None or lost, or the value is None.
     """
-    if key is None or sealed is None:
+    if key is None or sealed is None or is_lost(key):
         return {}
     payload: dict[str, Any] = json.loads(people_queries.vault().open(key, BOUND, sealed))
     return payload
+
+
+def is_lost(key: bytes | None) -> bool:
+    """Return whether a case went with a lost personal-data key."""
+    return people_queries.vault().is_lost(key)
 
 
 def hash_person_id(person_id: int) -> bytes:

@@ -134,10 +134,12 @@ def request_(token: str, place_id: int) -> PersonRequest:
 
 
 def decrypt_form_data(request: PersonRequest) -> dict[str, str]:
-    """Return a request's decrypted form data; empty once it is decided."""
+    """Return a request's decrypted form data; empty once it is decided, or its key is lost."""
     if request.wrapped is None or request.sealed is None:
         return {}
-    form_data: dict[str, str] = json.loads(queries.vault().open(request.wrapped, "request", request.sealed))
+    form_data: dict[str, str] = json.loads(
+        queries.vault().open(request.wrapped, "request", request.sealed) or "{}"
+    )
     return form_data
 
 

@@ -387,8 +387,13 @@ def _load_roll_secrets(place_id: int) -> tuple[dict[int, dict[str, str]], dict[i
     for person, kind, sealed, index, wrapped in db.session.execute(query):
         if index is not None:
             hashed[person][kind] = index
-        if kind != "phone" and sealed is not None and wrapped is not None:
-            decrypted[person][kind] = vault.open(wrapped, kind, sealed)
+        if (
+            kind != "phone"
+            and sealed is not None
+            and wrapped is not None
+            and (value := vault.open(wrapped, kind, sealed))
+        ):
+            decrypted[person][kind] = value
     return decrypted, hashed
 
 

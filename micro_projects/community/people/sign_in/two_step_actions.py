@@ -86,7 +86,7 @@ def consume_code(person_id: int, typed: str, now: datetime) -> bool:
 
 def is_app_lost(person_id: int) -> bool:
     """Return whether a person has two-step verification, but the server can no longer check their app's codes."""
-    return queries.has_two_step(person_id) and _read_secret(person_id) is None
+    return queries.has_two_step(person_id) and not _read_secret(person_id)
 
 
 def _read_secret(person_id: int) -> str | None:

@@ -185,10 +185,11 @@ def _load_home_locations(place_ids: Sequence[int], on: date) -> dict[int, list[t
     The decrypted points are never shown.
     """
     return _group_by_place(
-        (place_id, owner_id, decrypt_location(wrapped, ciphertext))
+        (place_id, owner_id, home)
         for place_id, owner_id, ciphertext, wrapped in db.session.execute(
             *_select_home_locations(place_ids, on)
         )
+        if (home := decrypt_location(wrapped, ciphertext))
     )
 
 
@@ -227,7 +228,7 @@ def encrypt_location(wrapped: bytes, at: Location) -> bytes:
     return people_queries.vault().seal(wrapped, POINT, f"{at.lon},{at.lat}")
 
 
-def decrypt_location(wrapped: bytes, kept: bytes) -> Location:
-    """Decrypt and return a member's stored property location `kept`, using their wrapped data key."""
-    lon, lat = people_queries.vault().open(wrapped, POINT, kept).split(",")
-    return Location(int(lon), int(lat))
+def decrypt_location(wrapped: bytes, kept: bytes) -> Location | None:
+    """Decrypt a member's stored property location with their wrapped data key; None if that key is lost."""
+    point = people_queries.vault().open(wrapped, POINT, kept)
+    return Location(*map(int, point.split(","))) if point else None

@@ -251,7 +251,9 @@ def reveal_account(by: Actor, whose: queries.ContractorInArea, now: datetime) ->
     audit_trail.write_audit_entry(
         by, "bank.reveal_account", None, now, account=account.id, place=whose.place_id
     )
-    return encryption.details(wrapped, encryption.PAYEE, account.sealed)
+    details = encryption.details(wrapped, encryption.PAYEE, account.sealed)
+    require(details.number, refusals.NUMBER_LOST, tail=account.tail)
+    return details
 
 
 def refuse_account(

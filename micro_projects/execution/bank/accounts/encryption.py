@@ -37,6 +37,11 @@ class LineText:
     serial: str = ""
 
 
+# What is left once the personal-data key is lost.
+_LOST_ACCOUNT = json.dumps(asdict(AccountDetails("", "")))
+_LOST_LINE = json.dumps(asdict(LineText("", "", "")))
+
+
 def seal(wrapped: bytes, kind: str, what: AccountDetails | LineText) -> bytes:
     """Return bank account details or statement text encrypted under the `wrapped` data key; the label `kind` is
     needed to decrypt it.
@@ -46,23 +51,23 @@ def seal(wrapped: bytes, kind: str, what: AccountDetails | LineText) -> bytes:
 
 def details(wrapped: bytes, kind: str, sealed: bytes) -> AccountDetails:
     """Decrypt an account's details. The caller is responsible for the audit entry."""
-    return AccountDetails(**json.loads(people_queries.vault().open(wrapped, kind, sealed)))
+    return AccountDetails(**json.loads(people_queries.vault().open(wrapped, kind, sealed) or _LOST_ACCOUNT))
 
 
 def decrypt_line_text(wrapped: bytes, sealed: bytes) -> LineText:
     """Decrypt the text of a bank statement line."""
-    return LineText(**json.loads(people_queries.vault().open(wrapped, LINE, sealed)))
+    return LineText(**json.loads(people_queries.vault().open(wrapped, LINE, sealed) or _LOST_LINE))
 
 
 def reader(wrapped: bytes) -> Callable[[bytes], LineText]:
     """Return a function that decrypts many lines of one statement, unwrapping the key once."""
     open_ = people_queries.vault().opener(wrapped)
-    return lambda sealed: LineText(**json.loads(open_(LINE, sealed)))
+    return lambda sealed: LineText(**json.loads(open_(LINE, sealed) or _LOST_LINE))
 
 
 def decrypt_rule_pattern(wrapped: bytes, sealed: bytes) -> LineText:
     """Decrypt and return the counterparty and memo pattern of a saved rule that explains bank statement lines."""
-    return LineText(**json.loads(people_queries.vault().open(wrapped, RULE, sealed)))
+    return LineText(**json.loads(people_queries.vault().open(wrapped, RULE, sealed) or _LOST_LINE))
 
 
 def name_index(name: str) -> bytes:

@@ -66,7 +66,7 @@ def last_entered(accounts: Iterable[PayingAccount]) -> dict[int, PayingAccount]:
     keys = {
         account: (
             account.place_id,
-            encryption.details(account.wrapped, encryption.OWN, account.sealed).number,
+            encryption.details(account.wrapped, encryption.OWN, account.sealed).number or account.id,
         )
         for account in in_order
     }

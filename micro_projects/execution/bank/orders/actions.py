@@ -90,10 +90,12 @@ def take_file(by: Actor, place: Place, order: PaymentOrder, form: str, now: date
     require(lines, refusals.ALL_SHOWN)
     paying_account = db.session.get_one(PayingAccount, order.account_id)
     payer = encryption.details(paying_account.wrapped, encryption.OWN, paying_account.sealed)
+    require(payer.number, refusals.NUMBER_LOST, tail=paying_account.tail)
     transfers = []
     for line in lines:
         assert line.wrapped is not None
         payee = encryption.details(line.wrapped, encryption.PAYEE, line.account.sealed)
+        require(payee.number, refusals.NUMBER_LOST, tail=line.account.tail)
         party = Party(payee.holder or line.account.holder, payee.number, payee.bank, payee.bank_code)
         transfers.append(Transfer(party, line.ordered.amount, line.code, line.title))
     audit_trail.write_audit_entry(by, "bank.take_file", Subject(ORDER.kind, order.id), now, form=form)

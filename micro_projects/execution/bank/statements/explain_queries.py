@@ -8,6 +8,7 @@ from typing import NamedTuple
 from sqlalchemy import ColumnElement, Executable, func, or_, select, true
 
 from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places.models import Place
 from micro_projects.db.expressions import starts_with
 from micro_projects.db.query_cache import built_once
@@ -168,7 +169,8 @@ class SavedRule(NamedTuple):
 
     def fits(self, words: LineText) -> bool:
         """Return whether the rule matches a line with this counterparty and memo."""
-        return rules.matches_pattern(self.like.name, self.like.text, words.name, words.text)
+        is_lost = people_queries.vault().is_lost(self.rule.wrapped)
+        return not is_lost and rules.matches_pattern(self.like.name, self.like.text, words.name, words.text)
 
 
 def list_saved_rules(place_id: int, *, ended: bool = False) -> list[SavedRule]:
