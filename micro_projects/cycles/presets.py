@@ -54,19 +54,13 @@ def build_ruleset(preset: str = DEFAULT_PRESET, budget: Money | None = None) -> 
     return fit_to_budget(replace(ruleset, pool=budget.fen))
 
 
-def offer_new_rules(
-    ruleset: Ruleset, preset: str, earlier: Iterable[Ruleset], *, needs_id_number: bool = True
-) -> Ruleset:
-    """Return the rules to suggest for a new plan, with what the preset has gained since the community was founded,
-    and the vote check where residents join without ID numbers.
+def offer_new_rules(ruleset: Ruleset, preset: str, earlier: Iterable[Ruleset]) -> Ruleset:
+    """Return the rules to suggest for a new plan, with what the preset has gained since the community was founded.
 
     A community that had such a rule in an `earlier` plan and dropped it is not offered it again.
     """
-    plans = list(earlier)
-    if PRESETS[preset].pack.evaluation_for_all and not any(rules.evaluation_for_all for rules in plans):
+    if PRESETS[preset].pack.evaluation_for_all and not any(rules.evaluation_for_all for rules in earlier):
         ruleset = replace(ruleset, evaluation_for_all=True)
-    if not needs_id_number and not any(rules.vote_check for rules in plans):
-        ruleset = replace(ruleset, vote_check=True)
     return ruleset
 
 

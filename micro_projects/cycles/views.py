@@ -72,12 +72,7 @@ def _build_plan_form(community: Place) -> PlanCycle:
         )
         preset = build_ruleset(community.preset or DEFAULT_PRESET, community.first_budget)
         ruleset = next((cycle.pack for cycle in earlier), preset)
-    ruleset = offer_new_rules(
-        ruleset,
-        community.preset or DEFAULT_PRESET,
-        (cycle.pack for cycle in cycles),
-        needs_id_number=community.needs_id_number,
-    )
+    ruleset = offer_new_rules(ruleset, community.preset or DEFAULT_PRESET, (cycle.pack for cycle in cycles))
     earliest = schedule.find_earliest_start(ruleset, queries.ruleset_of(community.id), now())
     return PlanCycle(data=build_initial_data(year, today, ruleset, earliest))
 

@@ -26,6 +26,7 @@ from micro_projects.demo import (
     watching,
 )
 from micro_projects.demo.casting import VISITOR
+from micro_projects.demo.checking import confirm_voters
 from micro_projects.demo.ideas import LAST_YEAR, THIS_YEAR, Idea
 from micro_projects.demo.stage import Stage
 from micro_projects.proposals.proposal import queries as proposal_queries
@@ -214,10 +215,12 @@ class Year:
         self.adopt()
 
     def adopt(self) -> None:
-        """Demo step: adopt the vote's result, complete its public notice and approve the selected proposals
+        """Demo step: check and adopt the vote's result, complete its public notice and approve the winners
         (P12–P14).
         """
         stage = self.stage
+        confirm_voters(stage.app, f"{self.code}-R1")
+        stage.step("P12", "议事会成员核查投票人", f"/rounds/{self.code}-R1")
         session = meeting.hold(stage, self.place, lambda text: (15, 0, 1))
         stage.step("P12", "议事会采纳投票结果", f"/sessions/{session}")
         proposing.see_through(stage, f"{self.code}-D3")

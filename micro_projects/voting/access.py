@@ -34,7 +34,7 @@ ACTS = {
     "round.mine": SIGNED_IN,
     "sample.draw": role("auditor"),
     "sample.pick": THE_CLOCK,
-    "sample.check": role("affairs", "district"),
+    "sample.check": role("council_member", "moderator", "affairs", "district", "auditor"),
     "sample.answer": SIGNED_IN,
     "round.simulate": role("moderator", "worker", "officer"),
 }

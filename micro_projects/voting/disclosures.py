@@ -188,6 +188,22 @@ KINDS = (
         facts={"result": Fact(N_("计票结果")), "scores": Fact(N_("得分"))},
     ),
     DisclosureKind(
+        "round.checked",
+        N_("投票核查结果"),
+        N_("计票后核查完毕时，公开核查数字、虚假选票的上限和不受其影响的入选项目，不公开姓名。"),
+        "sample.report",
+        facts={
+            "asked": Fact(N_("核查的选票")),
+            "ballot_margin": Fact(N_("改变结果至少需要的虚假选票"), "count"),
+            "denials_upheld": Fact(N_("经复核成立的否认"), "count"),
+            "denied": Fact(N_("否认曾投票")),
+            "exempt_ballots": Fact(N_("无需核查的选票"), "count"),
+            "most_false": Fact(N_("虚假选票上限（置信度九成五）"), "count"),
+            "safe_winners": Fact(N_("已证实的入选项目")),
+            "unreached": Fact(N_("未能取得联系")),
+        },
+    ),
+    DisclosureKind(
         "round.adopted",
         N_("结果确认"),
         N_("议事会确认结果、逐项表决完毕，或者街道代为确认、决定时公开。"),

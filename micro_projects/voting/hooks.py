@@ -71,10 +71,7 @@ ADOPT = N_("同意确认%(round)s按公布的规则计出的投票结果。")
 ADOPT_WITH = N_(
     "同意确认%(round)s按公布的规则计出的投票结果；票数少%(short)d张、多%(over)d张，已证明无论怎样都不改变入选项目。"
 )
-_ADOPT_CHECKED = N_(
-    "%(motion)s%(name)s已核查%(asked)d张选票：%(confirmed)d张确认属实，%(denied)d张被否认或查无此人，%(unreached)d张未能核实。"
-)
-_ADOPT_UNCHECKED = N_("%(motion)s本轮投票未经核查；抽中的%(asked)d张选票中，有%(denied)d张被本人在网上否认。")
+_ADOPT_CHECKED = N_("%(motion)s核查结果：%(findings)s")
 _ADOPT_DESPITE = N_("%(motion)s另请注意：%(doubts)s")
 VOID = N_("%(round)s因程序问题作废：%(ground)s；30天内重新投票。")
 VOID_COUNCIL = N_("%(round)s因程序问题作废：%(ground)s；30天内重新表决。")
@@ -108,21 +105,21 @@ def interested(subject_id: int) -> set[int]:
 
 def results_due(place_id: int, now: datetime) -> list[AgendaDue]:
     """Return motions to adopt the community's counted results, except where a ballot difference could change a
-    winner or the vote check is awaited. The motion states the check's totals, so it lapses if they change.
+    winner or the vote check does not allow it. The motion states the check's findings, so it lapses if they change.
     """
     motions = []
     for round_ in queries.of_place(place_id, "counted"):
         proof = reconciliation_queries.proof(round_.id)
         check = check_queries.find_check(round_)
-        if not reconciliation_queries.may_be_adopted(round_) or (check and check.is_awaited(now)):
+        if not (
+            check and check_queries.allows_adoption(check) and reconciliation_queries.may_be_adopted(round_)
+        ):
             continue
         facts: dict[str, Any] = {"round": round_.code}
         if proof is not None:
             facts |= {"short": proof.missing, "over": proof.surplus}
         text = build_message(ADOPT if proof is None else ADOPT_WITH, **facts)
-        if check:
-            msgid = _ADOPT_CHECKED if check.sample.reported_at else _ADOPT_UNCHECKED
-            text = build_message(msgid, motion=text, name=check.checker_name or "", **check.totals)
+        text = build_message(_ADOPT_CHECKED, motion=text, findings=check_queries.describe_findings(check))
         if doubts := check_queries.list_doubts(round_):
             text = build_message(_ADOPT_DESPITE, motion=text, doubts=doubts)
         motions.append(

@@ -9,12 +9,13 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
 
-from sqlalchemy import ColumnElement, and_, select
+from sqlalchemy import ColumnElement, and_, exists, select
 
 from micro_projects.community.audit_trail.queries import watch_recent_transitions
 from micro_projects.community.audit_trail.time_placeholders import NOW, any_of
 from micro_projects.cycles import queries as cycle_queries
-from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job
 from micro_projects.voting import hookspecs
 from micro_projects.voting.decryption import actions as decryption_actions
@@ -30,7 +31,7 @@ from micro_projects.voting.rounds import keys as round_keys
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.rules import ANNOUNCED, COUNTED
 from micro_projects.voting.samples import check_actions
-from micro_projects.voting.samples.models import MarkSample
+from micro_projects.voting.samples.check_models import VoteCheck
 from micro_projects.voting.trustees import jobs as trustee_jobs
 
 Step = Callable[..., object]
@@ -40,6 +41,8 @@ EXCLUDED = "excluded"
 UNREADY = "unready"
 SPENT = "spent"
 SIMPLIFIED = "simplified"
+_HAS_CHECK = exists().where(VoteCheck.round_id == Round.id)
+_IS_CHECKING = _HAS_CHECK.where(VoteCheck.outcome.is_(None))
 
 
 def to_freeze(now: datetime) -> Iterator[Due]:
@@ -160,18 +163,28 @@ def _build_round_job(
     )
 
 
+def _build_check_job(
+    name: str,
+    condition: ColumnElement[bool],
+    due_at: Callable[[Round], datetime | None],
+    step: Step,
+    prepare: Callable[[Round], object] | None = None,
+) -> Job:
+    """Build a job of the vote check, for the counted rounds that meet `condition`."""
+
+    def load_rounds(state: str) -> Sequence[Round]:
+        return db.session.scalars(
+            select(Round).where(Round.state == state, condition).order_by(Round.id)
+        ).all()
+
+    return _build_round_job(name, ("counted",), due_at, step, load_rounds, prepare, [condition])
+
+
 def _get_opening_time(round_: Round) -> datetime | None:
     """Return when to open voting, or None if the council decides or key trustees have yet to take the key."""
     if round_.keepers and round_keys.has_private_key(round_.code):
         return None  # The key trustees must first take the key off the server (keepers.jobs).
     return round_.opens_at if round_.resolve_by == "residents" else None
-
-
-def _close_round(by: Actor, round_: Round, now: datetime, ahead: roots.Roots | None = None) -> None:
-    """Close or extend the vote. Closing picks the voters to check, so that nobody can choose the moment."""
-    actions.close_round(by, round_, now, ahead)
-    if round_.state == "closed":
-        check_actions.draw_check(by, round_, now)
 
 
 def _get_decryption_time(round_: Round) -> datetime | None:
@@ -245,18 +258,11 @@ JOBS = (
         "round.close",
         ("open",),
         lambda round_: round_.closes_at,
-        _close_round,
+        actions.close_round,
         prepare=roots.compute_roots,
         conditions=[Round.closes_at <= NOW],
     ),
     _build_round_job("round.enter", ("closed",), lambda round_: round_.state_since, actions.enter),
-    _build_round_job(
-        "round.call_checkers",
-        ("entering", "reconciled", "counted"),
-        check_actions.find_overdue_time,
-        check_actions.call_checkers,
-        conditions=[Round.id.in_(select(MarkSample.round_id).filter_by(lot_id=None, reported_at=None))],
-    ),
     *reconciliation_jobs.JOBS,
     _build_round_job(
         "round.unseal",
@@ -282,6 +288,23 @@ JOBS = (
             prepare=decryption_actions.prepare_count,
         ),
         due=_list_due_counts,
+    ),
+    _build_check_job(
+        "round.draw_check",
+        ~Round.imported & ~_HAS_CHECK,
+        check_actions.find_draw_time,
+        check_actions.draw_check,
+        check_actions.prepare_draw,
+    ),
+    _build_check_job(
+        "round.call_checkers", _IS_CHECKING, check_actions.find_overdue_time, check_actions.call_checkers
+    ),
+    _build_check_job(
+        "round.report_check",
+        _IS_CHECKING,
+        check_actions.find_report_time,
+        check_actions.report_check,
+        check_actions.prepare_report,
     ),
     _build_round_job(
         "round.fix_void",

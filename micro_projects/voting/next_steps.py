@@ -33,7 +33,7 @@ from micro_projects.voting.freezing.queries import review_until
 from micro_projects.voting.reconciliation import queries as reconciliation_queries
 from micro_projects.voting.rounds import queries, rules
 from micro_projects.voting.rounds.models import Round
-from micro_projects.voting.samples.check_queries import find_check
+from micro_projects.voting.samples.check_queries import allows_adoption, find_check, list_open_calls
 from micro_projects.voting.step_queries import OpenRound, list_resident_votes, load_rounds
 
 EARLIER_ROUND = N_("待上一轮表决的提案审定后，在本批次继续表决")
@@ -67,7 +67,7 @@ def list_awaited_motions(scope: Scope) -> list[AwaitedMotion]:
         if (
             round_.state == "counted"
             and (not row.has_difference or reconciliation_queries.may_be_adopted(round_))
-            and not _awaits_check(round_, scope.now)
+            and allows_adoption(find_check(round_))
         ):
             motions.append(AwaitedMotion("result.adopt", round_.id, row.record))
         if round_.resolve_by == "council" and rules.MACHINE.can(round_.state, "resolve"):
@@ -77,11 +77,6 @@ def list_awaited_motions(scope: Scope) -> list[AwaitedMotion]:
         for pending, _batch in list_in_batches(scope, "on_ballot")
         if pending.record.code in before_council
     ]
-
-
-def _awaits_check(round_: Round, now: datetime) -> bool:
-    check = find_check(round_)
-    return check is not None and check.is_awaited(now)
 
 
 def _iter_ballot_steps(scope: Scope) -> Iterator[NextStep]:
@@ -135,8 +130,14 @@ def _iter_round_steps(scope: Scope, row: OpenRound) -> Iterator[NextStep]:
         yield wait(N_("等待投票开始"), not_before=round_.opens_at)
     elif round_.state == "open":
         yield wait(N_("等待投票截止"), not_before=round_.closes_at)
-    elif not row.void_request and not _awaits_check(round_, scope.now):
-        yield wait(N_("等待议事会确认结果") if round_.state == "counted" else N_("等待计票"))
+    elif not row.void_request and round_.state != "counted":
+        yield wait(N_("等待计票"))
+    elif not row.void_request:
+        check = find_check(round_)
+        if allows_adoption(check):
+            yield wait(N_("等待议事会确认结果"))
+        elif not (check and list_open_calls(check)):
+            yield wait(N_("等待核查结果"))
 
 
 def _iter_flat_checks(scope: Scope) -> Iterator[NextStep]:

@@ -1,5 +1,6 @@
 """A council founded on an earlier release is offered what its preset has gained since."""
 
+import json
 from dataclasses import replace
 
 import pytest
@@ -27,11 +28,9 @@ def test_rule_is_offered_only_to_a_standalone_council_that_never_had_it(preset, 
     assert offer_new_rules(EARLIER, preset, plans) == replace(EARLIER, evaluation_for_all=is_offered)
 
 
-def test_vote_check_is_offered_once_where_residents_join_without_id_numbers():
-    assert not offer_new_rules(CURRENT, "standalone", [CURRENT]).vote_check
-    offered = offer_new_rules(CURRENT, "standard", [CURRENT], needs_id_number=False)
-    assert offered.vote_check
-    assert not offer_new_rules(CURRENT, "standard", [offered, CURRENT], needs_id_number=False).vote_check
+def test_stored_rules_with_the_former_vote_check_switch_still_open():
+    stored = json.loads(CURRENT.frozen()) | {"vote_check": True}
+    assert type(CURRENT).said(stored) == CURRENT
 
 
 @pytest.mark.integration
@@ -39,11 +38,11 @@ def test_next_plan_has_the_rule_ticked_and_the_open_batch_keeps_its_rules(app, c
     year = Year(app, clock)
     with app.app_context():
         cycle = db.session.scalars(select(Cycle)).one()
-        cycle.pack_json = replace(cycle.pack, evaluation_for_all=False, vote_check=False).frozen().decode()
+        cycle.pack_json = replace(cycle.pack, evaluation_for_all=False).frozen().decode()
         db.session.commit()
     year.open()
     for query in ("", "?batch_of=2026"):
         form = year.staff["moderator"].get(f"/c/{PLACE}/cycles/new{query}").form()
-        assert form.values["evaluation_for_all"] == form.values["vote_check"] == ["y"]
+        assert form.values["evaluation_for_all"] == ["y"]
     with app.app_context():
         assert "evaluation_for_all" not in db.session.scalars(select(Cycle.pack_json)).one()

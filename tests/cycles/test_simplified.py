@@ -49,7 +49,6 @@ def test_rules_frozen_without_the_procedure_keep_their_bytes_and_meaning():
         "skip_repeated_notice",
         "supervisor_panel",
         "urgent_start",
-        "vote_check",
         "streamlined",
         "no_objection_box",
     }

@@ -1,4 +1,4 @@
-"""One worker tries to decide a six-person council's vote, and the second person's task exposes it before adoption."""
+"""One worker tries to decide a six-person council's vote, and the members' calls expose it before adoption."""
 
 import io
 from datetime import timedelta
@@ -13,7 +13,6 @@ from builders.sole_community import PLACE, activate, open_browser
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import verify
 from micro_projects.voting.rounds import queries as round_queries
-from support.client import read_refusal
 
 pytestmark = [pytest.mark.integration, pytest.mark.not_posted]
 PAGE = f"/rounds/{ROUND}"
@@ -36,9 +35,11 @@ def close_vote(year):
 def assert_council_is_told(year, totals):
     moderator = year.staff["moderator"]
     assert totals in moderator.get("/letters").text
-    assert "的投票结果" in moderator.get(f"/c/{PLACE}/sessions/new").text
+    agenda = moderator.get(f"/c/{PLACE}/sessions/new").text
+    assert "的投票结果" not in agenda
+    assert f"作废{ROUND}" in agenda
     assert totals in open_browser(year.app).get(PAGE).text
-    assert totals in open_browser(year.app).get(f"/findings/{ROUND}-F1").text
+    assert "经复核属实" in open_browser(year.app).get(f"/findings/{ROUND}-F1").text
 
 
 def test_worker_who_casts_all_22_ballots_with_letters_is_exposed(app, clock, tmp_path):
@@ -57,18 +58,16 @@ def test_worker_who_casts_all_22_ballots_with_letters_is_exposed(app, clock, tmp
     close_vote(year)
 
     visited = visit_voters(year, lambda name: "no")
-    assert len(visited) == 10
-    assert set(visited) < set(NAMES)
-    assert_council_is_told(year, "0张确认属实，10张被否认或查无此人")
-    year.submit("affairs", PAGE, "/void", ground="false_ballots", reason="十位居民都说没有投过票。")
-    year.meet(clock.at + timedelta(days=5), rejected=1)
+    assert sorted(visited) == sorted(NAMES[:22])
+    assert_council_is_told(year, "22张被否认或查无此人（经复核成立22张）")
+    year.meet(clock.at + timedelta(days=5))
     with app.app_context():
         assert round_queries.round_or_404(ROUND).void_ground == "false_ballots"
         (tmp_path / "bundle.zip").write_bytes(b"".join(bundle.make(f"{PLACE}/2026")))
     assert not verify(str(tmp_path / "bundle.zip"), to=io.StringIO()).faults
 
 
-def test_twelve_invented_residents_are_exposed_although_they_confirm_online(app, clock):
+def test_twelve_invented_residents_are_exposed(app, clock):
     year = Year(app, clock, decided_by="residents")
     year.open()
     invented = NAMES[:12]
@@ -82,18 +81,14 @@ def test_twelve_invented_residents_are_exposed_although_they_confirm_online(app,
         for voter in voters:
             voter.submit(voter.submit(f"{PAGE}/vote", "/vote", choices=[choice]), "/ballot")
     close_vote(year)
-    asked = [phone for phone in phones if phone.get(f"{PAGE}/asked").form("/asked")]
-    assert len(asked) == 10
-    for phone in asked:
-        assert "您的回答：是本人投的" in phone.submit(f"{PAGE}/asked", "/asked", answer="yes").text
 
-    # Nor can the administrator invent somebody to confirm them.
+    # The administrator cannot invent somebody to confirm them.
     invention = {"giving-name": "郑有才", "giving-role": "affairs", "giving-from_on": str(year.today)}
     year.staff["admin"].submit(f"/people/{PLACE}", **invention)
     puppet = activate(app, "郑有才")
-    assert read_refusal(puppet.client.get(f"{PAGE}/check").text) == "vote_checker_unproven"
+    assert "目前没有需要您核实的投票人" in puppet.get(f"{PAGE}/check").text
     assert f'href="{PAGE}/check"' not in puppet.get("/desk").text
 
     visited = visit_voters(year, lambda name: "nobody" if name in invented else "yes")
-    assert set(visited) < set(invented)
-    assert_council_is_told(year, "0张确认属实，10张被否认或查无此人")
+    assert set(visited) > set(invented)
+    assert_council_is_told(year, "12张被否认或查无此人（经复核成立12张）")

@@ -12,6 +12,7 @@ import pytest
 
 from micro_projects.demo import deliberating, executing, meeting, proposing, resolving
 from micro_projects.demo.batches import store_plan_without
+from micro_projects.demo.checking import confirm_voters
 from micro_projects.demo.founding import COMMUNITY
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.visitor import Page, Stuck
@@ -165,6 +166,7 @@ def check_ballot_gates(stage: Stage, first: str, second: str) -> None:
     stage.clock.move_to(resolving.closing(stage, ROUND))
     assert_page_contains(submit_expecting_refusal(stage, "resident40", vote, cast, choices=first), "投票")
     stage.until(lambda: resolving.state_of(stage, ROUND) == "counted", 6, "counted")
+    confirm_voters(stage.app, ROUND)
     meeting.hold(stage, COMMUNITY, lambda text: (15, 0, 0))
 
 

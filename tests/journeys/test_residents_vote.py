@@ -41,13 +41,23 @@ def open_vote(year):
 
 
 def visit_voters(year, ask):
-    """Take the affairs supervisor's task, record what `ask` learns about each name, and return the names."""
+    """Have everybody take their calls from the task list, until the check is reported. Return the names asked.
+
+    `ask` gives a name's answer. The reviewer upholds each denial.
+    """
     path = f"/rounds/{ROUND}/check"
-    assert f'href="{path}"' in year.staff["affairs"].get("/desk").text
-    page = year.staff["affairs"].get(path).text
-    questions = re.findall(r'<legend>\s*\S+ (\S+)\s*</legend>.*?name="(voter\d+)"', page, re.DOTALL)
-    year.submit("affairs", path, **{field: ask(name) for name, field in questions})
-    return [name for name, _field in questions]
+    names = []
+    while roles := [
+        role for role, member in year.staff.items() if f'href="{path}"' in member.get("/desk").text
+    ]:
+        page = year.staff[roles[0]].get(path).text
+        pattern = r'<legend>\s*\S+ (\S+)\s*</legend>.*?name="(voter\d+)"[^>]* value="(\w+)"'
+        questions = re.findall(pattern, page, re.DOTALL)
+        answers = {field: "upheld" if first == "upheld" else ask(name) for name, field, first in questions}
+        year.submit(roles[0], path, **answers)
+        names += [name for name, _field, first in questions if first != "upheld"]
+    year.wait(minutes=1)
+    return names
 
 
 class WatchedYear(Year):
@@ -85,8 +95,8 @@ def test_council_of_six_holds_a_residents_vote_and_tells_the_group(app, clock, t
     year.wait(days=4)
     year.wait(minutes=5)
     year.stage = "check the vote"
-    assert len(visit_voters(year, lambda name: "yes")) == len(year.residents)
-    assert (year.submissions[year.stage], year.typed[year.stage]) == (1, 0)
+    assert len(visit_voters(year, lambda name: "yes")) == 5
+    assert (year.submissions[year.stage], year.typed[year.stage]) == (4, 0)
     year.stage = "adopt"
     year.meet(clock.at + timedelta(days=5))
     assert f"round/{ROUND}" in list_offers(moderator.get("/desk"))

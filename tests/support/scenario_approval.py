@@ -15,6 +15,7 @@ from builders.proposals import TEXT, Story
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.demo import meeting, resolving
 from micro_projects.demo.batches import store_plan_without
+from micro_projects.demo.checking import confirm_voters
 from micro_projects.demo.founding import COMMUNITY, again
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.extensions import db
@@ -164,3 +165,4 @@ def _vote(stage: Stage, code: str, chosen: list[str]) -> None:
         resolving.cast(stage, code, login, chosen)
     stage.go(resolving.closing(stage, code) + timedelta(minutes=1))
     stage.until(lambda: resolving.state_of(stage, code) == "counted", 6, f"round {code} is counted")
+    confirm_voters(stage.app, code)

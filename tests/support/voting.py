@@ -17,6 +17,7 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import actions as cycle_actions
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.demo.checking import confirm_voters
 from micro_projects.demo.founding import Founded
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import Notice
@@ -238,11 +239,17 @@ class VotingScenario:
         self.to(self.round.closes_at)
         return self.round
 
+    def check(self) -> None:
+        """Have every drawn voter confirm their ballot."""
+        confirm_voters(self.app, self.round.code)
+        self.to(self.clock.now())
+
     @cached_state
     def adopt(self) -> Round:
-        """Adopt the round's result by council motion, let the scheduler post D3 and return the round."""
+        """Check the round, adopt its result by council motion, let the scheduler post D3 and return the round."""
         from micro_projects.voting.hooks import result_decided
 
+        self.check()
         with begin_write() as now:
             result_decided(self.round.id, "carry", self.actor("moderator"), now)
         self.to(self.clock.now())

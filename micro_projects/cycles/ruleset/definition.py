@@ -48,7 +48,6 @@ _OMITTED: dict[str, Any] = {
     "no_objection_box": False,
     "small_council": False,
     "evaluation_for_all": False,
-    "vote_check": False,
 }
 """Later rules. Each is left out of the frozen rules while it has this value, so that earlier hashes stay valid."""
 ALWAYS_ON: dict[str, Any] = {
@@ -187,7 +186,6 @@ class Ruleset:
     no_objection_box: bool = False
     small_council: bool = False
     evaluation_for_all: bool = False
-    vote_check: bool = False
 
     def for_new_batch(self) -> Ruleset:
         """Return the rules with which a new batch repeats these."""
@@ -253,7 +251,9 @@ class Ruleset:
         kind of project follows the same standard procedure.
         """
         days = {**Ruleset().notice_days, **value["notice_days"]}
-        return cls(**{"penalty": 0, "penalty_most": 0, **_IMPLIED, **_OMITTED, **value, "notice_days": days})
+        rules = {"penalty": 0, "penalty_most": 0, **_IMPLIED, **_OMITTED, **value, "notice_days": days}
+        rules.pop("vote_check", None)  # a switch in release 1.5.0
+        return cls(**rules)
 
 
 SOURCE = frozenset({"caps", "quorum", "majority"})

@@ -18,6 +18,7 @@ from micro_projects.deliberation.council.sessions.models import AgendaItem, Coun
 from micro_projects.deliberation.council.sessions.rules import is_too_late_to_open
 from micro_projects.deliberation.council.summaries import queries as summary_queries
 from micro_projects.demo import meeting
+from micro_projects.demo.checking import confirm_voters
 from micro_projects.demo.executing import PAUSE
 from micro_projects.demo.skipping.tasks import Community, Task
 from micro_projects.demo.small_ideas import SUMMARY, VENUE
@@ -27,6 +28,7 @@ from micro_projects.demo.visitor import Page, Stuck
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.samples.check_queries import find_check, find_takers
 from micro_projects.web.formatting import ZONE
 
 LONGEST_WAIT = timedelta(days=14)
@@ -80,6 +82,13 @@ def _can_wait(community: Community, purpose: str, subject_id: int | None) -> boo
     if purpose == "result.adopt" and community.is_aside(db.session.get_one(Round, subject_id)):
         return not community.wait_for(community.ends_at)
     return False
+
+
+def plan_vote_checks(community: Community) -> Iterator[Task]:
+    """Make the calls on which a counted vote waits."""
+    for round_ in community.list_rows(Round, Round.state == "counted"):
+        if (check := find_check(round_)) and find_takers(round_, check, community.now):
+            yield Task(round_.code, partial(confirm_voters, community.stage.app, round_.code))
 
 
 def plan_adoption(community: Community) -> Iterator[Task]:

@@ -54,6 +54,7 @@ ROUTINE: Sequence[Planner] = (
     proposal_tasks.plan_top_ups,
     proposal_tasks.plan_conditions,
     proposal_tasks.plan_ballots,
+    council_tasks.plan_vote_checks,
     notice_tasks.plan_draws,
     notice_tasks.plan_objections,
     notice_tasks.plan_notices,

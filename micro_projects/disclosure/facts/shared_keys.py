@@ -200,7 +200,7 @@ FACTS = {
     "upheld": Fact(N_("申诉是否成立")),
     "venue": Fact(N_("地点")),
     "version": Fact(N_("版本")),
-    "vote_check": Fact(N_("第二人核查")),
+    "vote_check": Fact(N_("投票核查")),
     "votes": Fact(N_("得票")),
     "was": Fact(N_("此前情况")),
     "weight": Fact(N_("比重（%）")),

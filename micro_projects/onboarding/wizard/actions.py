@@ -78,7 +78,7 @@ def create_community(setup: Setup, login: str, password_hash: str, now: datetime
 def _prepare_plan(by: Actor, place: Place, setup: Setup, now: datetime) -> None:
     """Store the first year's plan, ready for the council to adopt."""
     today = now.astimezone(ZONE).date()
-    ruleset = replace(build_ruleset(setup.preset, setup.budget), vote_check=not place.needs_id_number)
+    ruleset = build_ruleset(setup.preset, setup.budget)
     if setup.has_objection_box is not None:
         ruleset = replace(ruleset, no_objection_box=not setup.has_objection_box)
     if setup.decided_by:

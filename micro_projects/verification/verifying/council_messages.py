@@ -42,6 +42,10 @@ COUNCIL: Mapping[str, tuple[str, str]] = {
         "第%(item)s项：应到人数比开会时少，纪要里的回避不足以说明原因",
         "item %(item)s: fewer members were counted than the recusals in the minutes explain",
     ),
+    "vote_check_rule": (
+        "%(round)s投票核查的人数或结论，与按公布的数字重算的结果不符",
+        "the calls or conclusions of the check of %(round)s do not follow from its published figures",
+    ),
     "vote_check_totals": (
         "%(round)s应核查一次，共%(size)s张选票，公布的数字与此不符",
         "%(round)s must be checked once, on %(size)s ballots; the published totals do not agree",

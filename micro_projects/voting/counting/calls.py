@@ -38,9 +38,13 @@ def bound_false_ballots(population: int, margin: int, unconfirmed: int) -> int:
     return bisect_left(counts, True, key=lambda false: _compute_risk(population, false, endings) <= RISK) - 1
 
 
-def forces_repeat(population: int, margin: int, asked: int, upheld: int) -> bool:
-    """Return whether two or more denials hold, and the same share of all ballots could change the winners."""
-    return upheld >= 2 and upheld * population >= margin * asked
+def judge(population: int, margin: int, asked: int, upheld: int, most_false: int) -> str:
+    """Return a check's outcome: ``repeat`` if two or more denials hold and the same share of all ballots could change
+    the winners; else whether the result is ``proven`` or ``unproven``.
+    """
+    if upheld >= 2 and upheld * population >= margin * asked:
+        return "repeat"
+    return "proven" if most_false < margin else "unproven"
 
 
 @lru_cache(maxsize=256)
@@ -56,7 +60,9 @@ def _list_endings(population: int, margin: int, unconfirmed: int) -> tuple[_Endi
         made = len(orders) - 1
         options = ((*endings, _Ending(calls, orders[found])) for calls in range(made, longest + 1))
         fallback = (*endings, _Ending(min(longest, max(FALLBACK_CALLS, made + 1)), orders[found]))
-        endings = next((each for each in options if _compute_risk(population, margin, each) <= RISK), fallback)
+        endings = next(
+            (each for each in options if _compute_risk(population, margin, each) <= RISK), fallback
+        )
         for _ in range(made, endings[-1].calls):
             orders = [left + right for left, right in zip([*orders, 0], [0, *orders], strict=True)]
         orders[found] = 0
@@ -66,7 +72,9 @@ def _list_endings(population: int, margin: int, unconfirmed: int) -> tuple[_Endi
 def _compute_risk(population: int, false: int, endings: Sequence[_Ending]) -> Fraction:
     """Return the chance of one of these endings, if exactly the voters of `false` ballots stay unconfirmed."""
     chances = (
-        Fraction(orders * perm(false, found) * perm(population - false, calls - found), perm(population, calls))
+        Fraction(
+            orders * perm(false, found) * perm(population - false, calls - found), perm(population, calls)
+        )
         for found, (calls, orders) in enumerate(endings)
     )
     return sum(chances, Fraction(0))

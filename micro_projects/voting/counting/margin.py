@@ -95,7 +95,9 @@ def _bound_greedy_pass(
         if not (project.withdrawn or project.id in bought or taken.intersection(groups.get(project.id, ())))
         and (status := bounds.status(project)) != "out"
     }
-    ahead = {(one, other) for one in statuses for other in statuses if one != other and bounds.ahead(one, other)}
+    ahead = {
+        (one, other) for one in statuses for other in statuses if one != other and bounds.ahead(one, other)
+    }
 
     def fits(project: Project, earlier: list[Project], *, may_overshoot: bool = False) -> bool:
         used = {group for other in earlier for group in groups.get(other.id, ())}
@@ -112,7 +114,9 @@ def _bound_greedy_pass(
             earlier = [other for other in rivals if other != project and (project, other) not in ahead]
             if statuses[project] == "in" and fits(project, earlier):
                 certain.add(project)
-            elif not fits(project, [other for other in certain if (other, project) in ahead], may_overshoot=True):
+            elif not fits(
+                project, [other for other in certain if (other, project) in ahead], may_overshoot=True
+            ):
                 possible.discard(project)
         if before == (len(certain), len(possible)):
             return bought | {project.id for project in certain}, bought | {project.id for project in possible}

@@ -18,6 +18,7 @@ from micro_projects.voting.counting import Count, Project, RoundData, Rule, Ties
 from micro_projects.voting.counting.explanations.could_change import Verdict
 from micro_projects.voting.counting.explanations.could_change import could_change as judge
 from micro_projects.voting.counting.explanations.score_bounds import BallotLimits
+from micro_projects.voting.counting.margin import Contest
 from micro_projects.voting.counting.round_data import Ballot, Number
 from micro_projects.voting.counting.ties import TieRule
 from micro_projects.voting.decryption import explanation_json
@@ -65,6 +66,20 @@ def could_change(round_: Round, missing: int, surplus: int) -> Verdict:
     min_score_for = partial(_compute_min_score, round_)  # The threshold depends on the number of ballots.
     return judge(
         data, rule, ties, limits, missing=missing, surplus=surplus, least=min_score_for, between=pause
+    )
+
+
+def load_contest(round_: Round, missing: int, surplus: int) -> Contest:
+    """Load a counted round for proofs about false ballots, given how many are known to be missing or surplus."""
+    winners = (line for line in queries.result(round_.id) if line.allocation and line.allocation.funded)
+    return Contest(
+        *what_is_counted(round_),
+        BallotLimits(round_.most, round_.points, round_.form == "budgeted"),
+        frozenset(line.project.code for line in winners),
+        partial(_compute_min_score, round_),
+        missing,
+        surplus,
+        pause,
     )
 
 

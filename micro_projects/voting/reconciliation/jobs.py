@@ -22,6 +22,7 @@ from micro_projects.voting.reconciliation.models import RoundDifference
 from micro_projects.voting.rounds import keys, queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.rules import RUNNING
+from micro_projects.voting.samples.check_queries import find_check
 
 ENTERING_REMIND = "round.entering_remind"
 ENTERING_LATE = "round.entering_late"
@@ -139,8 +140,8 @@ def to_void(now: datetime) -> Iterator[Due]:
     """Yield a scheduler item for each voting round whose council motion to void it must be filed or withdrawn.
 
     One is filed, unless one is pending, if a ballot count discrepancy could change a winner or went unexplained,
-    or the decryption key is lost after closing; an earlier defeat does not prevent this. A lost-key motion is
-    withdrawn once the key is back or no longer needed.
+    the vote check forces a repeat, or the key is lost after closing; an earlier defeat does not prevent this. A
+    lost-key motion is withdrawn once the key is back or no longer needed.
     """
     for round_, motion_count in reconciliation_queries.list_rounds_to_void():
         yield Due(f"{round_.id}:{motion_count}", round_.state_since)
@@ -222,7 +223,8 @@ def move_void(due: Due, now: datetime) -> None:
         actions.move_void(CLOCK_ACTOR, round_, now, "key")
         return
     require_due(round_.state in ("entering", "counted"))
-    actions.move_void(CLOCK_ACTOR, round_, now)
+    # Only a round without a harmful difference is checked.
+    actions.move_void(CLOCK_ACTOR, round_, now, "false_ballots" if find_check(round_) else "difference")
 
 
 JOBS = (

@@ -21,6 +21,7 @@ from micro_projects.voting.reconciliation.models import RoundAccount, RoundDiffe
 from micro_projects.voting.reconciliation.rules import EXPLAIN_DAYS, REMIND_DAYS, PileCount, differing
 from micro_projects.voting.rounds import keys, queries, rules
 from micro_projects.voting.rounds.models import RollMark, Round, VoidRequest
+from micro_projects.voting.samples.check_models import VoteCheck
 
 _UNEXPLAINED = (
     RoundDifference.superseded_at.is_(None),
@@ -230,9 +231,11 @@ def unproven() -> Sequence[Round]:
 
 def list_rounds_to_void() -> Sequence[tuple[Round, int]]:
     """Return (round, number of earlier motions to void it) for rounds with no pending motion that can only be
-    voided: a ballot count discrepancy could change a winner or went unexplained.
+    voided: a ballot count discrepancy could change a winner or went unexplained, or the vote check found false ballots.
     """
-    may_change_winners = exists().where(RoundProof.round_id == Round.id, RoundProof.could)
+    may_change_winners = exists().where(RoundProof.round_id == Round.id, RoundProof.could) | exists().where(
+        VoteCheck.round_id == Round.id, VoteCheck.outcome == "repeat"
+    )
     return _list_without_void_motion(
         Round.state.in_(("entering", "counted")), or_(may_change_winners, _match_overdue_difference(Round.id))
     )

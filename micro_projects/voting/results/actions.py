@@ -43,8 +43,8 @@ from micro_projects.voting.rounds.households import IN_HOUSEHOLDS
 from micro_projects.voting.rounds.models import Allocation, Round, VoidRequest
 from micro_projects.voting.rounds.roots import Roots
 from micro_projects.voting.rounds.rules import MACHINE
-from micro_projects.voting.samples.check_queries import find_check
-from micro_projects.voting.samples.rules import CHECK_AWAITED
+from micro_projects.voting.samples.check_queries import allows_adoption, find_check
+from micro_projects.voting.samples.rules import CHECK_AWAITED, ONLY_REPEAT
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import Sentence, build_message
 
@@ -52,7 +52,6 @@ ADOPTED = N_("议事会确认了%(round)s的结果：%(winners)d个项目入选�
 ADOPTED_BY_OFFICE = N_(
     "议事会应到不足五人，由街道代为确认了%(round)s的结果：%(winners)d个项目入选，共%(spent)s。"
 )
-_UNCHECKED = N_("%(adopted)s本轮投票未经核查。")
 RESOLVED = N_("议事会对%(round)s的项目逐项表决完毕：%(winners)d个项目入选，共%(spent)s。")
 RESOLVED_WITH_OFFICE = N_(
     "%(round)s的项目逐项决定完毕，扣除回避后应到不足五人的由街道代为决定：%(winners)d个项目入选，共%(spent)s。"
@@ -97,14 +96,14 @@ RESULT_WITH_OFFICE = N_(
 def adopt(by: Actor, round_: Round, now: datetime) -> None:
     """Adopt and publish the round's result after the council's motion carried (P12).
 
-    Raises `Refused` if a count difference could change a winner or went unexplained, or while the vote check is
-    awaited.
+    Raises `Refused` if a count difference could change a winner or went unexplained, or unless the vote check
+    allows it.
     """
     require(not reconciliation_queries.could_change(round_), reconciliation_rules.COULD_CHANGE)
     require(not reconciliation_queries.was_overdue(round_.id), reconciliation_rules.ONLY_VOID)
     require(reconciliation_queries.may_be_adopted(round_), reconciliation_rules.NOT_SETTLED)
-    if check := find_check(round_):
-        require(not check.is_awaited(now), CHECK_AWAITED, until=check.due_at)
+    check = find_check(round_)
+    require(allows_adoption(check), ONLY_REPEAT if check and check.outcome else CHECK_AWAITED)
     audit_trail.apply_transition(round_, MACHINE, "adopt", by=by, at=now)
     by_office = decided_in_office("result.adopt", [round_.id], now)
     _publish_adoption(by, round_, ADOPTED_BY_OFFICE if by_office else ADOPTED, now)
@@ -117,8 +116,6 @@ def _publish_adoption(by: Actor, round_: Round, msgid: str, now: datetime) -> No
     facts = {"round": round_.code, "winners": winners, "spent": spent.fen}
     if check := find_check(round_):
         facts["vote_check"] = check.outcome
-        if check.outcome == "unchecked":
-            message = build_message(_UNCHECKED, adopted=message)
     disclose_about(round_, "round.adopted", message, at=now, facts=facts)
     voting_hookspecs.result_adopted.emit(round_, by, now)
 

@@ -1,4 +1,4 @@
-"""How a round's voters came to vote: who was added, recovered or replaced, and through which colleague.
+"""How a round's voters came to vote: who was added or recovered, and through which colleague.
 
 All of it is read from the audit trail and the codes, so casting a ballot stores nothing more. Only the voter
 concerned and whoever checks the vote may see more than totals.
@@ -7,21 +7,24 @@ concerned and whoever checks the vote may see more than totals.
 from __future__ import annotations
 
 import json
-from collections import Counter
 from collections.abc import Collection
 from datetime import datetime
 
-from sqlalchemy import ColumnElement, Select, and_, exists, func, or_, select
+from sqlalchemy import ColumnElement, Select, and_, exists, func, or_, select, union_all
 
 from micro_projects.community.audit_trail.models import AuditEntry
-from micro_projects.community.people.activation.models import Activation
-from micro_projects.community.people.models import RollEntry
+from micro_projects.community.people.appointments.queries import find_doubted
+from micro_projects.community.people.appointments.rules import CONFIRMERS
+from micro_projects.community.people.models import Account, RollEntry
+from micro_projects.community.people.queries import holders
 from micro_projects.community.people.roll.growth_models import RollGrowth
 from micro_projects.db.query_cache import get_alias
 from micro_projects.extensions import db
 from micro_projects.voting.codes.models import BoothCheckin, CodeRun, VotingCode
-from micro_projects.voting.rounds.households import match_round_community, row_of
+from micro_projects.voting.rounds.households import channel_of, match_round_community, people_of, row_of
 from micro_projects.voting.rounds.models import RollMark, Round
+from micro_projects.voting.rounds.rules import CHANNELS
+from micro_projects.voting.samples.check_models import VoteCall
 
 _EARLIER = get_alias(AuditEntry, "earlier admission")
 _WAS_ADMITTED = exists().where(
@@ -29,7 +32,7 @@ _WAS_ADMITTED = exists().where(
     _EARLIER.id < AuditEntry.id,
     _EARLIER.act.in_(("people.admit", "people.redeem_invitation")),
 )
-IS_RECOVERY = or_(
+_IS_RECOVERY = or_(
     AuditEntry.act == "people.reset_password",
     and_(AuditEntry.act == "people.admit", AuditEntry.facts.contains('"way":"recovered"')),
     and_(AuditEntry.act == "people.activate", _WAS_ADMITTED),
@@ -71,72 +74,100 @@ def select_recovered(round_: Round) -> Select[int | None]:
     return select(AuditEntry.on_behalf_of).where(
         AuditEntry.on_behalf_of.is_not(None),
         AuditEntry.at.between(round_.opens_at, round_.closes_at),
-        IS_RECOVERY,
+        _IS_RECOVERY,
     )
 
 
-def list_added_voters(round_: Round) -> set[int]:
-    """Return the voters who voted and who, or one of whose household, joined the roll since the batch opened."""
-    return _list_voters(round_, match_added(get_batch_opening(round_), round_.opens_at))
+def list_checkable_voters(round_: Round) -> list[int]:
+    """Return who voted, except online where every account that could have cast the ballot is known to be its owner's.
 
-
-def list_replaced_voters(round_: Round) -> set[int]:
-    """Return the voters who voted in more than one way, or online with an account recovered during the vote."""
-    casters = select(AuditEntry.person_id).where(
-        AuditEntry.subject_id == round_.id, AuditEntry.act == "ballot.cast"
+    Those are the accounts of office holders, and the ones confirmed in an earlier check, unless recovered since.
+    """
+    holder_ids = {holder.person_id for holder in holders(round_.path, round_.opens_at, tuple(CONFIRMERS))}
+    known_since = dict.fromkeys(holder_ids - find_doubted(holder_ids, round_.opens_at), round_.opens_at)
+    confirmed = (
+        select(RollEntry.person_id, Round.opens_at)
+        .join_from(VoteCall, RollEntry, RollEntry.id == VoteCall.entry_id)
+        .join(Round, Round.id == VoteCall.round_id)
+        .where(match_round_community(round_.id), VoteCall.answer == "yes", Round.unit == "resident")
+        .where(channel_of(VoteCall.round_id, VoteCall.entry_id) == "web")
     )
-    online = _list_voters(round_, RollEntry.person_id.in_(casters))
-    ways = Counter(online)
-    ways.update(_list_voters(round_, RollMark.channel == "paper"))
-    for code in (VotingCode, BoothCheckin):
-        ways.update(db.session.scalars(select(code.entry_id).where(code.round_id == round_.id, code.used)))
-    recovered = _list_voters(round_, RollEntry.person_id.in_(select_recovered(round_)))
-    return {voter for voter, count in ways.items() if count > 1} | (online & recovered)
-
-
-def list_printed_voters(round_: Round) -> set[int]:
-    """Return the voters who voted with a letter, or with an account opened by a printed slip or by staff."""
-    slips = select(Activation.person_id).where(
-        Activation.channel == "", Activation.used_at.is_not(None), Activation.issued_by.is_not(None)
+    for person_id, since in db.session.execute(confirmed):
+        known_since[person_id] = max(since, known_since.get(person_id, since))
+    recoveries = select(AuditEntry.on_behalf_of, AuditEntry.at).where(
+        AuditEntry.on_behalf_of.in_(known_since), _IS_RECOVERY
     )
-    typed = select(AuditEntry.on_behalf_of).where(
-        AuditEntry.on_behalf_of.is_not(None), AuditEntry.act == "people.open_resident_account"
-    )
-    by_slip = (RollMark.channel == "web") & RollEntry.person_id.in_(slips.union(typed))
-    return _list_voters(round_, (RollMark.channel == "letter_code") | by_slip)
-
-
-def list_admitters(round_: Round, voter_ids: Collection[int]) -> set[int]:
-    """Return who listed, admitted or recovered any of these voters, or gave them a slip, letter or ballot."""
-    members = _select_voters(round_).where(RollMark.entry_id.in_(voter_ids))
-    entries = select(AuditEntry).where(
-        AuditEntry.on_behalf_of.in_(members.with_only_columns(RollEntry.person_id)),
-        AuditEntry.act.in_(_ADMISSIONS),
-    )
-    admitters = {
-        json.loads(entry.facts)["person"] if entry.act == "people.redeem_invitation" else entry.person_id
-        for entry in db.session.scalars(entries)
+    known = known_since.keys() - {
+        person_id
+        for person_id, at in db.session.execute(recoveries)
+        if person_id and at >= known_since[person_id]
     }
-    importers = select(RollGrowth.issuer_id).where(
-        RollGrowth.place_id == round_.place_id,
-        RollGrowth.way == "file",
-        RollGrowth.at.in_(members.with_only_columns(RollEntry.added_at)),
+    voter_id = row_of(round_.id, RollEntry.id)
+    accounts = select(voter_id, Account.person_id).join_from(
+        RollEntry, Account, Account.person_id == RollEntry.person_id
     )
-    printers = select(CodeRun.by_id).join(VotingCode, VotingCode.run_id == CodeRun.id)
-    code_givers = [
-        query.where(code.round_id == round_.id, code.entry_id.in_(voter_ids), code.used)
-        for query, code in ((printers, VotingCode), (select(BoothCheckin.by_id), BoothCheckin))
+    is_known: dict[int, bool] = {}
+    for voter, person_id in db.session.execute(accounts.where(match_round_community(round_.id))):
+        is_known[voter] = is_known.get(voter, True) and person_id in known
+    marks = select(RollMark.entry_id, RollMark.channel).where(RollMark.round_id == round_.id)
+    return [
+        voter for voter, channel in db.session.execute(marks) if channel != "web" or not is_known.get(voter)
     ]
-    admitters.update(db.session.scalars(importers.union(*code_givers)))
-    return {person_id for person_id in admitters if person_id}
 
 
-def _select_voters(round_: Round) -> Select[int]:
-    """Select the voter id of each person who voted, or whose household did."""
-    is_theirs = (RollMark.round_id == round_.id) & (RollMark.entry_id == row_of(round_.id, RollEntry.id))
-    query = select(RollMark.entry_id).select_from(RollEntry).join(RollMark, is_theirs)
-    return query.where(match_round_community(round_.id))
+def map_entries(round_: Round, voter_ids: Collection[int]) -> dict[int, list[RollEntry]]:
+    """Return the roll entries of everybody who could cast each voter's ballot."""
+    voter_id = row_of(round_.id, RollEntry.id)
+    query = select(voter_id, RollEntry).where(
+        RollEntry.person_id.in_(people_of(round_.id, voter_ids)), voter_id.in_(voter_ids)
+    )
+    entries: dict[int, list[RollEntry]] = {voter: [] for voter in voter_ids}
+    for voter, entry in db.session.execute(query.order_by(RollEntry.id)):
+        entries[voter].append(entry)
+    return entries
 
 
-def _list_voters(round_: Round, condition: ColumnElement[bool]) -> set[int]:
-    return set(db.session.scalars(_select_voters(round_).where(condition)))
+def map_channels(round_: Round, voter_ids: Collection[int]) -> dict[int, str]:
+    """Return the label of the channel by which each voter voted."""
+    query = select(RollMark.entry_id, RollMark.channel).filter_by(round_id=round_.id)
+    return {
+        voter: CHANNELS[channel]
+        for voter, channel in db.session.execute(query.where(RollMark.entry_id.in_(voter_ids)))
+    }
+
+
+def map_involved(round_: Round, voter_ids: Collection[int]) -> dict[int, set[int]]:
+    """Return for each voter their own people, and who listed, admitted or recovered them, or gave them a slip, letter
+    or ballot.
+    """
+    entries = map_entries(round_, voter_ids)
+    voters = {entry.person_id: voter for voter, each in entries.items() for entry in each}
+    imports = select(RollGrowth.at, RollGrowth.issuer_id).filter_by(place_id=round_.place_id, way="file")
+    importers = db.session.execute(imports).all()
+    involved = {
+        voter: {entry.person_id for entry in each}
+        | {issuer_id for at, issuer_id in importers for entry in each if entry.added_at == at}
+        for voter, each in entries.items()
+    }
+    admissions = select(AuditEntry).where(
+        AuditEntry.on_behalf_of.in_(voters), AuditEntry.act.in_(_ADMISSIONS)
+    )
+    for row in db.session.scalars(admissions):
+        admitter = json.loads(row.facts)["person"] if row.act == "people.redeem_invitation" else row.person_id
+        if row.on_behalf_of and admitter:
+            involved[voters[row.on_behalf_of]].add(admitter)
+    letters = select(VotingCode.entry_id, CodeRun.by_id).join_from(
+        VotingCode, CodeRun, VotingCode.run_id == CodeRun.id
+    )
+    givers = union_all(
+        *(
+            query.where(code.round_id == round_.id, code.entry_id.in_(voter_ids))
+            for query, code in (
+                (letters, VotingCode),
+                (select(BoothCheckin.entry_id, BoothCheckin.by_id), BoothCheckin),
+            )
+        )
+    )
+    for voter, giver_id in db.session.execute(givers):
+        involved[voter].add(giver_id)
+    return involved

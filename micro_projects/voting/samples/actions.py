@@ -28,7 +28,7 @@ from micro_projects.voting.samples import queries as sample_queries
 from micro_projects.voting.samples import rules
 from micro_projects.voting.samples.models import MarkAsked, MarkSample
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import Sentence, build_message
+from micro_projects.web.i18n.messages import build_message
 
 REPORTED = N_(
     "审计员抽查%(round)s的名册登记：%(population)d人登记投过票，公开抽签问了其中%(asked)d人，%(confirmed)d人确认是本人投的，"
@@ -177,16 +177,6 @@ def record_answer(
 def report(by: Actor, round_: Round, number: int, now: datetime) -> None:
     """Publish the totals of an auditor's sample. Raises `Refused` while any answer is missing."""
     sample = for_auditor(by, round_, number)
-    publish_totals(by, round_, sample, now)
-
-
-def publish_totals(
-    by: Actor, round_: Round, sample: MarkSample, now: datetime, checker: str = ""
-) -> Sentence:
-    """Publish and return a sample's totals without a permission check; denials raise a finding.
-
-    `checker` is the role that made a vote check.
-    """
     require(sample.reported_at is None, rules.REPORTED)
     rows = sample_queries.asked(sample.id)
     unasked = sample.size - sum(row.answer is not None for row in rows)
@@ -195,9 +185,8 @@ def publish_totals(
     sample.reported_at = now
     audit_trail.write_audit_entry(by, "sample.report", round_.ref, now, sample=sample.number, **totals)
     facts = {"round": round_.code, "population": sample.population, **totals}
-    if checker or "no_such_adult" in totals:
-        holder = build_message(rules.CHECKERS.get(checker, N_("审计员")))
-        message = build_message(_CHECKED, holder=holder, **facts)
+    if "no_such_adult" in totals:
+        message = build_message(_CHECKED, holder=build_message(N_("审计员")), **facts)
         finding = message.chinese()
     else:
         by_household = round_.unit == "household"
@@ -205,11 +194,8 @@ def publish_totals(
         finding = (DENIED_HOMES if by_household else DENIED) % (facts | {"number": sample.number})
     if totals["denied"]:
         voting_hookspecs.vote_denied.emit(round_.subject, finding, by, now)
-    origin = (
-        {"vote_checker": checker} if checker else {"lot": db.session.get_one(RandomDraw, sample.lot_id).code}
-    )
-    disclose_about(round_, "round.marks_sampled", message, at=now, facts=facts | origin)
-    return message
+    lot = db.session.get_one(RandomDraw, sample.lot_id)
+    disclose_about(round_, "round.marks_sampled", message, at=now, facts=facts | {"lot": lot.code})
 
 
 def for_auditor(by: Actor, round_: Round, number: int) -> MarkSample:

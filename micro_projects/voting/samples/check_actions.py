@@ -1,94 +1,161 @@
-"""The vote check: the server picks voters at closing, and a second person asks them before the result is adopted."""
+"""The vote check: the server draws voters after the count, members ask them, and the reviewer follows up denials."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping
 from datetime import datetime
 from secrets import SystemRandom
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.inbox.actions import send_notification
-from micro_projects.community.people import queries as people_queries
-from micro_projects.cycles import queries as cycle_queries
+from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require, require_found
-from micro_projects.voting.rounds import households, provenance
+from micro_projects.voting import hookspecs
+from micro_projects.voting.counting import calls
+from micro_projects.voting.counting.margin import Contest
+from micro_projects.voting.decryption.queries import load_contest
+from micro_projects.voting.reconciliation import queries as reconciliation_queries
+from micro_projects.voting.reconciliation.rules import count_missing_and_surplus
+from micro_projects.voting.rounds import provenance, queries
 from micro_projects.voting.rounds.models import Round
-from micro_projects.voting.rounds.rules import enough
-from micro_projects.voting.samples import actions, check_queries, queries, rules
-from micro_projects.voting.samples.models import MarkAsked, MarkSample
+from micro_projects.voting.samples import check_queries, rules
+from micro_projects.voting.samples.check_models import VoteCall, VoteCheck
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
-_ASKED = N_("%(round)s已截止，您名下的选票被抽中核查。请回答是否投过票，切勿透露投票内容。")
-_TO_CHECK = N_("%(round)s已截止，请在%(until)s前向抽中的投票人核实是否本人投票。")
-_OVERDUE = N_("%(round)s的投票核查已逾期，请您尽快核查。否则议事会可以确认结果，并注明未经核查。")
-_CHECKED_BY = N_("%(totals)s核查人：%(name)s。")
-_DENIED = N_("%(totals)s请在确认结果前查明情况，必要时提出作废动议。")
+_TO_CHECK = N_("%(round)s已计票，有抽中的投票人需要您核实是否本人投票。核查完成后，议事会才能确认结果。")
+_REPORTED = N_("%(round)s投票核查完毕。%(findings)s")
+_UPHELD = N_("%(round)s的投票核查发现有选票被否认或查无此人，经复核属实。请查明这些选票的来源。")
 
 
-def draw_check(by: Actor, round_: Round, now: datetime) -> None:
-    """Pick the voters of a round that has just closed, if its batch's rules ask for a check and residents decide."""
+def find_draw_time(round_: Round) -> datetime | None:
+    """Return since when a counted round's check can be drawn; None if a ballot difference still stands in the way."""
+    return round_.state_since if reconciliation_queries.may_be_adopted(round_) else None
+
+
+def prepare_draw(round_: Round) -> tuple[int, list[int]]:
+    """Return the margin, and the voters to draw from. It can take seconds, and needs no lock."""
+    return _load_contest(round_).prove_margin(), provenance.list_checkable_voters(round_)
+
+
+def draw_check(by: Actor, round_: Round, now: datetime, ahead: tuple[int, list[int]]) -> None:
+    """Draw the voters evenly, and share them among members who had no hand in their vote."""
     permit(by, "sample.pick", round_.place_id, round_.path)
-    if round_.cycle_id is None or not cycle_queries.by_id(round_.cycle_id).pack.vote_check:
-        return
-    voters = list(queries.fingerprints(round_.id).values())
-    if not enough(len(voters), round_.roll_size, round_.min_turnout):
-        return
-    doubtful = provenance.list_replaced_voters(round_) | provenance.list_added_voters(round_)
+    margin, voters = ahead
     random = SystemRandom()
-    picked = rules.pick_voters((doubtful, provenance.list_printed_voters(round_), voters), random)
-    random.shuffle(picked)
-    sample = MarkSample(round_id=round_.id, number=0, population=len(voters), size=len(picked), at=now)
-    db.session.add(sample)
-    db.session.flush()
-    db.session.add_all(
-        MarkAsked(sample_id=sample.id, rank=rank, entry_id=entry)
-        for rank, entry in enumerate(picked, start=1)
+    picked = (
+        random.sample(voters, min(len(voters), calls.MOST_CALLS))
+        if calls.count_calls(len(voters), margin)
+        else []
     )
-    audit_trail.write_audit_entry(by, "sample.pick", round_.ref, now, size=sample.size)
-    message = build_message(_ASKED, round=round_.code)
-    send_notification(households.people_of(round_.id, picked), message, f"/rounds/{round_.code}/asked", now)
+    checkers = check_queries.load_checkers(round_, now)
+    involved = provenance.map_involved(round_, picked)
+    callers = checkers.share_calls([involved[voter] for voter in picked], random)
+    exempt = sum(queries.turnout(round_.id).values()) - len(voters)
+    check = VoteCheck(round_id=round_.id, at=now, population=len(voters), exempt=exempt, margin=margin)
+    for rank, (voter, caller_id) in enumerate(zip(picked, callers, strict=True), start=1):
+        # If every office holder had a hand in a ballot, nobody can confirm it.
+        answer = None if checkers.roles.keys() - involved[voter] else "unreached"
+        check.drawn.append(VoteCall(rank=rank, entry_id=voter, caller_id=caller_id, answer=answer))
+    db.session.add(check)
+    audit_trail.write_audit_entry(by, "sample.pick", round_.ref, now, population=len(voters), margin=margin)
     call_checkers(by, round_, now)
 
 
 def find_overdue_time(round_: Round) -> datetime | None:
-    """Return when the round's vote check is overdue; None if it has none or it is made."""
-    check = check_queries.find_check(round_)
-    return check.due_at if check and check.sample.reported_at is None else None
+    """Return when the first open call of the round's check is overdue."""
+    check = require_found(check_queries.find_check(round_), rules.NO_SAMPLE)
+    waiting = {call.answered_at: call for call in check_queries.list_open_calls(check)}
+    return min((check_queries.compute_due_time(check, call) for call in waiting.values()), default=None)
 
 
-def call_checkers(by: Actor, round_: Round, now: datetime) -> None:
-    """Notify those who may now make the vote check."""
+def call_checkers(_by: Actor, round_: Round, now: datetime, told: Collection[int] = ()) -> None:
+    """Notify those who may now take a call, unless they were `told`."""
+    check = require_found(check_queries.find_check(round_), rules.NO_SAMPLE)
+    people = set().union(*check_queries.find_takers(round_, check, now).values()).difference(told)
+    send_notification(
+        people, build_message(_TO_CHECK, round=round_.code), f"/rounds/{round_.code}/check", now
+    )
+
+
+def record_answers(by: Actor, round_: Round, answers: Mapping[int, str], now: datetime) -> None:
+    """Record, by rank, what voters told the actor: a key of `rules.ANSWERS` or, after a denial, of `rules.REVIEWS`.
+
+    The first denial that holds raises a finding.
+    """
+    permit(by, "sample.check", round_.place_id, round_.path)
+    require(answers, rules.NO_ANSWERS)
+    check = require_found(check_queries.find_check(round_), rules.NO_SAMPLE)
+    takers = check_queries.find_takers(round_, check, now)
+    own = {call.rank: call for call, people in takers.items() if by.id in people}
+    had_upheld = any(call.is_upheld for call in check.drawn)
+    for rank, answer in answers.items():
+        require(rank in own, rules.NOT_YOUR_CALL)
+        call = own[rank]
+        require(answer in (rules.REVIEWS if call.answer else rules.ANSWERS), rules.UNKNOWN_ANSWER)
+        if call.answer:
+            call.is_upheld = answer == "upheld"
+            call.reviewer_id = by.id
+        else:
+            call.answer = answer
+            call.answered_at = now
+            call.caller_id = by.id
+        audit_trail.write_audit_entry(by, "sample.answer", round_.ref, now, sample=0, rank=rank)
+    if "upheld" in answers.values() and not had_upheld:
+        hookspecs.vote_denied.emit(round_.subject, _UPHELD % {"round": round_.code}, by, now)
+    call_checkers(by, round_, now, told=set().union(*takers.values()))
+
+
+def find_report_time(round_: Round) -> datetime | None:
+    """Return a time in the past once the round's check has no open call."""
+    check = require_found(check_queries.find_check(round_), rules.NO_SAMPLE)
+    return None if check_queries.list_open_calls(check) else check.at
+
+
+def prepare_report(round_: Round) -> tuple[int, list[str]]:
+    """Return the most false ballots that the answers leave possible, and the winners that so many cannot unseat."""
+    check = require_found(check_queries.find_check(round_), rules.NO_SAMPLE)
+    totals = check_queries.count_answers(check)
+    most_false = calls.bound_false_ballots(
+        check.population, check.margin, totals["asked"] - totals["confirmed"]
+    )
+    contest = _load_contest(round_)
+    is_proven = most_false < check.margin
+    return most_false, sorted(contest.winners) if is_proven else contest.list_safe_winners(most_false)
+
+
+def report_check(by: Actor, round_: Round, now: datetime, ahead: tuple[int, list[str]]) -> None:
+    """Publish the check's totals and what they prove, naming nobody, and tell the council."""
     permit(by, "sample.pick", round_.place_id, round_.path)
     check = require_found(check_queries.find_check(round_), rules.NO_SAMPLE)
-    checkers = check_queries.find_checkers(round_, check, now)
-    message = build_message(
-        _TO_CHECK if now < check.due_at else _OVERDUE, round=round_.code, until=check.due_at
+    most_false, safe = ahead
+    totals = check_queries.count_answers(check)
+    outcome = calls.judge(
+        check.population, check.margin, totals["asked"], totals["denials_upheld"], most_false
     )
-    people = _list_holders(round_, checkers.roles, now) - checkers.admitters - checkers.doubted
-    send_notification(people, message, f"/rounds/{round_.code}/check", now)
+    safe = [] if outcome == "repeat" else safe
+    check.most_false = most_false
+    check.safe_winners = " ".join(safe)
+    check.outcome = outcome
+    audit_trail.write_audit_entry(by, "sample.report", round_.ref, now, sample=0, **totals)
+    message = build_message(_REPORTED, round=round_.code, findings=check_queries.describe_findings(check))
+    facts = {
+        "round": round_.code,
+        "population": check.population,
+        "exempt_ballots": check.exempt,
+        "ballot_margin": check.margin,
+        "most_false": most_false,
+        "safe_winners": safe,
+        "vote_check": outcome,
+    }
+    disclose_about(round_, "round.checked", message, at=now, facts=facts | totals)
+    send_notification(
+        set(check_queries.load_checkers(round_, now).roles), message, f"/rounds/{round_.code}", now
+    )
 
 
-def check_vote(by: Actor, round_: Round, answers: Mapping[int, str], now: datetime) -> None:
-    """Record what the second person found for every picked voter, by rank, and publish the totals."""
-    permit(by, "sample.check", round_.place_id, round_.path)
-    check = require_found(check_queries.find_check(round_), rules.NO_SAMPLE)
-    require(check.sample.reported_at is None, rules.REPORTED)
-    role = check_queries.require_checker(by, round_, check, now)
-    for row in check.rows:
-        actions.record_answer(by, round_, check.sample, row, answers.get(row.rank, ""), now)
-    check.sample.by_id = by.id
-    totals = actions.publish_totals(by, round_, check.sample, now, role)
-    # Colleagues are told even of a clean check, so that nobody makes it in their place unnoticed.
-    roles = list(rules.CHECKERS)
-    message = build_message(_CHECKED_BY, totals=totals, name=by.name)
-    if check.totals["denied"]:
-        roles += ("moderator", "council_member", "auditor")
-        message = build_message(_DENIED, totals=message)
-    send_notification(_list_holders(round_, roles, now) - {by.id}, message, f"/rounds/{round_.code}", now)
-
-
-def _list_holders(round_: Round, roles: Sequence[str], now: datetime) -> set[int]:
-    return {holder.person_id for holder in people_queries.holders(round_.path, now, roles)}
+def _load_contest(round_: Round) -> Contest:
+    missing, surplus = count_missing_and_surplus(reconciliation_queries.account(round_.id))
+    return load_contest(round_, missing + queries.count_missing_ballots(round_.id), surplus)

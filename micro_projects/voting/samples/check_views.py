@@ -1,28 +1,30 @@
-"""The second person's one form for the vote check."""
+"""The one page on which members make the vote check's calls, and the reviewer follows up denials."""
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from functools import partial
 
-from flask import Response, redirect, render_template, url_for
+from flask import Response, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms import RadioField, SelectChoice
+from wtforms.validators import Optional
 
 from micro_projects.community.people import queries as people_queries
-from micro_projects.kernel.refusal import Refused, require_found
+from micro_projects.community.people.models import RollEntry
+from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.ballots.pages import build_uncached_response
 from micro_projects.voting.blueprint import bp
 from micro_projects.voting.rounds import pages, provenance, queries
 from micro_projects.voting.rounds.models import Round
-from micro_projects.voting.rounds.rules import CHANNELS
 from micro_projects.voting.samples import check_actions, check_queries, rules
-from micro_projects.voting.samples import queries as sample_queries
+from micro_projects.voting.samples.check_models import VoteCall, VoteCheck
 from micro_projects.web.access import allow, permit
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import translate_refusal
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.forms import Form, require_choice
+from micro_projects.web.forms import Form
 from micro_projects.web.i18n.messages import translate_message
 from micro_projects.web.preview import publish
 
@@ -31,8 +33,19 @@ bp.add_app_template_global(check_queries.list_adopted_votes)
 
 
 @bp.app_template_global()
+def describe_vote_check(check: VoteCheck) -> str:
+    """Return what a check found, or how far it has come."""
+    if check.outcome:
+        return translate_message(check_queries.describe_findings(check))
+    return _(
+        "系统已随机抽取%(n)s张选票，正在核实是否为本人所投。核查完成后，议事会才能确认结果。",
+        n=len(check_queries.list_calls(check)),
+    )
+
+
+@bp.app_template_global()
 def describe_vote_doubts(round_: Round) -> list[str]:
-    """Return the sentences about a vote's upheld disputes and denials to an auditor."""
+    """Return the sentences about a vote's upheld disputes and denials in other samples."""
     return [translate_message(doubt) for doubt in check_queries.list_doubts(round_)]
 
 
@@ -40,24 +53,24 @@ def describe_vote_doubts(round_: Round) -> list[str]:
 def awaits_vote_check(place_id: int) -> bool:
     """Return whether a community's counted result cannot be moved yet, because it waits for its check."""
     checks = map(check_queries.find_check, queries.of_place(place_id, "counted"))
-    return any(check and check.is_awaited(now()) for check in checks)
+    return any(check and not check.outcome for check in checks)
 
 
 @bp.route("/rounds/<code>/check", methods=["GET", "POST"])
 @allow("sample.check")
 def check_vote(code: str) -> ResponseReturnValue:
-    """Show whom to visit, and publish the totals of what they said. The names are gone once that is done."""
+    """Show the reader's own open calls, and record the answers that they have so far."""
     round_ = queries.round_or_404(code)
     by = get_actor()
     permit(by, "sample.check", round_.place_id, round_.path)
-    check = require_found(check_queries.find_check(round_), rules.NO_SAMPLE)
-    round_url = url_for("voting.round", code=code)
-    if check.sample.reported_at:
-        return redirect(round_url, 303)
-    check_queries.require_checker(by, round_, check, now())
-    voters = sorted(sample_queries.drawn(check.sample), key=lambda voter: voter.household)
-    form = _build_form(voters, round_.unit)
-    answers = {voter.rank: form[f"voter{voter.rank}"].data for voter in voters}
+    check = check_queries.find_check(round_)
+    takers = check_queries.find_takers(round_, check, now()) if check else {}
+    calls = [call for call, people in takers.items() if by.id in people]
+    voter_ids = [call.entry_id for call in calls]
+    form = _build_form(calls, provenance.map_entries(round_, voter_ids), round_.unit)
+    # Not read from the form, so that an answer to a call that somebody else has taken is refused, not dropped.
+    posted = {call.rank: request.form.get(f"voter{call.rank}") for call in (check.drawn if check else ())}
+    answers = {rank: answer for rank, answer in posted.items() if answer}
 
     def render_form(refused: Refused | None) -> Response:
         page = render_template(
@@ -65,12 +78,12 @@ def check_vote(code: str) -> ResponseReturnValue:
             round=round_,
             title=pages.title_of(round_),
             crumbs=pages.breadcrumbs(round_),
-            check=check,
-            is_awaited=check.is_awaited(now()),
-            voters=voters,
-            apart=sample_queries.living_apart(check.sample),
-            replaced=provenance.list_replaced_voters(round_),
-            channels=CHANNELS,
+            calls=calls,
+            due=min(check_queries.compute_due_time(check, call) for call in calls)
+            if check and calls
+            else None,
+            at=now(),
+            channels=provenance.map_channels(round_, voter_ids),
             form=form,
             refused=translate_refusal(refused.refusal, refused.facts) if refused else (),
         )
@@ -78,25 +91,27 @@ def check_vote(code: str) -> ResponseReturnValue:
 
     return handle_form(
         form,
-        lambda at: check_actions.check_vote(by, round_, answers, at),
+        lambda at: check_actions.record_answers(by, round_, answers, at),
         render_form,
-        round_url,
-        # A denial raises a public finding, so it is confirmed first.
-        within=partial(publish, optional={"no", "nobody"}.isdisjoint(answers.values())),
+        url_for("voting.check_vote", code=code),
+        # A denial that holds raises a public finding, so it is confirmed first.
+        within=partial(publish, optional="upheld" not in answers.values()),
     )
 
 
-def _build_form(voters: list[sample_queries.SampledVoter], unit: str) -> Form:
+def _build_form(calls: Sequence[VoteCall], entries: Mapping[int, Sequence[RollEntry]], unit: str) -> Form:
     """Build a question for each voter, under their full name: a masked one would fit a whole family."""
 
     class CheckForm(Form):
-        """What the second person found."""
+        """What voters told the reader."""
 
-    names = people_queries.secrets([voter.person_id for voter in voters], "name")
-    choices = [SelectChoice(code, _(label)) for code, label in rules.answers(unit).items()]
-    for voter in voters:
-        label = f"{voter.household} {names.get(voter.person_id, voter.name)}".strip()
-        setattr(
-            CheckForm, f"voter{voter.rank}", RadioField(label, choices=choices, validators=[require_choice()])
+    names = people_queries.secrets([entry.person_id for each in entries.values() for entry in each], "name")
+    for call in calls:
+        people = (
+            f"{entry.household} {names.get(entry.person_id, '')}".strip() for entry in entries[call.entry_id]
         )
+        labels = rules.REVIEWS if call.answer else rules.answers(unit)
+        choices = [SelectChoice(code, _(label)) for code, label in labels.items()]
+        question = RadioField(_("、").join(people), choices=choices, validators=[Optional()])
+        setattr(CheckForm, f"voter{call.rank}", question)
     return CheckForm()

@@ -10,7 +10,7 @@ from micro_projects.extensions import Base
 
 
 class MarkSample(Base):
-    """A sample of a round's marked voters: by a public draw over the marks' hashes, or picked for the vote check."""
+    """A sample of a round's marked voters: by a public draw over the marks' hashes."""
 
     __tablename__ = "mark_sample"
     __table_args__ = (
@@ -22,7 +22,7 @@ class MarkSample(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     round_id: Mapped[int] = mapped_column(ForeignKey("round.id"))
     number: Mapped[int]
-    """Sequence number within the round, from 1; 0 for the vote check, which has no lot."""
+    """Sequence number within the round, from 1; 0 for the vote check of release 1.5.0, which has no lot."""
     lot_id: Mapped[int | None] = mapped_column(ForeignKey("lot.id"), unique=True)
     population: Mapped[int]
     size: Mapped[int]

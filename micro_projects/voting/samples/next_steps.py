@@ -1,49 +1,51 @@
-"""The step of checking a closed vote or, without that rule, the auditor's chance to sample its voters."""
+"""The steps of the vote check: asking the drawn voters, and following up their denials."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import replace
 
-from micro_projects.community.next_steps.assignment import assign_step, involves_viewer
+from micro_projects.community.next_steps.assignment import involves_viewer
 from micro_projects.community.next_steps.scope import Scope
-from micro_projects.community.people import independence
 from micro_projects.kernel.next_steps import NextStep
 from micro_projects.kernel.refusal import N_, NC_
 from micro_projects.kernel.task_labels import Button, label_task
-from micro_projects.voting.samples import check_queries, queries
+from micro_projects.voting.samples import check_queries, rules
 from micro_projects.voting.step_queries import OpenRound, list_resident_votes
 
 label_task("sample.check", NC_("task", "核查投票人"), Button.CHECK)
-label_task("sample.draw", NC_("task", "抽查投票人"), Button.CHECK)
+label_task("sample.review", NC_("task", "复核被否认的选票"), Button.CHECK)
+_STEPS = (
+    ("sample.check", N_("向抽中的投票人核实是否本人投票"), "council_member", False),
+    ("sample.review", N_("向否认投过票的居民再次核实"), "district", True),
+)
 
 
 def list_steps(scope: Scope) -> list[NextStep]:
-    """Return the vote checks to make, and the votes that no auditor has sampled."""
-    if not involves_viewer(scope, "affairs", "auditor"):
+    """Return the open calls and denials of each vote check."""
+    if not involves_viewer(scope, *rules.CHECKER_ROLES):
         return []
-    rows = list_resident_votes(scope, "closed", "entering", "reconciled", "counted")
-    return [step for row in rows for step in _iter_steps(scope, row)]
+    return [step for row in list_resident_votes(scope, "counted") for step in _iter_steps(scope, row)]
 
 
 def _iter_steps(scope: Scope, row: OpenRound) -> Iterator[NextStep]:
     check = check_queries.find_check(row.round)
-    if check and check.sample.reported_at is None:
-        checkers = check_queries.find_checkers(row.round, check, scope.now)
-        step = assign_step(
-            scope,
-            row.record,
-            checkers.roles,
-            "sample.check",
-            N_("向抽中的投票人核实是否本人投票"),
-            row.link_to("voting.check_vote"),
-            excluding=checkers.admitters | checkers.doubted,
-            due=check.due_at,
-        )
-        yield replace(step, optional=not (step.people or check.is_awaited(scope.now)))
-    if check or scope.viewer is None or not independence.audits(scope.viewer, row.round.path):
+    if check is None:
         return
-    if not any(totals.sample.reported_at for totals in queries.samples(row.round.id)):
-        what = N_("抽查部分投票人，核实是否本人投票")
-        page = row.link_to("voting.samples")
-        yield assign_step(scope, row.record, {"auditor"}, "sample.draw", what, page, optional=True)
+    takers = check_queries.find_takers(row.round, check, scope.now)
+    for name, what, role, is_answered in _STEPS:
+        if calls := [call for call in takers if bool(call.answer) == is_answered]:
+            people = frozenset().union(*(takers[call] for call in calls))
+            due = check_queries.compute_due_time(
+                check, min(calls, key=lambda call: call.answered_at or check.at)
+            )
+            page = row.link_to("voting.check_vote")
+            yield NextStep(
+                name,
+                row.record,
+                what,
+                page,
+                roles=frozenset({role}),
+                people=people,
+                due=due,
+                not_before=None if people else due,
+            )

@@ -98,8 +98,6 @@ class SampledVoter(NamedTuple):
     channel: str
     answer: str | None
     is_online: bool = False
-    entry_id: int = 0
-    person_id: int = 0
 
 
 def drawn(sample: MarkSample) -> list[SampledVoter]:
@@ -114,8 +112,6 @@ def drawn(sample: MarkSample) -> list[SampledVoter]:
             RollMark.channel,
             MarkAsked.answer,
             MarkAsked.is_online,
-            MarkAsked.entry_id,
-            Person.id,
         )
         .join(RollEntry, RollEntry.id == MarkAsked.entry_id)
         .join(Person, Person.id == RollEntry.person_id)
@@ -165,7 +161,9 @@ def asked_of(round_id: int, person_id: int) -> Sequence[tuple[MarkSample, MarkAs
         .join(
             RollMark, (RollMark.entry_id == MarkAsked.entry_id) & (RollMark.round_id == MarkSample.round_id)
         )
-        .where(MarkSample.round_id == round_id, RollEntry.person_id == person_id)
+        .where(
+            MarkSample.round_id == round_id, MarkSample.lot_id.is_not(None), RollEntry.person_id == person_id
+        )
         .order_by(MarkSample.number.desc())
     )
     rows = [(row[0], row[1], row[2]) for row in db.session.execute(query)]

@@ -1,8 +1,9 @@
-"""Pure rules for audit samples: answers, allowed states and errors."""
+"""Pure rules for audit samples and the vote check: answers, who may ask, and errors."""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Mapping
+from dataclasses import dataclass
 from random import Random
 
 from micro_projects.kernel.refusal import N_, Refusal
@@ -18,24 +19,84 @@ OF_HOUSEHOLD = {"yes": N_("是本人或家人投的"), "no": N_("家中无人投
 """Answer labels for household rounds."""
 AFTER = ("closed", "entering", "reconciled", "counted", "adopted")
 """Round states in which roll marks no longer change."""
-_CHECK_SIZE = 10
+DENIALS = ("no", "nobody")
+REVIEWS = {"upheld": N_("否认属实，或未能推翻"), "cleared": N_("经再次核实，确系本人或本户所投")}
 CHECK_DAYS = 5
-"""Working days after closing in which the result waits for the vote check. `verify` repeats both numbers."""
+"""Working days after which others may step in for a member or the reviewer."""
+_MEMBERS = ("council_member", "moderator", "affairs")
+_OVERSEERS = ("district", "affairs", "auditor")
+CHECKER_ROLES = ("council_member", "moderator", *_OVERSEERS)
+_TEAM = 4
+"""How many members share the calls. Each one more is somebody more to wait for."""
 CHECKERS = {"affairs": N_("居务监督委员会"), "district": N_("区专员")}
+"""With the first three outcomes below, only in the entries of releases up to 1.5.0."""
 CHECK_OUTCOMES = {
     "checked": N_("已核查，抽中者无人否认"),
     "denied": N_("已核查，有选票被否认或查无此人"),
     "unchecked": N_("未经核查"),
+    "proven": N_("已核查，可排除足以改变结果的虚假选票"),
+    "unproven": N_("已核查，未能排除足以改变结果的虚假选票"),
+    "repeat": N_("已核查，须重新投票"),
 }
+TOTALS = N_(
+    "随机核查%(asked)d张选票：%(confirmed)d张确认属实，%(unreached)d张未能核实，"
+    "%(denied)d张被否认或查无此人（经复核成立%(denials_upheld)d张）。"
+)
+FINDINGS = {
+    "proven": N_(
+        "%(totals)s至少%(margin)d张虚假选票才可能改变结果，核查已以95%%的把握排除这种情况，全部入选项目均不受影响。"
+    ),
+    "unproven": N_(
+        "%(totals)s有95%%的把握认定虚假选票不超过%(most_false)d张，但不足以证实整个结果。%(safe)s"
+    ),
+    "repeat": N_("%(totals)s按此比例，虚假选票足以改变入选项目，本轮只能作废后重新投票。"),
+}
+NOBODY_ASKED = N_("需核查的选票只有%(population)d张，即使全部不实也不改变入选项目，因此无需询问投票人。")
+SAFE = N_("即使如此，下列项目仍然入选：%(codes)s。")
+NONE_SAFE = N_("各入选项目均未得到证实。")
 
 
-def pick_voters(groups: Iterable[Collection[int]], random: Random) -> list[int]:
-    """Pick `_CHECK_SIZE` voters at random, using up each group before the next. Groups may overlap."""
-    picked: list[int] = []
-    for group in groups:
-        left = sorted(set(group).difference(picked))
-        picked += random.sample(left, min(len(left), _CHECK_SIZE - len(picked)))
-    return picked
+@dataclass(frozen=True, slots=True)
+class Checkers:
+    """The holders of `CHECKER_ROLES` with their roles, and those of them who can act today."""
+
+    roles: Mapping[int, Collection[str]]
+    present: set[int]
+    doubted: set[int]
+    """Those whom one administrator could have invented or taken over."""
+
+    def share_calls(self, involved: Iterable[set[int]], random: Random) -> list[int | None]:
+        """Return a member for each voter, other than those `involved` with that voter; None if there is none."""
+        members = sorted(self._select(_MEMBERS) & self.present - self.doubted)
+        random.shuffle(members)
+        members.sort(key=lambda member: "district" in self.roles[member])  # who follows up should not ask
+        callers: list[int | None] = []
+        for excluded in involved:
+            team = [member for member in members if member not in excluded][:_TEAM]
+            callers.append(min(team, key=callers.count, default=None))
+        return callers
+
+    def find_callers(self, caller_id: int | None, involved: set[int], is_overdue: bool) -> set[int]:
+        """Return who may ask a voter: their own caller until it is overdue, and then anybody uninvolved."""
+        return self._find_first(
+            [] if is_overdue else [{caller_id}, self._select(_MEMBERS)], involved, is_overdue
+        )
+
+    def find_reviewers(self, caller_id: int | None, involved: set[int], is_overdue: bool) -> set[int]:
+        """Return who may follow up a denial: the reviewer, then other overseers, and its caller only as the last."""
+        groups = [*([] if is_overdue else [("district",)]), _OVERSEERS, CHECKER_ROLES]
+        return self._find_first([self._select(roles) - {caller_id} for roles in groups], involved, is_overdue)
+
+    def _find_first(
+        self, groups: Iterable[Collection[int | None]], involved: set[int], is_overdue: bool
+    ) -> set[int]:
+        """Return the free people of the first group that has any, else all. The doubted serve if nobody else can."""
+        uninvolved = self.present - involved
+        free = uninvolved - self.doubted or (uninvolved if is_overdue else set())
+        return next(filter(None, map(free.intersection, groups)), free)
+
+    def _select(self, roles: Collection[str]) -> set[int]:
+        return {person_id for person_id, held in self.roles.items() if any(role in held for role in roles)}
 
 
 def answers(unit: str) -> dict[str, str]:
@@ -70,24 +131,17 @@ NOT_ALL_ASKED = Refusal(
 REPORTED = Refusal("sample_reported", N_("本次抽查结果已公布。"), N_("如需再次核查，请另行抽签。"))
 CHECK_AWAITED = Refusal(
     "vote_check_awaited",
-    N_("本轮投票尚未经第二人核查，暂不能确认结果。"),
-    N_("请等待核查结果公布；%(until)s后仍未核查的，可以确认，并注明未经核查。"),
+    N_("本轮投票尚未核查完毕，暂不能确认结果。"),
+    N_("请有核查任务的成员在“待办”中办理，核查结果公布后再表决。"),
 )
-NOT_CHECKER_YET = Refusal(
-    "vote_check_not_yours_yet",
-    N_("本轮投票先由居务监督委员会核查。"),
-    N_("%(until)s后仍未核查的，再请您核查。"),
-    403,
+ONLY_REPEAT = Refusal(
+    "vote_must_be_repeated",
+    N_("核查发现的虚假选票可能改变入选项目，不能确认结果。"),
+    N_("请表决系统提出的作废动议，重新投票。"),
 )
-ADMITTED_THEM = Refusal(
-    "admitted_the_voters",
-    N_("抽中的投票人中，有人的登记、账号或选票由您经手，您不能核查本轮投票。"),
-    N_("请由未经手的居务监督委员或区专员核查。"),
-    403,
-)
-CHECKER_UNPROVEN = Refusal(
-    "vote_checker_unproven",
-    N_("您的职务或密码是近期由一人单独办理的，暂不能核查投票。"),
-    N_("请由其他居务监督委员或区专员核查。"),
-    403,
+NO_ANSWERS = Refusal("no_check_answers", N_("尚未填写任何回答。"), N_("请至少为一名投票人选择回答。"), 422)
+NOT_YOUR_CALL = Refusal(
+    "not_your_call",
+    N_("其中有投票人已核实完毕，或不由您核实，本次填写未保存。"),
+    N_("请按本页现在的名单重新提交。"),
 )

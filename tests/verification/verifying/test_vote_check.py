@@ -1,4 +1,4 @@
-"""The verifier holds a residents' vote to the rule that a second person checks it."""
+"""The verifier holds a residents' vote to the vote check of its time."""
 
 import pytest
 from verification.verifying.story import CYCLE
@@ -47,3 +47,60 @@ def test_adoption_follows_one_whole_check_or_five_working_days(
     stated = {"vote_check": outcome} if outcome else {}
     log.add("round.adopted", {"round": ROUND, **stated}, f"round:{ROUND}", adopted_at)
     assert faults(ask, log) == expected
+
+
+CHECK = {
+    "population": 100,
+    "exempt_ballots": 5,
+    "ballot_margin": 25,
+    "asked": 10,
+    "confirmed": 10,
+    "denied": 0,
+    "unreached": 0,
+    "denials_upheld": 0,
+    "most_false": 24,
+    "safe_winners": ["A"],
+    "vote_check": "proven",
+}
+ALL_DENIED = {"asked": 30, "confirmed": 0, "denied": 30, "denials_upheld": 30, "most_false": 100}
+
+
+def add_vote(log, code, checks, outcome):
+    entries = [
+        ("closed", {"voted": 105}),
+        ("counted", {"result": {"winners": ["A"]}}),
+        *(("checked", CHECK | changes) for changes in checks),
+        ("adopted", {"vote_check": outcome}),
+    ]
+    for kind, facts in entries:
+        log.add(f"round.{kind}", {"round": code, **facts}, f"round:{code}", CLOSED)
+
+
+@pytest.mark.parametrize(
+    ("checks", "outcome", "expected"),
+    [
+        ([{}], "proven", []),
+        ([{}], "unproven", ["vote_not_checked"]),
+        ([{}, {}], "proven", ["vote_check_rule"]),
+        ([{"asked": 9, "confirmed": 9}], "proven", ["vote_check_rule"]),
+        ([{"confirmed": 9, "unreached": 1}], "proven", ["vote_check_rule"]),
+        ([{"most_false": 3}], "proven", ["vote_check_rule"]),
+        ([{"exempt_ballots": 0}], "proven", ["vote_check_rule"]),
+        ([{"safe_winners": ["B"]}], "proven", ["vote_check_rule"]),
+        ([ALL_DENIED | {"vote_check": "unproven"}], "unproven", ["vote_check_rule"]),
+        ([ALL_DENIED | {"vote_check": "repeat"}], "repeat", ["vote_not_checked"]),
+    ],
+)
+def test_calls_and_conclusions_are_recomputed_from_the_margin(ask, checks, outcome, expected):
+    log = build_log(vote_check=True)
+    add_vote(log, ROUND, checks, outcome)
+    assert faults(ask, log) == expected
+
+
+def test_no_vote_is_adopted_unchecked_once_the_log_has_a_check_by_margin(ask):
+    log = build_log()
+    add_vote(log, f"{CYCLE}-R2", [], None)
+    add_vote(log, f"{CYCLE}-R3", [{}], "proven")
+    assert faults(ask, log) == []
+    add_vote(log, f"{CYCLE}-R4", [], None)
+    assert faults(ask, log) == ["vote_not_checked"]

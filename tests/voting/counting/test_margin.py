@@ -9,7 +9,7 @@ from random import Random
 import pytest
 
 from micro_projects.voting.counting import RULES, Ballot, Project, RoundData, Rule, Ties, count, distinct
-from micro_projects.voting.counting.calls import bound_false_ballots, count_calls, forces_repeat
+from micro_projects.voting.counting.calls import bound_false_ballots, count_calls, judge
 from micro_projects.voting.counting.explanations.score_bounds import BallotLimits
 from micro_projects.voting.counting.margin import Contest
 
@@ -38,7 +38,9 @@ def make_contest(random, name):
     kinds = [make_ballot(random, codes, form) for _ in range(3)]
     ballots = random.choices(kinds, (6, 3, 1), k=random.randint(3, 10))
     projects = tuple(Project(code, random.randint(0, 12), withdrawn=random.random() < 0.05) for code in codes)
-    data = RoundData(projects, distinct(ballots), random.randint(5, 24), form, 2 if form == "ranked" else None)
+    data = RoundData(
+        projects, distinct(ballots), random.randint(5, 24), form, 2 if form == "ranked" else None
+    )
     groups = {"g": frozenset("ab")} if random.random() < 0.2 else {}
     rule = Rule(name, None, groups, Fraction(random.choice((0, 0, 1)), 4), random.choice((1, 2)))
     winners = find_winners(data, rule, ballots)
@@ -95,7 +97,14 @@ def test_each_unconfirmed_voter_lengthens_the_list_up_to_thirty():
 
 @pytest.mark.parametrize(
     ("population", "margin", "false", "away"),
-    [(31, 16, 16, 0), (100, 25, 25, 0), (100, 50, 50, 0), (100, 25, 25, 0.1), (3000, 300, 300, 0), (900, 9, 200, 0)],
+    [
+        (31, 16, 16, 0),
+        (100, 25, 25, 0),
+        (100, 50, 50, 0),
+        (100, 25, 25, 0.1),
+        (3000, 300, 300, 0),
+        (900, 9, 200, 0),
+    ],
 )
 def test_simulated_checks_understate_the_false_ballots_at_most_one_time_in_twenty(
     population, margin, false, away
@@ -117,6 +126,7 @@ def test_simulated_checks_understate_the_false_ballots_at_most_one_time_in_twent
 
 
 def test_repeat_needs_two_denials_whose_share_reaches_the_margin():
-    assert forces_repeat(100, 10, asked=20, upheld=2)
-    assert not forces_repeat(100, 11, asked=20, upheld=2)
-    assert not forces_repeat(100, 1, asked=20, upheld=1)
+    assert judge(100, 10, asked=20, upheld=2, most_false=25) == "repeat"
+    assert judge(100, 11, asked=20, upheld=2, most_false=25) == "unproven"
+    assert judge(100, 1, asked=20, upheld=1, most_false=20) == "unproven"
+    assert judge(100, 50, asked=9, upheld=1, most_false=49) == "proven"

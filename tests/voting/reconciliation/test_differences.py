@@ -123,6 +123,7 @@ def test_harmless_difference_blocks_count_until_explained(voting: VotingScenario
     assert disclosed(voting, "round.proven")[0]["could_change"] is False
     assert doctor(voting) == []
 
+    voting.check()
     due = hooks.results_due(round_.place_id, voting.clock.now())[0]
     assert "少1张、多0张" in due.text.chinese()
     voting.adopt()

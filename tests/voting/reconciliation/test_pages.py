@@ -26,6 +26,7 @@ pytestmark = pytest.mark.integration
 SignIn = Callable[[str], None]
 SIGNED_OUT, SIGNED_IN = 8, 12
 WITH_JOBS = 21  # staff see their next steps on the round's page, which read its vote check
+WITH_CALLS = WITH_JOBS + 13  # and who may take each of its calls
 
 
 CLOSED_ROUND = SIGNED_OUT + 1  # with its vote check
@@ -98,7 +99,7 @@ def test_worker_previews_and_publishes_explanation_of_difference(
     assert "经系统验证，差异不影响入选项目" in page
     assert "第二张没有投进票箱。" in page
     sign_in("moderator")
-    assert "投给哪些项目，均不影响入选结果" in read(client, address, WITH_JOBS)
+    assert "投给哪些项目，均不影响入选结果" in read(client, address, WITH_CALLS)
 
 
 def test_a_void_round_asks_for_no_explanation(
@@ -201,7 +202,7 @@ def test_auditor_can_recount_unpublished_ballots(
     sign_in("resident01")
     assert client.get(address).status_code == 403
     sign_in("auditor")
-    assert "完全一致" in read(client, address, WITH_JOBS)
+    assert "完全一致" in read(client, address, WITH_CALLS)
     found = recount(few.app, few.round.code)
     assert (found.exit_code, found.output.splitlines()[-1]) == (
         0,

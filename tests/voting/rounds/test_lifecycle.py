@@ -349,6 +349,7 @@ def test_defeated_void_motion_leaves_result_standing(voting: VotingScenario) -> 
 def test_pending_void_motion_cannot_void_adopted_result(voting: VotingScenario) -> None:
     voting.cast_many([[voting.codes[0]]] * 16)
     voting.close()
+    voting.check()
     ask_void(voting)
     with begin_write() as now:
         hooks.result_decided(voting.round.id, "carry", voting.actor("moderator"), now)
@@ -403,6 +404,7 @@ def test_factual_error_in_result_notice_gets_supplementary_notice(voting: Voting
 def test_defeated_adoption_motion_leaves_round_counted(voting: VotingScenario) -> None:
     voting.cast_many([[voting.codes[0]]] * 16)
     voting.close()
+    voting.check()
     with begin_write() as now:
         hooks.result_decided(voting.round.id, "lose", voting.actor("moderator"), now)
     assert voting.round.state == "counted"
@@ -514,6 +516,7 @@ def test_proposal_timeline_links_to_round_and_shows_outcome(voting: VotingScenar
         assert after is not None
         assert "未入选" in after["reason"]
         assert "FT-LH" not in after["reason"]
+    voting.check()
     with begin_write() as now:
         hooks.result_decided(voting.round.id, "carry", voting.actor("moderator"), now)
     page = voting.app.test_client().get(f"/proposals/{proposal.code}").text

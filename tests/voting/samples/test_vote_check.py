@@ -1,8 +1,7 @@
-"""Under `vote_check`, the server picks voters at closing, and the result waits for a second person to ask them."""
+"""After the count the server draws voters by the margin, and the result waits until members have asked them."""
 
 from __future__ import annotations
 
-from datetime import timedelta
 from random import Random
 
 import pytest
@@ -12,19 +11,20 @@ from voting.samples.test_voter_sample import draw_sample, facts
 
 from builders.visitors import Visits
 from micro_projects.community.audit_trail import actions as audit_trail
-from micro_projects.community.inbox.disputes.models import OwnDispute
-from micro_projects.community.inbox.models import Notification
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.models import Account
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import Refused
-from micro_projects.supervision.oversight.findings.review_queries import get_reviewer_role
 from micro_projects.supervision.oversight.models import Finding
 from micro_projects.voting import hooks
 from micro_projects.voting.codes import actions as code_actions
 from micro_projects.voting.rounds import provenance
-from micro_projects.voting.samples import actions, check_actions, rules
+from micro_projects.voting.rounds.actions import deny_voting
+from micro_projects.voting.samples import actions, check_actions, check_queries
 from micro_projects.voting.samples.check_queries import find_check
-from micro_projects.voting.trustees import integrity
+from micro_projects.voting.samples.models import MarkAsked, MarkSample
+from micro_projects.voting.samples.rules import Checkers
 from micro_projects.web.transactions import begin_write
 from support import papers, voids
 from support.notifications import count_notifications
@@ -38,8 +38,9 @@ ROUND = "/rounds/FT-LH-2026-R1"
 @pytest.fixture
 @cached_state
 def opened(story: VotingScenario) -> VotingScenario:
-    story.open_cycle(vote_check=True, min_turnout=0, min_score_floor=1)
-    story.advance({"长者饭堂": 60_000})
+    story.pass_days(1)  # members appointed as the first batch opens would be on probation
+    story.open_cycle(min_turnout=0, min_score_floor=11)
+    story.advance({"长者饭堂": 60_000, "夜间照明": 45_000})
     story.to(story.freeze().opens_at)
     return story
 
@@ -47,233 +48,265 @@ def opened(story: VotingScenario) -> VotingScenario:
 @pytest.fixture
 @cached_state
 def closed(opened: VotingScenario) -> VotingScenario:
-    """Three residents voted, so all are picked."""
-    opened.cast_many([opened.codes] * 3)
+    """Ten of twenty ballots would take the winner below its threshold, so four voters are asked."""
+    opened.cast_many([opened.codes[:1]] * 20)
     opened.close()
     return opened
 
 
-def check_vote(story: VotingScenario, login: str, *answers: str) -> None:
+def find_takers(story):
+    return check_queries.find_takers(story.round, find_check(story.round), story.clock.now())
+
+
+def record(story, person_id, answers):
     with begin_write() as now:
-        check_actions.check_vote(story.actor(login), story.round, dict(enumerate(answers, 1)), now)
+        check_actions.record_answers(people_queries.actor(person_id, now), story.round, answers, now)
 
 
-def answer_online(story: VotingScenario, **answers: str) -> None:
-    with begin_write() as now:
-        for login, answer in answers.items():
-            actions.answer(story.actor(login), story.round, answer, now)
+def ask(story, *answers):
+    """Give these answers to the first open calls, and let the scheduler run."""
+    for answer in answers:
+        call, people = next(each for each in find_takers(story).items() if not each[0].answer)
+        record(story, min(people), {call.rank: answer})
+    story.to(story.clock.now())
 
 
-def list_motions(story: VotingScenario) -> list[str]:
+def finish_calls(story):
+    while any(not call.answer for call in find_takers(story)):
+        ask(story, "yes")
+
+
+def review(story, answer):
+    record(
+        story, story.actor("district").id, dict.fromkeys((call.rank for call in find_takers(story)), answer)
+    )
+    story.to(story.clock.now())
+
+
+def list_motions(story):
     return [due.text.chinese() for due in hooks.results_due(story.round.place_id, story.clock.now())]
 
 
-def has_task(story: VotingScenario, login: str, step: str = "sample.check") -> bool:
+def has_task(story, login, step="sample.check"):
     return any(not line["waits"] for line in find_task_lines(story.actor(login), story.clock.now(), step))
 
 
-@pytest.mark.parametrize(
-    ("first", "second", "everybody", "expected"),
-    [(12, 20, 40, (10, 0, 0)), (3, 20, 40, (3, 7, 0)), (3, 5, 40, (3, 2, 5)), (0, 0, 4, (0, 0, 4))],
-)
-def test_each_group_is_used_up_before_the_next(first, second, everybody, expected) -> None:
-    picked = rules.pick_voters((range(first), range(second), range(everybody)), Random(1))
-    tiers = [(voter >= first) + (voter >= second) for voter in set(picked)]
-    assert tuple(tiers.count(tier) for tier in range(3)) == expected
+def get_login(person_id):
+    return db.session.get(Account, person_id).login
+
+
+def admit(story, admitter, voter_id, **details):
+    with begin_write() as now:
+        audit_trail.write_audit_entry(
+            admitter, "people.admit", None, now, on_behalf_of=voter_id, place=story.round.place_id, **details
+        )
+
+
+def assert_not_adoptable(story, refusal):
+    assert list_motions(story) == []
+    with pytest.raises(Refused, match=refusal), begin_write() as now:
+        hooks.result_decided(story.round.id, "carry", story.actor("moderator"), now)
 
 
 @pytest.mark.each_database
-def test_replaced_recovered_and_letter_voters_are_picked_before_the_rest(
-    opened: VotingScenario, sees
-) -> None:
-    opened.cast_many([opened.codes] * 20)
-    opened.cast("resident04", *opened.codes)  # changing one's mind is no replacement
-    entries = {number: papers.entry_of(opened, f"resident{number:02d}").id for number in (1, 2, 21)}
-    letters = {entries[1]: base32.generate_code(18), entries[21]: base32.generate_code(18)}
+def test_result_waits_however_long_for_the_calls_and_its_motion_states_them(closed):
+    check = find_check(closed.round)
+    assert (check.population, check.margin, len(find_takers(closed))) == (20, 10, 4)
+    callers = set().union(*find_takers(closed).values())
+    assert len(callers) == 4
+    assert all(has_task(closed, get_login(caller)) for caller in callers)
+    assert count_notifications(get_login(min(callers)), "需要您核实") == 1
+    assert not has_task(closed, "district")
+    closed.pass_days(10)
+    assert_not_adoptable(closed, "vote_check_awaited")
+    ask(closed, "yes", "yes", "yes", "yes")
+    assert "随机核查4张选票：4张确认属实" in list_motions(closed)[0]
+    assert facts("round.checked")["safe_winners"] == closed.codes[:1]
+    closed.adopt()
+    assert facts("round.adopted")["vote_check"] == facts("notice.D3")["vote_check"] == "proven"
+
+
+def test_unreached_voter_lengthens_the_list_and_is_published(closed):
+    ask(closed, "unreached", "yes", "yes", "yes")
+    assert_not_adoptable(closed, "vote_check_awaited")
+    finish_calls(closed)
+    published = facts("round.checked")
+    assert (published["asked"], published["unreached"], published["vote_check"]) == (8, 1, "proven")
+
+
+def test_narrow_result_gets_twenty_calls_and_names_its_safe_winners(opened):
+    opened.cast_many([opened.codes] * 11 + [opened.codes[:1]] * 29)
+    opened.close()
+    opened.check()
+    published = facts("round.checked")
+    assert (published["ballot_margin"], published["asked"], published["most_false"]) == (1, 20, 4)
+    assert (published["vote_check"], published["safe_winners"]) == ("unproven", opened.codes[:1])
+    assert f"不足以证实整个结果。即使如此，下列项目仍然入选：{opened.codes[0]}。" in list_motions(opened)[0]
+
+
+def test_nobody_is_asked_if_office_holders_alone_carry_the_result(opened):
+    for number in range(1, 15):
+        opened.cast(f"council{number:02d}", opened.codes[0])
+    opened.cast("resident01", opened.codes[0])
+    opened.close()
+    published = facts("round.checked")
+    assert (published["population"], published["exempt_ballots"], published["asked"]) == (1, 14, 0)
+    assert "无需询问投票人" in list_motions(opened)[0]
+
+
+def test_office_holders_letter_is_checkable_but_not_by_whoever_printed_it(opened):
+    voter = papers.entry_of(opened, "council01").id
+    code = base32.generate_code(18)
     worker = opened.actor("worker1")
     with begin_write() as now:
-        code_actions.issue(worker, opened.round, letters, now)
-        recovered = opened.actor("resident02").id
-        audit_trail.write_audit_entry(
-            worker,
-            "people.admit",
-            None,
-            now,
-            on_behalf_of=recovered,
-            way="recovered",
-            place=opened.round.place_id,
-        )
+        code_actions.issue(worker, opened.round, {voter: code}, now)
     visits = Visits(opened.app, opened.clock)
-    for code in letters.values():
-        visits.sends("", "/vote", code=code)
-        visits.presses("", visits.presses("", "/vote/ballot", "/ballot", choices=opened.codes[0]), "/cast")
-    round_ = opened.close()
-    assert provenance.list_replaced_voters(round_) == {entries[1], entries[2]}
-    assert provenance.list_printed_voters(round_) == {entries[1], entries[21]}
-    assert provenance.list_added_voters(round_) == set()
-    assert all(worker.id in provenance.list_admitters(round_, [entry]) for entry in entries.values())
-    picked = {row.entry_id for row in find_check(round_).rows}
-    assert len(picked) == 10
-    assert picked > set(entries.values())
-    assert list(integrity.samples()) == []
-    assert sees("affairs", f"{ROUND}/check").count("可能被重投过") == 2
-
-
-def test_result_waits_for_the_check_and_its_motion_states_the_totals(closed: VotingScenario) -> None:
-    assert list_motions(closed) == []
-    with pytest.raises(Refused, match="vote_check_awaited"), begin_write() as now:
-        hooks.result_decided(closed.round.id, "carry", closed.actor("moderator"), now)
-    assert [has_task(closed, login) for login in ("affairs", "district")] == [True, False]
-    assert count_notifications("affairs", "核实是否本人投票") == 1
-    with pytest.raises(Refused, match="vote_check_not_yours_yet"):
-        check_vote(closed, "district", "yes", "yes", "yes")
-    with pytest.raises(Refused, match="unknown_mark_answer"):
-        check_vote(closed, "affairs", "yes", "yes")
-    check_vote(closed, "affairs", "yes", "yes", "unreached")
-    assert not has_task(closed, "affairs")
-    assert "2张确认属实，0张被否认或查无此人，1张未能核实" in list_motions(closed)[0]
-    with pytest.raises(Refused, match="sample_reported"):
-        check_vote(closed, "affairs", "no", "no", "no")
-    closed.adopt()
-    assert facts("round.adopted")["vote_check"] == facts("notice.D3")["vote_check"] == "checked"
-    assert db.session.scalars(select(Finding)).all() == []
-
-
-def test_only_an_online_denial_outlasts_a_visit_that_found_nobody_at_home(closed: VotingScenario) -> None:
-    answer_online(closed, resident01="yes", resident02="yes", resident03="no")
-    check_vote(closed, "affairs", "unreached", "unreached", "unreached")
-    assert find_check(closed.round).totals == {"asked": 3, "confirmed": 0, "denied": 1, "unreached": 2}
-
-
-def test_overdue_vote_is_adopted_as_not_checked_with_its_online_denials(closed: VotingScenario) -> None:
-    answer_online(closed, resident01="no")
-    due_at = find_check(closed.round).due_at
-    closed.to(due_at - timedelta(minutes=1))
-    assert list_motions(closed) == []
-    closed.to(due_at)
-    assert "未经核查；抽中的3张选票中，有1张被本人在网上否认" in list_motions(closed)[0]
-    closed.adopt()
-    assert facts("round.adopted")["vote_check"] == facts("notice.D3")["vote_check"] == "unchecked"
-    assert "未经第二人核查" in Visits(closed.app, closed.clock).sees("", ROUND)
-
-
-def test_reviewer_is_called_when_overdue_and_their_denial_raises_a_finding(closed: VotingScenario) -> None:
-    closed.to(find_check(closed.round).due_at)
-    assert has_task(closed, "district")
-    assert count_notifications("district", "投票核查已逾期") == 1
-    check_vote(closed, "district", "yes", "nobody", "no")
-    published = facts("round.marks_sampled")
-    assert (published["vote_checker"], published["denied"], published["no_such_adult"]) == ("district", 2, 1)
-    finding = db.session.scalars(select(Finding)).one()
-    assert finding.text.startswith("区专员核查了")
-    assert get_reviewer_role(finding, closed.clock.now()) == "affairs"
-    assert count_notifications("council01", "2张被否认或查无此人") == 1
-
-
-def test_supervisor_who_admitted_a_picked_voter_leaves_the_check_to_the_reviewer(
-    closed: VotingScenario, client, sign_in
-) -> None:
-    with begin_write() as now:
-        voter = closed.actor("resident02").id
-        audit_trail.write_audit_entry(
-            closed.actor("affairs"),
-            "people.admit",
-            None,
-            now,
-            on_behalf_of=voter,
-            place=closed.round.place_id,
-        )
-    with pytest.raises(Refused, match="admitted_the_voters"):
-        check_vote(closed, "affairs", "yes", "yes", "yes")
-    sign_in("affairs")
-    assert client.get(f"{ROUND}/check").refusal == "admitted_the_voters"
-    assert [has_task(closed, login) for login in ("affairs", "district")] == [False, True]
-    check_vote(closed, "district", "yes", "yes", "yes")
-
-
-def test_only_the_checker_sees_who_was_picked_and_only_until_it_is_done(
-    closed: VotingScenario, client, sign_in, sees
-) -> None:
-    flat = papers.entry_of(closed, "resident02").household
-    assert flat not in sees("worker1", ROUND) + sees("worker1", f"{ROUND}/samples")
-    for login in ("worker1", "moderator", "officer", "district", "admin", "auditor"):
-        sign_in(login)
-        assert client.get(f"{ROUND}/check").status_code == 403
-    assert client.get(f"{ROUND}/samples/0").status_code == 404
-    page = sees("affairs", f"{ROUND}/check")
-    assert flat in page
-    assert "长者饭堂" not in page
-    assert client.post(f"{ROUND}/check", data={"voter1": "yes"}).status_code == 422
-    check_vote(closed, "affairs", "yes", "yes", "yes")
-    assert client.get(f"{ROUND}/check").status_code == 303
+    visits.sends("", "/vote", code=code)
+    visits.presses("", visits.presses("", "/vote/ballot", "/ballot", choices=opened.codes[0]), "/cast")
+    assert provenance.list_checkable_voters(opened.round) == [voter]
+    assert provenance.map_involved(opened.round, [voter])[voter] >= {worker.id, opened.actor("council01").id}
 
 
 @pytest.mark.each_database
-def test_later_doubts_stand_beside_a_clean_check_until_approval(opened: VotingScenario, sees) -> None:
-    opened.cast("resident01", *opened.codes)
-    voter = papers.entry_of(opened, "resident02")
+def test_confirmed_account_is_left_out_of_later_checks_until_it_is_recovered(closed):
+    closed.check()
+    confirmed = {call.entry_id for call in check_queries.list_calls(find_check(closed.round))}
+    voids.void(closed)
+    closed.pass_days(7)
+    closed.to(max(closed.clock.now(), closed.round.opens_at))
+    closed.cast_many([closed.codes[:1]] * 20)
+    recovered = provenance.map_entries(closed.round, confirmed)[min(confirmed)][0]
+    admit(closed, closed.actor("worker1"), recovered.person_id, way="recovered")
+    check = find_check(closed.close())
+    assert (check.exempt, check.outcome) == (3, None)
+    assert confirmed & {call.entry_id for call in check.drawn} == {recovered.id}
+
+
+def test_others_step_in_after_five_working_days_unless_they_admitted_the_voter(closed):
+    call, people = next(iter(find_takers(closed).items()))
+    helper, admitter = [
+        actor
+        for actor in map(closed.actor, ("council01", "council02", "council03"))
+        if actor.id not in people
+    ][:2]
+    admit(closed, admitter, provenance.map_entries(closed.round, [call.entry_id])[call.entry_id][0].person_id)
+    with pytest.raises(Refused, match="not_your_call"):
+        record(closed, helper.id, {1: "yes"})
+    closed.to(check_queries.compute_due_time(find_check(closed.round), call))
+    assert count_notifications("district", "需要您核实") == 1
+    with pytest.raises(Refused, match="not_your_call"):
+        record(closed, admitter.id, {1: "yes"})
+    record(closed, helper.id, {1: "yes"})
+    with pytest.raises(Refused, match="not_your_call"):
+        record(closed, min(people), {1: "no"})
+
+
+@pytest.mark.parametrize(("verdict", "upheld"), [("cleared", 0), ("upheld", 1)])
+def test_one_denial_waits_for_the_reviewer_and_forces_nothing(closed, verdict, upheld):
+    ask(closed, "no")
+    finish_calls(closed)
+    assert_not_adoptable(closed, "vote_check_awaited")
+    assert has_task(closed, "district", "sample.review")
+    review(closed, verdict)
+    assert f"1张被否认或查无此人（经复核成立{upheld}张）" in list_motions(closed)[0]
+    assert len(db.session.scalars(select(Finding)).all()) == upheld
+
+
+def test_denials_that_hold_leave_only_a_repeat(closed):
+    ask(closed, *["no", "nobody"] * 5)
+    finish_calls(closed)
+    review(closed, "upheld")
+    assert_not_adoptable(closed, "vote_must_be_repeated")
+    (motion,) = hooks.voids_due(closed.round.place_id, closed.clock.now())
+    assert "虚假的选票" in motion.text.chinese()
+
+
+def test_member_sees_only_their_own_open_calls_and_voters_cannot_answer_online(closed, client, sign_in, sees):
+    call, people = next(iter(find_takers(closed).items()))
+    entry = provenance.map_entries(closed.round, [call.entry_id])[call.entry_id][0]
+    name = people_queries.secrets([entry.person_id], "name")[entry.person_id]
+    sign_in(get_login(entry.person_id))
+    assert client.post(f"{ROUND}/asked", data={"answer": "yes"}).refusal == "not_asked"
+    sign_in("worker1")
+    assert client.get(f"{ROUND}/check").status_code == 403
+    assert name not in sees("district", f"{ROUND}/check")
+    assert "正在核查" in sees("moderator", "/c/FT-LH/sessions/new")
+    assert name in sees(get_login(min(people)), f"{ROUND}/check")
+    assert client.post(f"{ROUND}/check", data={}).refusal == "no_check_answers"
+    assert client.post(f"{ROUND}/check", data={"voter1": "upheld"}).status_code == 422
+    assert client.post(f"{ROUND}/check", data={"voter1": "yes", "voter2": "yes"}).refusal == "not_your_call"
+    assert client.post(f"{ROUND}/check", data={"voter1": "yes"}).status_code == 303
+    assert name not in client.get(f"{ROUND}/check").text
+
+
+def test_later_doubts_stand_beside_a_clean_check_until_approval(closed, sees):
+    closed.check()
+    draw_sample(closed, 1)
     with begin_write() as now:
-        code_actions.issue(opened.actor("worker1"), opened.round, {voter.id: base32.generate_code(18)}, now)
-        told = select(Notification.id).where(Notification.facts.contains('"dispute":"ballot"'))
-        dispute = OwnDispute(letter_id=db.session.scalars(told).one(), kind="ballot", outcome="upheld")
-        dispute.person_id = voter.person_id
-        dispute.place_id = voter.place_id
-        dispute.is_unreached = False
-        dispute.at = now
-        dispute.due_at = now
-        db.session.add(dispute)
-    opened.close()
-    assert "正在等待第二人核查" in sees("moderator", "/c/FT-LH/sessions/new")
-    check_vote(opened, "affairs", "yes")
-    name = opened.actor("affairs").name
-    assert count_notifications("district", f"核查人：{name}") == 1
-    draw_sample(opened, 1)
-    with begin_write() as now:
-        actions.record(opened.actor("auditor"), opened.round, 1, 1, "no", now)
-        actions.report(opened.actor("auditor"), opened.round, 1, now)
-    expected = (name, "1张确认属实", "已查实1件", "审计员抽查发现1张")
-    assert all(words in list_motions(opened)[0] for words in expected)
-    opened.adopt()
-    opened.wait_for("D3", [opened.round])
-    for path in (f"{ROUND}/result", f"/proposals/{opened.codes[0]}/decision", "/bulk/FT-LH-2026/approval"):
+        actions.record(closed.actor("auditor"), closed.round, 1, 1, "no", now)
+        actions.report(closed.actor("auditor"), closed.round, 1, now)
+    expected = ("4张确认属实", "其他抽查发现1张")
+    assert all(words in list_motions(closed)[0] for words in expected)
+    closed.adopt()
+    closed.wait_for("D3", [closed.round])
+    for path in (f"{ROUND}/result", f"/proposals/{closed.codes[0]}/decision", "/bulk/FT-LH-2026/approval"):
         page = sees("officer", path)
         assert [words for words in (*expected, "名册变动") if words not in page] == [], path
 
 
-def test_repeated_vote_is_checked_afresh(closed: VotingScenario) -> None:
-    voids.void(closed, "false_ballots")
-    assert not has_task(closed, "affairs")
-    closed.pass_days(7)
-    closed.to(max(closed.clock.now(), closed.round.opens_at))
-    closed.cast("resident05", *closed.codes)
-    assert closed.close().number == 2
-    assert [row.entry_id for row in find_check(closed.round).rows] == [
-        papers.entry_of(closed, "resident05").id
-    ]
-    assert has_task(closed, "affairs")
-
-
 @pytest.mark.each_database
-def test_database_allows_one_draw_and_no_change_to_an_observation(closed: VotingScenario) -> None:
-    check = find_check(closed.round)
-    with begin_write() as now:
-        actions.record_answer(closed.actor("affairs"), closed.round, check.sample, check.rows[0], "no", now)
-    columns = "INSERT INTO mark_sample (round_id, number, population, size, at) SELECT round_id,"
+def test_database_keeps_the_draw_and_each_answer(closed):
+    ask(closed, "no")
     for guard, statement in (
-        ("(?i)unique", f"{columns} 0, 3, 3, at FROM mark_sample"),
-        ("ck_mark_sample_lot", f"{columns} 1, 3, 3, at FROM mark_sample"),
-        ("mark_sample_fixed", "UPDATE mark_sample SET number = 1"),
-        ("mark_asked_fixed", "UPDATE mark_asked SET answer = 'yes' WHERE rank = 1"),
+        ("vote_check_fixed", "UPDATE vote_check SET margin = 20"),
+        ("vote_call_fixed", "UPDATE vote_call SET answer = 'yes' WHERE rank = 1"),
+        ("vote_call_fixed", "UPDATE vote_call SET answer = NULL WHERE rank = 1"),
+        ("vote_call_fixed", "UPDATE vote_call SET rank = 99 WHERE rank = 2"),
+        ("vote_call_no_delete", "DELETE FROM vote_call"),
     ):
         with pytest.raises(DBAPIError, match=guard), db.engine.begin() as plain:
             plain.execute(text(statement))
 
 
-def test_without_the_rule_nothing_waits_and_the_auditor_is_prompted(voting: VotingScenario) -> None:
-    voting.cast_many([[voting.codes[0]]] * 20)
-    assert not has_task(voting, "auditor", "sample.draw")
-    assert find_check(voting.close()) is None
-    assert has_task(voting, "auditor", "sample.draw")
-    assert not has_task(voting, "affairs")
-    voting.adopt()
-    assert "vote_check" not in facts("round.adopted")
+def test_council_of_six_always_has_somebody_uninvolved_once_it_is_overdue():
+    duties = ("moderator", "worker", "officer", "district", "affairs", "auditor")
+    roles = {person: {"council_member", duty} for person, duty in enumerate(duties)}
+    random = Random(6)
+    for _ in range(500):
+        present, doubted, involved = (set(random.sample(range(6), random.randint(0, 6))) for _ in range(3))
+        checkers = Checkers(roles, present, doubted)
+        (caller,) = checkers.share_calls([involved], random)
+        assert caller not in involved | doubted
+        for find in (checkers.find_callers, checkers.find_reviewers):
+            assert find(caller, involved, False) <= present - involved - doubted
+            assert find(caller, involved, True) <= present - involved
+            assert bool(find(caller, involved, True)) == bool(present - involved)
+
+
+def test_each_i_have_not_voted_counts_against_the_margin(opened):
+    opened.cast_many([opened.codes[:1]] * 20)
+    with begin_write() as now:
+        for number in range(1, 12):
+            deny_voting(opened.actor(f"resident{number:02d}"), opened.round, now)
+    assert find_check(opened.close()).margin == 0  # eleven more ballots could elect the other project
+    opened.check()
+    assert "不足以证实整个结果" in list_motions(opened)[0]
+
+
+def test_vote_with_a_check_of_release_1_5_is_checked_afresh_and_keeps_its_denials(opened):
+    opened.cast_many([opened.codes[:1]] * 20)
+    voter = papers.entry_of(opened, "resident01")
+    with begin_write() as now:
+        sample = MarkSample(round_id=opened.round.id, number=0, population=20, size=1, at=now)
+        db.session.add(sample)
+        db.session.flush()
+        asked = MarkAsked(sample_id=sample.id, rank=1, entry_id=voter.id)
+        db.session.add(asked)
+        db.session.flush()
+        actions.record_answer(
+            opened.actor("resident01"), opened.round, sample, asked, "no", now, is_online=True
+        )
+    opened.close()
+    assert_not_adoptable(opened, "vote_check_awaited")
+    opened.check()
+    assert "其他抽查发现1张" in list_motions(opened)[0]

@@ -215,15 +215,6 @@ VOTING = Group(
             when=_WHEN_ELECTRONIC,
         ),
         RuleSpec(
-            "vote_check",
-            N_("确认结果前由第二人核查投票"),
-            N_(
-                "投票截止时系统抽取10名投票人，由居务监督委员会在5个工作日内核实是否本人投票，不询问投票内容。"
-            ),
-            unit=YES,
-            when=(_WHEN_RESIDENTS_VOTE,),
-        ),
-        RuleSpec(
             "records_from",
             N_("公布匿名投票记录的最少票数"),
             N_("收到的选票少于此数时，仅公布各项目的总票数，以免他人推断出投票人身份。"),

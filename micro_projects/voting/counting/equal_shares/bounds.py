@@ -88,8 +88,12 @@ class _Search:
         while states:
             following: dict[Bought, Balances] = {}
             for bought, (lows, highs) in states.items():
-                prices = {code: self._bound_price(code, lows, highs, most) for code in self._list_open(bought)}
-                rates = (dear / (self.costs[code] or 1) for code, (_, dear) in prices.items() if dear is not None)
+                prices = {
+                    code: self._bound_price(code, lows, highs, most) for code in self._list_open(bought)
+                }
+                rates = (
+                    dear / (self.costs[code] or 1) for code, (_, dear) in prices.items() if dear is not None
+                )
                 best = min(rates, default=None)
                 if best is None:
                     outcomes.add(bought)
@@ -105,7 +109,9 @@ class _Search:
 
     def _list_open(self, bought: Bought) -> list[str]:
         taken = {group for code in bought for group in self.groups.get(code, ())}
-        return [code for code in self.costs if code not in bought and taken.isdisjoint(self.groups.get(code, ()))]
+        return [
+            code for code in self.costs if code not in bought and taken.isdisjoint(self.groups.get(code, ()))
+        ]
 
     def _bound_price(
         self, code: str, lows: list[int], highs: list[int], most: int
@@ -117,7 +123,9 @@ class _Search:
         richest = [*((highs[row], self.weights[row]) for row in rows), (most, self.missing)]
         poorest = ((lows[row], self.weights[row]) for row in rows)
         votes = self.votes[code]
-        return _find_price(cost, richest, votes + self.missing), _find_price(cost, poorest, votes - self.surplus)
+        return _find_price(cost, richest, votes + self.missing), _find_price(
+            cost, poorest, votes - self.surplus
+        )
 
     def _pay(self, code: str, balances: list[int], price: int) -> list[int]:
         self._spend_work(len(balances))
