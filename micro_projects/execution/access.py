@@ -1,5 +1,6 @@
 """Permissions for projects, by role. Supervisors must also have been drawn for the project in question."""
 
+from micro_projects.execution.papers.rules import STAGES
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import ANYONE, SIGNED_IN, THE_CLOCK, on_roll_or, role
 
@@ -7,9 +8,13 @@ PROVIDER = role("contractor", "worker", "officer")
 """Staff qualify only for their own purchase or a provider that works on paper: see
 `parties.get_represented_contractor`.
 """
+OFFICE_HOLDER = role("worker", "officer", "finance", "moderator", "committee", "affairs", "district")
+"""Not the auditor, who examines papers, nor the administrator, who gives out accounts."""
 
 ACTS = {
     "project.read": ANYONE,
+    "project.enter_papers": OFFICE_HOLDER,
+    "project.confirm_papers": OFFICE_HOLDER,
     "project.register_contractor": role("contractor"),
     "project.read_speaker": role("officer", "finance", "district", "admin"),
     # Not those who verify or release its payments: whoever holds the code could also request them.
@@ -132,6 +137,7 @@ AUDIT_LABELS = {
     "project.complete_invoice": N_("补填发票"),
     "project.confirm_claim": N_("垫付人确认报销单"),
     "project.confirm_day": N_("确认实际完成日期"),
+    "project.confirm_papers": N_("核对确认单据"),
     "project.confirm_speaker": N_("确认更换经办人"),
     "project.confirm_write_off": N_("核销欠款"),
     "project.contract": N_("签订合同"),
@@ -140,7 +146,9 @@ AUDIT_LABELS = {
     "project.decide_hearing": N_("决定是否暂停承接"),
     "project.decline_reversal": N_("不同意冲回付款"),
     "project.decline_speaker": N_("不同意更换经办人"),
+    "project.delete_draft_paper": N_("删除单据草稿"),
     "project.enter_paper": N_("代录承接单位的纸质材料"),
+    "project.enter_papers": N_("录入单据"),
     "project.fund": N_("项目资金到位"),
     "project.import": N_("导入项目台账"),
     "project.import_contracted": N_("确认期初余额"),
@@ -157,6 +165,7 @@ AUDIT_LABELS = {
     "project.open_hearing": N_("请承接单位说明情况"),
     "project.open_quotations": N_("开启报价"),
     "project.order_mending": N_("安排其他单位代修"),
+    **{f"project.paper_{stage}": N_("按单据更新进展") for stage in STAGES},
     "project.procure": N_("开始采购"),
     "project.propose_reversal": N_("提请冲回付款"),
     "project.propose_speaker": N_("提请更换经办人"),
@@ -180,9 +189,11 @@ AUDIT_LABELS = {
     "project.request_payment": N_("申请付款"),
     "project.request_withdrawal": N_("撤回申请"),
     "project.resume": N_("恢复实施"),
+    "project.return_papers": N_("退回单据"),
     "project.return_to_rectify": N_("退回整改"),
     "project.review_import": N_("复核导入的项目"),
     "project.review_suspension": N_("维持暂停承接"),
+    "project.save_draft_papers": N_("保存单据草稿"),
     "project.say_impression": N_("反馈使用感受"),
     "project.say_its_side": N_("承接单位说明情况"),
     "project.schedule_activity": N_("安排活动"),

@@ -6,6 +6,7 @@ from micro_projects.disclosure.objections.rules import OUTCOMES
 from micro_projects.execution.contractors.rules import GROUNDS
 from micro_projects.execution.external_awards.rules import SOURCES
 from micro_projects.execution.imported import disclosures as imported_disclosures
+from micro_projects.execution.papers import disclosures as paper_disclosures
 from micro_projects.execution.payments.rules import SENT_BACK
 from micro_projects.execution.procurement.rules import FIRM_SUSPENDED, OVERSEERS, VOID, WHYS, WITHDRAWN
 from micro_projects.execution.project.machine import MILESTONE_STATES, PAYMENT_KINDS, STATES, VARIATION_STATES
@@ -55,6 +56,7 @@ KINDS = (
         N_("实施中的项目每月公开进度、付款、各节点状态和逾期事项。"),
         "project.disclose_progress",
         facts={
+            "last_entered_on": Fact(N_("最近录入单据的日期")),
             "month": Fact(N_("月份")),
             "paid": Fact(N_("拨付和暂扣合计")),
             "paid_this_month": Fact(N_("本月已付"), "money"),
@@ -392,11 +394,13 @@ KINDS = (
         facts={"clerk": Fact(N_("代录人"))},
     ),
     *termination_disclosures.KINDS,
+    *paper_disclosures.KINDS,
 )
 
 CODES = termination_disclosures.CODES | {
     "read_from": ENTRY_METHODS,
     **imported_disclosures.CODES,
+    **paper_disclosures.CODES,
     "holder": HOLDERS,
     "method": {"single": N_("一家报价"), "several": N_("多家报价"), **METHODS, **SOURCES},
     "money.cause": SENT_BACK,
@@ -425,6 +429,7 @@ FACTS = {
     "ledger_kind": Fact(N_("类别")),
     "ledger_stage": Fact(N_("导入时的进展")),
     "other": Fact(N_("另一家单位")),
+    "paper_number": Fact(N_("依据的单据序号"), "count"),
     "percent": Fact(N_("进度（%）")),
     "reply": Fact(N_("承接单位的意见")),
     "tied": Fact(

@@ -22,6 +22,7 @@ from micro_projects.deliberation.discussion.opinions import queries as opinion_q
 from micro_projects.deliberation.moderation import hookspecs as moderation_hookspecs
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.notices.actions import shut_gates
+from micro_projects.disclosure.objections.queries import upheld_answer
 from micro_projects.execution import hookspecs, job_queries
 from micro_projects.execution.acceptance import actions as acceptance_actions
 from micro_projects.execution.acceptance import queries as acceptance_queries
@@ -38,6 +39,7 @@ from micro_projects.execution.imported.next_steps import list_steps as list_open
 from micro_projects.execution.imported.review_actions import apply_upheld_objection
 from micro_projects.execution.imported.review_queries import describe_subjects, find_interested_people
 from micro_projects.execution.next_steps.steps import list_awaited_motions, list_steps
+from micro_projects.execution.papers.publishing import disclose_marks
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.procurement import award_actions, role_change_actions
 from micro_projects.execution.procurement import queries as procurement_queries
@@ -123,15 +125,16 @@ def proposal_approved(proposal: Proposal, by: Actor, now: datetime) -> None:
 def waits_for(subject_id: int, notice: Any) -> bool:
     """Return whether a step of the project is waiting for this public notice to take effect.
 
-    In a terminated project only a contractor's suspension (E7) waits. Nothing waits for an award notice (E1) if the
-    award was cancelled or its contractor is suspended.
+    On paper or in a terminated project only a contractor's suspension (E7) waits. Nothing waits for an award notice
+    (E1) if the award was cancelled or its contractor is suspended.
     """
-    if notice.kind != "E7" and queries.by_id(subject_id).state == "terminated":
+    project = queries.by_id(subject_id)
+    if notice.kind != "E7" and (project.on_paper or project.state == "terminated"):
         return False
     if notice.kind != "E1":
         return True
     award = award_queries.award(subject_id)
-    if award is None or not is_latest_notice(notice, queries.by_id(subject_id)):
+    if award is None or not is_latest_notice(notice, project):
         return False
     return contractor_queries.suspended_until(award.contractor_id, context.now()) is None
 
@@ -141,6 +144,8 @@ def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
     (variation) or E7 (contractor suspension).
     """
     project = queries.by_id(subject_id)
+    if project.on_paper and kind != "E7":
+        return
     if kind == "E1" and project.state == "procuring" and procurement_queries.is_award_effective(project.id):
         if not award_actions.drop_if_suspended(CLOCK_ACTOR, project, now) and not project.urgent_start:
             contract_actions.open_signing_task(project, now)
@@ -162,9 +167,15 @@ def objection_upheld(subject_id: int, notice: Any, outcome: str, by: Actor, now:
     contractor suspension (E7).
     """
     project = queries.by_id(subject_id)
-    if outcome != "fact":
+    is_on_paper = project.on_paper and notice.kind != "E7"
+    if outcome != "fact" or is_on_paper:
         shut_gates([as_corrected(notice, project)], [project.id])
-    if notice.kind == "E1":
+    if is_on_paper:
+        hookspecs.paper_objection_upheld.emit(
+            project, notice.code, upheld_answer(notice.id, project.id, outcome), by, now
+        )
+        disclose_marks(project, now)
+    elif notice.kind == "E1":
         award_actions.award_upheld(by, project, outcome, notice, now)
         is_signed = project.urgent_start and queries.contract(project.id) is not None
         if is_signed and outcome != "fact" and is_latest_notice(notice, project):

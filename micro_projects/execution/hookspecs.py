@@ -86,6 +86,13 @@ def project_funded(project: Project, by: Actor, now: datetime, /) -> None:
 
 
 @Event
+def paper_objection_upheld(
+    project: Project, notice_code: str, answer: str | None, by: Actor, now: datetime, /
+) -> None:
+    """An objection to a notice of a project on paper was upheld. What is signed cannot be undone here."""
+
+
+@Event
 def supervisor_overdue(project_id: int, awaited: str, by: Actor, now: datetime, /) -> None:
     """A project's supervisors did not respond in time."""
 

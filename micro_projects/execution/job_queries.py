@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import Select, Text, cast, exists, or_, select
+from sqlalchemy import Select, Text, cast, exists, func, or_, select
 
 from micro_projects.community.audit_trail.models import DueWork, SubjectRow
 from micro_projects.community.audit_trail.time_placeholders import Day, Moment
@@ -18,6 +18,7 @@ from micro_projects.execution.contracts.models import Contract, Variation
 from micro_projects.execution.contracts.pause_models import Pause
 from micro_projects.execution.funds.models import LedgerAccount
 from micro_projects.execution.funds.months import months_over
+from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.procurement.models import Award
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.queries import OPEN_VARIATIONS
@@ -31,15 +32,21 @@ from micro_projects.extensions import db
 def to_report(now: datetime) -> Sequence[tuple[int, datetime, datetime]]:
     """Return (project id, month start, month end) for each past month that lacks its progress notice (E2)."""
     done = set(db.session.scalars(select(DueWork.key).where(DueWork.job == "project.progress")))
-    query = (
+    on_screen = (
         select(Project.id, Contract.at)
         .join(Contract, Contract.project_id == Project.id)
-        .where(Project.state.in_(REPORTED), Contract.ended_at.is_(None))
-        .order_by(Project.id)
+        .where(Project.state.in_(REPORTED), Contract.ended_at.is_(None), ~Project.on_paper)
+    )
+    # No notice is made up for the months before anything was typed.
+    on_paper = (
+        select(Project.id, func.min(Paper.confirmed_at))
+        .join(Paper, Paper.project_id == Project.id)
+        .where(Project.state.in_(REPORTED), Project.on_paper)
+        .group_by(Project.id)
     )
     return [
         (project_id, start, end)
-        for project_id, signed in db.session.execute(query)
+        for project_id, signed in sorted(db.session.execute(on_screen.union_all(on_paper)))
         for start, end in months_over(signed, now)
         if f"{project_id}:{start:%Y-%m}" not in done
     ]

@@ -11,6 +11,7 @@ from micro_projects.disclosure.log.queries import last_entry_position
 from micro_projects.execution import job_queries
 from micro_projects.execution.activities.jobs import RATING_JOB
 from micro_projects.execution.milestones import actions as milestone_actions
+from micro_projects.execution.papers import notices as paper_notices
 from micro_projects.execution.procurement import award_actions
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.procurement import sealing as procurement_sealing
@@ -41,7 +42,8 @@ def disclose_progress(due: Due, now: datetime) -> None:
     project_id, _, month = due.key.partition(":")
     start = midnight(date.fromisoformat(f"{month}-01"), ZONE)
     project = queries.by_id(int(project_id))
-    milestone_actions.disclose_progress(CLOCK_ACTOR, project, start, due.due_at, now)
+    disclose = paper_notices.disclose_progress if project.on_paper else milestone_actions.disclose_progress
+    disclose(CLOCK_ACTOR, project, start, due.due_at, now)
 
 
 def overdue(now: datetime) -> Iterator[Due]:

@@ -80,6 +80,7 @@ def check_transition_roles() -> Iterator[Finding]:
                 "council.confirm_handover",
                 "letters.answer_dispute",
                 "people.reverse_death",
+                "project.confirm_papers",
             )
         )
     )

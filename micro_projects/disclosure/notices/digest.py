@@ -23,7 +23,7 @@ _KEY_FACTS = {
     "D2": ("discussion_summary", "summarised_by"),
     "D3": ("differences",),
     "E1": ("withdrawn_awards", "reason", "method", "quotations", "independent", "winner_written_off"),
-    "E2": ("month", "paid", "late"),
+    "E2": ("month", "paid", "late", "last_entered_on"),
     "E3": ("reason", "done_on", "entered_on", "days_late"),
     "E4": (
         "contracted",
@@ -207,7 +207,7 @@ def _summarize_facts(kind: str, facts: _Facts) -> str:
             headline = _("%(contractor)s中选，金额%(amount)s", contractor=contractor, amount=Money(fen))
         case "E2", {"percent": int(percent)}:
             headline = _("已核实的进度为%(share)s", share=f"{percent}%")
-        case "E3", {"checks": list()}:
+        case "E3", {"checks": list()} | {"paper_number": int()}:
             headline = _("项目已通过验收")
         case "E4", {"paid": int(fen)}:
             headline = _("决算完成，已拨付%(amount)s", amount=Money(fen))

@@ -54,6 +54,8 @@ class Paper(Base):
     until: Mapped[date | None]
     """The last day of a posted notice, or the agreed day of completion."""
     in_use_on: Mapped[date | None]
+    maintainer: Mapped[str] = mapped_column(default="", server_default="")
+    """Who looks after what was accepted."""
     retention_share: Mapped[int | None]
     """In basis points. Like the other terms, None if the contract agrees none."""
     daily_penalty_share: Mapped[int | None]
@@ -62,6 +64,8 @@ class Paper(Base):
     finding_id: Mapped[int | None] = mapped_column(ForeignKey("finding.id"))
     """The finding that a refund answers."""
     withdraws_id: Mapped[int | None] = mapped_column(ForeignKey("paper.id"), unique=True)
+    replaces_id: Mapped[int | None] = mapped_column(ForeignKey("paper.id"))
+    """The paper that it corrects. It cannot be confirmed while that one counts."""
     entered_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     entered_at: Mapped[datetime | None]
     """None while it is a draft, or after it was returned."""
@@ -74,6 +78,7 @@ class Paper(Base):
         cascade="all, delete-orphan", order_by="PaperSigner.id"
     )
     lines: Mapped[list["PaperLine"]] = relationship(cascade="all, delete-orphan", order_by="PaperLine.id")
+    typists: Mapped[list["PaperTypist"]] = relationship(cascade="all, delete-orphan")
 
 
 class PaperScan(Base):
@@ -114,6 +119,45 @@ class PaperLine(Base):
     """The part of a receipt that this project claims, if it is declared as shared."""
 
 
+class PaperTypist(Base):
+    """Somebody who typed any part of a paper, even as a draft, and so cannot confirm it."""
+
+    __tablename__ = "paper_typist"
+
+    paper_id: Mapped[int] = mapped_column(ForeignKey("paper.id"), primary_key=True)
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), primary_key=True)
+
+
+class LoggedMarks(Base):
+    """A paper's marks as the public log last gave them. Pages compute marks afresh."""
+
+    __tablename__ = "paper_logged_marks"
+
+    paper_id: Mapped[int] = mapped_column(ForeignKey("paper.id"), primary_key=True)
+    codes: Mapped[str]
+    """Separated by spaces."""
+
+
+# Invariant 9. Without a trigger on insertion, a row could be born confirmed, with no scan.
+add_check_trigger("paper_start", "paper", when="INSERT", sqlite_if="NEW.confirmed_at IS NOT NULL")
+add_check_trigger(
+    "paper_compared",
+    "paper",
+    when="UPDATE",
+    columns="confirmed_at",
+    sqlite_if=(
+        "NEW.confirmed_at IS NOT NULL AND (NOT (SELECT on_paper FROM project WHERE id = NEW.project_id) "
+        "OR EXISTS (SELECT 1 FROM paper_typist t WHERE t.paper_id = NEW.id AND t.person_id = NEW.confirmed_by) "
+        "OR (NEW.withdraws_id IS NULL AND NOT EXISTS (SELECT 1 FROM paper_scan s WHERE s.paper_id = NEW.id)))"
+    ),
+)
+for table in ("procurement", "award", "contract", "variation", "acceptance", "payment_request", "settlement"):
+    add_check_trigger(
+        f"{table}_on_screen",
+        table,
+        when="INSERT",
+        sqlite_if="(SELECT on_paper FROM project WHERE id = NEW.project_id)",
+    )
 for when in ("UPDATE", "DELETE"):
     add_check_trigger(
         f"paper_no_{when.lower()}_once_confirmed",

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from micro_projects.execution.papers.rules import STAGES
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.state_machine import CLOCK, Machine, step
 
@@ -10,6 +11,17 @@ PROVIDER = "contractor worker officer"
 _STOPPABLE = ("funded", "procuring", "contracted", "executing", "suspended", "acceptance", "rectifying")
 _OBJECTABLE = ("accepted", "settling")
 """A timely written objection may turn up after the final account has been drafted."""
+FOLLOWS_PAPERS = (*STAGES, "suspended", "acceptance", "settling")
+"""The states that papers can change: all between funding and the evaluation."""
+PAPER_STEPS = tuple(
+    step(
+        source, f"paper_{target}", target, "worker officer finance moderator committee affairs district", "X"
+    )
+    for source in FOLLOWS_PAPERS
+    for target in STAGES
+    if source != target
+)
+"""A project on paper goes straight to the stage that its confirmed papers show, even backwards."""
 
 MACHINE = Machine(
     "project",
@@ -51,6 +63,7 @@ MACHINE = Machine(
         step("evaluating", "close", "closed", CLOCK, "X10"),
         step("evaluating", "close_with_reservations", "closed_with_reservations", CLOCK, "X10"),
         *(step(state, "terminate", "terminated", "officer", "X") for state in _STOPPABLE),
+        *PAPER_STEPS,
     ),
     finals=("closed", "closed_with_reservations", "terminated"),
     # Former transition: the entire acceptance was requested again after rectification.
@@ -196,6 +209,7 @@ LAPSES = {
     "over_reduced": N_("拟核减的金额已申请付款或已支付。"),
     "verified_already": N_("节点已核实，金额不得再变更。"),
     "terminated": N_("项目已经终止。"),
+    "on_paper": N_("项目已改为按单据登记。"),
 }
 """Labels for why a variation lapsed, keyed by error code."""
 TERMINABLE = tuple(state for state in STATES if MACHINE.can(state, "terminate"))

@@ -9,7 +9,7 @@ from micro_projects.community.audit_trail.models import HasState, IsSubject
 from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
 from micro_projects.db.user_text import UserText
 from micro_projects.disclosure.log.models import build_not_released_sql
-from micro_projects.execution.project.machine import MACHINE
+from micro_projects.execution.project.machine import MACHINE, PAPER_STEPS
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
@@ -125,7 +125,22 @@ class ProjectTask(Base):
     """The end of the day on which the work was really done, if that was before `met_at`."""
 
 
+def _add_screen_trigger(name: str, sqlite_if: str, columns: str = "state") -> None:
+    """Register a condition of the steps taken on screen. A paper that breaks it is marked instead."""
+    add_check_trigger(
+        name, "project", when="UPDATE", columns=columns, sqlite_if=f"NOT NEW.on_paper AND ({sqlite_if})"
+    )
+
+
 enforce_transitions("project", MACHINE)
+# Invariant 1: only a project on paper skips stages, and it never leaves that route.
+_ON_SCREEN = sorted({f"'{row.source}>{row.target}'" for row in MACHINE.steps if row not in PAPER_STEPS})
+_add_screen_trigger(
+    "project_on_screen",
+    "OLD.on_paper OR (NEW.state <> OLD.state "
+    f"AND (OLD.state || '>' || NEW.state) NOT IN ({', '.join(_ON_SCREEN)}))",
+    "state, on_paper",
+)
 for table in ("project", "project_wait"):
     never_deleted(table)
 add_check_trigger(
@@ -142,13 +157,7 @@ for kind, transition in (
     ("E1", "NOT OLD.urgent_start AND OLD.state = 'procuring' AND NEW.state = 'contracted'"),
     ("E3", "OLD.state = 'accepted' AND NEW.state = 'settling'"),
 ):
-    add_check_trigger(
-        f"project_{kind.lower()}",
-        "project",
-        when="UPDATE",
-        columns="state",
-        sqlite_if=f"{transition} AND " + build_not_released_sql(kind),
-    )
+    _add_screen_trigger(f"project_{kind.lower()}", f"{transition} AND " + build_not_released_sql(kind))
 # An urgent project's payments wait instead. An upheld objection never releases its notice, but stops the project.
 add_check_trigger(
     "posting_urgent_held",
@@ -169,7 +178,7 @@ add_check_trigger(
     when="UPDATE",
     sqlite_if=(
         "NEW.urgent_start <> OLD.urgent_start OR (OLD.stopped_at IS NOT NULL AND (NEW.stopped_at IS NULL "
-        "OR (OLD.state = 'procuring' AND NEW.state = 'contracted')))"
+        "OR (NOT NEW.on_paper AND OLD.state = 'procuring' AND NEW.state = 'contracted')))"
     ),
 )
 # Only a small purchase gets a contract without an award notice, and a project cannot become one later.
@@ -178,16 +187,14 @@ add_check_trigger(
     "project",
     when="UPDATE",
     sqlite_if=(
-        "(OLD.state = 'funded' AND NEW.state = 'contracted' AND NEW.purchase = '') OR (NEW.purchase <> OLD.purchase "
+        "(NOT NEW.on_paper AND OLD.state = 'funded' AND NEW.state = 'contracted' AND NEW.purchase = '') "
+        "OR (NEW.purchase <> OLD.purchase "
         "AND (OLD.state <> 'funded' OR NOT OLD.by_kind OR (OLD.kind = 'works' AND NOT OLD.small_repair)))"
     ),
 )
 # X4: the current contract's milestone weights must total 100.
-add_check_trigger(
+_add_screen_trigger(
     "project_weights",
-    "project",
-    when="UPDATE",
-    columns="state",
     sqlite_if=(
         "NEW.state = 'contracted' AND OLD.state <> NEW.state AND (SELECT COALESCE(SUM(m.weight), 0) "
         "FROM milestone m JOIN contract c ON c.id = m.contract_id "
@@ -196,11 +203,8 @@ add_check_trigger(
 )
 # X5, X8: acceptance requires every milestone of the current contract to be verified. A small purchase, or a small
 # project's only delivery, is verified during acceptance.
-add_check_trigger(
+_add_screen_trigger(
     "project_all_verified",
-    "project",
-    when="UPDATE",
-    columns="state",
     sqlite_if=(
         "((NEW.purchase = '' AND NEW.state = 'acceptance' AND OLD.state = 'executing') "
         "OR NEW.state = 'accepted') AND EXISTS (SELECT 1 "
@@ -210,11 +214,8 @@ add_check_trigger(
     ),
 )
 # X8: the `accepted` state requires the officer's confirmation and a maintainer.
-add_check_trigger(
+_add_screen_trigger(
     "project_handed_over",
-    "project",
-    when="UPDATE",
-    columns="state",
     sqlite_if=(
         "NEW.state = 'accepted' AND OLD.state <> NEW.state AND NOT EXISTS (SELECT 1 FROM acceptance a "
         "WHERE a.project_id = NEW.id AND a.confirmed_at IS NOT NULL AND a.maintainer IS NOT NULL "

@@ -13,6 +13,8 @@ from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.disclosure.masks import queries as mask_queries
 from micro_projects.disclosure.masks.rules import HIDDEN
 from micro_projects.disclosure.redactions.redacted_columns import or_blank
+from micro_projects.execution.papers.facts import load_standing
+from micro_projects.execution.papers.queries import find_maintainer
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -37,8 +39,17 @@ def enter(project_id: int, now: datetime) -> None:
     """Add a settled project to the library with its actual cost, and index its text for search."""
     source = queries.source(project_id)
     project = source.project
-    account = source.settlement
     text = source.text
+    if source.settlement and source.started and source.acceptance and not project.on_paper:
+        cost = source.settlement.paid + source.settlement.retention + source.settlement.owed
+        started_on, maintainer = source.started.starts_on, source.acceptance.maintainer or ""
+    else:
+        standing = load_standing(project_id)
+        cost, maintainer = standing.cost, find_maintainer(project_id)
+        started_on = standing.days.get("contract") or min(standing.days.values())
+    if past := db.session.get(PastProject, project_id):  # its final account was corrected
+        past.cost = cost
+        return
     measure = queries.measured(project.proposal_id or 0)
     assert project.in_use_on is not None
     db.session.add(
@@ -53,10 +64,10 @@ def enter(project_id: int, now: datetime) -> None:
             unit=measure.unit if measure else "",
             quantity=measure.quantity if measure else None,
             resolved=project.approved,
-            cost=account.paid + account.retention + account.owed,
-            started_on=source.started.starts_on,
+            cost=cost,
+            started_on=started_on,
             in_use_on=project.in_use_on,
-            maintainer=source.acceptance.maintainer or "",
+            maintainer=maintainer,
             solved=None,
             asked=False,
             lesson="",

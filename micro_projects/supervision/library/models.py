@@ -140,9 +140,10 @@ class PastTerm(Base):
 
 
 never_deleted("past_project")
-# The cost must equal the final account's.
+# The cost must equal the final account's. On paper, it follows the facts.
 _ACCOUNT = (
-    "NOT EXISTS (SELECT 1 FROM settlement s WHERE s.project_id = NEW.project_id "
+    "NOT (SELECT on_paper FROM project WHERE id = NEW.project_id) "
+    "AND NOT EXISTS (SELECT 1 FROM settlement s WHERE s.project_id = NEW.project_id "
     "AND s.paid + s.retention + s.owed = NEW.cost)"
 )
 for _when in ("INSERT", "UPDATE"):

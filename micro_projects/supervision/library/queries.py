@@ -144,9 +144,10 @@ class Source(NamedTuple):
     """The records from which a settled project's library entry is built."""
 
     project: Project
-    settlement: Settlement
-    acceptance: Acceptance
-    started: Contract
+    settlement: Settlement | None
+    """Like the next two, None if the step was taken on paper."""
+    acceptance: Acceptance | None
+    started: Contract | None
     text: ProposalVersion | None
 
 
@@ -164,9 +165,9 @@ def _select_source(project_id: int) -> Select[Project, Settlement, Acceptance, C
     last = select(func.max(Acceptance.id)).where(Acceptance.project_id == project_id).scalar_subquery()
     return (
         select(Project, Settlement, Acceptance, Contract, ProposalVersion)
-        .join(Settlement, Settlement.project_id == Project.id)
-        .join(Acceptance, Acceptance.id == last)
-        .join(Contract, Contract.id == first)
+        .outerjoin(Settlement, Settlement.project_id == Project.id)
+        .outerjoin(Acceptance, Acceptance.id == last)
+        .outerjoin(Contract, Contract.id == first)
         .outerjoin(Proposal, Proposal.id == Project.proposal_id)
         .outerjoin(
             ProposalVersion,

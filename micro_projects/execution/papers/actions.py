@@ -1,0 +1,148 @@
+"""Draft, enter, withdraw and return papers. None of this is public or counts until `confirm_actions.confirm`."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from micro_projects.community.audit_trail.actions import write_audit_entry
+from micro_projects.community.inbox.actions import send_notification
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.matching import fold_name
+from micro_projects.execution.papers import queries, refusals, signers
+from micro_projects.execution.papers.models import Paper, PaperTypist
+from micro_projects.execution.project.models import Project
+from micro_projects.execution.project.notifications import url
+from micro_projects.execution.project.refusals import REASON_NEEDED
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import N_, require, require_found
+from micro_projects.kernel.state_machine import WRONG_STATE
+from micro_projects.web.access import permit
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import build_message
+
+_RETURNED = N_("您为项目“%(title)s”录入的单据被退回，请修改后重新提交。理由：%(reason)s")
+_COPIED = ("kind", "day", "amount", "withheld", "party", "contractor_id", "payee_id")
+"""What a withdrawal repeats of its paper."""
+
+
+def save_drafts(by: Actor, project: Project, papers: Sequence[Paper], now: datetime) -> None:
+    """Keep new or edited papers, however incomplete."""
+    _store(by, project, papers, now)
+    write_audit_entry(by, "project.save_draft_papers", project.ref, now, count=len(papers))
+
+
+def enter(by: Actor, project: Project, papers: Sequence[Paper], now: datetime) -> list[Paper]:
+    """Put papers before a second person. Return the refunds and releases that must wait as drafts."""
+    _store(by, project, papers, now)
+    for paper in papers:
+        require(require_found(paper.day, refusals.NO_DAY) <= now.astimezone(ZONE).date(), refusals.FUTURE)
+        require(paper.scans or paper.withdraws_id, refusals.NO_SCAN)
+    returns = [paper for paper in papers if paper.kind in ("release", "refund") and not paper.withdraws_id]
+    counted = [
+        *queries.list_papers(Paper.project_id == project.id, queries.WAITING),
+        *(paper for paper in papers if paper not in returns),
+    ]
+    held = []
+    for paper in sorted(returns, key=lambda paper: (paper.kind == "refund", paper.amount)):
+        (held if queries.is_overdrawn(project.id, [*counted, paper]) else counted).append(paper)
+    require(not any(paper.replaces_id for paper in held), refusals.EXCESS)
+    for paper in papers:
+        if paper not in held:
+            paper.entered_by, paper.entered_at, paper.returned_reason = by.id, now, ""
+    write_audit_entry(by, "project.enter_papers", project.ref, now, count=len(papers) - len(held))
+    return held
+
+
+def withdraw(
+    by: Actor, project: Project, wrong: Paper, reason: str, now: datetime, replacement: Paper | None = None
+) -> Paper:
+    """Ask a second person to withdraw a confirmed paper, and to count its `replacement` instead."""
+    permit(by, "project.enter_papers", project.place_id, project.path)
+    require(wrong.project_id == project.id and wrong.number and not wrong.withdraws_id, refusals.NO_PAPER)
+    require(reason.strip(), REASON_NEEDED)
+    with db.session.no_autoflush:
+        withdrawal = queries.find_withdrawal(wrong.id) or Paper(
+            withdraws_id=wrong.id, **{name: getattr(wrong, name) for name in _COPIED}
+        )
+        earlier = queries.find_replacement(wrong.id)
+    require(withdrawal.confirmed_at is None, refusals.WITHDRAWN)
+    withdrawal.text = reason
+    if earlier not in (None, replacement):
+        db.session.delete(earlier)
+    if replacement:
+        replacement.replaces_id = wrong.id
+    enter(by, project, [withdrawal, *filter(None, [replacement])], now)
+    return withdrawal
+
+
+def return_papers(by: Actor, project: Project, papers: Sequence[Paper], reason: str, now: datetime) -> None:
+    """Turn waiting papers into drafts again, and tell whoever entered them why."""
+    permit(by, "project.confirm_papers", project.place_id, project.path)
+    require_waiting(project, papers)
+    require(reason.strip(), REASON_NEEDED)
+    message = build_message(_RETURNED, title=project.title, reason=reason)
+    send_notification({paper.entered_by for paper in papers}, message, f"{url(project)}/papers", now)
+    for paper in _with_partners(papers):
+        paper.entered_at, paper.returned_reason = None, reason
+    write_audit_entry(by, "project.return_papers", project.ref, now, count=len(papers))
+
+
+def delete_draft(by: Actor, project: Project, paper: Paper, now: datetime) -> None:
+    """Delete an unconfirmed paper."""
+    permit(by, "project.enter_papers", project.place_id, project.path)
+    require(paper.project_id == project.id, refusals.NO_PAPER)
+    require(paper.confirmed_at is None, refusals.CONFIRMED)
+    write_audit_entry(by, "project.delete_draft_paper", project.ref, now, paper=paper.id, kind=paper.kind)
+    for row in _with_partners([paper]):
+        db.session.delete(row)
+
+
+def require_waiting(project: Project, papers: Sequence[Paper]) -> None:
+    require(papers, refusals.NONE_CHOSEN)
+    for paper in papers:
+        require(paper.project_id == project.id and paper.entered_at and not paper.confirmed_at, WRONG_STATE)
+
+
+def _with_partners(papers: Sequence[Paper]) -> set[Paper]:
+    """Add the other half of each correction: its unconfirmed withdrawal or replacement."""
+    rows: set[Paper | None] = set(papers)
+    for wrong_id in filter(None, {paper.withdraws_id or paper.replaces_id for paper in papers}):
+        rows |= {queries.find_withdrawal(wrong_id), queries.find_replacement(wrong_id)}
+    return {row for row in rows if row and not row.confirmed_at}
+
+
+def _store(by: Actor, project: Project, papers: Sequence[Paper], now: datetime) -> None:
+    permit(by, "project.enter_papers", project.place_id, project.path)
+    require(papers, refusals.NONE_CHOSEN)
+    with db.session.no_autoflush:
+        people, contractors = signers.index_people(project, now), signers.index_contractors()
+        for paper in papers:
+            require(paper.project_id in (None, project.id), refusals.NO_PAPER)
+            require(paper.confirmed_at is None, refusals.CONFIRMED)
+            paper.project_id, paper.entered_at = project.id, None
+            if all(typist.person_id != by.id for typist in paper.typists):
+                paper.typists.append(PaperTypist(person_id=by.id))
+            if not paper.withdraws_id:
+                _link_names(paper, people, contractors)
+    db.session.add_all(papers)
+    db.session.flush()
+
+
+def _link_names(paper: Paper, people: dict[str, int], contractors: dict[str, int]) -> None:
+    """Recognise typed names, so that nobody goes untold or unbarred by being entered as an outsider."""
+    party = fold_name(paper.party or "")
+    paper.contractor_id = contractors.get(party, paper.contractor_id)
+    paper.payee_id = paper.payee_id or people.get(party)
+    if paper.payee_id and not party:
+        paper.party = people_queries.names([paper.payee_id])[paper.payee_id]
+    seen: set[int | str] = set()
+    for signer in list(paper.signers):
+        signer.person_id = signer.person_id or people.get(fold_name(signer.name))
+        key = signer.person_id or fold_name(signer.name)
+        if key in seen:
+            paper.signers.remove(signer)
+        elif signer.person_id:
+            signer.name = ""
+        seen.add(key)

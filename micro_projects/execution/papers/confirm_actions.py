@@ -1,0 +1,105 @@
+"""A second person confirms papers. Only this changes the project, the ledger and the public log."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from sqlalchemy import func, select, update
+
+from micro_projects.community.audit_trail.actions import apply_transition, write_audit_entry
+from micro_projects.community.people.actions import require_independent_signer
+from micro_projects.execution.contracts import pause_actions, variation_actions
+from micro_projects.execution.papers import booking, facts, notices, publishing, queries, refusals, signers
+from micro_projects.execution.papers.actions import require_waiting
+from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.papers.rules import Standing
+from micro_projects.execution.procurement.queries import find_open_withdrawal
+from micro_projects.execution.procurement.rules import WITHDRAWAL
+from micro_projects.execution.project import award_queries, parties
+from micro_projects.execution.project import queries as project_queries
+from micro_projects.execution.project.disclosure_actions import disclose
+from micro_projects.execution.project.machine import FOLLOWS_PAPERS, LAPSES, MACHINE, PAYMENT, STATES
+from micro_projects.execution.project.models import Project, ProjectTask
+from micro_projects.execution.project.rules import add_months
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import N_, require
+from micro_projects.web.access import permit
+from micro_projects.web.i18n.messages import build_message
+
+_MOVED = N_("按已登记的单据，项目%(code)s“%(title)s”的进展为：%(stage)s。")
+_OUTLIVING = ("answer_impression", "draw_evaluation", "evaluate", "terminate_council", "terminate_officer")
+"""The tasks that no paper replaces."""
+
+
+def confirm(by: Actor, project: Project, papers: Sequence[Paper], now: datetime) -> None:
+    """Confirm that waiting papers agree with their scans, and let them count under their own days."""
+    permit(by, "project.confirm_papers", project.place_id, project.path)
+    require_waiting(project, papers)
+    require(not any(signers.find_barred(papers, [by.id], now).values()), refusals.NOT_INDEPENDENT)
+    require_independent_signer(by, now)
+    replaced = {paper.replaces_id for paper in papers} - {paper.withdraws_id for paper in papers}
+    require(not queries.list_papers(Paper.id.in_(replaced - {None}), facts.STANDS), refusals.STILL_COUNTS)
+    require(not queries.is_overdrawn(project.id, papers), refusals.EXCESS)
+    write_audit_entry(by, "project.confirm_papers", project.ref, now, count=len(papers))
+    if not project.on_paper:
+        _take_over(by, project, now)
+    noticed = notices.load_sources(project)
+    papers = queries.sort_papers(papers)
+    last = db.session.scalar(select(func.max(Paper.number)).filter_by(project_id=project.id)) or 0
+    for number, paper in enumerate(papers, last + 1):
+        paper.number, paper.confirmed_by, paper.confirmed_at = number, by.id, now
+    db.session.flush()
+    publishing.disclose_papers(project, papers, now)
+    booking.book(by, project, papers, now)
+    standing = facts.load_standing(project.id)
+    _follow_papers(by, project, standing, now)
+    notices.post_notices(by, project, noticed, standing, now)
+    publishing.disclose_marks(project, now)
+    publishing.notify_signers(project, papers, now)
+
+
+def _take_over(by: Actor, project: Project, now: datetime) -> None:
+    """Leave the on-screen route for good. What was finished there stands, and what was pending ends."""
+    invitation = award_queries.procurement(project.id)
+    require(project.state != "procuring" or not (invitation and invitation.awaits_opening), refusals.SEALED)
+    why = LAPSES["on_paper"]
+    for claim in project_queries.payments(project.id):
+        if claim.state in project_queries.OPEN_PAYMENTS:
+            claim.returned_reason = why
+            apply_transition(claim, PAYMENT, "return", by=by, at=now, project=project.id)
+    require(not project_queries.open_payments(project.id), refusals.REVERSING)
+    if variation := project_queries.open_variation(project.id):
+        variation_actions.lapse(by, project, variation, "on_paper", now)
+    if withdrawal := find_open_withdrawal(project.id):
+        apply_transition(withdrawal, WITHDRAWAL, "lapse", by=by, at=now, project=project.id)
+    ending = project_queries.termination(project.id)
+    if ending and parties.is_being_replaced(ending):
+        ending.carried, ending.carried_at, ending.closed_at = False, now, now
+    pause_actions.close(project, by.id, why, now)
+    kept = (*_OUTLIVING, "hear_firm") if ending and not ending.closed_at else _OUTLIVING
+    open_tasks = update(ProjectTask).filter_by(project_id=project.id, met_at=None)
+    db.session.execute(open_tasks.where(ProjectTask.what.not_in(kept)).values(met_at=now))
+    project.on_paper = True
+    db.session.flush()
+    booking.take_over(by, project, now)
+
+
+def _follow_papers(by: Actor, project: Project, standing: Standing, now: datetime) -> None:
+    """Give the project the stage and dates of its facts. An evaluation or termination stands."""
+    in_use_on = standing.in_use_on or standing.days.get("account")
+    if in_use_on or project.state in FOLLOWS_PAPERS:
+        project.in_use_on = in_use_on
+    if standing.in_use_on and standing.warranty_months:
+        project.retention_until = add_months(standing.in_use_on, standing.warranty_months)
+    elif project.state != "terminated":
+        project.retention_until = None
+    was = project.state
+    if was in FOLLOWS_PAPERS and was != standing.stage:
+        apply_transition(project, MACHINE, f"paper_{standing.stage}", by=by, at=now)
+        stage = build_message(STATES[project.state])
+        message = build_message(_MOVED, code=project.code, title=project.title, stage=stage)
+        disclose(
+            project, "moved", message, now, {"became": project.state, "project": project.code, "was": was}
+        )

@@ -1,0 +1,61 @@
+"""The kinds of entry that the register of papers publishes."""
+
+from micro_projects.execution.papers import rules
+from micro_projects.execution.papers.marks import MARKS
+from micro_projects.kernel.disclosure import DisclosureKind, Fact
+from micro_projects.kernel.refusal import N_
+
+_SHARED = {
+    "clerk": Fact(N_("录入人")),
+    "happened_on": Fact(N_("单据日期")),
+    "paper_kind": Fact(N_("单据种类")),
+    "two_hands": Fact(
+        N_("两名不同经手人（代号）"), labels={"checker": N_("核对人的代号"), "typist": N_("录入人的代号")}
+    ),
+    "withheld_fen": Fact(N_("暂扣的质保金"), "money"),
+}
+_FIRST = ("number", "paper_kind", "happened_on", "fen", "withheld_fen")
+
+KINDS = (
+    DisclosureKind(
+        "project.paper",
+        N_("登记单据"),
+        N_("单据经一人录入、另一人对照原件确认后，公开其日期、金额、签字人和原件的校验值。"),
+        "project.confirm_papers",
+        facts={
+            **_SHARED,
+            "changes_scope": Fact(N_("实施内容是否改变"), "flag"),
+            "counterparty": Fact(N_("承接单位或收款人")),
+            "daily_penalty_share": Fact(N_("每日违约金比例"), "percent"),
+            "document_number": Fact(N_("单据编号")),
+            "paid_by": Fact(N_("付款单位")),
+            "paper_lines": Fact(N_("报价或票据"), order=("name", "fen", "issued_on", "receipt_number")),
+            "repair_days": Fact(N_("修复时限（天）"), "count"),
+            "replaces_number": Fact(N_("更正的单据序号"), "count"),
+            "signed_by": Fact(N_("签字人")),
+            "text": Fact(N_("说明")),
+            "until_on": Fact(N_("截止日期")),
+            "warranty_months": Fact(N_("质保期（月）"), "count"),
+        },
+        order=(*_FIRST, "counterparty", "text", "paper_lines", "signed_by"),
+        chapter="progress",
+    ),
+    DisclosureKind(
+        "project.paper_withdrawn",
+        N_("撤回单据"),
+        N_("登记有误的单据经两人撤回后，公开理由；原单据仍可查看。"),
+        "project.confirm_papers",
+        facts={**_SHARED, "withdraws_number": Fact(N_("撤回的单据序号"), "count")},
+        order=("withdraws_number", "reason", *_FIRST),
+        chapter="progress",
+    ),
+    DisclosureKind(
+        "project.paper_marks",
+        N_("单据的标注"),
+        N_("单据不符合规则之处有增减时，公开该单据现有的全部标注。"),
+        "project.confirm_papers",
+        facts={"paper_marks": Fact(N_("不符合规则之处"))},
+        chapter="progress",
+    ),
+)
+CODES = {"paper_kind": rules.KINDS, "paper_marks": MARKS}

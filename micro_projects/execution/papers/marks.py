@@ -1,0 +1,10 @@
+"""The rules that a paper did not keep."""
+
+from collections.abc import Collection
+
+MARKS: dict[str, str] = {}
+
+
+def load_marks(project_ids: Collection[int]) -> dict[int, list[str]]:
+    """Return the codes of each paper's marks, by paper id."""
+    return {}

@@ -1,0 +1,151 @@
+"""The notices E1 to E4 of a project on paper. They run from confirmation, and hold nothing back."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+from typing import NamedTuple
+
+from micro_projects.disclosure.facts.redactable_parts import mark_person_name, mark_user_text
+from micro_projects.disclosure.log import queries as log_queries
+from micro_projects.disclosure.notices.actions import post_notice, shut_gates
+from micro_projects.execution.funds import queries as funds_queries
+from micro_projects.execution.papers import facts, queries, rules
+from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.papers.publishing import to_log_facts
+from micro_projects.execution.papers.rules import Standing
+from micro_projects.execution.project.disclosure_actions import to_date_argument
+from micro_projects.execution.project.machine import STATES
+from micro_projects.execution.project.models import Project
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.money import ZERO, Money
+from micro_projects.kernel.refusal import N_
+from micro_projects.web.access import permit
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import build_message
+
+_SOURCES = {"comparison": "E1", "acceptance": "E3", "account": "E4"}
+_TEXTS = {
+    "E1": N_("项目%(code)s“%(title)s”于%(day)s经比价选定承接单位，金额%(amount)s。"),
+    "E3": N_("项目%(code)s“%(title)s”于%(day)s验收合格。"),
+    "E4": N_("项目%(code)s“%(title)s”于%(day)s决算，决算金额%(amount)s。"),
+}
+_PROGRESS = N_(
+    "项目%(code)s“%(title)s”：按已登记的单据，截至%(day)s的进展为“%(stage)s”，已付%(paid)s。"
+    "最近一次录入单据是在%(entered)s，此后的情况尚未登记。"
+)
+
+
+class Source(NamedTuple):
+    """The paper behind a notice, and the sums that a later paper can show to have been incomplete."""
+
+    paper: Paper
+    sums: tuple[Money, ...] = ()
+
+
+def load_sources(project: Project) -> dict[str, Source]:
+    """Return the latest paper that calls for each kind of notice."""
+    sources = {}
+    for paper in queries.list_papers(Paper.project_id == project.id, Paper.kind.in_(_SOURCES), facts.STANDS):
+        if paper.kind == "account" and paper.day:
+            then = rules.add_up(facts.load_facts([project.id])[project.id], paper.day)
+            sources["E4"] = Source(paper, (then.contracted + then.changes, then.paid, then.retention))
+        elif paper.kind == "comparison" or paper.is_passed:
+            sources[_SOURCES[paper.kind]] = Source(paper)
+    return sources
+
+
+def post_notices(
+    by: Actor, project: Project, before: dict[str, Source], standing: Standing, now: datetime
+) -> None:
+    """Post the notices that the papers now call for, in place of any that they have made untrue."""
+    sources = load_sources(project)
+    is_due = {
+        # An award notice is of use only before the deal is done, and unless one hung on the board.
+        "E1": project.state == "procuring" and standing.days.keys() == {"comparison"},
+        "E3": standing.accepted_on is not None,
+        "E4": True,
+    }
+    for kind in _TEXTS:
+        old, new = before.get(kind), sources.get(kind)
+        if old == new:
+            continue
+        is_untrue = old is not None and (kind == "E4" or _is_withdrawn(old.paper))
+        newest = log_queries.newest(project.id, kind) if is_untrue else None
+        untrue = newest[0] if newest else None
+        if untrue:
+            shut_gates([untrue], [project.id])
+        if new is None or not (is_due[kind] or untrue):
+            continue
+        paper = new.paper
+        assert paper.day is not None
+        words = {"code": project.code, "title": project.title, "day": to_date_argument(paper.day)}
+        post_notice(
+            by,
+            kind,
+            project.subject,
+            [project.ref],
+            build_message(_TEXTS[kind], **words, amount=paper.amount),
+            now,
+            facts=to_log_facts({"paper_number": paper.number, **_list_facts(project, paper, standing)}),
+            supersedes=untrue,
+            reason_code="fact" if untrue else None,
+            simplified=project.simplified and kind != "E4",
+        )
+
+
+def _is_withdrawn(paper: Paper) -> bool:
+    return not queries.list_papers(Paper.id == paper.id, facts.STANDS)
+
+
+def _list_facts(project: Project, paper: Paper, standing: Standing) -> dict[str, object]:
+    if paper.kind == "comparison":
+        return {
+            "contractor": {"credit_code": "", "name": mark_person_name(paper.party)},
+            "fen": paper.amount.fen,
+            "quotations": len(paper.lines),
+            "reason": mark_user_text(paper.text),
+        }
+    assert paper.entered_at is not None
+    days = {"done_on": paper.day, "entered_on": paper.entered_at.astimezone(ZONE).date()}
+    if paper.kind == "acceptance":
+        return {**days, "in_use_on": paper.in_use_on, "maintainer": mark_user_text(paper.maintainer)}
+    supplements = funds_queries.total(project.id, "supplement")
+    return {
+        **days,
+        "contracted": standing.contracted + standing.changes,
+        "owed": standing.cost - standing.paid - standing.retention,
+        "paid": standing.paid.fen,
+        "penalty": paper.penalty,
+        "remainder": max(project.approved + supplements - standing.cost, ZERO).fen,
+        "retention": standing.retention.fen,
+        "supplements": supplements,
+        "text": mark_user_text(paper.text),
+    }
+
+
+def disclose_progress(by: Actor, project: Project, start: datetime, end: datetime, now: datetime) -> None:
+    """Post E2 for the month from `start` to `end`. It says how recent the register is, and calls nobody late."""
+    permit(by, "project.disclose_progress", project.place_id, project.path)
+    known = facts.load_facts([project.id])[project.id]
+    eve, last_day = (at.astimezone(ZONE).date() - timedelta(days=1) for at in (start, end))
+    before, after = rules.add_up(known, eve), rules.add_up(known, last_day)
+    confirmed = queries.list_papers(Paper.project_id == project.id, Paper.confirmed_at.is_not(None))
+    entered_on = max(filter(None, (paper.entered_at for paper in confirmed))).astimezone(ZONE).date()
+    message = build_message(
+        _PROGRESS,
+        code=project.code,
+        title=project.title,
+        day=to_date_argument(last_day),
+        stage=build_message(STATES[after.stage]),
+        paid=after.paid,
+        entered=to_date_argument(entered_on),
+    )
+    values = {
+        "as_of": now,
+        "last_entered_on": entered_on,
+        "month": f"{last_day:%Y-%m}",
+        "paid": (after.paid + after.retention).fen,
+        "paid_this_month": (after.paid - before.paid).fen,
+        "paper_number": len(confirmed),
+    }
+    post_notice(by, "E2", project.subject, [project.ref], message, now, facts=to_log_facts(values))

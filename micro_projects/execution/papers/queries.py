@@ -1,0 +1,78 @@
+"""Reads for entering and confirming papers. Public pages read `facts` and `marks` instead."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from datetime import date
+
+from sqlalchemy import ColumnElement, select
+from sqlalchemy.orm import selectinload
+
+from micro_projects.execution.papers import facts, refusals, rules
+from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.papers.rules import ProjectFact
+from micro_projects.extensions import db
+from micro_projects.kernel.money import ZERO
+from micro_projects.kernel.refusal import require_found
+from micro_projects.web.optimistic_lock import hash_version
+
+WAITING = Paper.entered_at.is_not(None) & Paper.confirmed_at.is_(None)
+
+
+def list_papers(*conditions: ColumnElement[bool]) -> list[Paper]:
+    """Return the matching papers with their parts, as they happened; undated drafts come last."""
+    parts = (Paper.scans, Paper.signers, Paper.lines, Paper.typists)
+    return sort_papers(
+        db.session.scalars(select(Paper).where(*conditions).options(*map(selectinload, parts))).all()
+    )
+
+
+def sort_papers(papers: Collection[Paper]) -> list[Paper]:
+    kinds = list(rules.KINDS)
+    return sorted(
+        papers,
+        key=lambda paper: (paper.day or date.max, kinds.index(paper.kind), not paper.withdraws_id, paper.id),
+    )
+
+
+def get_by_number(project_id: int, number: int) -> Paper:
+    """Return a confirmed paper that is no withdrawal. Raises `Refused` (404) if there is none."""
+    query = select(Paper).filter_by(project_id=project_id, number=number, withdraws_id=None)
+    return require_found(db.session.scalar(query), refusals.NO_PAPER)
+
+
+def find_withdrawal(paper_id: int) -> Paper | None:
+    """Return the withdrawal of a paper, confirmed or not."""
+    return db.session.scalar(select(Paper).filter_by(withdraws_id=paper_id))
+
+
+def find_replacement(paper_id: int) -> Paper | None:
+    """Return the unconfirmed correction of a paper."""
+    return db.session.scalar(select(Paper).filter_by(replaces_id=paper_id, confirmed_at=None))
+
+
+def find_maintainer(project_id: int) -> str:
+    """Return who looks after the result, as the latest acceptance on paper says."""
+    query = select(Paper.maintainer).filter_by(project_id=project_id, kind="acceptance").where(facts.STANDS)
+    return db.session.scalar(query.order_by(Paper.day.desc()).limit(1)) or ""
+
+
+def compute_version(paper: Paper) -> str:
+    """Return a hash of everything that the confirmer is shown."""
+    rows = (paper, *paper.scans, *paper.signers, *paper.lines)
+    return hash_version(
+        repr([[getattr(row, column.key) for column in row.__table__.columns] for row in rows])
+    )
+
+
+def is_overdrawn(project_id: int, papers: Sequence[Paper]) -> bool:
+    """Return whether more would come back than was paid or withheld, if these papers counted."""
+    withdrawn = {paper.withdraws_id for paper in papers} - {None}
+    kept = [fact for fact in facts.load_facts([project_id])[project_id] if fact.paper_id not in withdrawn]
+    standing = rules.add_up([*kept, *(_to_fact(paper) for paper in papers if not paper.withdraws_id)])
+    return min(standing.paid, standing.retention) < ZERO
+
+
+def _to_fact(paper: Paper) -> ProjectFact:
+    assert paper.day is not None
+    return ProjectFact(paper.kind, paper.day, amount=paper.amount, withheld=paper.withheld)

@@ -1,0 +1,42 @@
+"""Why a paper cannot be entered or confirmed. No rule of the procedure is among them: see `marks`."""
+
+from micro_projects.kernel.refusal import N_, Refusal
+
+FUTURE = Refusal(
+    "paper_future", N_("单据日期不能晚于今天。"), N_("请按单据填写；尚未发生的，可先存为草稿。"), 422
+)
+NO_DAY = Refusal("paper_undated", N_("请填写单据上的日期。"), N_("尚未发生的，可先存为草稿。"), 422)
+NO_SCAN = Refusal("paper_no_scan", N_("请上传单据的照片或扫描件。"), N_("暂时没有的，可先存为草稿。"), 422)
+EXCESS = Refusal(
+    "paper_excess",
+    N_("退款或退还的质保金超过了已登记的付款或质保金。"),
+    N_("请核对金额，或将相应的付款凭证一并提交、一并确认。"),
+)
+NO_PAPER = Refusal("no_paper", N_("该单据不存在，或已被删除。"), N_("请返回单据页。"), 404)
+NONE_CHOSEN = Refusal("no_paper_chosen", N_("尚未填写或勾选任何单据。"), N_("请至少选择一份。"), 422)
+CONFIRMED = Refusal(
+    "paper_confirmed", N_("该单据已经确认，不能再修改。"), N_("如有错误，请在单据页点击“更正或撤回”。")
+)
+WITHDRAWN = Refusal("paper_withdrawn", N_("该单据已经撤回。"), N_("请返回单据页。"))
+STILL_COUNTS = Refusal(
+    "paper_still_counts", N_("更正后的单据须与原单据的撤回一并确认。"), N_("请同时勾选这两项。")
+)
+NOT_INDEPENDENT = Refusal(
+    "paper_not_independent",
+    N_("录入人、收款方及其同户家属不能核对这份单据。"),
+    N_("请其他任职人员核对，在单据上签过字的也可以。"),
+    403,
+)
+SEALED = Refusal(
+    "paper_sealed_quotations",
+    N_("本项目还有尚未开启的密封报价。"),
+    N_("请先开启报价或撤回报价邀请，再确认单据；已录入的单据不会丢失。"),
+)
+REVERSING = Refusal(
+    "paper_reversal_open",
+    N_("本项目有一笔付款正在办理冲回。"),
+    N_("请先确认或拒绝冲回，再确认单据；已录入的单据不会丢失。"),
+)
+ON_PAPER = Refusal(
+    "project_on_paper", N_("本项目按单据登记，不再逐步在线办理。"), N_("请在项目页点击“录入单据”。")
+)

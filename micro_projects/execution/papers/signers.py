@@ -1,0 +1,131 @@
+"""Who signs papers, and who may not confirm them (invariant 9)."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Sequence
+from datetime import datetime
+
+from sqlalchemy import or_, select, union
+from sqlalchemy.orm import aliased
+
+from micro_projects.community.people import matching
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.encrypted_field_queries import secrets
+from micro_projects.community.people.matching import fold_name
+from micro_projects.community.people.models import RollEntry
+from micro_projects.deliberation.council.recusals.interest_models import Interest
+from micro_projects.execution.access import OFFICE_HOLDER
+from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.papers.facts import STANDS
+from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.papers.queries import WAITING
+from micro_projects.execution.procurement.conflict_queries import bidders
+from micro_projects.execution.procurement.rules import Overseer, ties
+from micro_projects.execution.project import parties
+from micro_projects.execution.project.models import Project
+from micro_projects.extensions import db
+from micro_projects.web.formatting import ZONE
+
+_OF_SUPPLIER = ("comparison", "contract", "payment")
+
+
+def list_usual_signers(project: Project, now: datetime) -> dict[int, str]:
+    """Return the role of each supervisor of the project and office holder of its area, by person id."""
+    holders = people_queries.holders(project.path, now, sorted(OFFICE_HOLDER.roles - {"district"}))
+    roles = {holder.person_id: holder.role for holder in holders}
+    return roles | dict.fromkeys(sorted(parties.supervisors(project)), "supervisor")
+
+
+def index_people(project: Project, now: datetime) -> dict[str, int]:
+    """Return the ids of the project's author and its area's role holders, by folded name. Namesakes are left out."""
+    holders = people_queries.holders(project.path, now)
+    ids = {holder.person_id for holder in holders if holder.role != "contractor"}
+    ids |= parties.supervisors(project) | set(filter(None, [project.author_id]))
+    by_name = defaultdict(list)
+    for person_id, name in secrets(list(ids), "name").items():
+        by_name[fold_name(name)].append(person_id)
+    return {name: found[0] for name, found in by_name.items() if len(found) == 1}
+
+
+def index_contractors() -> dict[str, int]:
+    """Return the registered contractors' ids by folded name."""
+    query = select(Contractor.name, Contractor.id).where(Contractor.kind != "staff")
+    return {fold_name(name): contractor_id for name, contractor_id in db.session.execute(query)}
+
+
+def find_barred(papers: Sequence[Paper], person_ids: Collection[int], now: datetime) -> dict[int, set[int]]:
+    """Return, by paper id, those of the people who may not confirm it, in a fixed number of queries.
+
+    They or somebody in their household typed it, or is paid by it or by the project's supplier.
+    """
+    if not papers:
+        return {}
+    households = _load_households(person_ids)
+    everybody = set().union(*households.values())
+    names = _load_names(everybody, now)
+    suppliers = _load_suppliers({paper.project_id for paper in papers})
+    firm_ids = {firm_id for found in suppliers.values() for _name, firm_id in found}
+    tied = _load_ties(firm_ids | {paper.contractor_id for paper in papers}, everybody, now)
+    barred = {}
+    for paper in papers:
+        sellers = [(line.name, None) for line in paper.lines if paper.kind != "comparison"]
+        payees = [(paper.party, paper.contractor_id), *sellers, *suppliers[paper.project_id]]
+        involved = {paper.entered_by, paper.payee_id, *(typist.person_id for typist in paper.typists)}
+        for payee, firm_id in payees:
+            involved |= tied[firm_id] | {person_id for person_id, name in names if name in fold_name(payee)}
+        barred[paper.id] = {person_id for person_id, household in households.items() if household & involved}
+    return barred
+
+
+def _load_households(person_ids: Collection[int]) -> dict[int, set[int]]:
+    own, other = aliased(RollEntry), aliased(RollEntry)
+    query = (
+        select(own.person_id, other.person_id)
+        .join(other, (other.place_id == own.place_id) & (other.household == own.household))
+        .where(own.person_id.in_(person_ids), own.household != "")
+        .where(own.removed_at.is_(None), other.removed_at.is_(None))
+    )
+    households = {person_id: {person_id} for person_id in person_ids}
+    for person_id, member_id in db.session.execute(query):
+        households[person_id].add(member_id)
+    return households
+
+
+def _load_names(person_ids: Collection[int], now: datetime) -> list[tuple[int, str]]:
+    """Return (person id, folded name) for the people themselves and the businesses that they have declared."""
+    declared = select(Interest.person_id, Interest.organisation).where(
+        Interest.person_id.in_(person_ids),
+        or_(Interest.until_on.is_(None), Interest.until_on > now.astimezone(ZONE).date()),
+    )
+    names = [*secrets(list(person_ids), "name").items(), *db.session.execute(declared)]
+    return [(person_id, fold_name(name)) for person_id, name in names if fold_name(name)]
+
+
+def _load_suppliers(project_ids: Collection[int]) -> dict[int, list[tuple[str, int | None]]]:
+    """Return (name, contractor id) of each project's suppliers, on paper or on screen."""
+    on_paper = select(Paper.project_id, Paper.party, Paper.contractor_id).where(
+        Paper.project_id.in_(project_ids), Paper.kind.in_(_OF_SUPPLIER), STANDS | WAITING
+    )
+    on_screen = (
+        select(Contract.project_id, Contractor.name, Contractor.id)
+        .join(Contractor, Contractor.id == Contract.contractor_id)
+        .where(Contract.project_id.in_(project_ids), Contractor.kind != "staff")
+    )
+    suppliers = defaultdict(list)
+    for project_id, name, contractor_id in db.session.execute(union(on_paper, on_screen)):
+        suppliers[project_id].append((name, contractor_id))
+    return suppliers
+
+
+def _load_ties(
+    firm_ids: Collection[int | None], person_ids: Collection[int], now: datetime
+) -> dict[int | None, set[int | None]]:
+    """Return, by contractor, the people who represent or own it, or share its telephone or address."""
+    tied: dict[int | None, set[int | None]] = defaultdict(set)
+    if firms := db.session.scalars(select(Contractor).where(Contractor.id.in_(set(firm_ids) - {None}))).all():
+        people = [Overseer(key, "", marks) for key, marks in matching.marks_of(person_ids).items()]
+        for tie in ties(bidders(firms, now), people):
+            tied[tie.firm].add(tie.person)
+    return tied
