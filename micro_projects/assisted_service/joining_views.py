@@ -16,7 +16,7 @@ from micro_projects.kernel.refusal import Refused, require
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.voting.rounds.pages import title_of
 from micro_projects.web.access import allow
-from micro_projects.web.context import get_actor, get_actor_or_none
+from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.converters import parse_integer
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
@@ -65,6 +65,7 @@ def review_own_actions() -> ResponseReturnValue:
                 (round_, title_of(round_))
                 for round_ in disowning.list_own_rounds(get_actor().id, own_actions)
             ],
+            at=now(),
             next_page=next_page,
             extra=format_refusal_lines(refused),
         )

@@ -1,4 +1,4 @@
-"""Consistent backup of a running system, and restore. Keys are deliberately not included.
+"""Consistent backup of a running system, and restore. Keys and open ballot boxes are deliberately left out.
 
 SQLite uses its online backup API, PostgreSQL `pg_dump` in custom format. Stored files are copied after the
 database, so every file it references is included.
@@ -38,9 +38,10 @@ from micro_projects.disclosure.signing import succession as signing_succession
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import is_rehearsal
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
-from micro_projects.ops import migrations, new_server, pg_dump, rehearsal, startup
+from micro_projects.ops import migrations, new_server, open_boxes, pg_dump, rehearsal, startup
 from micro_projects.ops.damage import find_damage
 from micro_projects.settings import Settings
+from micro_projects.voting import backup_recovery
 from micro_projects.web import hookspecs as web_hookspecs
 from micro_projects.web.context import now as read_clock
 from micro_projects.web.transactions import CLOCK_LEAPT, begin_write, measure_clock_jump
@@ -104,6 +105,7 @@ def back_up(app: Flask, folder: Path) -> None:
         _copy_files(storage.store(), Folder(folder / "files"), engine)
     except BaseException:
         unfinished.unlink(missing_ok=True)
+        (folder / open_boxes.CLOSED_BOXES).unlink(missing_ok=True)
         (folder / POSITION).unlink(missing_ok=True)
         shutil.rmtree(folder if is_new_folder else folder / "files", ignore_errors=True)
         raise
@@ -138,10 +140,12 @@ def _read_protections(folder: Path) -> tuple[list[protection_record.Entry], bool
 def _copy_database(engine: Engine, file: Path) -> list[str]:
     """Copy the live database and return its damage. A dump cannot be checked without loading it, so its source is."""
     if engine.dialect.name == "postgresql":
-        pg_dump.dump(engine, file)
+        pg_dump.dump(engine, file, open_boxes.BOX)
+        open_boxes.save_closed(engine, file.parent)
         return find_damage(engine)
     with closing(_open_sqlite(engine)) as source, closing(sqlite3.connect(file)) as target:
         source.backup(target)
+        open_boxes.strip_copy(target)
         target.execute("PRAGMA journal_mode=DELETE")  # a single file, readable on any medium
     with _open_copy(file) as copy:
         return find_damage(copy)
@@ -192,12 +196,15 @@ def restore(app: Flask, folder: Path, ended_roles: str | None = None) -> Log | N
                 for failure in protection_record.reapply(entries, now):
                     click.echo(f"repeat this change by hand: {failure}", err=True)
                 staff = [] if is_same_server else new_server.end_access(ended, now)
+            open_boxes.load_closed(folder)
+            kept_rounds = open_boxes.keep_live()
             _keep_newer_uploads(folder, settings, list_withheld(entries))
             if needs_rebuild:
                 startup.rebuild_derived_data()
             if since is not None:
                 with begin_write() as now:
                     web_hookspecs.backup_restored.emit(since, now)
+                    backup_recovery.restored(since, kept_rounds, now)
         if staff:
             new_server.print_slips(staff)
     return successor_log

@@ -21,9 +21,13 @@ ANYBODY = ("--no-owner", "--no-privileges")
 """Restored objects belong to the restoring role, whatever the original roles were."""
 
 
-def dump(engine: Engine, file: Path) -> None:
-    """Write a consistent dump of the live database to `file`. Raises `Refused` if `pg_dump` is missing or fails."""
-    _run_client("pg_dump", engine, [*ANYBODY, "--format=custom", f"--file={file}"])
+def dump(engine: Engine, file: Path, empty_table: str) -> None:
+    """Dump the live database, without the rows of `empty_table`. Raises `Refused` if `pg_dump` is missing or fails."""
+    _run_client(
+        "pg_dump",
+        engine,
+        [*ANYBODY, "--format=custom", f"--exclude-table-data={empty_table}", f"--file={file}"],
+    )
 
 
 def restore(engine: Engine, file: Path) -> None:

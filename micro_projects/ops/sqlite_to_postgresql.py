@@ -135,7 +135,7 @@ def _copy_and_verify(source: Connection, target: Connection) -> list[VerifiedIte
         target, "ALTER TABLE {} ENABLE TRIGGER USER", [(_quote_table(target, table),) for table in tables]
     )
     for table in tables:
-        _advance_sequence(target, table)
+        advance_sequence(target, table)
     before += [*_iter_ledger_totals(source), *_iter_log_roots(source)]
     after = [
         *(_checksum_table(target, table) for table in tables),
@@ -219,7 +219,7 @@ class _TableChecksum:
         return VerifiedItem(self.name, self.count, f"{self.sum % 2**256:064x}")
 
 
-def _advance_sequence(target: Connection, table: sa.Table) -> None:
+def advance_sequence(target: Connection, table: sa.Table) -> None:
     """Advance the table's id sequence past the copied rows."""
     key = table.autoincrement_column
     if key is not None:

@@ -4,7 +4,9 @@ database.
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from datetime import datetime
+from typing import Any
 
 from micro_projects.community.inbox.actions import send_notification
 from micro_projects.community.messaging import actions as messaging_actions
@@ -29,33 +31,44 @@ FORGOTTEN = N_(
     "系统已恢复至%(since)s的备份，%(round)s此后的记录未能保留。此后打印的投票信和选票须重新打印，"
     "收到的纸质选票须重新登记。如丢失的选票无法补回，请提出作废动议。"
 )
+REPEAT = N_(
+    "%(place)s居民投票：系统已从备份恢复，但票箱未能恢复，本轮须作废后重新投票。重新投票开始时将另行通知，"
+    "即使您已投过票，届时也请再投一次。"
+)
 
 
-def restored(since: datetime, now: datetime) -> None:
-    """Notify staff and voters of running rounds that the database was restored to `since`.
+def has_lost_ballots(round_: Round) -> bool:
+    """Return whether an unopened box holds fewer ballots than voters are marked, as after a restore without it."""
+    marks = queries.turnout(round_.id)
+    return queries.sealed_count(round_.id) < sum(marks.values()) - marks.get("paper", 0)
 
-    If a round's key is lost, a motion to void it is filed instead.
-    """
-    moment = {"moment": since.isoformat()}
+
+def restored(since: datetime, kept_ids: Collection[int], now: datetime) -> None:
+    """Deal with the running rounds of a database restored to `since`. Those in `kept_ids` lost no ballot."""
     for round_ in queries.in_states("frozen", "open"):
+        may_move = void_queries.open_void_request(round_.id) is None
         if keys.is_lost(round_):
-            if now < round_.closes_at and void_queries.open_void_request(round_.id) is None:
+            if now < round_.closes_at and may_move:
                 move_void(CLOCK_ACTOR, round_, now, "key")  # After closing, the scheduler files it.
-        elif round_.resolve_by == "residents":
-            _notify_of_restore(round_, moment, now)
+        elif has_lost_ballots(round_):
+            if may_move:
+                move_void(CLOCK_ACTOR, round_, now, "difference")
+            _announce(round_, REPEAT, now)
+        elif round_.resolve_by == "residents" and round_.id not in kept_ids:
+            _ask_to_vote_again(round_, {"moment": since.isoformat()}, now)
 
 
-def _notify_of_restore(round_: Round, since: dict[str, str], now: datetime) -> None:
-    """Notify staff of the restore and, while voting is still possible, ask the whole roll to cast again.
-
-    Everyone is told, because an earlier voter may have changed their ballot since the backup.
-    """
-    url = f"/rounds/{round_.code}"
-    place = queries.place_of(round_)
+def _ask_to_vote_again(round_: Round, since: dict[str, str], now: datetime) -> None:
+    """Tell staff, and the roll while it can vote, that whoever voted after the backup is no longer marked."""
     staff = {holder.person_id for holder in people_queries.holders(round_.path, now, ("worker", "moderator"))}
-    send_notification(staff, build_message(FORGOTTEN, round=round_.code, since=since), url, now, at_once=True)
+    message = build_message(FORGOTTEN, round=round_.code, since=since)
+    send_notification(staff, message, f"/rounds/{round_.code}", now, at_once=True)
     if round_.opens_at <= now and (round_.extended_from is None or now < round_.closes_at):
-        message = build_message(AGAIN_BUT_PAPER if round_.on_paper else AGAIN, place=place.name, since=since)
-        messaging_actions.announce(
-            place, round_.ref, f"restored-{now:%Y%m%d%H%M}", message, url, now + RESULT_IS_NEWS, now
-        )
+        _announce(round_, AGAIN_BUT_PAPER if round_.on_paper else AGAIN, now, since=since)
+
+
+def _announce(round_: Round, msgid: str, now: datetime, **facts: Any) -> None:
+    place = queries.place_of(round_)
+    message = build_message(msgid, place=place.name, **facts)
+    key, url = f"restored-{now:%Y%m%d%H%M}", f"/rounds/{round_.code}"
+    messaging_actions.announce(place, round_.ref, key, message, url, now + RESULT_IS_NEWS, now)

@@ -34,7 +34,7 @@ from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.disclosure_actions import objection_upheld_each
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.transitions import transition_proposal, who_decides
-from micro_projects.voting import backup_recovery, channel_steps, hookspecs, next_steps
+from micro_projects.voting import channel_steps, hookspecs, next_steps
 from micro_projects.voting.decryption import actions as decryption_actions
 from micro_projects.voting.freezing.queries import (
     cost_of,
@@ -63,7 +63,6 @@ from micro_projects.voting.samples import rules as sample_rules
 from micro_projects.voting.trustees import actions as trustee_actions
 from micro_projects.voting.trustees import next_steps as trustee_next_steps
 from micro_projects.web import context
-from micro_projects.web import hookspecs as web_hookspecs
 from micro_projects.web.formatting import last_minute, moment
 from micro_projects.web.i18n.messages import AgendaDue, build_message
 
@@ -422,7 +421,6 @@ BINDINGS = (
     proposal_hookspecs.collect_proposal_history.bind(proposal_life),
     people_hookspecs.check_vote_under_way.bind(enrolment.is_vote_under_way),
     people_hookspecs.list_frozen_roll_entries.bind(enrolment.list_voting_rights),
-    web_hookspecs.backup_restored.bind(backup_recovery.restored),
     cycle_hookspecs.check_cycle_unfinished.bind(unfinished),
     cycle_hookspecs.select_cycle_unfinished.bind(queries.cycle_waits),
 )

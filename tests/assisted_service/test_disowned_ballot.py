@@ -1,4 +1,4 @@
-"""After a recovery, a ballot cast by somebody else can be replaced while the vote is open, and never removed."""
+"""After a recovery, a ballot cast by somebody else can be denied while the vote is open, and never removed."""
 
 from datetime import timedelta
 
@@ -55,17 +55,16 @@ def owner(app, clock):
     return phone
 
 
-def test_open_vote_offers_a_new_ballot_until_one_is_cast(owner):
+def test_open_vote_offers_i_have_not_voted(owner):
     page = owner.submit(REVIEW, ballot="1")
-    assert f'href="{ROUND}/vote"' in page.text
     assert "已无法撤销" not in page.text
-    vote(owner)
-    assert "此前的选票不再计入" in owner.get(REVIEW).text
+    owner.submit(page, "/not-voted")
+    assert "已记下“没有投过票”的声明" in owner.get(REVIEW).text
 
 
 def test_closed_vote_says_that_the_ballot_stands(app, clock, owner):
     with app.app_context():
         clock.move_to(round_queries.round_or_404(CODE).closes_at)
     page = owner.get(REVIEW).text
-    assert f'href="{ROUND}/vote"' not in page
+    assert "/not-voted" not in page
     assert "公示期内提出异议" in page

@@ -68,7 +68,7 @@ def make_ballot_caster(login: str, codes: list[str], now: object) -> Callable[[]
     return cast
 
 
-def test_backup_during_voting_contains_all_previously_acknowledged_ballots(
+def test_backup_during_voting_contains_all_acknowledged_marks_and_no_ballot(
     inside: Flask, clock: ManualClock, elsewhere: Flask, tmp_path: Path
 ) -> None:
     codes = list(queries.terms(queries.round_or_404(ballot.ROUND)).costs)[:2]
@@ -99,7 +99,7 @@ def test_backup_during_voting_contains_all_previously_acknowledged_ballots(
         backup.restore(elsewhere, tmp_path / "copy")
         marks = set(db.session.scalars(select(RollMark.entry_id)))
         assert before <= marks <= acknowledged
-        assert len(marks) == queries.sealed_count(queries.round_or_404(ballot.ROUND).id)
+        assert not queries.sealed(queries.round_or_404(ballot.ROUND).id)
         if db.engine.dialect.name == "postgresql":  # it knows its tables from the first page on
             assert db.session.scalar(
                 text("SELECT reltuples FROM pg_class WHERE relname = 'roll_mark'")

@@ -10,7 +10,8 @@ from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
-from sqlalchemy import select
+from sqlalchemy import make_url, select
+from voting.ballots.test_households import by_letter
 
 from builders import outages
 from config import Settings
@@ -21,7 +22,7 @@ from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
-from micro_projects.ops import backup
+from micro_projects.ops import backup, migrations, open_boxes
 from micro_projects.server.scheduler import tick
 from micro_projects.voting import integrity
 from micro_projects.voting.results import actions as result_actions
@@ -30,7 +31,7 @@ from micro_projects.voting.trustees import actions as trustee_actions
 from micro_projects.voting.trustees import mnemonics as trustee_mnemonics
 from micro_projects.voting.trustees.mnemonics import Share
 from micro_projects.web.transactions import begin_write
-from support import ballot, trustees
+from support import ballot, papers, trustees
 from support.databases import Databases
 from support.voting import VotingScenario
 
@@ -90,8 +91,53 @@ def automatic_void_ground(story: VotingScenario) -> str | None:
 
 
 @pytest.mark.each_database
-def test_restore_notifies_voters_and_workers_of_lost_ballots(voting, back_up):
-    voting.cast("resident01", voting.codes[0])
+def test_backup_holds_no_open_box_so_a_restore_without_it_repeats_the_vote(voting, back_up, tmp_path, capsys):
+    voting.cast_many([voting.codes[:1]] * 3)
+    sealed, restored = queries.sealed(voting.round.id), back_up(voting)
+    copied = b"".join(file.read_bytes() for file in (tmp_path / "copy").glob("database.*"))
+    assert not any(piece in copied for ballot_ in sealed for piece in (ballot_[:16], ballot_[-16:]))
+    with restored() as again:
+        assert (queries.sealed(again.round.id), automatic_void_ground(again)) == ([], "difference")
+        assert "票箱未能恢复" in notification_texts(again, "resident02")
+        assert "作废" in again.app.test_client().get(f"/rounds/{again.round.code}").text
+        with begin_write() as now:
+            result_actions.void_decided(again.actor("moderator"), again.round, True, now)
+        assert again.round.state == "void"
+    assert "the vote must be repeated" in capsys.readouterr().err
+
+
+@pytest.mark.each_database
+def test_restore_keeps_the_live_box_with_its_marks(voting, back_up, monkeypatch):
+    a, b, _ = voting.codes
+    voting.cast_many([[a]] * 3)
+    restored = back_up(voting)
+    voting.cast_many([[b]] * 14, first=4)
+    papers.handed_in(voting, ["resident20"])
+    by_letter(voting, "resident21", a)
+    live = db.engine.url
+    monkeypatch.setattr(open_boxes, "_list_old_databases", lambda url: [live.set(database="/none/x"), live])
+    with restored() as again:
+        assert queries.turnout(again.round.id) == {"web": 17, "paper": 1, "letter_code": 1}
+        assert (automatic_void_ground(again), "备份" in notification_texts(again, "resident02")) == (
+            None,
+            False,
+        )
+        with pytest.raises(Refused, match="already_voted"):
+            again.cast("resident04", a)
+        by_letter(again, "resident22", a)
+        assert queries.sealed_count(again.round.id) == 19
+        assert not [finding for check in integrity.CHECKS for finding in check()]
+        assert not migrations.differences(db.session.connection())
+
+
+def test_old_sqlite_database_is_found_where_the_manual_puts_it(tmp_path):
+    (tmp_path / "old").mkdir()
+    (tmp_path / "old" / "x.sqlite3").touch()
+    (old,) = open_boxes._list_old_databases(make_url(f"sqlite:///{tmp_path}/data/x.sqlite3"))
+    assert old.database == str(tmp_path / "old" / "x.sqlite3")
+
+
+def test_restore_to_before_the_first_ballot_asks_everybody_to_vote_again(voting, back_up):
     restored = back_up(voting)
     voting.to(voting.clock.now() + DAY)
     voting.cast("resident02", voting.codes[1])
@@ -137,17 +183,15 @@ def test_restored_trustee_round_missing_later_ballots_is_not_reopened_or_counted
     with restored() as again:
         assert (again.round.closes_at, automatic_void_ground(again)) == (first, "key")
         return_shares_and_count(again, shares)
-        assert (again.round.state, again.round.ballots) == ("reconciled", None)
+        assert (again.round.state, again.round.ballots) == ("entering", None)
 
 
-@pytest.mark.parametrize("closed", [True, False])
-def test_trustees_can_decrypt_restored_round_that_has_all_ballots(story, back_up, closed):
+@pytest.mark.each_database
+def test_trustees_can_decrypt_a_box_that_was_backed_up_after_closing(story, back_up):
     shares = trustees.open_with_shares(trustees.freeze_with_trustees(story))
     story.cast_many([[story.codes[0]]] * 16)
-    if closed:
-        story.close()
-    restored = back_up(story)
     story.close()
+    restored = back_up(story)
     return_shares_and_count(story, shares)
     with restored() as again:
         return_shares_and_count(again, shares)

@@ -45,7 +45,7 @@ SECRET_IS_OWN = Refusal(
 )
 KEY_GONE = Refusal(
     "secret_key_gone",
-    N_("本次无记名表决的密钥已丢失，无法开票。"),
+    N_("本次无记名表决的密钥或票箱已丢失，无法开票。"),
     N_("请点击“停止无记名表决，重新表决”。已投的票将作废。"),
 )
 NOT_CALLED_OFF = Refusal(

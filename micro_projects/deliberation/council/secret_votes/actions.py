@@ -7,7 +7,7 @@ import secrets
 from collections import Counter
 from datetime import datetime
 
-from sqlalchemy import delete, insert
+from sqlalchemy import delete, func, insert, select
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people.actions import record_attempts
@@ -68,7 +68,7 @@ def open_ballots(hall: SessionState, motion: Motion) -> Counter[str]:
     marks = hall.marks.get(motion.id, set())
     minimum = vote_rules.SMALLEST_SECRET
     require(len(marks) >= minimum, vote_refusals.TOO_FEW_BALLOTS, voted=len(marks), least=minimum)
-    key = require_found(queries.key(motion.id), vote_refusals.KEY_GONE)
+    key = require_found(queries.key(motion.id) if can_open(motion) else None, vote_refusals.KEY_GONE)
     choices = [sealing.unseal(key, sealed).decode() for sealed in box_queries.list_ballots(motion.session_id)]
     random.SystemRandom().shuffle(choices)
     numbers = sorted(secrets.token_hex(16) for _ in choices)
@@ -149,8 +149,9 @@ def _require_secret(session_state: SessionState, motion: Motion) -> None:
 
 
 def can_open(motion: Motion) -> bool:
-    """Return whether the private key of the motion's running secret vote is still available."""
-    return queries.key(motion.id) is not None
+    """Return whether the running secret vote still has its key and its ballots, neither of which is in a backup."""
+    marks = db.session.scalar(select(func.count()).where(SecretMark.motion_id == motion.id))
+    return queries.key(motion.id) is not None and box_queries.count_ballots(motion.session_id) == marks
 
 
 def note_wrong(by: Actor, session_code: str, now: datetime) -> None:

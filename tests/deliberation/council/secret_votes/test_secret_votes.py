@@ -404,3 +404,13 @@ def test_first_request_for_secret_vote_is_recorded_where_allowed(
     with begin_write() as now:
         motion_actions.ask_secret(council.member(4), council.session, council.motion(2), now)
     assert council.motion(2).secret_asked_by == council.member(3).id
+
+
+def test_vote_whose_box_was_left_out_of_a_backup_is_called_again(secret: Council) -> None:
+    secret.vote(yes=range(1, 10))
+    with begin_write():
+        sql("DELETE FROM ballot_box")
+    with refused("secret_key_gone"):
+        secret.declare()
+    secret.call_off()
+    assert secret.motion().state == "seconded"
