@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from sqlalchemy import ColumnElement, exists
+from sqlalchemy import ColumnElement, exists, select, update
 
 from micro_projects.community.inbox import hooks as inbox_hooks
 from micro_projects.community.inbox import hookspecs as inbox_hookspecs
 from micro_projects.community.next_steps import hookspecs as next_step_hookspecs
 from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.data_retention.rules import ERASED
 from micro_projects.community.places import hookspecs as place_hookspecs
 from micro_projects.cycles import hookspecs as cycle_hookspecs
 from micro_projects.cycles import queries as cycle_queries
@@ -27,8 +28,9 @@ from micro_projects.disclosure.notices import actions, preview_page, ruleset_reu
 from micro_projects.disclosure.notices.correctable import list_notice_records
 from micro_projects.disclosure.objections import handler_assignment
 from micro_projects.disclosure.objections import queries as objection_queries
-from micro_projects.disclosure.objections.models import Objection
+from micro_projects.disclosure.objections.models import Objection, ObjectionAppeal
 from micro_projects.disclosure.redactions.queries import sentence_entered, sentence_withheld
+from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
@@ -92,7 +94,17 @@ def is_panel_draw_needed() -> ColumnElement[bool]:
     )
 
 
+def erase_objections(person_id: int) -> None:
+    """Erase the words of a person's objections and appeals. Their outcomes and published answers stay."""
+    own = select(Objection.id).filter_by(person_id=person_id)
+    db.session.execute(
+        update(ObjectionAppeal).where(ObjectionAppeal.objection_id.in_(own)).values(text=ERASED)
+    )
+    db.session.execute(update(Objection).filter_by(person_id=person_id).values(text=ERASED, affected=""))
+
+
 BINDINGS = (
+    people_hookspecs.person_erased.bind(erase_objections),
     hookspecs.list_correctable_in_notice.bind(list_notice_records),
     hookspecs.redaction_changed.bind(follow_redaction),
     hookspecs.redaction_changed.bind(sync_masks),

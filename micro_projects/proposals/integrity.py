@@ -10,6 +10,7 @@ from sqlalchemy import and_, exists, func, select
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.disclosure import integrity as disclosure_integrity
 from micro_projects.disclosure.log.models import ContentPart, LogEntry, Notice
+from micro_projects.disclosure.masks.queries import may_be_erased
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.check_result import Finding
@@ -74,9 +75,12 @@ def gates() -> Iterator[Finding]:
 
 def versions() -> Iterator[Finding]:
     """Yield a finding for each proposal version whose stored hash does not match its text."""
-    query = select(ProposalVersion, SubjectRow.code)
-    for row, code in db.session.execute(query.join(SubjectRow, SubjectRow.id == ProposalVersion.proposal_id)):
-        if queries.read_original_text(row).hash() != row.text_hash:
+    query = select(ProposalVersion, SubjectRow.code, SubjectRow.place_id)
+    for row, code, place_id in db.session.execute(
+        query.join(SubjectRow, SubjectRow.id == ProposalVersion.proposal_id)
+    ):
+        text = queries.read_original_text(row)
+        if text.hash() != row.text_hash and not may_be_erased(str(text.columns()), place_id):
             yield Finding(TEXT, f"proposal {code}: the text of version {row.number} does not match its hash")
 
 

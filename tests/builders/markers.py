@@ -12,8 +12,8 @@ from micro_projects.extensions import Base, db
 SEALED = ("mask.", "masked_text.", "masked_passage.", "redaction_part.", "file.sealed_alt")
 
 
-def find_stored(pattern):
-    """Return each `table.column` that matches, except those that hold sealed originals."""
+def find_stored(pattern, ignored=SEALED):
+    """Return each `table.column` that matches, except, by default, those that hold sealed originals."""
     db.session.rollback()
     search, found = re.compile(pattern).search, set()
     for table in Base.metadata.tables.values():
@@ -22,7 +22,7 @@ def find_stored(pattern):
             for column, value in zip(columns, row, strict=True):
                 if value and search(value if isinstance(value, str) else value.decode(errors="ignore")):
                     found.add(f"{table.name}.{column.name}")
-    return {name for name in found if not name.startswith(SEALED)}
+    return {name for name in found if not name.startswith(ignored)}
 
 
 def extract_text(body):

@@ -8,15 +8,17 @@ from typing import Any
 
 from flask import render_template, url_for
 from markupsafe import Markup
-from sqlalchemy import func, literal, select
+from sqlalchemy import delete, func, literal, select
 
 from micro_projects.community.audit_trail import interested_parties
 from micro_projects.community.inbox import actions, milestones, queries
 from micro_projects.community.inbox.disputes import next_steps as dispute_steps
 from micro_projects.community.inbox.disputes.actions import ask_in_person
+from micro_projects.community.inbox.disputes.models import OwnDispute
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.next_steps import hookspecs as next_step_hookspecs
 from micro_projects.community.people import hookspecs as people_hookspecs
+from micro_projects.extensions import db
 from micro_projects.kernel.actor import UNREAD, Actor
 from micro_projects.kernel.disclosure import disclosure_kinds
 from micro_projects.kernel.refusal import N_
@@ -89,7 +91,14 @@ def select_unread_count(person_id: Any) -> Any:
     return select(literal(UNREAD), unread_count.scalar_subquery(), literal(""), literal(0))
 
 
+def delete_notifications(person_id: int) -> None:
+    """Delete a person's notifications, except those that a dispute is about."""
+    is_disputed = Notification.id.in_(select(OwnDispute.letter_id))
+    db.session.execute(delete(Notification).where(Notification.person_id == person_id, ~is_disputed))
+
+
 BINDINGS = (
+    people_hookspecs.person_erased.bind(delete_notifications),
     people_hookspecs.inbox_unreachable.bind(ask_in_person),
     next_step_hookspecs.list_next_steps.bind("own_disputes", dispute_steps.list_steps),
     people_hookspecs.resident_corrected.bind(notify_of_roll_correction),

@@ -5,7 +5,8 @@ from datetime import datetime
 from sqlalchemy import ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import add_check_trigger, never_deleted
+from micro_projects.community.people.data_retention.rules import build_is_erased_sql
+from micro_projects.db.triggers import add_check_trigger
 from micro_projects.db.user_text import CopiedJson
 from micro_projects.extensions import Base
 
@@ -80,7 +81,9 @@ class Follow(Base):
     """When they unfollowed; they are then never resubscribed automatically."""
 
 
-never_deleted("letter")
+add_check_trigger(
+    "letter_no_delete", "letter", when="DELETE", sqlite_if="NOT " + build_is_erased_sql("OLD.person_id")
+)
 add_check_trigger(
     "letter_fixed",
     "letter",

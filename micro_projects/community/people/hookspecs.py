@@ -163,6 +163,11 @@ def personal_data_erased(person_id: int, /) -> None:
 
 
 @Event
+def person_erased(person_id: int, /) -> None:
+    """A person's data key was destroyed, so what they wrote or received in private must go too."""
+
+
+@Event
 def account_activated(person_id: int, now: datetime, /) -> None:
     """A person set their password with an activation code."""
 

@@ -2,11 +2,19 @@
 
 from micro_projects.community.files import hookspecs as file_hookspecs
 from micro_projects.community.next_steps import hookspecs as next_step_hookspecs
-from micro_projects.deliberation.moderation import hookspecs, next_steps, proposal_posts, review_queries
+from micro_projects.community.people import hookspecs as people_hookspecs
+from micro_projects.deliberation.moderation import (
+    erasure,
+    hookspecs,
+    next_steps,
+    proposal_posts,
+    review_queries,
+)
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.proposals import hookspecs as proposal_hookspecs
 
 BINDINGS = (
+    people_hookspecs.person_erased.bind(erasure.erase_writing),
     disclosure_hookspecs.check_hiding_reversible.bind(review_queries.is_reversible),
     file_hookspecs.check_own_hidden_file.bind(review_queries.is_own_hidden_file),
     next_step_hookspecs.list_next_steps.bind("conduct", next_steps.list_steps),

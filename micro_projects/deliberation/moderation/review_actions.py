@@ -424,13 +424,8 @@ def read_hidden(by: Actor, review: ModerationReview, reason: str, now: datetime)
 def read_signed(by: Actor, review: ModerationReview, reason: str, now: datetime) -> bytes:
     """Return the entries that quote a hidden post as they were signed, as JSON Lines, to check their masked copies."""
     read_hidden(by, review, reason, now)
-    require(is_auditing(by, review, now), rules.NOT_YOURS)
+    require(review_queries.is_auditing(by, review, now), rules.NOT_YOURS)
     return b"".join(signed_parts.iter_unmasked_entries(review.token))
-
-
-def is_auditing(by: Actor, review: ModerationReview, now: datetime) -> bool:
-    is_auditor = by.holds(frozenset({"auditor"}), review.path)
-    return is_auditor and bool(hookspecs.check_audit_covers_place(by, review.path, now))
 
 
 def close(by: Actor, review: ModerationReview, now: datetime) -> None:
@@ -518,7 +513,7 @@ def may_read(by: Actor, review: ModerationReview, now: datetime) -> bool:
     has_handler = hookspecs.check_post_handler.is_implemented(review.kind)
     if has_handler and hookspecs.check_post_handler(review.kind, review.said_id, by):
         return True
-    return is_auditing(by, review, now)
+    return review_queries.is_auditing(by, review, now)
 
 
 def _store_decision(

@@ -103,6 +103,11 @@ def with_earlier_texts(review: ModerationReview, now_said: ContributionText) -> 
     return now_said._replace(text="\n\n".join([*list_earlier_texts(review, now_said), now_said.text]))
 
 
+def is_auditing(by: Actor, review: ModerationReview, now: datetime) -> bool:
+    is_auditor = by.holds(frozenset({"auditor"}), review.path)
+    return is_auditor and bool(hookspecs.check_audit_covers_place(by, review.path, now))
+
+
 def review(token: str) -> ModerationReview:
     """Return the moderation review with this URL token. Raises `Refused` (404) if there is none."""
     return require_found(

@@ -266,7 +266,7 @@ def _render_review_page(
         may_appeal=can_appeal and (at < review.due_at or days_owed),
         days_owed=days_owed,
         may_read_signed=may_read_hidden
-        and review_actions.is_auditing(get_actor(), review, at)
+        and review_queries.is_auditing(get_actor(), review, at)
         and bool(shown_parts.list_entry_keys(review.token)),
         may_read=may_read_hidden and review_actions.may_read(_assert_signed_in(actor), review, at),
         hiding=hiding,
@@ -406,9 +406,9 @@ def read_hidden(token: str) -> ResponseReturnValue:
     row = review_queries.review(token)
     read = review_actions.read_signed if "signed" in request.form else review_actions.read_hidden
 
-    def send_text(text: str | bytes) -> Response:
+    def render_text(text: str | bytes) -> Response | str:
         if isinstance(text, str):
-            return make_response(_render_review_page(review_queries.review(token), words=text))
+            return _render_review_page(review_queries.review(token), words=text)
         response = Response(text, mimetype="application/jsonl")
         save_as(response, f"{token}.jsonl")
         return response
@@ -419,7 +419,7 @@ def read_hidden(token: str) -> ResponseReturnValue:
         lambda refused: _render_review_page(
             review_queries.review(token), format_refusal_lines(refused), read=form
         ),
-        send_text,
+        lambda text: make_response(render_text(text)),
         within=begin_write,
     )
 

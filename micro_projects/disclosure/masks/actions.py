@@ -21,8 +21,8 @@ from micro_projects.disclosure.masks import (
     signed_parts,
 )
 from micro_projects.disclosure.masks.cells import Record
-from micro_projects.disclosure.masks.layers import Layers, get_cell
-from micro_projects.disclosure.masks.models import Mask, MaskedText
+from micro_projects.disclosure.masks.layers import Layers, load_layers
+from micro_projects.disclosure.masks.models import Mask
 from micro_projects.disclosure.masks.sources import Sources
 from micro_projects.extensions import Base, db
 
@@ -166,8 +166,7 @@ def _apply_mask(mask: Mask) -> None:
 
 
 def _restore_text(mask: Mask) -> None:
-    cells = [get_cell(layer) for layer in db.session.scalars(select(MaskedText).filter_by(mask_id=mask.id))]
-    Layers({cell: cell.record.load().get(cell.column_name) or "" for cell in cells}, Sources()).remove(mask)
+    load_layers(mask).remove(mask)
     if mask.table_name in copies.TITLED:
         _fill_later_copies(mask)
     db.session.flush()

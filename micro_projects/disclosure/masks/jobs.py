@@ -12,6 +12,7 @@ from micro_projects.db.expressions import inline_literal
 from micro_projects.disclosure.masks import (
     actions,
     deadlines,
+    erasure,
     log_entries,
     redacted_records,
     signed_copies,
@@ -112,6 +113,7 @@ def _escalate_confirmation(due: Due, now: datetime) -> None:
 
 
 JOBS = (
+    erasure.JOB,
     Job("mask.upgrade", _find_old_masks, _upgrade_masks, among=_IS_OLD),
     Job(_SIGN_COPIES, _find_unsigned_copies, _sign_copies, among=_IS_UNSIGNED),
     Job(_REQUEST_LATE, _find_late_requests, _escalate_request, among=_IS_PENDING),

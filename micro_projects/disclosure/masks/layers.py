@@ -70,6 +70,30 @@ class Layers:
             self._layers[get_cell(layer)].remove(layer)
         self._write_and_delete(removed)
 
+    def erase(self, mask: Mask) -> None:
+        """Take what this mask covers out of every layer's original, so that nothing can bring it back."""
+        spent = []
+        for cell, layers in self._layers.items():
+            erased = {
+                phrase for layer in layers if layer.mask_id == mask.id for phrase in json.loads(layer.phrases)
+            }
+            if not erased:
+                continue
+            original = layers[0].original
+            for phrase in sorted(erased, key=len, reverse=True):
+                original = self._mask_value(
+                    original, user_text.holds_json(cell.table_name, cell.column_name), mask.id, phrase
+                )
+            rests = [sorted(set(json.loads(layer.phrases)) - erased) for layer in layers]
+            for layer, rest in zip(layers, rests, strict=True):
+                layer.original = original if any(rests) else layer.shown
+                layer.phrases = json.dumps(rest, ensure_ascii=False)
+                spent += [] if rest else [layer]
+        db.session.flush()
+        for layer in spent:
+            db.session.delete(layer)
+        db.session.flush()
+
     def fill(self, mask: Mask, filled: Mapping[Cell, str]) -> None:
         """Write text into cells that were created with a placeholder, and so have no original."""
         self._write_and_delete(
@@ -135,6 +159,12 @@ class Layers:
         for layer in layers:
             db.session.delete(layer)
         db.session.flush()
+
+
+def load_layers(mask: Mask) -> Layers:
+    """Return the layers of the cells that a mask covers."""
+    cells = map(get_cell, db.session.scalars(select(MaskedText).filter_by(mask_id=mask.id)).all())
+    return Layers({cell: cell.record.load().get(cell.column_name) or "" for cell in cells}, Sources())
 
 
 def get_cell(layer: MaskedText) -> Cell:

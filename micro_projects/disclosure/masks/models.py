@@ -97,8 +97,8 @@ class ShownPart(Base):
     """Caches compare the sum of these."""
 
 
-def _build_is_masked_sql(value: str) -> str:
-    """Return the SQL condition that `value` is `NEW.original`, with nothing but placeholders for what it lacks.
+def _build_is_masked_sql(value: str, original: str = "NEW.original") -> str:
+    """Return the SQL condition that `value` is `original`, with nothing but placeholders for what it lacks.
 
     JSON need only have a placeholder: it is serialised anew, and can be too long for a pattern.
     """
@@ -109,9 +109,9 @@ def _build_is_masked_sql(value: str) -> str:
         pattern = f"replace({pattern}, '{placeholder}', {wildcard})"
         stripped = f"replace({stripped}, '{placeholder}', '')"
     return (
-        f"(CASE WHEN {stripped} = {value} THEN {value} = NEW.original "
-        "WHEN substr(NEW.original, 1, 1) IN ('{', '[') THEN TRUE "
-        f"ELSE NEW.original LIKE {pattern} ESCAPE '!' END)"
+        f"(CASE WHEN {stripped} = {value} THEN {value} = {original} "
+        f"WHEN substr({original}, 1, 1) IN ('{{', '[') THEN TRUE "
+        f"ELSE {original} LIKE {pattern} ESCAPE '!' END)"
     )
 
 
@@ -121,9 +121,18 @@ def _add_layer_trigger(name: str, when: str, condition: str) -> None:
 
 
 _INVENTS_TEXT = f"(NEW.next_shown IS NOT NULL AND NOT {_build_is_masked_sql('NEW.next_shown')})"
-_FIXED = ("id", "mask_id", "table_name", "row_key", "column_name", "original", "phrases")
+_FIXED = ("id", "mask_id", "table_name", "row_key", "column_name")
+_IS_DESTROYED = build_sibling_sql(
+    "OLD",
+    "o.mask_id IN (SELECT m.id FROM mask m JOIN redaction r ON r.code = m.cause WHERE r.state = 'destroyed')",
+)
+_REWRITES_ORIGINAL = (
+    "((NEW.original <> OLD.original OR NEW.phrases <> OLD.phrases) "
+    f"AND NOT ({_IS_DESTROYED} AND {_build_is_masked_sql('NEW.original', 'OLD.original')}))"
+)
 
-# An original never changes. `db.triggers.add_cell_triggers` ties it to what its row said.
+# An original can only lose text, once its redaction is destroyed.
+# `db.triggers.add_cell_triggers` ties it to what its row said.
 _add_layer_trigger(
     "masked_text_genuine",
     "INSERT",
@@ -133,6 +142,6 @@ _add_layer_trigger(
 _add_layer_trigger(
     "masked_text_fixed",
     "UPDATE",
-    " OR ".join([*(f"NEW.{name} <> OLD.{name}" for name in _FIXED), _INVENTS_TEXT]),
+    " OR ".join([*(f"NEW.{name} <> OLD.{name}" for name in _FIXED), _INVENTS_TEXT, _REWRITES_ORIGINAL]),
 )
 _add_layer_trigger("masked_text_needed", "DELETE", "OLD.next_shown IS NOT NULL")

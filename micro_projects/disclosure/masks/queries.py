@@ -59,6 +59,14 @@ def read_unhidden(row: Base, column: str) -> str:
     return rules.replace_phrases(layers[0].original, redacted, rules.REDACTED) if layers else shown
 
 
+def may_be_erased(text: str, place_id: int) -> bool:
+    """Return whether a text may have lost a redacted passage for good, and so no longer match its hash."""
+    erased = exists().where(
+        Mask.place_id == place_id, Mask.placeholder == rules.REDACTED, Mask.phrases == "[]"
+    )
+    return rules.has_placeholder(text) and bool(db.session.scalar(select(erased)))
+
+
 def select_original(column: Any, row_key: Any) -> ColumnElement[str]:
     """Return `read_original` as SQL, for a model's column that is never rewritten."""
     kept = select(MaskedText.original).filter_by(

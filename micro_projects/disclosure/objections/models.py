@@ -16,6 +16,7 @@ from sqlalchemy import (
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState
+from micro_projects.community.people.data_retention.rules import ERASED, build_is_erased_sql
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.disclosure.objections.rules import MACHINE, OPEN
 from micro_projects.extensions import Base
@@ -171,7 +172,15 @@ class ObjectionVote(Base):
 
 enforce_transitions("objection", MACHINE)
 never_deleted("objection")
-append_only("objection_appeal")
+never_deleted("objection_appeal")
+_APPELLANT = "(SELECT person_id FROM objection WHERE id = OLD.objection_id)"
+add_check_trigger(
+    "objection_appeal_no_update",
+    "objection_appeal",
+    when="UPDATE",
+    sqlite_if="NEW.objection_id <> OLD.objection_id OR NEW.level <> OLD.level OR NEW.at <> OLD.at "
+    f"OR NEW.text <> '{ERASED}' OR NOT {build_is_erased_sql(_APPELLANT)}",
+)
 append_only("objection_decision")
 never_deleted("objection_vote")
 add_check_trigger(
@@ -183,7 +192,8 @@ add_check_trigger(
     when="UPDATE",
     sqlite_if=(
         "NEW.code <> OLD.code OR NEW.notice_id <> OLD.notice_id OR NEW.person_id <> OLD.person_id "
-        "OR NEW.text <> OLD.text OR NEW.received_at <> OLD.received_at OR NEW.level < OLD.level "
+        f"OR (NEW.text <> OLD.text AND NOT (NEW.text = '{ERASED}' AND {build_is_erased_sql('OLD.person_id')})) "
+        "OR NEW.received_at <> OLD.received_at OR NEW.level < OLD.level "
         "OR (NEW.subject_id IS NULL) <> (OLD.subject_id IS NULL) OR NEW.subject_id <> OLD.subject_id"
     ),
 )

@@ -132,7 +132,7 @@ def test_other_photo_uploads_warn_about_children(app):
 
 def test_residents_are_told_that_redacted_originals_are_kept(visits):
     for path in ("/privacy", visits.app.url_map.bind("").build("front.own_data_page")):
-        assert "原文仍长期保存在本站不公开的数据库" in visits.sees("resident01", path)
+        assert "原文仍保存在本站不公开的数据库" in visits.sees("resident01", path)
 
 
 @pytest.mark.parametrize("language", ["zh", "en"])

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 import pytest
+from sqlalchemy import select
 
 from builders import counter
 from builders.objections import Objecting, latest_notice
@@ -12,10 +13,12 @@ from builders.project_pages import ProjectPages
 from builders.projects import Works
 from builders.warranty import get_contractor, start_third_party_repair
 from micro_projects.community.people import queries as people_queries
-from micro_projects.community.people.data_retention.rules import KEPT
+from micro_projects.community.people.data_retention.rules import ERASED, KEPT
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.objections import queries
+from micro_projects.disclosure.objections.models import Objection
 from micro_projects.execution.contracts import variation_actions
+from micro_projects.extensions import db
 from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -84,6 +87,8 @@ def test_outside_objector_is_anonymized_three_years_after_objection_ends(works: 
     assert people_queries.secret(gone, "name") == "赵六"
     visits.days(1)
     assert (people_queries.key_of(gone), people_queries.secret(kept, "name")) == (None, "赵六")
+    texts = dict(db.session.execute(select(Objection.person_id, Objection.text)).all())
+    assert (texts[gone], texts[kept] == ERASED) == (ERASED, False)
     assert "撤回" in visits.sees("", ended)
 
 

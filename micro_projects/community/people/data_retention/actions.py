@@ -85,13 +85,14 @@ def _clear_account_access(person_id: int, now: datetime) -> None:
 
 
 def forget_person(by: Actor, person_id: int, now: datetime) -> None:
-    """Erase a person's data key, encrypted fields, demographics and login. Only the public name remains."""
+    """Erase a person's data key, encrypted fields, demographics, login and private writing. The public name remains."""
     permit(by, "people.forget_person", 0, "")
     key = db.session.get_one(PersonKey, person_id)
     key.wrapped = None
     key.destroyed_at = now
     db.session.execute(delete(PersonSecret).where(PersonSecret.person_id == person_id))
     people_hookspecs.personal_data_erased.emit(person_id)
+    people_hookspecs.person_erased.emit(person_id)
     entries = db.session.scalars(select(RollEntry).where(RollEntry.person_id == person_id)).all()
     blind_index.forget([entry.id for entry in entries])
     for entry in entries:

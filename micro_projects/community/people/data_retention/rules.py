@@ -17,6 +17,8 @@ FIRMS_LONGER = timedelta(days=3 * 365 + 1)
 
 Their key protects the bank account, and retention money is paid after a warranty of up to five years.
 """
+ERASED = "（已销毁）"  # zh only
+"""What is left of an erased person's text in a row that has to stay."""
 CONTACTS = (*ADDRESSES.values(), "address")
 """The contact fields, which a person may delete."""
 HOLDS_OFFICE = Refusal(
@@ -35,3 +37,10 @@ NOT_OF_HERE = Refusal(
     N_("请联系上级管理员办理。"),
     403,
 )
+
+
+def build_is_erased_sql(person_id: str) -> str:
+    """Return trigger SQL that is true if the person with the id in this expression has been erased."""
+    return (
+        f"EXISTS (SELECT 1 FROM person_key k WHERE k.person_id = {person_id} AND k.destroyed_at IS NOT NULL)"  # noqa: S608 # nosec B608 - ours
+    )

@@ -24,6 +24,7 @@ from micro_projects.deliberation.council.sessions.forms import (
     Suggest,
 )
 from micro_projects.disclosure.departures.queries import list_departures
+from micro_projects.disclosure.masks.queries import may_be_erased
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none, now
@@ -68,6 +69,8 @@ def _render_minutes_page(code: str, extra: list[str] | None = None, **forms: Any
     text_hash = actions.hash_minutes(minutes_row, corrections)
     record_version(_count_accepted(corrections))
     drafted = session.state == "minutes_drafted"
+    if lines and not drafted and may_be_erased(minutes_row.paragraphs, place.id):
+        text_hash = lines[0].text_hash or text_hash  # what was signed can no longer be hashed
     drafts = actions.drafts_of(minutes_row)
     suggestions = [correction.row for correction in corrections]
     current = [
