@@ -87,8 +87,9 @@ def test_default_ruleset_is_consistent() -> None:
     assert validation.faults(Ruleset()) == []
 
 
-def test_validation_errors_keep_released_pair_format() -> None:
-    assert dict(validation.faults(Ruleset(rule="none"))) == {"rule": "请从列表中选择。"}
+def test_validation_error_names_the_rule_and_the_reason() -> None:
+    (fault,) = validation.faults(Ruleset(rule="none"))
+    assert (fault.rule, fault.why) == ("rule", "请从列表中选择。")
 
 
 def test_ruleset_is_compared_with_previous_year(app: Flask) -> None:

@@ -59,7 +59,7 @@ def test_overdue_objection_and_unchecked_box_are_exceptions_before_and_after_app
         batch.carry_all()
         batch.clear_notice(proposal, kind)
     batch.approve(proposal)
-    (row,), others = load_report(load_scope("QH", 2026), clock.now())
+    (row,), others, _departures = load_report(load_scope("QH", 2026), clock.now())
     assert row.status == "exception"
     assert row.cells[1].failures == [("异议办理逾期", url)]
     assert row.cells[3].failures == [("未按时核对意见箱", "/notices/FT-LH-2026-D2")]
