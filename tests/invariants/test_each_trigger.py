@@ -40,6 +40,10 @@ EXPLICIT_CASES: dict[str, TriggerCase] = {
     "contract_awarded": ({}, "contract"),
     "contract_replaced": ({"contract": "ended_at IS NULL"}, "UPDATE contract SET ended_at = at"),
     "contractor_speaker": ({"contractor": ""}, "UPDATE contractor SET person_id = person_id + 1"),
+    "evaluation_mark_no_delete": (
+        {"evaluation_mark": "evaluation_id = 1 AND by_id IS NULL", "evaluation_box": "evaluation_id = 1"},
+        "DELETE FROM evaluation_mark",
+    ),
     "finding_answered": ({"finding": "state = 'raised'"}, "UPDATE finding SET state = 'answered'"),
     "finding_terms_fixed": ({"finding": ""}, "UPDATE finding SET addressees = 'finance'"),
     "finding_fixed": ({"finding": ""}, "UPDATE finding SET text = 'other'"),

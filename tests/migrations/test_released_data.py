@@ -23,6 +23,8 @@ from verification.verifying.conftest import run_verifier
 from werkzeug.exceptions import HTTPException
 
 from micro_projects.cli.main import register_commands
+from micro_projects.deliberation.viewpoints.models import Conversation
+from micro_projects.deliberation.viewpoints.sealed_answers import load_sheets
 from micro_projects.demo import snapshot
 from micro_projects.demo.visitor import Page
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
@@ -41,6 +43,16 @@ HERE = "http://127.0.0.1"
 PAGES_PER_ENDPOINT = 1
 """How many pages of each kind are opened."""
 DEMO_PAGES = ("/c/FT-LH/2026", "/log/QH")
+RENAMED = {"phone_sign_in": "sign_in"}
+RESHAPED = {
+    "sealed_ballot": "*",
+    "stance": "*",
+    "participant": "answers cluster key",
+    "statement": "agree disagree passed",
+    "evaluation_replaceable": "*",
+    "phone_sign_in": "id",
+}
+"""Columns whose content a migration stores in another form. Other tests follow it there."""
 COUNCIL_PAGES = ("/c/SQ-LHXQ/2025", "/log/SQ-LHXQ")
 
 
@@ -81,12 +93,30 @@ def before(home: Path, left: datetime) -> dict[str, Counter[Any]]:
     """
     with closing(sqlite3.connect(home / snapshot.DATABASE)) as old:
         tables = old.execute(
-            """SELECT t.name, group_concat('"' || c.name || '"') FROM sqlite_master t, pragma_table_info(t.name) c
+            """SELECT t.name, group_concat(c.name) FROM sqlite_master t, pragma_table_info(t.name) c
             WHERE t.type = 'table' AND t.name <> 'alembic_version' AND (t.name, c.name) <> ('search_entry', 'excerpt')
             GROUP BY t.name"""
         )
-        every = [f'SELECT {columns} FROM "{table}"' for table, columns in tables]
-        return {query: Counter(old.execute(query)) for query in every}
+        rows = {}
+        for table, names in tables.fetchall():
+            if (reshaped := RESHAPED.get(table, "")) != "*":
+                columns = ",".join(f'"{name}"' for name in names.split(",") if name not in reshaped.split())
+                query = f'SELECT {columns} FROM "{RENAMED.get(table, table)}"'
+                rows[query] = Counter(old.execute(f'SELECT {columns} FROM "{table}"'))
+        return rows
+
+
+@pytest.fixture
+def survey_answers(home: Path, left: datetime) -> set[tuple[int, ...]]:
+    """The release's answers to open surveys: survey, roll entry, group, statement number and value."""
+    with closing(sqlite3.connect(home / snapshot.DATABASE)) as old:
+        return set(
+            old.execute(
+                """SELECT conversation_id, entry_id, cluster, number, value FROM stance
+                JOIN participant USING (conversation_id, entry_id)
+                JOIN (SELECT id AS statement_id, number FROM statement) USING (statement_id)"""
+            )
+        )
 
 
 @pytest.mark.slow
@@ -106,6 +136,7 @@ def before(home: Path, left: datetime) -> dict[str, Counter[Any]]:
 )
 def test_released_data_survives_upgrade_and_pages_open(
     before: dict[str, Counter[Any]],
+    survey_answers: set[tuple[int, ...]],
     migrated: None,
     home: Path,
     app: Flask,
@@ -120,6 +151,12 @@ def test_released_data_survives_upgrade_and_pages_open(
         sole_community.forget()  # the `app` fixture presumes a district
         sole_community.load()
         assert [str(finding) for finding in doctor.examine(app)] == []
+        assert survey_answers == {
+            (survey, entry, sheet.cluster, *answer)
+            for survey in db.session.scalars(select(Conversation.id)).all()
+            for entry, sheet in load_sheets(survey).items()
+            for answer in sheet.values.items()
+        }
         gates = select(Notice.ends_at.is_not(None), NoticeSubject.gated).join(NoticeSubject)
         assert set(map(tuple, db.session.execute(gates))) == {(is_gated, is_gated) for is_gated in gated}
     client.post("/sign-in", data={"login": "auditor", "password": PASSWORD, "next": ""})
