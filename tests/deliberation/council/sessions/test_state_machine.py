@@ -149,7 +149,10 @@ class ExpectedSession:
         self.voting = 0
 
     def forgets(self, who: int) -> None:
-        """Somebody leaves or stands aside: vote and silence go with them."""
+        """Somebody leaves or stands aside: vote and silence go with them. A secret ballot takes the others too."""
+        if self.voting and self.form == "secret" and who in self.votes:
+            self.motions[self.voting].state = "seconded"
+            self.voting, self.votes = 0, {}
         self.votes.pop(who, None)
         self.silent.pop(who, None)
 
@@ -312,7 +315,8 @@ class Sessions(RuleBasedStateMachine):
     def votes_one(self, who: int, choice: str) -> None:
         book = self.book
         turn = book.form != "roll_call" or book.called() == who
-        if who in book.entitled(book.voting) and turn:
+        is_final = book.form == "secret" and who in book.votes
+        if who in book.entitled(book.voting) and turn and not is_final:
             self.council.vote(book.voting, **{choice: [who]})
             book.votes[who] = choice
         else:
@@ -348,7 +352,7 @@ class Sessions(RuleBasedStateMachine):
                 while (called := book.called()) and choice and called == who and who not in book.votes:
                     self.council.vote(number, **{choice: [who]})
                     book.votes[who] = choice
-            elif choice:
+            elif choice and not (book.form == "secret" and who in book.votes):
                 self.council.vote(number, **{choice: [who]})
                 book.votes[who] = choice
         enough = len(book.entitled(number)) >= book.quorum(book.base(number)) and book.base(number) >= 5
