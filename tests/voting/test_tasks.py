@@ -70,7 +70,7 @@ def test_print_task_stays_while_ballots_are_only_ordered(voting: VotingScenario)
 
 def test_paper_entry_task_appears_once_despite_uncounted_print_runs(voting: VotingScenario, sees) -> None:
     voting.cast_many([voting.codes[:1]] * 20)
-    papers.handed_in(voting, ["resident01"], spare=0)
+    papers.handed_in(voting, ["resident21"], spare=0)
     by = voting.actor("worker1")
     for _ in range(2):
         with begin_write() as now:

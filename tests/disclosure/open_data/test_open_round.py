@@ -120,8 +120,8 @@ def test_extended_round_exports_only_logged_turnout(
     assert row["extended"] is True
     assert row["voted"] is row["ballots"] is row["closed_at"] is None
     before = fetch_all_responses(client, app)
-    voting.cast_many([[voting.codes[1]]] * 4)
+    voting.cast_many([[voting.codes[1]]] * 4, first=4)
     assert fetch_all_responses(client, app) == before, "who votes in the longer time changes nothing again"
     voting.to(voting.round.closes_at)
     (row,) = client.get(f"{HERE}/rounds.json").json["rows"]
-    assert row["voted"] == 4  # three of them a second time
+    assert row["voted"] == 7
