@@ -167,17 +167,63 @@ def test_every_disclosure_kind_is_used_in_source() -> None:
     assert not silent, "Nothing discloses these kinds: pass each code to disclose_about"
 
 
+# Transitions that another kind of entry reports.
+PROPOSAL_TOLD_BY = {
+    "submit": "notice.D1",
+    "pool": "notice.D1",
+    "admit": "notice.D1",
+    "second": "notice.D1",
+    "fail_seconding": "notice.D1",
+    "screen_in": "notice.D1",
+    "screen_out": "notice.D1",
+    "readmit": "notice.D1",
+    "skip_seconding": "notice.D1",
+    "send_back": "prior_review.recorded",
+    "advance": "notice.D2",
+    "not_advance": "session.minutes",
+    "refer": "session.minutes",
+    "ballot": "round.frozen",
+    "select": "round.counted",
+    "not_fund": "round.counted",
+    "void": "round.voided",
+    "approve": "proposal.approved",
+    "refuse": "proposal.refused",
+    "withdraw": "proposal.withdrawn",
+    "urge": "notice.E8",
+    "stop": "objection.decided",
+    "ratify": "session.minutes",
+    "not_ratify": "session.minutes",
+}
+PROJECT_TOLD_BY = {
+    "fund": "money.commit",
+    **dict.fromkeys(("import_funded", "import_contracted", "import_executing"), "money.opening"),
+    "procure": "project.invite",
+    "withdraw_invitation": "project.quotations_void",
+    "contract": "money.contract",
+    "purchase": "money.contract",
+    "start": "project.start",
+    "suspend": "project.suspend",
+    "resume": "project.resume",
+    "request_acceptance": "project.acceptance_requested",
+    "rectify": "project.rectify",
+    "rectified": "project.rectified",
+    "begin_settling": "project.account_drafted",
+    "accept": "notice.E3",
+    "settle": "notice.E4",
+    "close": "notice.E5",
+    "close_with_reservations": "notice.E5",
+    "terminate": "project.terminated",
+}
+
+
 def test_every_proposal_and_project_transition_is_disclosed() -> None:
-    for machine, module in ((PROPOSAL, proposal_transitions), (PROJECT, project_disclosure_actions)):
-        stepped = (
-            proposal_transitions.STEPPED
-            if module is proposal_transitions
-            else project_disclosure_actions.MOVED
-        )
-        acts = {step.act for step in machine.steps}
-        assert acts == set(stepped) | set(module.TOLD_BY)
-        assert not set(stepped) & set(module.TOLD_BY)
-        assert set(module.TOLD_BY.values()) <= set(CODES)
+    for machine, stepped, told_by in (
+        (PROPOSAL, proposal_transitions.STEPPED, PROPOSAL_TOLD_BY),
+        (PROJECT, project_disclosure_actions.MOVED, PROJECT_TOLD_BY),
+    ):
+        assert {step.act for step in machine.steps} == set(stepped) | set(told_by)
+        assert not set(stepped) & set(told_by)
+        assert set(told_by.values()) <= set(CODES)
 
 
 def test_schema_rejects_unknown_missing_and_mistyped_fields() -> None:
