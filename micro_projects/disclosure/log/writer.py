@@ -217,11 +217,12 @@ def _build_salted_parts(
 
 def _build_manifest(salted_parts: Salted) -> bytes:
     """Return the canonical JSON manifest that lists each part's name, media type, size and salted hash."""
-    parts: list[canonical.Value] = [
-        {"hash": part_hash(salt, body).hex(), "media": media, "name": name, "size": len(body)}
-        | ({"figures": hash_figures(derive_figures_salt(salt), body)} if media.endswith("json") else {})
-        for name, (media, salt, body) in sorted(salted_parts.items())
-    ]
+    parts: list[canonical.Value] = []
+    for name, (media, salt, body) in sorted(salted_parts.items()):
+        figures = {"figures": hash_figures(derive_figures_salt(salt), body)} if media.endswith("json") else {}
+        parts.append(
+            {"hash": part_hash(salt, body).hex(), "media": media, "name": name, "size": len(body), **figures}
+        )
     return canonical.dump({"page_revision": PAGE_REVISION, "parts": parts, "v": VERSION})
 
 

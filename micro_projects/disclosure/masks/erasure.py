@@ -31,7 +31,8 @@ def erase_originals(which: ColumnElement[bool]) -> None:
         load_layers(mask).erase(mask)
         for other in db.session.scalars(select(Mask).filter_by(**queries.get_record(mask)._asdict())).all():
             passages = db.session.scalars(select(MaskedPassage).filter_by(mask_id=other.id)).all()
-            for row in (other, *passages):
+            rows: list[Mask | MaskedPassage] = [other, *passages]
+            for row in rows:
                 if row.phrases:
                     row.phrases = json.dumps(
                         sorted(set(json.loads(row.phrases)) - phrases), ensure_ascii=False
