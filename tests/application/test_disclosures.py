@@ -213,6 +213,7 @@ PROJECT_TOLD_BY = {
     "close": "notice.E5",
     "close_with_reservations": "notice.E5",
     "terminate": "project.terminated",
+    **{step.act: "project.moved" for step in PROJECT.steps if step.act.startswith("paper_")},
 }
 
 
