@@ -46,6 +46,7 @@ DEMO_PAGES = ("/c/FT-LH/2026", "/log/QH")
 RENAMED = {"phone_sign_in": "sign_in"}
 RESHAPED = {
     "sealed_ballot": "*",
+    "secret_sealed": "*",
     "stance": "*",
     "participant": "answers cluster key",
     "statement": "agree disagree passed",
