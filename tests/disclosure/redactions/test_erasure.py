@@ -2,9 +2,10 @@
 
 from datetime import timedelta
 from functools import partial
+from runpy import run_path
 
 import pytest
-from sqlalchemy import delete, func, select, update
+from sqlalchemy import delete, func, select, text, update
 from sqlalchemy.exc import DBAPIError
 
 from builders.markers import find_stored
@@ -13,6 +14,7 @@ from builders.simplified import Batch
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.people.data_retention.actions import forget_person
 from micro_projects.community.people.data_retention.rules import ERASED, KEPT
+from micro_projects.community.people.models import PersonKey
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.deliberation.moderation import post_queries, review_actions
 from micro_projects.disclosure.log import queries as log_queries
@@ -30,6 +32,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal.rules import Text
 from micro_projects.web.transactions import begin_write
+from support.code import ROOT
 from support.integrity_checks import findings
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -55,12 +58,23 @@ def erase(batch, login):
         forget_person(CLOCK_ACTOR, batch.as_(login).id, now)
 
 
+def erase_before_upgrading(batch, login):
+    """Destroy only the key, as earlier releases did, and then run the migration's statements."""
+    migration = run_path(str(next(ROOT.glob("migrations/versions/*_erase_private_writing.py"))))
+    with begin_write() as now:
+        keys = update(PersonKey).filter_by(person_id=batch.as_(login).id)
+        db.session.execute(keys.values(wrapped=None, destroyed_at=now))
+        for statement in migration["ERASURES"]:
+            db.session.execute(text(statement.format(gone=migration["GONE"], erased=ERASED)))
+
+
 def count_notifications(person_id):
     return db.session.scalar(select(func.count(Notification.id)).filter_by(person_id=person_id))
 
 
 @pytest.mark.each_database
-def test_erasure_takes_one_persons_drafts_notifications_and_objections(batch):
+@pytest.mark.parametrize("erase", [erase, erase_before_upgrading])
+def test_erasure_takes_one_persons_drafts_notifications_and_objections(batch, erase):
     proposal = batch.review(build_text("座椅"), "resident03")
     for login, marker in (("resident01", "甲草稿"), ("resident02", "乙草稿")):
         with begin_write() as now:
