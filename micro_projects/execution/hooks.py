@@ -39,6 +39,7 @@ from micro_projects.execution.imported.next_steps import list_steps as list_open
 from micro_projects.execution.imported.review_actions import apply_upheld_objection
 from micro_projects.execution.imported.review_queries import describe_subjects, find_interested_people
 from micro_projects.execution.next_steps.steps import list_awaited_motions, list_steps
+from micro_projects.execution.papers.next_steps import list_steps as list_paper_steps
 from micro_projects.execution.papers.publishing import disclose_marks
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.procurement import award_actions, role_change_actions
@@ -343,6 +344,7 @@ BINDINGS = (
     web_hookspecs.list_desk_items.bind("projects", list_tasks),
     cycle_hookspecs.collect_awaited_motions.bind(list_awaited_motions),
     next_step_hookspecs.list_next_steps.bind("projects", list_steps),
+    next_step_hookspecs.list_next_steps.bind("papers", list_paper_steps),
     next_step_hookspecs.list_next_steps.bind("activities", list_activity_steps),
     next_step_hookspecs.list_next_steps.bind("imported", list_opening_steps),
     next_step_hookspecs.list_next_steps.bind("suspensions", list_suspension_steps),

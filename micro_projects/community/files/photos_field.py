@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any, NamedTuple
+from collections.abc import Callable
+from typing import IO, Any, NamedTuple
 
 from flask import request
 from flask_babel import gettext as _
@@ -33,6 +34,7 @@ class PhotosField(MultipleFileField):  # type: ignore[misc]  # the library has n
         """Create the field."""
         super().__init__(label, render_kw={"accept": PhotoField.accepts}, **kwargs)
         self.limit = limit
+        self.prepares: Callable[[IO[bytes]], StoredUpload] = prepare_photo
         self.uploads: list[Upload] = []
 
     def pre_validate(self, form: Any) -> None:
@@ -50,7 +52,7 @@ class PhotosField(MultipleFileField):  # type: ignore[misc]  # the library has n
         for file in files[:room]:
             filename = clean_line(file.filename or "")[-60:]
             try:
-                self._keep(filename, prepare_photo(file.stream))
+                self._keep(filename, self.prepares(file.stream))
             except Refused as refused:
                 self.errors.append(filename + _("：") + format_refusal(refused))
 

@@ -20,7 +20,7 @@ from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.project import parties, queries
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.page_queries import ProjectPage
-from micro_projects.execution.project.step_rules import NO_MANDATE, OBSTACLES
+from micro_projects.execution.project.step_rules import NO_MANDATE, OBSTACLES, ON_SCREEN
 from micro_projects.execution.purchases.actions import can_purchase
 from micro_projects.execution.urgent import rules as urgent_rules
 from micro_projects.kernel.actor import Actor
@@ -81,14 +81,17 @@ def list_optional_links(
     }
     variation = queries.open_variation(project.id) if project.state in (*VARIABLE, "procuring") else None
     for option in (
+        Option(N_("录入单据"), "papers", "enter_papers", applies=True),
         *_list_procurement_options(page, steps, variation, by),
         *_list_contract_options(page, variation, by, now),
     ):
+        if project.on_paper and option.permission in ON_SCREEN:
+            continue
         if option.applies and may(by, f"project.{option.permission}", project.place_id, project.path):
             links.setdefault(url_for(f"projects.{option.endpoint}", code=project.code), _(option.label))
     if (
         project.state in ("funded", "procuring")
-        and not page.award
+        and not (page.award or project.on_paper)
         and may(by, "project.invite_provider", project.place_id, project.path)
     ):
         links[url_for("projects.invite_provider")] = _("邀请承接单位")
@@ -113,7 +116,13 @@ def _list_procurement_options(
             "purchase",
             project.stopped_at and can_purchase(project),
         ),
-        Option(N_("邀请报价"), "procure", "procure", steps & {"purchase", "record_award"} and not invitation),
+        Option(
+            N_("邀请报价"),
+            "procure",
+            "procure",
+            (steps & {"purchase", "record_award"} or ("enter_papers" in steps and project.state == "funded"))
+            and not invitation,
+        ),
         Option(N_("查看报价、确定中选单位"), "procurement", "award", is_choosing and invitation),
         Option(
             N_("撤回中选结果") if page.award else N_("撤回报价邀请"),

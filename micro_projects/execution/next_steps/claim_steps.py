@@ -33,7 +33,12 @@ label_task("payment.request_retention", NC_("task", "申请退还质保金"), Bu
 def compute_claimable(project: OpenProject, scope: Scope) -> Money:
     """Return what the current contractor can request today for its advance and verified work."""
     contract = project.contract
-    if contract is None or project.row.purchase or project.row.state not in rules.RUNNING:
+    if (
+        contract is None
+        or project.row.on_paper
+        or project.row.purchase
+        or project.row.state not in rules.RUNNING
+    ):
         return ZERO
     work = max(contract.verified + contract.verified_varied - contract.work_requested, ZERO)
     earned = work + max(_compute_advance_left(contract), ZERO)

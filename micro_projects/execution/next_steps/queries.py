@@ -203,6 +203,7 @@ def _select_projects(place_ids: Sequence[int], code: str, *, by_code: bool) -> E
         )
         .add_columns(
             Project.proposal_id,
+            Project.on_paper,
             SettlementDraft.state.label("draft_state"),
             SettlementDraft.due_at.label("draft_due_at"),
         )

@@ -25,6 +25,7 @@ class ProjectRow(RecordRow, Protocol):
     kind: str
     by_kind: bool
     purchase: bool
+    on_paper: bool
     has_task: bool
     planned_on: date | None
     retention_until: date | None

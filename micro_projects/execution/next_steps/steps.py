@@ -169,6 +169,8 @@ def _list_project_steps(finder: PeopleFinder, project: OpenProject) -> Iterator[
             people=finder.find_holders(project, OFFICER),
         )
     yield from list_description_steps(finder, project)
+    if row.on_paper:
+        return
     if row.notice_ends_at and row.state != "terminated":
         blocked = (OBSTACLES["objected"],) if row.objected else ()
         yield NextStep(

@@ -108,7 +108,7 @@ def require_waiting(project: Project, papers: Sequence[Paper]) -> None:
 def _with_partners(papers: Sequence[Paper]) -> set[Paper]:
     """Add the other half of each correction: its unconfirmed withdrawal or replacement."""
     rows: set[Paper | None] = set(papers)
-    for wrong_id in filter(None, {paper.withdraws_id or paper.replaces_id for paper in papers}):
+    for wrong_id in filter(None, {paper.corrects_id for paper in papers}):
         rows |= {queries.find_withdrawal(wrong_id), queries.find_replacement(wrong_id)}
     return {row for row in rows if row and not row.confirmed_at}
 

@@ -80,6 +80,11 @@ class Paper(Base):
     lines: Mapped[list["PaperLine"]] = relationship(cascade="all, delete-orphan", order_by="PaperLine.id")
     typists: Mapped[list["PaperTypist"]] = relationship(cascade="all, delete-orphan")
 
+    @property
+    def corrects_id(self) -> int | None:
+        """The paper that it withdraws or replaces."""
+        return self.withdraws_id or self.replaces_id
+
 
 class PaperScan(Base):
     """A private photograph or PDF of a paper."""

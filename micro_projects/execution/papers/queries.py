@@ -8,6 +8,7 @@ from datetime import date
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import selectinload
 
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.execution.papers import facts, refusals, rules
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.rules import ProjectFact
@@ -55,6 +56,13 @@ def find_maintainer(project_id: int) -> str:
     """Return who looks after the result, as the latest acceptance on paper says."""
     query = select(Paper.maintainer).filter_by(project_id=project_id, kind="acceptance").where(facts.STANDS)
     return db.session.scalar(query.order_by(Paper.day.desc()).limit(1)) or ""
+
+
+def find_latest_payer(place_id: int) -> str:
+    """Return the paying body of a community's last paper that names one."""
+    query = select(Paper.payer).join(SubjectRow, SubjectRow.id == Paper.project_id)
+    query = query.where(SubjectRow.place_id == place_id, Paper.payer != "")
+    return db.session.scalar(query.order_by(Paper.id.desc()).limit(1)) or ""
 
 
 def compute_version(paper: Paper) -> str:

@@ -8,6 +8,7 @@ from datetime import datetime
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.audit_trail.actions import apply_transition
 from micro_projects.community.places import queries as place_queries
+from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.disclosure.corrections.notes import read_location
@@ -94,18 +95,20 @@ def create_project(
     db.session.flush()
     audit_trail.write_audit_entry(by, "project.bear", project.ref, now, proposal=proposal.id, cost=cost.fen)
     apply_transition(project, MACHINE, "fund", by=by, at=now)
-    if goods_rules.may_purchase(project.paperwork, project.procedure_amount, ruleset):
-        task_actions.open_task(
-            project, "purchase", "worker", now, due=place_queries.due_after(now, RECORD_DAYS)
-        )
-    else:
-        task_actions.open_task(
-            project, "procure", "officer", now, due=place_queries.due_after(now, ruleset.procure_days)
-        )
+    if db.session.get_one(Place, project.place_id).uses("online_steps"):
+        _open_first_task(project, ruleset, now)
     message = build_message(FUNDED, code=project.code, title=project.title, amount=cost)
     project_actions.commit(by, subject, cost, message, now, urgent=urgent)
     execution_hookspecs.project_funded.emit(project, by, now)
     return project
+
+
+def _open_first_task(project: Project, ruleset: Ruleset, now: datetime) -> None:
+    if goods_rules.may_purchase(project.paperwork, project.procedure_amount, ruleset):
+        what, holder, days = "purchase", "worker", RECORD_DAYS
+    else:
+        what, holder, days = "procure", "officer", ruleset.procure_days
+    task_actions.open_task(project, what, holder, now, due=place_queries.due_after(now, days))
 
 
 def start(by: Actor, project: Project, now: datetime) -> None:

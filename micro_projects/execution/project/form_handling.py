@@ -13,10 +13,12 @@ from flask.typing import ResponseReturnValue
 from micro_projects.community.files import actions as file_actions
 from micro_projects.community.files.uploads import StoredUpload
 from micro_projects.execution.contracts.models import Contract, Variation
+from micro_projects.execution.papers.refusals import ON_PAPER
 from micro_projects.execution.payments.models import Reversal
 from micro_projects.execution.project import parties
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
+from micro_projects.execution.project.step_rules import ON_SCREEN
 from micro_projects.execution.providers.actions import enter_paper
 from micro_projects.execution.providers.forms import PaperScan
 from micro_projects.execution.providers.rules import PAPERS
@@ -55,6 +57,7 @@ def require_project_permission(
     """
     require(may(get_actor(), name, project.place_id, project.path), NOT_ALLOWED)
     act = name.removeprefix("project.")
+    require(not (project.on_paper and act in ON_SCREEN), ON_PAPER)
     if act in _CONTRACTOR_ACTIONS:
         parties.require_contractor(get_actor(), project)
     elif act == "request_payment" and "contractor" not in get_actor().roles:

@@ -168,3 +168,47 @@ def list_checked_people(what: str, record: object) -> set[int | None]:
 def require_other_person(by: Actor, what: str, record: object) -> None:
     """Raise `Refused` if `by` would be checking their own work."""
     require(by.id not in list_checked_people(what, record), refusals.OWN_WORK)
+
+
+ON_SCREEN = frozenset(
+    {
+        *(
+            "purchase",
+            "claim_receipts",
+            "confirm_claim",
+            "procure",
+            "quote",
+            "open_quotations",
+            "award",
+            "reinvite",
+        ),
+        *("request_withdrawal", "decide_withdrawal", "rescope", "contract", "start", "suspend", "resume"),
+        *(
+            "propose_replacement",
+            "replace",
+            "deliver",
+            "inspect",
+            "verify",
+            "propose_variation",
+            "decide_variation",
+        ),
+        *(
+            "request_payment",
+            "propose_reversal",
+            "request_acceptance",
+            "cosign",
+            "mend_item",
+            "accept",
+            "settle",
+        ),
+        *(
+            "reply_account",
+            "answer_account",
+            "decide_account",
+            "waive_penalty",
+            "order_mending",
+            "record_reclaim",
+        ),
+    }
+)
+"""The permissions of the steps that papers replace, without ``project.``."""

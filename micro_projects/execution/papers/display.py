@@ -1,0 +1,48 @@
+"""Everything that was typed for a paper, under the labels of its form."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from datetime import date
+
+from flask_babel import gettext as _
+
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.execution.papers.fields import LAYOUTS
+from micro_projects.execution.papers.forms import PaperForm, list_typed_lines, read_values
+from micro_projects.execution.papers.models import Paper, PaperLine
+from micro_projects.extensions import db
+from micro_projects.web import formatting
+
+
+def describe_values(paper: Paper, names: Mapping[int, str]) -> Iterator[tuple[str, list[str]]]:
+    """Yield the label and lines of each field that is not empty. `names` has the signers' by person id."""
+    layout = LAYOUTS[paper.kind]
+    values = read_values(paper) | {"amount": paper.amount or None, "is_reduction": None}
+    values["lines"] = [_describe_line(line) for line in list_typed_lines(paper)]
+    values["is_passed"] = {True: _("合格"), False: _("不合格"), None: None}[paper.is_passed]
+    values["changes_scope"] = _("是") if paper.changes_scope else None
+    values["finding_id"] = paper.finding_id and db.session.get_one(SubjectRow, paper.finding_id).code
+    for name in ("day", *layout.needed, *layout.usual, *layout.folded):
+        if (value := values.get(name)) not in (None, []):
+            label = _(layout.labels[name]) if name in layout.labels else _get_label(name)
+            yield label, value if name == "lines" else [_format(value)]
+    if paper.kind != "award_notice":
+        signed = [names.get(signer.person_id or 0, signer.name) for signer in paper.signers]
+        yield _("签字人"), [_("、").join(signed) or _("无")]
+
+
+def _get_label(name: str) -> str:
+    """Return the label of an unbound field, which a `FieldList` takes second."""
+    return str(getattr(PaperForm, name).args[name == "lines"])
+
+
+def _format(value: object) -> str:
+    return formatting.day(value, weekday=False) if isinstance(value, date) else str(value)
+
+
+def _describe_line(line: PaperLine) -> str:
+    share = line.share and _("本项目分摊%(amount)s", amount=line.share)
+    return " · ".join(
+        map(_format, filter(None, (line.name, line.amount, line.day, line.invoice_number, share)))
+    )

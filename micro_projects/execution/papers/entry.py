@@ -1,0 +1,167 @@
+"""Build the entry form for a project, and turn it into papers."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from datetime import datetime
+from typing import Any
+
+from flask import request
+from flask_babel import gettext as _
+from sqlalchemy import select
+
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.files import queries as file_queries
+from micro_projects.community.files.actions import attach_file
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.rules import ROLES
+from micro_projects.execution.papers import facts, queries, refusals, rules, signers
+from micro_projects.execution.papers.forms import MOST_LINES, EntryForm, PaperForm, read_values
+from micro_projects.execution.papers.models import Paper, PaperScan
+from micro_projects.execution.project import parties
+from micro_projects.execution.project.models import Project
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import Refused, require
+from micro_projects.web import context
+from micro_projects.web.forms import iter_errors
+from micro_projects.web.optimistic_lock import CHANGED
+
+MOST_PAPERS = 40
+_KEY = re.compile(rf"({'|'.join(rules.KINDS)})([1-9][0-9]?)-")
+"""The prefix of a paper's fields, such as ``payment2-``."""
+
+
+class Entry:
+    """The papers being typed: an empty one of each kind, or else copies of `sources`."""
+
+    def __init__(self, project: Project, sources: Sequence[Paper] = (), *, is_posted: bool = False) -> None:
+        self.project = project
+        self.form = EntryForm() if is_posted else EntryForm(formdata=None)
+        self.parts: list[PaperForm] = []
+        self.form.parts = self.parts
+        self._papers = {str(paper.id): paper for paper in queries.list_papers(Paper.project_id == project.id)}
+        self._load_choices()
+        if is_posted:
+            names = (*request.form, *request.files)
+            keys = dict.fromkeys(found.groups() for name in names if (found := _KEY.match(name)))
+            for kind, number in list(keys)[:MOST_PAPERS]:
+                self._add(kind, int(number))
+        elif sources:
+            for paper in sources[:MOST_PAPERS]:
+                values = read_values(paper) | {
+                    "paper_id": str(paper.id),
+                    "shown": queries.compute_version(paper),
+                }
+                self._add(paper.kind, formdata=None, data=values)
+        else:
+            for kind in rules.KINDS:
+                self.add_empty(kind)
+
+    def _load_choices(self) -> None:
+        roles = signers.list_usual_signers(self.project, context.now())
+        earlier = (signer.person_id for paper in self._papers.values() for signer in paper.signers)
+        ids = list(dict.fromkeys([*roles, *filter(None, earlier)]))
+        names = people_queries.names(ids)
+        self._signers = {
+            key: _("%(name)s（%(role)s）", name=names[key], role=_(ROLES[roles[key]]))
+            if key in roles
+            else names[key]
+            for key in ids
+        }
+        findings = {
+            *parties.open_findings(self.project),
+            *(paper.finding_id for paper in self._papers.values()),
+        }
+        query = select(SubjectRow.id, SubjectRow.code).filter_by(kind="finding")
+        self._findings = dict(db.session.execute(query.where(SubjectRow.id.in_(findings - {None}))).all())
+        self.standing = facts.load_standing(self.project.id)
+        self._payer = queries.find_latest_payer(self.project.place_id)
+
+    def _add(self, kind: str, number: int = 0, **options: Any) -> PaperForm:
+        number = number or 1 + max(
+            (int(p.key.removeprefix(kind)) for p in self.parts if p.kind == kind), default=0
+        )
+        part = PaperForm(prefix=f"{kind}{number}", **options)
+        part.adapt(kind, f"{kind}{number}", self._findings, self._signers)
+        source = self._papers.get(part.paper_id.data)
+        part.files = file_queries.by_ids(scan.file_id for scan in source.scans) if source else {}
+        self.parts.append(part)
+        self.parts.sort(key=lambda other: list(rules.KINDS).index(other.kind))
+        return part
+
+    def add_empty(self, kind: str) -> PaperForm:
+        """Add a paper with what earlier ones already say."""
+        waiting = [paper for paper in self._papers.values() if paper.entered_at and not paper.confirmed_at]
+        deals = [
+            paper for paper in waiting if paper.kind in ("comparison", "contract") and not paper.withdraws_id
+        ]
+        values: dict[str, Any] = {"payer": self._payer}
+        if kind in ("contract", "payment", "release", "refund"):
+            values["party"] = deals[-1].party if deals else self.standing.party
+        if kind == "contract" and not self.standing.contracted:
+            known = [*rules.sort_facts(facts.load_facts([self.project.id])[self.project.id]), *deals]
+            values["amount"] = next((row.amount for row in reversed(known) if row.kind == "comparison"), None)
+        part = self._add(kind, formdata=None, data=values)
+        part.shown.data = part.prefilled
+        return part
+
+    def add_fields(self, wanted: str) -> str:
+        """Add a paper of the kind `wanted`, or a row to the paper with that key. Return the key of what to show."""
+        if wanted in rules.KINDS and len(self.parts) < MOST_PAPERS:
+            return self.add_empty(wanted).key
+        for part in self.parts:
+            if part.key == wanted and "lines" in part and len(part.lines) < MOST_LINES:
+                part.lines.append_entry()
+        return wanted
+
+    def list_errors(self) -> list[tuple[str, str]]:
+        """Return the id of each wrong input, with a message that says which paper it belongs to."""
+        errors = [("reason", str(error)) for _field, error in iter_errors(self.form)]
+        for part in self.parts:
+            for field, error in iter_errors(part):
+                target = f"{field.id}-0" if field.type == "RadioField" else field.id
+                errors.append((target, f"{_(rules.KINDS[part.kind])} · {field.label.text}{_('：')}{error}"))
+        return errors
+
+    def build_papers(self, by: Actor, now: datetime, corrected: Paper | None) -> list[Paper]:
+        """Return the papers as typed, with their scans attached. Call it in the write transaction."""
+        project, papers = self.project, []
+        used = [part for part in self.parts if part.is_used]
+        sources = {str(paper.id): paper for paper in queries.list_papers(Paper.project_id == project.id)}
+        _require_unchanged(used, sources)
+        for part in used:
+            source = sources.get(part.paper_id.data)
+            require(source in (None, corrected) or not (source and source.confirmed_at), refusals.CONFIRMED)
+            file_ids = [key for key in part.files if key in (part.kept_scans.data or ())]
+            for upload in part.scans.uploads:
+                about = (project.ref, project.place_id, project.path, rules.KINDS[part.kind])
+                file_ids.append(attach_file(by, upload.photo, *about, now, public=False).id)
+            paper = source if source and not source.confirmed_at else Paper(kind=part.kind)
+            if paper is source:
+                paper.signers = []  # or the same signer would be inserted before being deleted
+                db.session.flush()
+            elif source:
+                paper.party, paper.payee_id, paper.contractor_id = (
+                    source.party,
+                    source.payee_id,
+                    source.contractor_id,
+                )
+            part.write(paper)
+            paper.scans = [PaperScan(file_id=key) for key in file_ids]
+            papers.append(paper)
+        return papers
+
+
+def _require_unchanged(parts: Sequence[PaperForm], sources: dict[str, Paper]) -> None:
+    """Refuse once if somebody else edited, confirmed or deleted a draft. What was typed can then be sent again."""
+    is_changed = False
+    for part in (part for part in parts if part.paper_id.data):
+        source = sources.get(part.paper_id.data)
+        if source is None or source.kind != part.kind or source.withdraws_id:
+            part.paper_id.data, is_changed = "", True
+        elif part.shown.data != (version := queries.compute_version(source)):
+            part.shown.data, is_changed = version, True
+    if is_changed:
+        raise Refused(CHANGED)

@@ -1,0 +1,108 @@
+"""The two tasks of a project on paper. Neither has a deadline: nobody is late because nothing has been typed."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from sqlalchemy import Executable, exists, select
+
+from micro_projects.community.next_steps.scope import Scope
+from micro_projects.db.query_cache import built_once
+from micro_projects.execution.access import OFFICE_HOLDER
+from micro_projects.execution.next_steps.people import PeopleFinder
+from micro_projects.execution.next_steps.queries import build_record, is_in_scope, select_records
+from micro_projects.execution.papers import queries, signers
+from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.project.machine import FOLLOWS_PAPERS
+from micro_projects.execution.project.models import Project, ProjectTask
+from micro_projects.extensions import db
+from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
+
+_TYPISTS = frozenset({"worker"})
+_CONFIRMERS = frozenset({"finance", "officer"})
+
+label_task("project.enter_papers", NC_("task", "录入单据"), Button.ENTER, detail="")
+label_task("project.confirm_papers", NC_("task", "核对单据"), Button.CHECK)
+
+
+def list_steps(scope: Scope) -> list[NextStep]:
+    if not scope.is_for({*OFFICE_HOLDER.roles, "admin"}):
+        return []
+    rows = db.session.execute(*_select_projects(scope.place_ids, scope.code, by_code=bool(scope.code))).all()
+    ids = [row.id for row in rows if row.has_waiting]
+    papers = queries.list_papers(Paper.project_id.in_(ids), queries.WAITING) if ids else []
+    barred = signers.find_barred(papers, list(scope.actors), scope.now) if papers else {}
+    waiting = defaultdict(list)
+    for paper in papers:
+        waiting[paper.project_id].append(barred[paper.id])
+    finder = PeopleFinder(scope)
+    steps = []
+    for row in rows:
+        record = build_record(row)
+        if row.has_waiting:
+            steps += _list_confirming_steps(finder, record, waiting[row.id])
+        elif row.awaits_papers or row.has_draft:
+            steps.append(_build_entry_step(scope, record, is_optional=not row.awaits_papers))
+    return steps
+
+
+def _build_entry_step(scope: Scope, record: OpenRecord, *, is_optional: bool) -> NextStep:
+    roles = _TYPISTS if scope.find_people(_TYPISTS, record.place_id) else OFFICE_HOLDER.roles
+    return NextStep(
+        "project.enter_papers",
+        record,
+        N_("录入单据"),
+        Link("projects.papers", {"code": record.code}),
+        roles=roles,
+        people=scope.find_people(roles, record.place_id),
+        optional=is_optional,
+    )
+
+
+def _list_confirming_steps(
+    finder: PeopleFinder, record: OpenRecord, barred: list[set[int]]
+) -> Iterator[NextStep]:
+    """Ask finance and the officer or, for a paper that neither may confirm, all other office holders."""
+    step = NextStep(
+        "project.confirm_papers",
+        record,
+        N_("对照原件核对%(count)d份单据"),
+        Link("projects.papers", {"code": record.code}),
+        {"count": len(barred)},
+    )
+
+    def assign(roles: frozenset[str], excluded: set[int]) -> NextStep:
+        people = finder.scope.find_people(roles, record.place_id, excluding=excluded)
+        return finder.keep_signers(replace(step, roles=roles, people=people))
+
+    anyhow_barred = set().union(*barred)
+    choices = (
+        assign(_CONFIRMERS, anyhow_barred),
+        assign(OFFICE_HOLDER.roles, anyhow_barred),
+        assign(OFFICE_HOLDER.roles, set.intersection(*barred)),
+    )
+    yield next((choice for choice in choices if choice.people and not choice.not_before), choices[-1])
+
+
+@built_once
+def _select_projects(place_ids: Sequence[int], code: str, *, by_code: bool) -> Executable:
+    unconfirmed = select(Paper.project_id).where(Paper.confirmed_at.is_(None))
+    has_task = exists().where(ProjectTask.project_id == Project.id, ProjectTask.met_at.is_(None))
+    # Where papers come first, a new project gets no task on screen.
+    awaits_papers = ((Project.state == "funded") & ~has_task) | (
+        Project.on_paper & Project.state.in_([state for state in FOLLOWS_PAPERS if state != "settled"])
+    )
+    return (
+        select_records()
+        .add_columns(
+            awaits_papers.label("awaits_papers"),
+            Project.id.in_(unconfirmed).label("has_draft"),
+            Project.id.in_(unconfirmed.where(queries.WAITING)).label("has_waiting"),
+        )
+        .where(is_in_scope(place_ids, code, by_code), awaits_papers | Project.id.in_(unconfirmed))
+        .order_by(Project.id)
+    )

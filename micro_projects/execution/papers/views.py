@@ -1,0 +1,177 @@
+"""The one page on which staff enter, confirm and correct a project's papers."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from functools import partial
+
+from flask import flash, render_template, request, url_for
+from flask.typing import ResponseReturnValue
+from flask_babel import gettext as _
+from sqlalchemy import ColumnElement
+
+from micro_projects.community.files import queries as file_queries
+from micro_projects.community.files.rules import WIDTHS
+from micro_projects.community.people import queries as people_queries
+from micro_projects.execution.access import OFFICE_HOLDER
+from micro_projects.execution.blueprint import bp
+from micro_projects.execution.next_steps.queries import load_barred_signers
+from micro_projects.execution.papers import actions, confirm_actions, marks, queries, refusals, rules, signers
+from micro_projects.execution.papers.display import describe_values
+from micro_projects.execution.papers.entry import Entry
+from micro_projects.execution.papers.forms import ReasonForm
+from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.project import queries as project_queries
+from micro_projects.execution.project.machine import STATES
+from micro_projects.execution.project.models import Project
+from micro_projects.kernel.refusal import N_, Refused, require, require_found
+from micro_projects.web import context
+from micro_projects.web.access import allow, permit
+from micro_projects.web.context import get_actor
+from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.idempotency import forget_submissions
+from micro_projects.web.optimistic_lock import CHANGED
+from micro_projects.web.preview import ask_first, publish
+
+
+@bp.route("/projects/<code>/papers", methods=["GET", "POST"])
+@allow("project.enter_papers")
+def papers(code: str) -> ResponseReturnValue:
+    """Show the register and take new papers. ``?draft=`` edits drafts, and ``?correct=`` a confirmed paper."""
+    project = _get_project(code)
+    wrong = None
+    if number := request.args.get("correct", type=_parse_number):
+        wrong = queries.get_by_number(project.id, number)
+        sources = [queries.find_replacement(wrong.id) or wrong]
+    else:
+        chosen = Paper.id.in_(request.args.getlist("draft", type=_parse_number))
+        sources = [paper for paper in _list_unconfirmed(project, chosen) if not paper.corrects_id]
+    entry = Entry(project, sources, is_posted=request.method == "POST")
+    form = entry.form
+    render = partial(_render_page, entry, ReasonForm(formdata=None), wrong=wrong, is_editing=bool(sources))
+    if request.method == "POST" and form.button.data not in ("enter", "draft", "withdraw"):
+        form.validate()
+        return render(None, opened=entry.add_fields(form.button.data))
+
+    def save_papers(now: datetime) -> str:
+        by = get_actor()
+        typed = [] if form.button.data == "withdraw" else entry.build_papers(by, now, wrong)
+        if wrong:
+            actions.withdraw(by, project, wrong, form.reason.data, now, typed[0] if typed else None)
+            return _("已提交，另一人确认后生效。")
+        if form.button.data == "draft":
+            actions.save_drafts(by, project, typed, now)
+            return _("草稿已保存，尚未提交核对。")
+        if actions.enter(by, project, typed, now):
+            return _("有退款或质保金超过了已登记的金额，已存为草稿；请先录入相应的付款凭证。")
+        return _("已提交%(count)d份单据，另一人核对后生效。", count=len(typed))
+
+    return handle_form(form, save_papers, render, partial(_say_and_return, code))
+
+
+@bp.post("/projects/<code>/papers/confirm")
+@allow("project.confirm_papers")
+def confirm_papers(code: str) -> ResponseReturnValue:
+    """Confirm or return the ticked papers, if they are still exactly as they were shown."""
+    project = _get_project(code)
+    form = ReasonForm()
+
+    def decide(now: datetime) -> str:
+        waiting = {_build_token(paper): paper for paper in _list_unconfirmed(project, queries.WAITING)}
+        ticked = set(request.form.getlist("paper"))
+        require(ticked <= waiting.keys(), CHANGED)
+        chosen = [waiting[token] for token in sorted(ticked)]
+        if "return" in request.form:
+            actions.return_papers(get_actor(), project, chosen, form.reason.data, now)
+            return _("已退回，并已通知录入人。")
+        confirm_actions.confirm(get_actor(), project, chosen, now)
+        return _("已确认并公开%(count)d份单据。", count=len(chosen))
+
+    return handle_form(
+        form,
+        decide,
+        lambda refused: _render_page(Entry(project), form, None, review_errors=format_refusal_lines(refused)),
+        partial(_say_and_return, code),
+        within=partial(publish, optional=True),
+    )
+
+
+@bp.post("/projects/<code>/papers/drafts/<int:number>/delete")
+@allow("project.enter_papers")
+@ask_first(N_("删除后无法恢复。如仍需登记，请重新录入。"))
+def delete_draft_paper(code: str, number: int) -> ResponseReturnValue:
+    project = _get_project(code)
+
+    def delete(now: datetime) -> str:
+        paper = next(iter(queries.list_papers(Paper.id == number)), None)
+        actions.delete_draft(get_actor(), project, require_found(paper, refusals.NO_PAPER), now)
+        forget_submissions()
+        return _("已删除。")
+
+    def render(refused: Refused | None) -> str:
+        return _render_page(Entry(project), ReasonForm(formdata=None), refused)
+
+    return handle_form(None, delete, render, partial(_say_and_return, code))
+
+
+def _get_project(code: str) -> Project:
+    project = project_queries.project(code)
+    permit(get_actor(), "project.enter_papers", project.place_id, project.path)
+    return project
+
+
+def _parse_number(text: str) -> int:
+    """Parse a query argument, cut to what the database's integers hold."""
+    return int(text[:9])
+
+
+def _list_unconfirmed(project: Project, condition: ColumnElement[bool]) -> list[Paper]:
+    return queries.list_papers(Paper.project_id == project.id, Paper.confirmed_at.is_(None), condition)
+
+
+def _build_token(paper: Paper) -> str:
+    return f"{paper.id}:{queries.compute_version(paper)}"
+
+
+def _say_and_return(code: str, outcome: str) -> str:
+    flash(outcome, "papers")
+    return url_for("projects.papers", code=code)
+
+
+def _render_page(entry: Entry, review: ReasonForm, refused: Refused | None, **values: object) -> str:
+    project, by, now = entry.project, get_actor(), context.now()
+    rows = queries.list_papers(Paper.project_id == project.id)
+    waiting = [paper for paper in rows if paper.entered_at and not paper.confirmed_at]
+    holders = people_queries.holders(project.path, now, sorted(OFFICE_HOLDER.roles))
+    barred = signers.find_barred(waiting, {by.id, *(holder.person_id for holder in holders)}, now)
+    people = {key for paper in rows for key in (paper.entered_by, paper.confirmed_by)}
+    people |= {signer.person_id for paper in rows for signer in paper.signers}
+    others = [paper for paper in waiting if by.id in barred[paper.id]]
+    unable = (
+        {*load_barred_signers(now), *(key for paper in others for key in barred[paper.id])} if others else ()
+    )
+    return render_template(
+        "execution/papers/page.html",
+        project=project,
+        stage=STATES[project.state],
+        entry=entry,
+        review=review,
+        extra=format_refusal_lines(refused),
+        to_confirm={_build_token(paper): paper for paper in waiting if paper not in others},
+        others=others,
+        confirmers=list(dict.fromkeys(holder.name for holder in holders if holder.person_id not in unable)),
+        drafts=[paper for paper in rows if not paper.entered_at],
+        recorded=[paper for paper in rows if paper.confirmed_at and not paper.withdraws_id],
+        withdrawals={paper.withdraws_id: paper for paper in rows if paper.withdraws_id},
+        by_id={paper.id: paper for paper in rows},
+        names=people_queries.names(list(filter(None, people))),
+        files=file_queries.by_ids(scan.file_id for paper in rows for scan in paper.scans),
+        marks=marks.load_marks([project.id]),
+        advice=marks.advise(project),
+        MARKS=marks.MARKS,
+        KINDS=rules.KINDS,
+        describe_values=describe_values,
+        scan_width=WIDTHS[-1],
+        **{"wrong": None, "is_editing": False, "opened": "", "review_errors": None} | values,
+    )

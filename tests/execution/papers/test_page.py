@@ -1,0 +1,131 @@
+"""The page on which papers are entered, confirmed and corrected."""
+
+from datetime import timedelta
+from io import BytesIO
+
+import pytest
+
+from builders import invoices, papers
+from builders.paper_pages import PaperPages
+from builders.pictures import picture
+from micro_projects.execution.papers import queries
+from micro_projects.execution.papers.facts import load_standing
+from micro_projects.execution.papers.models import Paper
+from micro_projects.kernel.money import Money
+
+pytestmark = pytest.mark.founded
+
+
+@pytest.fixture
+def staff(approved):
+    return PaperPages(approved)
+
+
+def stored(works):
+    return queries.list_papers(Paper.project_id == works.project.id)
+
+
+def test_an_error_keeps_what_was_typed_and_uploaded(approved, staff):
+    tomorrow = approved.today() + timedelta(days=1)
+    page = staff.type(
+        staff.open(),
+        status=422,
+        contract1={
+            "day": tomorrow,
+            "party": "青禾工程队",
+            "amount": "88000",
+            "scans": (BytesIO(picture()), "合同.jpg"),
+        },
+        delivery1={"day": approved.today(), "text": "坡道完工", "scans": []},
+    )
+    assert "合同 · 签订日期：单据日期不能晚于今天" in page.errors
+    assert "完工或送货单 · 照片或扫描件：请上传" in page.errors
+    assert stored(approved) == []
+
+    staff.type(page, contract1={"day": approved.today(), "scans": []}, delivery1={})
+    contract, delivery = stored(approved)
+    assert (contract.party, contract.amount, len(contract.scans)) == ("青禾工程队", Money.yuan(88_000), 1)
+    assert delivery.text == "坡道完工"
+    assert 'alt="单据照片，点击放大"' in staff.open("finance").html
+
+
+def test_later_papers_are_prefilled_and_ignored_if_untouched(approved, staff):
+    papers.record(approved, papers.ramp(approved)[0])
+    page = staff.open()
+    values = page.form("/papers").values
+    assert (values["contract1-party"], values["contract1-amount"]) == (papers.FIRM, "88000.00")
+    assert staff.type(page, status=422).refusal == "no_paper_chosen"
+
+
+def test_an_invoice_fills_in_its_payment(approved, staff):
+    staff.type(
+        staff.open(), payment1={"day": approved.today(), "scans": (BytesIO(invoices.xml()), "发票.xml")}
+    )
+    (payment,) = stored(approved)
+    assert (payment.party, payment.amount) == ("青禾1号工程有限公司", Money.yuan(4_000))
+    assert [line.invoice_number for line in payment.lines] == [invoices.NUMBER]
+
+
+def test_a_draft_is_kept_edited_and_deleted(approved, staff):
+    signer = str(approved.as_("officer").id)
+    change = {"amount": "500", "is_reduction": "y", "signers": signer, "outsiders": "刘工、Li Ming"}
+    page = staff.type(staff.open(), "draft", change1=change, delivery1={"text": "待完工", "scans": []})
+    assert "尚未提交的草稿" in page.text
+    change, delivery = stored(approved)
+    assert (change.day, change.entered_at) == (None, None)
+
+    page = staff.open(query=f"?draft={change.id}")
+    staff.type(page, change1={"day": approved.today(), "text": "取消扶手", "scans": []})
+    staff.visits.presses("worker1", staff.open(), f"/drafts/{delivery.id}/delete")
+    (change,) = stored(approved)
+    assert (change.amount, len(change.scans)) == (Money.yuan(-500), 1)
+    assert [signer.name for signer in change.signers] == ["", "刘工", "Li Ming"]
+    assert change.entered_at is not None
+
+
+def test_a_paper_changed_after_it_was_shown_is_not_confirmed(approved, staff):
+    (payment,) = papers.enter(approved, papers.paper(approved, "payment", yuan=100))
+    shown = staff.open("finance")
+    staff.type(staff.open(query=f"?draft={payment.id}"), payment1={"amount": "9000", "scans": []})
+    page = staff.confirm(shown, status=409)
+    assert page.refusal == "changed_since_shown"
+    assert "¥9,000.00" in page.text
+    assert stored(approved)[0].confirmed_at is None
+
+
+def test_returned_papers_become_drafts_with_the_reason(approved, staff):
+    papers.enter(approved, papers.paper(approved, "payment", yuan=100))
+    staff.confirm(staff.open("finance"), reason="金额与原件不符", **{"return": "1"})
+    assert "已退回：金额与原件不符" in staff.open().text
+    assert "金额与原件不符" in staff.visits.sees("worker1", "/letters")
+    assert stored(approved)[0].entered_at is None
+
+
+def test_a_wrong_paper_is_replaced_by_two_people(approved, staff):
+    papers.record(approved, papers.paper(approved, "payment", yuan=6_200))
+    page = staff.open(query="?correct=1")
+    staff.type(page, reason="数字抄反了", payment1={"amount": "2600", "scans": []})
+    assert load_standing(approved.project.id).paid == Money.yuan(6_200)
+
+    page = staff.open("finance")
+    _withdrawal, replacement = page.form("/confirm").values["paper"]
+    assert staff.confirm(page, status=409, paper=replacement).refusal == "paper_still_counts"
+    assert "已撤回 · 数字抄反了" in staff.confirm(page).text
+    assert load_standing(approved.project.id).paid == Money.yuan(2_600)
+
+
+def test_a_paper_is_withdrawn_without_a_replacement(approved, staff):
+    papers.record(approved, papers.paper(approved, "payment", yuan=6_200))
+    staff.type(staff.open(query="?correct=1"), "withdraw", reason="属于另一个项目")
+    staff.confirm(staff.open("finance"))
+    assert load_standing(approved.project.id).paid == Money(0)
+
+
+def test_steps_on_screen_end_with_the_first_paper(approved, staff, pages):
+    assert pages.offers("officer", "/procure")
+    papers.record(approved, papers.paper(approved, "payment", yuan=100))
+    assert not pages.offers("officer", "/procure")
+    assert pages.offers("officer", "/papers")
+    assert (
+        staff.visits.sees("officer", f"/projects/{approved.code}/procure", 409).refusal == "project_on_paper"
+    )
