@@ -57,7 +57,7 @@ def save_closed(engine: Engine, folder: Path) -> None:
         rows = connection.execute(query).all() if sa.inspect(connection).has_table(BOX) else []
     if rows:
         (folder / CLOSED_BOXES).write_text(
-            json.dumps([[box, part, sealed.hex()] for box, part, sealed in rows])
+            json.dumps([[box, part, sealed.hex()] for box, part, sealed in rows]), encoding="utf-8"
         )
 
 
@@ -66,7 +66,7 @@ def load_closed(folder: Path) -> None:
         return
     with begin_write(), _without_triggers(db.session.connection()):
         closed = set(db.session.scalars(_CLOSED))
-        for box, part, sealed in json.loads((folder / CLOSED_BOXES).read_text()):
+        for box, part, sealed in json.loads((folder / CLOSED_BOXES).read_text(encoding="utf-8")):
             if box in closed:
                 db.session.execute(
                     sa.insert(BoxPart).values(subject_id=box, part=part, sealed=bytes.fromhex(sealed))

@@ -47,9 +47,11 @@ BY_CODE = {
     "voting.code_typed",
     "voting.code_step",
     "voting.code_cast",
+    "voting.code_deny",
     "voting.tablet_typed",
     "voting.tablet_step",
     "voting.tablet_cast",
+    "voting.tablet_deny",
     "council.tablet_vote",
 }
 """Voting without an account: entering a code records only failures, and casting requires its ticket."""

@@ -16,6 +16,7 @@ from micro_projects.voting.paper import numbers
 from micro_projects.voting.rounds import queries
 from micro_projects.web.transactions import begin_write
 from support import papers
+from support.statements import record_statements
 
 BUTTON = "我没有投过票"
 RECORDED = "已记下“没有投过票”的声明"
@@ -131,3 +132,12 @@ def test_worker_records_the_denial_of_a_resident_whose_paper_is_refused(voting, 
     )
     sign_in("resident01")
     assert "如未作过该声明" in client.get("/letters").text
+
+
+def test_casting_in_a_browser_reads_no_name_and_no_motion(voting, client, sign_in):
+    url, ballot = f"/rounds/{voting.round.code}/ballot", {"choices": voting.codes[0]}
+    sign_in("resident01")
+    with record_statements() as statements:
+        assert client.post(url, data=ballot, headers={"Accept": "text/html"}).status_code == 303
+    assert "ballot_box" in " ".join(statements)
+    assert not re.search(r"\b(person_secret|motion)\b", " ".join(statements))
