@@ -28,6 +28,7 @@ from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.kernel.subject import Subject
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import permit
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import Sentence, build_message
 
 OPENED = N_(
@@ -67,11 +68,13 @@ def post(
     *,
     facts: Mapping[str, Any] | None = None,
     voucher_id: int | None = None,
+    happened_at: datetime | None = None,
 ) -> LogEntry | None:
     """Write the postings of one ledger transaction of kind `act` and publish them in one log entry.
 
     Returns the entry, or None if all amounts are zero. Raises `Refused` if a source account is frozen or has too
-    little money, even with what the year's other batches can spare.
+    little money, even with what the year's other batches can spare. Only papers give `happened_at`; a freeze does not
+    stop them, because they record what has already happened.
     """
     assert subject.cycle_id is not None
     nonzero_moves = [Move(*move) for move in moves if move[2]]
@@ -81,8 +84,12 @@ def post(
         for kind in rules.SHARED:
             if needed := Money.sum(move.amount for move in nonzero_moves if move.gives == kind):
                 _draw_shortfall(by, subject.cycle_id, kind, needed, now)
-    freezes = freeze_queries.list_in_force(subject.id, subject.cycle_id)
-    postings = [_write_posting(act, subject, move, now, voucher_id, freezes) for move in nonzero_moves]
+    freezes = () if happened_at else freeze_queries.list_in_force(subject.id, subject.cycle_id)
+    postings = [
+        _write_posting(act, subject, move, now, voucher_id, freezes, happened_at) for move in nonzero_moves
+    ]
+    if happened_at:
+        facts = {**(facts or {}), "happened_on": happened_at.astimezone(ZONE).date().isoformat()}
     return _disclose_transaction(by, act, subject, postings, sentence, now, facts or {})
 
 
@@ -132,6 +139,7 @@ def _write_posting(
     now: datetime,
     voucher_id: int | None,
     freezes: Sequence[MoneyFreeze],
+    happened_at: datetime | None,
 ) -> dict[str, Any]:
     """Add one ledger posting and return its public log facts.
 
@@ -162,6 +170,7 @@ def _write_posting(
             subject_id=subject.id,
             voucher_id=own_voucher or voucher_id,
             at=now,
+            happened_at=happened_at,
         )
     )
     db.session.flush()

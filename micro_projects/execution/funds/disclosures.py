@@ -10,6 +10,8 @@ from micro_projects.execution.funds.two_person_rule import OFFICES
 from micro_projects.kernel.disclosure import DisclosureKind, Fact
 from micro_projects.kernel.refusal import N_
 
+_REAL_DAY = {"happened_on": Fact(N_("实际日期"))}
+
 KINDS = (
     DisclosureKind(
         "money.open",
@@ -115,6 +117,37 @@ KINDS = (
         completes_chapter=True,
     ),
     DisclosureKind(
+        "money.paper",
+        N_("按单据入账"),
+        N_("付款、报销、退还质保金或退款的单据经确认或撤回时，公开实际日期和账目。"),
+        "project.confirm_papers",
+        facts=_REAL_DAY,
+        chapter="payments",
+    ),
+    DisclosureKind(
+        "money.cover",
+        N_("按单据调整资金"),
+        N_("按单据登记的项目动用合同余额、此前退回的资金或变更预备金时，公开账目。"),
+        "project.confirm_papers",
+        facts={**_REAL_DAY, "struck": Fact(N_("被冲销的账目序号"))},
+        chapter="payments",
+    ),
+    DisclosureKind(
+        "money.overspend",
+        N_("超支"),
+        N_("单据所列费用超出项目可用的资金，或超支得到弥补时，公开账目。"),
+        "project.confirm_papers",
+        facts=_REAL_DAY,
+        chapter="payments",
+    ),
+    DisclosureKind(
+        "money.redate",
+        N_("调整入账日期的暂记"),
+        N_("已支出的款项需改记日期时，先暂记、随即冲平，不改变任何余额。"),
+        "project.confirm_papers",
+        facts=_REAL_DAY,
+    ),
+    DisclosureKind(
         "money.supplement",
         N_("变更追加金额"),
         N_("变更追加金额生效时公开账目。"),
@@ -145,6 +178,7 @@ KINDS = (
         N_("结余退回"),
         N_("决算结余或冲回后无需再付的款项退回各出资方时，公开账目。"),
         "project.settle",
+        facts=_REAL_DAY,
         chapter="settlement",
     ),
     DisclosureKind(
@@ -196,6 +230,7 @@ KINDS = (
         N_("未使用结余"),
         N_("年度结账时未结转的余款，以及结账后收回的款项，记为未使用结余并公开账目。"),
         "cycle.end",
+        facts=_REAL_DAY,
     ),
     DisclosureKind(
         "money.remit",

@@ -19,6 +19,7 @@ LABELS = {
     "unspent": N_("未使用结余"),
     "returned": N_("退回财政"),
     "refunded": N_("退回居民和单位"),
+    "overspent": N_("超支，尚无资金安排"),
     "owed": N_("欠款"),
     "written_off": N_("已核销"),
     "unrecovered": N_("尚未追回"),
@@ -26,7 +27,7 @@ LABELS = {
 }
 LEDGER = ("total", "allocated", "committed", "retention", "paid", "carried", "returned", "refunded")
 """The figures of a closed year that follow from its postings; each is an attribute of `Totals`."""
-IF_ANY = ("finished", "unspent")
+IF_ANY = ("finished", "unspent", "overspent")
 """Like `LEDGER`, but an account leaves them out when they are zero."""
 SENDING = ("sent", "unsent", "unrecorded")
 """The parts of `paid`."""

@@ -9,7 +9,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, tex
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, add_trigger, append_only, never_deleted
-from micro_projects.execution.funds.rules import ACCOUNTS, FLOWS, OF_PROJECT, SOURCES
+from micro_projects.execution.funds.rules import ACCOUNTS, FLOWS, OF_PROJECT, PAPER_ACTS, SOURCES
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
@@ -147,5 +147,45 @@ add_check_trigger(
         "WHERE p.cycle_id = NEW.cycle_id AND p.act = 'overshoot') "
         "> COALESCE((SELECT MAX(r.budget * r.overshoot / 10000) "
         "FROM round r JOIN subject s ON s.id = r.id WHERE s.cycle_id = NEW.cycle_id AND r.state = 'adopted'), 0)"
+    ),
+)
+# Invariants 8 and 9: only a project on paper posts under an earlier day, and its payments need a confirmed paper.
+add_check_trigger(
+    "posting_on_paper",
+    "posting",
+    when="INSERT",
+    sqlite_if=(
+        f"(NEW.act IN ({_format_sql_list(PAPER_ACTS)}) OR NEW.happened_at IS NOT NULL) "  # noqa: S608  # nosec B608 - ours
+        f"AND (NEW.happened_at IS NULL OR NEW.act NOT IN ({_format_sql_list((*PAPER_ACTS, 'settle', 'unspent'))}) "
+        "OR (NEW.subject_id <> NEW.cycle_id "
+        "AND NOT EXISTS (SELECT 1 FROM project j WHERE j.id = NEW.subject_id AND j.on_paper)))"
+    ),
+)
+add_check_trigger(
+    "posting_paper",
+    "posting",
+    when="INSERT",
+    sqlite_if=(
+        "NEW.act = 'paper' AND NOT EXISTS (SELECT 1 FROM paper r WHERE r.id = NEW.voucher_id "
+        "AND r.project_id = NEW.subject_id AND r.confirmed_at IS NOT NULL "
+        "AND r.kind IN ('payment', 'reimbursement', 'release', 'refund') AND NEW.amount = CASE WHEN EXISTS "
+        "(SELECT 1 FROM ledger_account a WHERE a.id IN (NEW.debit_id, NEW.credit_id) AND a.kind = 'paid') "
+        "THEN r.amount ELSE r.withheld END)"
+    ),
+)
+# A project on paper draws on the variation reserve within its cap, and retakes a contributor's refund only whole.
+add_check_trigger(
+    "posting_cover",
+    "posting",
+    when="INSERT",
+    sqlite_if=(
+        f"NEW.act = 'cover' AND (({_KIND.format(side='credit')} = 'variation_reserve' "  # noqa: S608  # nosec B608 - ours
+        "AND NEW.amount > (SELECT j.cap - j.approved FROM project j WHERE j.id = NEW.subject_id) "
+        "- (SELECT COALESCE(SUM(CASE WHEN p.debit_id = NEW.credit_id THEN -p.amount "
+        "WHEN p.act = 'supplement' OR p.credit_id = NEW.credit_id THEN p.amount ELSE 0 END), 0) "
+        "FROM posting p WHERE p.subject_id = NEW.subject_id)) "
+        f"OR ({_KIND.format(side='credit')} = 'contributed' AND NOT EXISTS (SELECT 1 FROM posting p "
+        "WHERE p.id = NEW.voucher_id AND p.debit_id = NEW.credit_id AND p.amount = NEW.amount "
+        "AND p.happened_at IS NOT NULL)))"
     ),
 )

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from datetime import datetime
 from functools import cache
 from typing import Any, NamedTuple
@@ -13,6 +13,7 @@ from sqlalchemy import (
     Nullable,
     Select,
     SQLColumnExpression,
+    case,
     func,
     literal,
     or_,
@@ -31,6 +32,8 @@ from micro_projects.disclosure.objections.models import Objection
 from micro_projects.execution.funds.freezes.queries import in_force as frozen
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.rules import SOURCES
+from micro_projects.execution.project.machine import FOLLOWS_PAPERS
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.proposals.proposal.models import Proposal
@@ -128,6 +131,12 @@ class LedgerLine(NamedTuple):
     amount: Money
     subject_kind: str
     subject_code: str
+    happened_at: datetime | None
+
+    @property
+    def counted_at(self) -> datetime:
+        """The real day if a paper gives it, else the time of booking."""
+        return self.happened_at or self.at
 
 
 @cache
@@ -147,6 +156,7 @@ def _select_ledger_lines() -> Any:
             Posting.amount,
             SubjectRow.kind,
             SubjectRow.code,
+            Posting.happened_at,
         )
         .join(debit, debit.id == Posting.debit_id)
         .join(credit, credit.id == Posting.credit_id)
@@ -399,11 +409,20 @@ def is_unfinished(cycle_id: int) -> bool:
 
 
 def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
-    """Return a SQL condition that a cycle has reserved, committed or frozen money."""
+    """Return a SQL condition that a cycle has reserved, committed or frozen money.
+
+    What a project on paper still owes after its final account does not count.
+    """
+    has_ended = select(Project.id).where(
+        Project.id == LedgerAccount.owner_id,
+        Project.on_paper,
+        Project.state.not_in([state for state in FOLLOWS_PAPERS if state != "settled"]),
+    )
     query = select(LedgerAccount.id).where(
         LedgerAccount.cycle_id == cycle_id,
         LedgerAccount.kind.in_(("reserved", "committed")),
         LedgerAccount.balance > inline_literal(0),
+        ~has_ended.correlate(LedgerAccount).exists(),
     )
     return or_(query.exists(), frozen(cycle_id))
 
@@ -454,10 +473,22 @@ def all_of(subject_id: int) -> Sequence[LedgerLine]:
     ]
 
 
+def sum_overspent(project_ids: Collection[int] | Select[int]) -> dict[int, Money]:
+    """Return the cost that no money covers, for those of the projects that have any."""
+    signed = case((LedgerAccount.kind == "grant", Posting.amount), else_=-Posting.amount)
+    query = (
+        select(Posting.subject_id, func.sum(signed))
+        .join(LedgerAccount, LedgerAccount.id == Posting.credit_id)
+        .where(Posting.act == "overspend", Posting.subject_id.in_(project_ids))
+        .group_by(Posting.subject_id)
+    )
+    return {project_id: to_money(fen) for project_id, fen in db.session.execute(query) if fen}
+
+
 def sum_given_back(project_id: int) -> Money:
     """Return the public money that a project gave back and has not taken again: its room within its approval."""
     lines = all_of(project_id)
     taken = Money.sum(
-        line.amount for line in lines if line.credit == "pool" and line.act in ("strike", "correct")
+        line.amount for line in lines if line.credit == "pool" and line.act in ("strike", "correct", "cover")
     )
     return Money.sum(line.amount for line in lines if line.debit == "pool") - taken

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
+from itertools import permutations
 from unicodedata import normalize
 
 from micro_projects.kernel.money import ZERO, Money
@@ -39,6 +40,9 @@ SOURCES = frozenset({"grant", "brought", "contributed", "batch_in"})
 """Accounts for money from outside; their balance is the negated total received."""
 SHARED = ("pool", "variation_reserve", "urgent_reserve")
 """Account kinds whose money any batch of the year may use."""
+_ON_PAPER = ("committed", "paid", "retention")
+PAPER_ACTS = ("paper", "cover", "overspend", "redate")
+"""The transaction kinds that only a project on paper causes."""
 
 FLOWS: tuple[tuple[str, str, str], ...] = (
     # (transaction kind, source/credit account, destination/debit account)
@@ -95,6 +99,13 @@ FLOWS: tuple[tuple[str, str, str], ...] = (
     ("reclaim", "paid", "pool"),
     ("reclaim", "paid", "contributed"),
     ("release_retention", "retention", "paid"),
+    *(("paper", *accounts) for accounts in permutations(_ON_PAPER, 2)),
+    *(("cover", kind, "committed") for kind in ("contracted", "pool", "variation_reserve", "contributed")),
+    ("cover", "committed", "variation_reserve"),
+    ("cover", "unspent", "pool"),
+    ("overspend", "grant", "committed"),
+    ("overspend", "committed", "grant"),
+    *(("redate", *accounts) for kind in _ON_PAPER for accounts in permutations(("grant", kind))),
     ("carry", "pool", "carried"),
     ("carry", "variation_reserve", "carried"),
     ("carry", "urgent_reserve", "carried"),
@@ -136,6 +147,10 @@ ACT_WORDS = {
     "correct": N_("更正合同金额"),
     "replace": N_("更换承接单位"),
     "pay": N_("付款"),
+    "paper": N_("按单据入账"),
+    "cover": N_("按单据调整资金"),
+    "overspend": N_("超支"),
+    "redate": N_("调整入账日期的暂记"),
     "settle": N_("结余退回"),
     "terminate": N_("项目终止"),
     "reclaim": N_("收回预付款或问题资金"),

@@ -17,6 +17,27 @@ def is_sent_by_hand() -> ColumnElement[bool]:
     return exists().where(RefundSending.refund_id == PledgeMove.id).correlate_except(RefundSending)
 
 
+def is_on_its_way() -> ColumnElement[bool]:
+    """Return the SQL condition that the refund was sent, is in a payment order or matches a statement line."""
+    is_ordered = exists().where(
+        OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None)
+    )
+    return is_sent_by_hand() | is_ordered | _is_booked()
+
+
+def _is_booked() -> ColumnElement[bool]:
+    return (
+        exists()
+        .where(
+            Posting.voucher_id == PledgeMove.id,
+            Posting.act == PledgeMove.act,
+            BankMatch.posting_id == Posting.id,
+            BankMatch.undone_at.is_(None),
+        )
+        .correlate_except(Posting, BankMatch)
+    )
+
+
 def select_unsent_sum(project_id: SQLColumnExpression[int]) -> ScalarSelect[Money]:
     """Select the total of a project's refunds that are not known to have left the account; NULL if none."""
     is_with_bank = exists().where(
@@ -25,16 +46,10 @@ def select_unsent_sum(project_id: SQLColumnExpression[int]) -> ScalarSelect[Mone
         PaymentOrder.id == OrderedPayment.order_id,
         PaymentOrder.state.concat("") == "sent",  # start from the refund, not from all such orders
     )
-    is_booked = exists().where(
-        Posting.voucher_id == PledgeMove.id,
-        Posting.act == PledgeMove.act,
-        BankMatch.posting_id == Posting.id,
-        BankMatch.undone_at.is_(None),
-    )
     return (
         select(func.sum(PledgeMove.amount))
         .join_from(PledgeMove, Pledge)
         .where(Pledge.project_id == project_id, PledgeMove.act != "contribute", STANDS)
-        .where(~is_sent_by_hand(), ~is_with_bank, ~is_booked)
+        .where(~is_sent_by_hand(), ~is_with_bank, ~_is_booked())
         .scalar_subquery()
     )

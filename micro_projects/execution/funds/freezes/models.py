@@ -70,13 +70,14 @@ add_check_trigger(
         "OR NEW.confirmed_by <> OLD.confirmed_by"
     ),
 )
-# Money cannot leave a frozen account, but may still arrive from outside.
+# Money cannot leave a frozen account, but may still arrive from outside. Papers record what already happened.
 add_check_trigger(
     "posting_frozen",
     "posting",
     when="INSERT",
     sqlite_if=(
-        "EXISTS (SELECT 1 FROM ledger_account a JOIN money_freeze f ON f.owner_id IN (a.owner_id, a.cycle_id) "
+        "NEW.happened_at IS NULL "
+        "AND EXISTS (SELECT 1 FROM ledger_account a JOIN money_freeze f ON f.owner_id IN (a.owner_id, a.cycle_id) "
         "WHERE a.id = NEW.credit_id AND f.state IN ('frozen','thaw_asked') "
         "AND a.kind NOT IN ('brought','contributed','grant'))"
     ),

@@ -14,12 +14,16 @@ from micro_projects.execution.funds.models import Posting
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 
+_MIRRORS = ("strike", "cover")
+"""Their voucher, if they have one, is the posting that they undo."""
+
 
 def is_not_reversed() -> ColumnElement[bool]:
     """Return a SQL condition that a `Posting` is neither reversed nor itself a reversal."""
     counter = get_alias(Posting, "counter")
-    is_reversed = exists().where(counter.act == "strike", counter.voucher_id == Posting.id)
-    return (Posting.act != "strike") & ~is_reversed.correlate_except(counter)
+    is_reversed = exists().where(counter.act.in_(_MIRRORS), counter.voucher_id == Posting.id)
+    is_reversal = Posting.act.in_(_MIRRORS) & Posting.voucher_id.is_not(None)
+    return ~is_reversal & ~is_reversed.correlate_except(counter)
 
 
 def unstruck(act: Any, voucher_id: Any) -> ColumnElement[bool]:
@@ -29,7 +33,7 @@ def unstruck(act: Any, voucher_id: Any) -> ColumnElement[bool]:
     is_reversed = exists().where(
         posted.act == act,
         posted.voucher_id == voucher_id,
-        counter.act == "strike",
+        counter.act.in_(_MIRRORS),
         counter.voucher_id == posted.id,
     )
     return ~is_reversed.correlate_except(posted, counter)

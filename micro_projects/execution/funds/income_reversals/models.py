@@ -67,7 +67,7 @@ def unstruck(move: str) -> str:
     """Return trigger SQL testing that the pledge movement with table alias `move` has not been reversed."""
     return (
         "NOT EXISTS (SELECT 1 FROM posting q "  # noqa: S608  # nosec B608 - ours
-        "JOIN posting k ON k.act = 'strike' AND k.voucher_id = q.id "
+        "JOIN posting k ON k.act IN ('strike', 'cover') AND k.voucher_id = q.id "
         f"WHERE q.act = {move}.act AND q.voucher_id = {move}.id)"
     )
 
@@ -125,10 +125,10 @@ add_check_trigger(
     "posting",
     when="INSERT",
     sqlite_if=(
-        "NEW.act IN ('strike', 'correct') AND NEW.subject_id <> NEW.cycle_id "
+        "NEW.act IN ('strike', 'correct', 'cover') AND NEW.subject_id <> NEW.cycle_id "
         "AND (SELECT kind FROM ledger_account WHERE id = NEW.credit_id) = 'pool' "
         "AND NEW.amount > (SELECT COALESCE(SUM(CASE WHEN p.debit_id = NEW.credit_id THEN p.amount "
-        "WHEN p.credit_id = NEW.credit_id AND p.act IN ('strike', 'correct') THEN -p.amount ELSE 0 END), 0) "
+        "WHEN p.credit_id = NEW.credit_id AND p.act IN ('strike', 'correct', 'cover') THEN -p.amount ELSE 0 END), 0) "
         "FROM posting p WHERE p.subject_id = NEW.subject_id)"
     ),
 )

@@ -114,7 +114,8 @@ add_check_trigger(
     "posting",
     when="INSERT",
     sqlite_if=(
-        "NEW.act <> 'strike' AND EXISTS (SELECT 1 FROM ledger_account a WHERE a.id IN (NEW.credit_id, NEW.debit_id) "
+        "NEW.act NOT IN ('strike', 'cover') "
+        "AND EXISTS (SELECT 1 FROM ledger_account a WHERE a.id IN (NEW.credit_id, NEW.debit_id) "
         "AND a.kind = 'contributed') AND NOT EXISTS (SELECT 1 FROM pledge_move m JOIN pledge p "
         "ON p.id = m.pledge_id WHERE m.id = NEW.voucher_id AND m.act = NEW.act AND m.amount = NEW.amount "
         "AND p.project_id = NEW.subject_id)"

@@ -102,6 +102,10 @@ def _negate_if_reversal(total: FlowTotal) -> FlowTotal:
     """
     if (total.act, total.receives) == ("cut", "grant"):
         return total._replace(gives="grant", receives=total.gives, fen=-total.fen)
+    if total.act in ("overspend", "redate", "cover") and total.receives in ("grant", "variation_reserve"):
+        return total._replace(gives=total.receives, receives=total.gives, fen=-total.fen)
+    if total.act == "cover" and total.gives in ("pool", "contributed"):  # it had gone back too soon
+        return FlowTotal(total.subject, "settle", total.receives, total.gives, -total.fen)
     act = STRUCK.get((total.gives, total.receives)) if total.act == "strike" else None
     return FlowTotal(total.subject, act, total.receives, total.gives, -total.fen) if act else total
 

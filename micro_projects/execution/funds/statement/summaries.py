@@ -21,6 +21,7 @@ INCOME = {
     "opening": N_("随导入项目转入的资金"),
     "bring": N_("上年结转"),
     "contribute": N_("居民和单位出资"),
+    "overspend": LABELS["overspent"],
 }
 """Labels for the kinds of income."""
 
@@ -130,4 +131,5 @@ def sources(made: Statement) -> list[tuple[str, Money]]:
         *([(_("随导入项目转入的资金"), totals.imported)] if totals.imported else []),
         (_("居民和单位出资"), totals.contributed),
         *_list_transfers(totals),
+        *([(translate_figure_label("overspent"), totals.overspent)] if totals.overspent else []),
     ]

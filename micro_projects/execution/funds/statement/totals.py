@@ -45,6 +45,8 @@ class Totals:
     """A use: charged for projects that were already finished when they were imported."""
     assumed_returned: Money = ZERO
     """The part of `returned` that an older release posted without anybody's record."""
+    overspent: Money = ZERO
+    """A source: what papers cost beyond any money that the rules give their projects."""
 
     @property
     def granted(self) -> Money:
@@ -63,8 +65,8 @@ class Totals:
 
     @property
     def total(self) -> Money:
-        """The cycle's total income: public money plus contributions."""
-        return self.public + self.contributed
+        """The cycle's total income: public money, contributions and overspending."""
+        return self.public + self.contributed + self.overspent
 
 
 def compute_totals(statement: Statement) -> Totals:
@@ -87,6 +89,7 @@ def compute_totals(statement: Statement) -> Totals:
         carried=Money(balances["carried"]),
         returned=Money(balances["returned"]),
         refunded=Money(statement.given_back()),
+        overspent=Money(income["overspend"]),
         imported=Money(income["opening"]),
         from_batches=Money(max(0, -passed_on)),
         to_batches=Money(max(0, passed_on)),
