@@ -261,6 +261,7 @@ def test_the_motion_to_void_is_withdrawn_when_the_key_is_back(voting, sees):
     voting.to(voting.clock.now())
     assert (voting.round.state, voting.round.ballots, automatic_void_ground(voting)) == ("counted", 16, None)
     assert "只能作废" not in sees("resident01", f"/rounds/{voting.round.code}")
+    voting.check()
     assert "确认第1轮居民投票的结果" in sees("moderator", "/desk")
     assert "撤回" in notification_texts(voting, "moderator")
 

@@ -18,6 +18,7 @@ from micro_projects.voting.results import notice_queries
 from micro_projects.voting.results import pages as result_pages
 from micro_projects.voting.rounds import ballot_rules, pages, rules
 from micro_projects.voting.rounds import queries as round_queries
+from micro_projects.voting.samples.check_queries import forces_repeat
 from micro_projects.voting.trustees.queries import get_closing_time
 from micro_projects.web.access import allow
 from micro_projects.web.context import now
@@ -125,7 +126,7 @@ def get_result(code: str) -> dict[str, Any]:
     redacted = "explanations" in notice_queries.load_result_notice(round_).withheld
     return {
         "adopted": round_.state == "adopted",
-        "disputed": round_.state == "counted" and could_change(round_),
+        "disputed": round_.state == "counted" and (could_change(round_) or forces_repeat(round_)),
         "ballots": round_.ballots,
         "spent_fen": result.spent.fen,
         "projects": [replace(row, why="") if redacted else row for row in result.rows],

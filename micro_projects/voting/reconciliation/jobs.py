@@ -22,7 +22,7 @@ from micro_projects.voting.reconciliation.models import RoundDifference
 from micro_projects.voting.rounds import keys, queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.rules import RUNNING
-from micro_projects.voting.samples.check_queries import find_check
+from micro_projects.voting.samples.check_queries import forces_repeat
 
 ENTERING_REMIND = "round.entering_remind"
 ENTERING_LATE = "round.entering_late"
@@ -223,8 +223,7 @@ def move_void(due: Due, now: datetime) -> None:
         actions.move_void(CLOCK_ACTOR, round_, now, "key")
         return
     require_due(round_.state in ("entering", "counted"))
-    # Only a round without a harmful difference is checked.
-    actions.move_void(CLOCK_ACTOR, round_, now, "false_ballots" if find_check(round_) else "difference")
+    actions.move_void(CLOCK_ACTOR, round_, now, "false_ballots" if forces_repeat(round_) else "difference")
 
 
 JOBS = (

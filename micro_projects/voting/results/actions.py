@@ -396,7 +396,7 @@ def _build_result_facts(round_: Round, lines: Sequence[queries.ResultRow]) -> di
     """Return the public log facts for a round's result: turnout, discrepancies and each project's outcome."""
     discrepancies = reconciliation_rules.differing(reconciliation_queries.account(round_.id))
     rule = {"rule": round_.rule} | ({"rule_by": "points"} if round_.in_points else {})
-    if check := find_check(round_):
+    if (check := find_check(round_)) and check.outcome:
         rule["vote_check"] = check.outcome
     vote_facts = {} if round_.ballots is None else rule | _build_roll_facts(round_)
     return vote_facts | {

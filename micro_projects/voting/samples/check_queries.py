@@ -30,7 +30,9 @@ _DENIED_IN_SAMPLES = N_("其他抽查发现%(n)d张选票被否认或查无此�
 
 def find_check(round_: Round) -> VoteCheck | None:
     """Return the round's vote check; None until it is drawn, and if the council decides."""
-    return db.session.get(VoteCheck, round_.id) if round_.ballots is not None else None
+    return (
+        db.session.get(VoteCheck, round_.id) if round_.ballots is not None and not round_.imported else None
+    )
 
 
 def list_calls(check: VoteCheck) -> list[VoteCall]:
@@ -84,6 +86,12 @@ def describe_findings(check: VoteCheck) -> Sentence:
 def allows_adoption(check: VoteCheck | None) -> bool:
     """Return whether the check is reported, and does not force a repeat."""
     return check is not None and check.outcome in ("proven", "unproven")
+
+
+def forces_repeat(round_: Round) -> bool:
+    """Return whether the round's check leaves the council only a repeat."""
+    check = find_check(round_)
+    return check is not None and check.outcome == "repeat"
 
 
 def compute_due_time(check: VoteCheck, call: VoteCall) -> datetime:

@@ -37,10 +37,11 @@ def describe_vote_check(check: VoteCheck) -> str:
     """Return what a check found, or how far it has come."""
     if check.outcome:
         return translate_message(check_queries.describe_findings(check))
-    return _(
+    progress: str = _(
         "系统已随机抽取%(n)s张选票，正在核实是否为本人所投。核查完成后，议事会才能确认结果。",
         n=len(check_queries.list_calls(check)),
     )
+    return progress
 
 
 @bp.app_template_global()

@@ -34,7 +34,6 @@ from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import actions as round_actions
 from micro_projects.voting.rounds import announcements, keys, notifications, queries, roots
 from micro_projects.voting.rounds.models import Round
-from micro_projects.voting.rounds.void_queries import open_void_request
 from micro_projects.web.formatting import last_minute, moment
 from micro_projects.web.i18n.messages import format_message
 from micro_projects.web.transactions import begin_write
@@ -359,7 +358,7 @@ def test_pending_void_motion_cannot_void_adopted_result(voting: VotingScenario) 
     assert refused.value.refusal.code == "round_over"
     assert voting.round.state == "adopted"
     assert hooks.voids_due(voting.round.place_id, voting.clock.now()) == []
-    assert open_void_request(voting.round.id) is None
+    assert find_task_lines(voting.actor("moderator"), voting.clock.now(), "作废") == []
 
 
 def test_void_request_needs_procedural_ground_and_permitted_role(voting: VotingScenario) -> None:
@@ -485,7 +484,7 @@ def test_round_steps_are_disclosed_in_order(voting: VotingScenario) -> None:
     voting.close()
     voting.adopt()
     kinds = [k for k in db.session.scalars(NOW_KINDS) if k.startswith("round.")]
-    steps = "frozen opened closed reconciled counted adopted".split()
+    steps = "frozen opened closed reconciled counted checked adopted".split()
     assert kinds == [f"round.{step}" for step in steps]
 
 
@@ -499,6 +498,7 @@ def test_task_list_shows_vote_until_cast_and_result_after_count(voting: VotingSc
     voting.cast_many([[voting.codes[0]]] * 16, first=2)
     assert list_package_tasks("voting", voting.actor("moderator"), now) == []
     voting.close()
+    voting.check()
     (task,) = find_task_lines(voting.actor("moderator"), voting.clock.now(), "确认第1轮居民投票的结果")
     assert task["step"] == "session.convene"
 

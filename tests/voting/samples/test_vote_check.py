@@ -219,6 +219,9 @@ def test_denials_that_hold_leave_only_a_repeat(closed):
     assert_not_adoptable(closed, "vote_must_be_repeated")
     (motion,) = hooks.voids_due(closed.round.place_id, closed.clock.now())
     assert "虚假的选票" in motion.text.chinese()
+    page = Visits(closed.app, closed.clock).sees("", f"{ROUND}/result")
+    assert "只能作废后重新投票" in page
+    assert "结果由议事会确认后公示" not in page
 
 
 def test_member_sees_only_their_own_open_calls_and_voters_cannot_answer_online(closed, client, sign_in, sees):
