@@ -151,11 +151,10 @@ def deny_by_code(by: Actor, proof: VerifiedCode, round_: Round, now: datetime) -
 
 def _require_in_force(proof: VerifiedCode, round_: Round) -> VotingCode | BoothCheckin:
     """Return a verified code's row. Raises `Refused` if it has been cancelled since."""
-    query = select(BoothCheckin) if proof.kind == "booth" else select(VotingCode)
-    code: VotingCode | BoothCheckin | None = db.session.scalar(
-        query.filter_by(id=proof.id, round_id=round_.id, cancelled_at=None)
-    )
-    return require_found(code, rules.LAPSED if proof.kind == "booth" else rules.CANCELLED)
+    where = {"id": proof.id, "round_id": round_.id, "cancelled_at": None}
+    if proof.kind == "booth":
+        return require_found(db.session.scalar(select(BoothCheckin).filter_by(**where)), rules.LAPSED)
+    return require_found(db.session.scalar(select(VotingCode).filter_by(**where)), rules.CANCELLED)
 
 
 # Wrong codes
