@@ -158,3 +158,13 @@ def find_tied_people(project_id: int, person_ids: Collection[int], now: datetime
 @Event
 def select_project_relations(project_ids: Select[int], /) -> list[Select[int, str, int]]:
     """Select (project id, relation, id) for each `supervisor`, payment `hold` and open `defect` of the projects."""
+
+
+@Event
+def select_project_periods(project_ids: Collection[int], /) -> list[Select[*tuple[Any, ...]]]:
+    """Select (project id, `hold` or `defect`, since, until), also of those that have ended."""
+
+
+@Hook
+def list_past_supervisors(project_ids: Collection[int], /) -> list[tuple[int, int]]:
+    """Return (project id, person id) of everybody who supervises or has supervised the projects."""

@@ -91,6 +91,7 @@ BINDINGS = (
     next_step_hookspecs.list_next_steps.bind("neighbourhood", list_next_steps),
     execution_hookspecs.collect_open_findings.bind(defect_queries.open_defects),
     execution_hookspecs.collect_project_defects.bind(project_defects),
+    execution_hookspecs.select_project_periods.bind(defect_queries.select_defect_periods),
     execution_hookspecs.select_project_relations.bind(defect_queries.select_open_defects),
     execution_hookspecs.collect_project_links.bind(project_links),
     evaluation_hookspecs.project_judged_unsolved.bind(open_unsolved),

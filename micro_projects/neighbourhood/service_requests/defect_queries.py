@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from datetime import datetime
 from typing import Any
 
@@ -110,3 +110,10 @@ def select_open_defects(project_ids: Select[int]) -> list[Select[int, str, int]]
             ServiceRequest.state.in_(HOLDING),
         )
     ]
+
+
+def select_defect_periods(project_ids: Collection[int]) -> list[Select[*tuple[Any, ...]]]:
+    """Select when these projects' defects were open."""
+    closed_at = case((ServiceRequest.state.not_in(HOLDING), ServiceRequest.state_since))
+    query = select(ServiceRequest.about_id, literal("defect"), ServiceRequest.reported_at, closed_at)
+    return [query.where(ServiceRequest.about_id.in_(project_ids), ServiceRequest.kind == "defect")]

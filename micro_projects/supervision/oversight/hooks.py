@@ -240,5 +240,7 @@ BINDINGS = (
     execution_hookspecs.collect_open_findings.bind(open_findings),
     execution_hookspecs.collect_project_defects.bind(project_defects),
     execution_hookspecs.select_project_relations.bind(task_queries.select_project_relations),
+    execution_hookspecs.select_project_periods.bind(task_queries.select_project_periods),
+    execution_hookspecs.list_past_supervisors.bind(task_queries.list_past_supervisors),
     execution_hookspecs.collect_project_findings.bind(project_findings),
 )

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
@@ -12,6 +12,7 @@ from sqlalchemy import (
     ScalarSelect,
     Select,
     and_,
+    case,
     exists,
     func,
     literal,
@@ -204,3 +205,24 @@ def select_project_relations(project_ids: Select[int]) -> list[Select[int, str, 
             Finding.about_id.in_(project_ids), Finding.state != "closed", Finding.severity != "question"
         ),
     ]
+
+
+def select_project_periods(project_ids: Collection[int]) -> list[Select[*tuple[Any, ...]]]:
+    """Select when the projects' payments were held, and when their findings were open."""
+    closed_at = case((Finding.state == "closed", Finding.state_since))
+    return [
+        select(PaymentHold.project_id, literal("hold"), PaymentHold.at, PaymentHold.lifted_at).where(
+            PaymentHold.project_id.in_(project_ids)
+        ),
+        select(Finding.about_id, literal("defect"), Finding.raised_at, closed_at).where(
+            Finding.about_id.in_(project_ids), Finding.severity != "question"
+        ),
+    ]
+
+
+def list_past_supervisors(project_ids: Collection[int]) -> list[tuple[int, int]]:
+    """Return (project id, person id) of those who took their seat."""
+    query = select(Supervisor.project_id, Supervisor.person_id).where(
+        Supervisor.project_id.in_(project_ids), Supervisor.holding_id.is_not(None)
+    )
+    return [(project_id, person_id) for project_id, person_id in db.session.execute(query)]
