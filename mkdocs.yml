@@ -35,6 +35,7 @@ nav:
           - procedure/deliberation.md
           - procedure/voting.md
           - procedure/simplified.md
+          - procedure/papers.md
           - procedure/execution.md
           - procedure/kinds.md
           - procedure/activities.md
@@ -68,6 +69,7 @@ nav:
           - procedure/deliberation.zh-CN.md
           - procedure/voting.zh-CN.md
           - procedure/simplified.zh-CN.md
+          - procedure/papers.zh-CN.md
           - procedure/execution.zh-CN.md
           - procedure/kinds.zh-CN.md
           - procedure/activities.zh-CN.md

@@ -49,6 +49,11 @@ def find_merge_target(subject_id: int, /) -> Subject:
     """Return the subject that this one was merged into, or else the subject itself."""
 
 
+@Hook
+def check_project_on_paper(code: str, /) -> bool:
+    """Return whether a project is recorded from its papers, so that its notices hold nothing."""
+
+
 @KindHook
 def check_waits_for_notice(subject_id: int, notice: Notice, /) -> bool:
     """Return whether the subject's next step is waiting for this notice."""

@@ -140,6 +140,10 @@ def waits_for(subject_id: int, notice: Any) -> bool:
     return contractor_queries.suspended_until(award.contractor_id, context.now()) is None
 
 
+def is_on_paper(code: str) -> bool:
+    return queries.project(code).on_paper
+
+
 def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
     """Take a project's next step after its public notice of `kind` takes effect: E1 (award), E3 (acceptance), E6
     (variation) or E7 (contractor suspension).
@@ -168,13 +172,12 @@ def objection_upheld(subject_id: int, notice: Any, outcome: str, by: Actor, now:
     contractor suspension (E7).
     """
     project = queries.by_id(subject_id)
-    is_on_paper = project.on_paper and notice.kind != "E7"
-    if outcome != "fact" or is_on_paper:
+    opens_finding = project.on_paper and notice.kind != "E7"
+    if outcome != "fact" or opens_finding:
         shut_gates([as_corrected(notice, project)], [project.id])
-    if is_on_paper:
-        hookspecs.paper_objection_upheld.emit(
-            project, notice.code, upheld_answer(notice.id, project.id, outcome), by, now
-        )
+    if opens_finding:
+        answer = upheld_answer(notice.id, project.id, outcome) or notice.code
+        hookspecs.paper_objection_upheld.emit(project, answer, by, now)
         disclose_marks(project, now)
     elif notice.kind == "E1":
         award_actions.award_upheld(by, project, outcome, notice, now)
@@ -332,6 +335,7 @@ BINDINGS = (
     file_hookspecs.check_file_owner.bind("project", hook_queries.owns_file),
     proposal_hookspecs.get_location.bind("project", site),
     disclosure_hookspecs.check_waits_for_notice.bind("project", waits_for),
+    disclosure_hookspecs.check_project_on_paper.bind(is_on_paper),
     council_hookspecs.get_motion_amounts.bind("project.vary", vary_amounts),
     disclosure_hookspecs.apply_upheld_objection.bind("project", objection_upheld),
     cycle_hookspecs.list_due_motions.bind("project.vary", vary_due),

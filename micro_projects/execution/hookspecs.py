@@ -86,9 +86,7 @@ def project_funded(project: Project, by: Actor, now: datetime, /) -> None:
 
 
 @Event
-def paper_objection_upheld(
-    project: Project, notice_code: str, answer: str | None, by: Actor, now: datetime, /
-) -> None:
+def paper_objection_upheld(project: Project, answer: str, by: Actor, now: datetime, /) -> None:
     """An objection to a notice of a project on paper was upheld. What is signed cannot be undone here."""
 
 

@@ -173,6 +173,13 @@ def is_moot(notice: Notice, at: datetime) -> bool:
     return db.session.scalar(void.limit(1)) is not None
 
 
+def is_overtaken(notice: Notice, at: datetime) -> bool:
+    """Return whether an upheld objection lacks its usual consequence: it is moot, or the project is on paper."""
+    if notice.kind in ("E1", "E3"):
+        return disclosure_hookspecs.check_project_on_paper(notice.owner_code)
+    return is_moot(notice, at)
+
+
 def effective_release_time() -> ColumnElement[datetime | None]:
     """Return a SQL expression for when a notice, or a later one replacing it, released its hold on a subject
     (`NoticeSubject`); NULL if neither has.

@@ -127,7 +127,9 @@ def _render_bulk_page(code: str, form: DecisionForm, refused: Refused | None = N
     case = queries.find(code)
     require(decision_actions.is_handler(get_actor(), case.objection, case.notice), rules.NOT_HANDLER)
     require(case.objection.office != "panel", rules.PANEL_VOTES)
-    form.outcome.choices = outcomes(case.notice.kind, overtaken=conflict_queries.is_moot(case.notice, now()))
+    form.outcome.choices = outcomes(
+        case.notice.kind, overtaken=conflict_queries.is_overtaken(case.notice, now())
+    )
     related_objections = queries.list_related(case.objection)
     return render_template(
         "disclosure/objections/together.html",

@@ -213,7 +213,7 @@ def _render_objection_page(case: Case, status: int = 200, **context: Any) -> Res
         by, "objection.enter", case.notice.place_id, case.notice.path
     )
     form = context.pop("decide_form", None) or DecisionForm()
-    is_moot = (handles or objection_row.state == "upheld") and conflict_queries.is_moot(
+    is_moot = (handles or objection_row.state == "upheld") and conflict_queries.is_overtaken(
         case.notice, objection_row.decided_at or now()
     )
     form.outcome.choices = outcomes(case.notice.kind, overtaken=is_moot)

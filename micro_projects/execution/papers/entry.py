@@ -9,6 +9,7 @@ from typing import Any
 
 from flask import request
 from flask_babel import gettext as _
+from markupsafe import Markup
 from sqlalchemy import select
 
 from micro_projects.community.audit_trail.models import SubjectRow
@@ -29,6 +30,7 @@ from micro_projects.web.forms import iter_errors
 from micro_projects.web.optimistic_lock import CHANGED
 
 MOST_PAPERS = 40
+_LABEL = Markup('{} <span class="hint">{}</span>')
 _KEY = re.compile(rf"({'|'.join(rules.KINDS)})([1-9][0-9]?)-")
 """The prefix of a paper's fields, such as ``payment2-``."""
 
@@ -65,9 +67,7 @@ class Entry:
         ids = list(dict.fromkeys([*roles, *filter(None, earlier)]))
         names = people_queries.names(ids)
         self._signers = {
-            key: _("%(name)s（%(role)s）", name=names[key], role=_(ROLES[roles[key]]))
-            if key in roles
-            else names[key]
+            key: _LABEL.format(names[key], _(ROLES[roles[key]])) if key in roles else names[key]
             for key in ids
         }
         findings = {

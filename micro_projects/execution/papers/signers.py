@@ -15,7 +15,6 @@ from micro_projects.community.people.encrypted_field_queries import secrets
 from micro_projects.community.people.matching import fold_name
 from micro_projects.community.people.models import RollEntry
 from micro_projects.deliberation.council.recusals.interest_models import Interest
-from micro_projects.execution.access import OFFICE_HOLDER
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.papers.facts import STANDS
@@ -28,13 +27,16 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.web.formatting import ZONE
 
+_SIGNING_ROLES = ("worker", "moderator", "officer", "finance", "committee", "affairs")
 _OF_SUPPLIER = ("comparison", "contract", "payment")
 
 
 def list_usual_signers(project: Project, now: datetime) -> dict[int, str]:
     """Return the role of each supervisor of the project and office holder of its area, by person id."""
-    holders = people_queries.holders(project.path, now, sorted(OFFICE_HOLDER.roles - {"district"}))
-    roles = {holder.person_id: holder.role for holder in holders}
+    holders = people_queries.holders(project.path, now, _SIGNING_ROLES)
+    roles: dict[int, str] = {}
+    for holder in sorted(holders, key=lambda holder: _SIGNING_ROLES.index(holder.role)):
+        roles.setdefault(holder.person_id, holder.role)
     return roles | dict.fromkeys(sorted(parties.supervisors(project)), "supervisor")
 
 

@@ -106,6 +106,11 @@ def payment_part(project: Project, request: PaymentRequest, by: Actor | None) ->
     return Markup(page if rows or raises else "")  # nosec B704 - a template of ours, escaped there
 
 
+def raise_after_objection(project: Project, answer: str, by: Actor, now: datetime) -> None:
+    """Turn an upheld objection, which can hold nothing in a project on paper, into a finding."""
+    finding_actions.raise_finding(by, project.subject, "defect", answer, now, acting_for="objection")
+
+
 def open_findings(project_id: int) -> list[int]:
     """Return the ids of a project's open findings, excluding questions."""
     return finding_queries.open_of(project_id)
@@ -234,6 +239,7 @@ BINDINGS = (
     voting_hookspecs.vote_denied.bind(marks_denied),
     execution_hookspecs.project_funded.bind(funded),
     disclosure_hookspecs.lot_drawn.bind(queries.PURPOSE, drawn),
+    execution_hookspecs.paper_objection_upheld.bind(raise_after_objection),
     execution_hookspecs.supervisor_overdue.bind(silent),
     execution_hookspecs.collect_payment_holds.bind(payment_holds),
     execution_hookspecs.render_payment_sections.bind(payment_part),

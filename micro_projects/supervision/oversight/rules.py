@@ -61,7 +61,13 @@ SEVERITIES = {
 }
 DEFECTS = ("defect", "serious")
 """Severities that count against a contractor."""
-RAISED_AS = {"supervisor": N_("居民监督员"), "auditor": N_("审计员"), "affairs": N_("居务监督委员会")}
+RAISED_AS = {
+    "supervisor": N_("居民监督员"),
+    "auditor": N_("审计员"),
+    "affairs": N_("居务监督委员会"),
+    "objection": N_("异议处理人"),
+}
+"""Whoever upholds an objection to a project on paper raises a finding, which the roles of `TAKE_OVER` review."""
 CHECKS = {
     "as_resolved": N_("实施内容与立项文本一致"),
     "materials": N_("材料、数量和合同一致"),

@@ -57,6 +57,7 @@ RAISED = {
     "supervisor": N_("居民监督员对%(about)s提出发现事项%(finding)s，须在%(due)s前书面答复。"),
     "auditor": N_("审计员对%(about)s提出发现事项%(finding)s，须在%(due)s前书面答复。"),
     "affairs": N_("居务监督委员会对%(about)s提出发现事项%(finding)s，须在%(due)s前书面答复。"),
+    "objection": N_("对%(about)s的异议成立，列为发现事项%(finding)s，须在%(due)s前书面答复。"),
 }
 ANSWERED = N_("发现事项%(finding)s已作书面答复，提出人在%(due)s前复查。")
 PARTLY_ANSWERED = N_("发现事项%(finding)s已有一方（%(office)s）书面答复，其他各方须在%(due)s前答复。")
@@ -100,9 +101,10 @@ def raise_finding(
 
     The actor must be the project's supervisor, an auditor or a supervisory committee member. `payment` is a payment
     number. The responsible `office` and each of the `others` answer separately. `acting_for` is the role in whose
-    place the actor checked a vote.
+    place the actor checked a vote, or ``objection``.
     """
-    permit(by, "sample.check" if acting_for else "finding.raise", about.place_id, about.path)
+    if acting_for != "objection":  # deciding it was the permission, and a panel member holds no role
+        permit(by, "sample.check" if acting_for else "finding.raise", about.place_id, about.path)
     raised_as = acting_for or _require_raiser_role(by, about)
     require(text.strip(), rules.SAYS_NOTHING)
     require(amount is None or amount > ZERO, NOTHING_TO_MOVE)

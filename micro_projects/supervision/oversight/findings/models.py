@@ -22,7 +22,7 @@ class Finding(IsSubject, HasState, Base):
     __tablename__ = "finding"
     __table_args__ = (
         CheckConstraint("severity IN ('note','defect','serious','question')", name="severity"),
-        CheckConstraint("raised_as IN ('supervisor','auditor','affairs')", name="raised_as"),
+        CheckConstraint("raised_as IN ('supervisor','auditor','affairs','objection')", name="raised_as"),
         CheckConstraint("state <> 'answered' OR due_at IS NOT NULL", name="due"),
         Index("ix_finding_about_id_state", "about_id", "state"),
         Index("ix_finding_state_due_at", "state", "due_at"),
