@@ -60,7 +60,11 @@ class Year:
         self.app = app
         self.clock = clock
         names = list(dict.fromkeys(HOLDERS.values()))
-        browsers = {names[0]: run_wizard(app, members="\n".join(names), budget="8万", **setup)}
+        browsers = {
+            names[0]: run_wizard(
+                app, members="\n".join(names), budget="8万", features="online_steps", **setup
+            )
+        }
         browsers |= {name: activate(app, name) for name in names[1:]}
         self.staff = {role: browsers[name] for role, name in HOLDERS.items()}
         codes = issue_codes(self.staff["worker"], 6)

@@ -6,12 +6,12 @@ from micro_projects.kernel.disclosure import DisclosureKind, Fact
 from micro_projects.kernel.refusal import N_
 
 _SHARED = {
+    "checker": Fact(N_("核对人的代号")),
     "clerk": Fact(N_("录入人")),
     "happened_on": Fact(N_("单据日期")),
     "paper_kind": Fact(N_("单据种类")),
-    "two_hands": Fact(
-        N_("两名不同经手人（代号）"), labels={"checker": N_("核对人的代号"), "typist": N_("录入人的代号")}
-    ),
+    "two_hands": Fact(N_("两名不同经手人（代号）"), order=("typist", "checker")),
+    "typist": Fact(N_("录入人的代号")),
     "withheld_fen": Fact(N_("暂扣的质保金"), "money"),
 }
 _FIRST = ("number", "paper_kind", "happened_on", "fen", "withheld_fen")

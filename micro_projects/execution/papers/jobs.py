@@ -1,0 +1,44 @@
+"""A daily job that logs the marks which other records changed, such as a council vote or another project's invoice."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import datetime
+
+from sqlalchemy import select
+
+from micro_projects.execution.papers import marks, publishing
+from micro_projects.execution.papers.models import LoggedMarks, Paper
+from micro_projects.execution.project import queries
+from micro_projects.execution.project.models import Project
+from micro_projects.extensions import db
+from micro_projects.kernel.clock import midnight
+from micro_projects.kernel.jobs import Due, Job
+from micro_projects.web.formatting import ZONE
+
+
+def list_days(now: datetime) -> Iterator[Due]:
+    today = now.astimezone(ZONE).date()
+    if db.session.scalar(select(Project.id).where(Project.on_paper).limit(1)):
+        yield Due(today.isoformat(), midnight(today, ZONE))
+
+
+def find_outdated(due: Due) -> set[int]:
+    """Return the ids of the projects whose marks differ from the log's. It runs before the write lock is taken."""
+    rows = db.session.execute(
+        select(Paper.project_id, Paper.id, LoggedMarks.codes)
+        .outerjoin(LoggedMarks)
+        .where(Paper.confirmed_at.is_not(None))
+    ).all()
+    current = marks.load_marks({row.project_id for row in rows})
+    return {row.project_id for row in rows if sorted(current.get(row.id, ())) != (row.codes or "").split()}
+
+
+def disclose_outdated(due: Due, now: datetime, project_ids: set[int]) -> None:
+    for project_id in sorted(project_ids):
+        publishing.disclose_marks(queries.by_id(project_id), now)
+
+
+MARKS_JOB = Job(
+    "project.paper_marks", list_days, disclose_outdated, ahead=find_outdated, among=Project.on_paper
+)
