@@ -15,6 +15,7 @@ from types import ModuleType
 from flask import Blueprint
 
 from micro_projects.db import triggers, user_text
+from micro_projects.db.post_source import POST_SOURCES
 from micro_projects.extensions import Base
 from micro_projects.kernel.audit_labels import AUDIT_LABELS, AUDIT_TOPICS
 from micro_projects.kernel.disclosure import disclosure_codes, disclosure_facts, disclosure_kinds
@@ -94,9 +95,7 @@ def _import_all(pattern: str) -> None:
 
 
 def connect() -> None:
-    """Register what each package declares in its ``access.py``, ``disclosures.py``, ``hooks.py`` and
-    ``protections.py``.
-    """
+    """Register what each package declares: labels, disclosures, posts, hooks and protections."""
     modules("protections")
     for module in modules("access"):
         AUDIT_LABELS.update(getattr(module, "AUDIT_LABELS", {}))
@@ -109,6 +108,9 @@ def connect() -> None:
         disclosure_facts.register(getattr(module, "FACTS", {}))
     for kind in disclosure_kinds:
         disclosure_facts.register(kind.facts, kind)
+    for module in modules("posts"):
+        POST_SOURCES.update(module.SOURCES)
+        disclosure_codes.register("words", {kind: source.label for kind, source in module.SOURCES.items()})
     for module in modules("hooks"):
         for binding in module.BINDINGS:
             binding.register()

@@ -116,6 +116,7 @@ def schemas() -> dict[Path, str]:
 def complete_schema(stored: dict[str, Any], kind: DisclosureKind, said: Mapping[str, str]) -> dict[str, Any]:
     """Return a kind's schema with an optional property for each of its facts and proposal fields that had none."""
     from micro_projects.proposals.proposal.text_fields import FIELD_SPECS
+    from micro_projects.registry import modules
 
     def in_both_languages(text: str) -> str:
         if text not in said:
@@ -135,6 +136,14 @@ def complete_schema(stored: dict[str, Any], kind: DisclosureKind, said: Mapping[
         if {"problem", "wish", "estimate"} <= properties.keys():
             for name in FIELD_SPECS.keys() - properties.keys():
                 properties[name] = {"title": in_both_languages(FIELD_SPECS[name].label), **TEXT}
+        choices = properties.get("words", {}).get("oneOf", [])
+        if "proposal" in (listed := {choice.get("const") for choice in choices}):  # every kind of post
+            choices += [
+                {"const": post, "title": in_both_languages(source.label)}
+                for module in modules("posts")
+                for post, source in module.SOURCES.items()
+                if post not in listed
+            ]
     known = {name for properties in find_properties(schema) for name in properties}
     for name, fact in kind.facts.items():
         if name not in known:

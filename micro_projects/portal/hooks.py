@@ -7,7 +7,7 @@ from micro_projects.deliberation.moderation import hookspecs as moderation_hooks
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.neighbourhood import hookspecs as neighbourhood_hookspecs
-from micro_projects.portal import oversight_posts, post_sources, search_index
+from micro_projects.portal import oversight_posts, search_index
 from micro_projects.portal.board.areas import suggest_start_page
 from micro_projects.proposals import hookspecs as proposal_hookspecs
 
@@ -17,7 +17,6 @@ BINDINGS = (
     disclosure_hookspecs.check_oversight_of.bind(oversight_posts.check_oversight_of),
     disclosure_hookspecs.require_impartial_confirmer.bind(oversight_posts.require_impartial_confirmer),
     moderation_hookspecs.find_oversight.bind(oversight_posts.find_oversight),
-    moderation_hookspecs.get_post_sources.bind(post_sources.get_sources),
     disclosure_hookspecs.title_corrected.bind("proposal", search_index.retitle_proposal),
     disclosure_hookspecs.title_corrected.bind("project", search_index.retitle_project),
     people_hookspecs.suggest_start_page.bind(suggest_start_page),

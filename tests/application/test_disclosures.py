@@ -13,7 +13,14 @@ import pytest
 
 from micro_projects.execution.project import disclosure_actions as project_disclosure_actions
 from micro_projects.execution.project.machine import MACHINE as PROJECT
-from micro_projects.kernel.disclosure import Codes, DisclosureKind, Fact, Facts, Kinds, disclosure_facts
+from micro_projects.kernel.disclosure import (
+    DisclosureKind,
+    Fact,
+    Facts,
+    Kinds,
+    disclosure_codes,
+    disclosure_facts,
+)
 from micro_projects.proposals.proposal import transitions as proposal_transitions
 from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
 from micro_projects.registry import modules
@@ -89,10 +96,7 @@ def test_schema_is_valid_closed_and_bilingual(code: str) -> None:
 
 def test_every_schema_key_and_code_has_display_label(app) -> None:
     silent = set()
-    labels = Codes()
-    for module in modules("disclosures"):
-        for key, table in getattr(module, "CODES", {}).items():
-            labels.register(key, table)
+    labels = disclosure_codes
     for code in CODES:
         root = schema(code)
         for key, subschema in walk_subschemas(root):

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from micro_projects.deliberation.moderation.rules import GROUNDS, REVIEWERS
-from micro_projects.deliberation.moderation.rules import KINDS as SAID
 from micro_projects.kernel.disclosure import DisclosureKind, Fact
 from micro_projects.kernel.refusal import N_
 
@@ -50,7 +49,6 @@ KINDS = (
 )
 
 CODES = {
-    "words": SAID,
     "conduct.ground": GROUNDS,
     "conduct.decided_by": REVIEWERS,
     "conduct.held_by": REVIEWERS,

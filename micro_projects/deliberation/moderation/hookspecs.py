@@ -3,43 +3,13 @@
 # mypy: disable-error-code="empty-body"
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Sequence
 from datetime import datetime
-from typing import Any
-
-from sqlalchemy import ColumnElement, Select
 
 from micro_projects.community.files.models import File
 from micro_projects.deliberation.moderation.rules import ContributionText, Oversight, PostKey
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import Hook, KindHook
-
-
-@dataclass(frozen=True)
-class PostSource:
-    """Where the posts of one kind are stored."""
-
-    model: type[Any]
-    key: Any
-    """The SQL expression for a post's number within its kind."""
-    records: tuple[str, ...]
-    """The kinds of record on whose pages the posts appear."""
-    query: Select[*tuple[Any, ...]]
-    """Selects the fields of `post_queries.Post` from ``said_id`` to ``code``, and then the public texts."""
-    public: tuple[ColumnElement[bool], ...] = ()
-    """The conditions under which anybody may read a post."""
-    page: str = ""
-    """The rest of the URL after the record's own."""
-    decode: Callable[[str], str] = str
-    """Turns a stored value into the text that people read."""
-    list_series: Callable[[Any], Sequence[Any]] | None = None
-    """Returns the rows that were posted together with one, including it. They are hidden together."""
-
-
-@Hook
-def get_post_sources() -> Mapping[str, PostSource]:
-    """Return the source of each kind in `rules.KINDS`."""
 
 
 @KindHook

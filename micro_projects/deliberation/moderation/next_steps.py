@@ -14,6 +14,7 @@ from micro_projects.community.next_steps.assignment import (
     involves_viewer,
 )
 from micro_projects.community.next_steps.scope import Scope
+from micro_projects.db.post_source import POST_SOURCES
 from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.moderation import review_queries, rules
 from micro_projects.deliberation.moderation.models import (
@@ -101,7 +102,7 @@ def _find_recused_candidates(review: ModerationReview, scope: Scope) -> set[int]
 
 def _build_record(review: ModerationReview, proposal_code: str | None) -> OpenRecord:
     """Return a review's record. A mere report stays confidential; that a post is out of view is public."""
-    label = _(rules.KINDS[review.kind])
+    label = _(POST_SOURCES[review.kind].label)
     return OpenRecord(
         kind="review",
         code=review.token,

@@ -8,7 +8,8 @@ from typing import Any, NamedTuple
 from sqlalchemy import select
 
 from micro_projects.community.audit_trail.models import SubjectRow
-from micro_projects.deliberation.moderation import hookspecs, queries, rules
+from micro_projects.db.post_source import POST_SOURCES
+from micro_projects.deliberation.moderation import queries, rules
 from micro_projects.deliberation.moderation.models import ModerationReview
 from micro_projects.extensions import Base, db
 from micro_projects.kernel.refusal import require_found
@@ -50,7 +51,7 @@ class Post(NamedTuple):
     @property
     def url(self) -> str:
         """The page that shows the post."""
-        return build_record_url(self.record, self.code) + hookspecs.get_post_sources()[self.kind].page
+        return build_record_url(self.record, self.code) + POST_SOURCES[self.kind].page
 
 
 def build_record_url(record: str, code: str) -> str:
@@ -60,14 +61,14 @@ def build_record_url(record: str, code: str) -> str:
 
 def get_post(kind: str, said_id: int) -> Post:
     """Return a post. Raises `Refused` (404) if there is none."""
-    source = hookspecs.get_post_sources()[kind]
+    source = POST_SOURCES[kind]
     query = source.query.where(source.key == said_id)
     return _build_post(kind, require_found(db.session.execute(query).first(), rules.NO_WORDS))
 
 
 def is_public(key: rules.PostKey) -> bool:
     """Return whether a post appears on a public page, be it as a placeholder."""
-    source = hookspecs.get_post_sources()[key.kind]
+    source = POST_SOURCES[key.kind]
     return (
         db.session.execute(source.query.where(source.key == key.said_id, *source.public)).first() is not None
     )
@@ -75,25 +76,25 @@ def is_public(key: rules.PostKey) -> bool:
 
 def load_row(kind: str, said_id: int) -> Any:
     """Return the model instance that stores a post."""
-    source = hookspecs.get_post_sources()[kind]
+    source = POST_SOURCES[kind]
     return db.session.scalars(select(source.model).where(source.key == said_id)).one()
 
 
 def load_series(kind: str, said_id: int) -> Sequence[Base]:
     """Return the rows that are hidden with a post: its own, or every week of an activity."""
     row = load_row(kind, said_id)
-    list_series = hookspecs.get_post_sources()[kind].list_series
+    list_series = POST_SOURCES[kind].list_series
     return list_series(row) if list_series else [row]
 
 
 def list_kinds(record: str) -> list[str]:
     """Return the kinds of post that a kind of record can have."""
-    return [kind for kind, source in hookspecs.get_post_sources().items() if record in source.records]
+    return [kind for kind, source in POST_SOURCES.items() if record in source.records]
 
 
 def list_posts(kind: str, code: str, before: int, limit: int) -> list[Post]:
     """Return a record's public posts of one kind, newest first. `before` is a post's number, or 0."""
-    source = hookspecs.get_post_sources()[kind]
+    source = POST_SOURCES[kind]
     query = source.query.where(source.query.selected_columns.code == code, *source.public)
     if before:
         query = query.where(source.key < before)
@@ -120,7 +121,7 @@ def find_record_review(record: str, code: str) -> ModerationReview | None:
 
 def _build_post(kind: str, row: Sequence[Any]) -> Post:
     said_id, author_id, place_id, path, record, code, *texts = row
-    decode = hookspecs.get_post_sources()[kind].decode
+    decode = POST_SOURCES[kind].decode
     return Post(
         kind,
         said_id,

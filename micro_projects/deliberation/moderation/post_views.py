@@ -10,6 +10,7 @@ from flask.typing import ResponseReturnValue
 
 from micro_projects.community.files import queries as file_queries
 from micro_projects.community.places import queries as place_queries
+from micro_projects.db.post_source import POST_SOURCES
 from micro_projects.deliberation.moderation import holding, post_queries, queries, rules
 from micro_projects.deliberation.moderation.blueprint import bp
 from micro_projects.deliberation.moderation.forms import HoldPolicyForm
@@ -87,7 +88,7 @@ def list_posts(record: str, code: str) -> str:
         files=file_queries.by_ids(post.said_id for post in posts if post.kind == "file"),
         viewer=actor.person_id if actor else None,
         may_hide=actor is not None and actor.holds(frozenset(rules.CHAIN), place.path),
-        kinds=rules.KINDS,
+        kinds={kind: source.label for kind, source in POST_SOURCES.items()},
     )
 
 

@@ -8,6 +8,7 @@ from datetime import datetime, timedelta
 from typing import NamedTuple
 
 from micro_projects.kernel.chinese import to_simplified
+from micro_projects.kernel.disclosure import disclosure_codes
 from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.kernel.state_machine import CLOCK, Machine, step
 from micro_projects.kernel.text import clean_line, normalize_width
@@ -24,50 +25,6 @@ COUNTED_KINDS = {
     "impression": N_("使用感受"),
 }
 """Kinds of post that count towards the hourly limit and the public statistics."""
-KINDS = COUNTED_KINDS | {
-    "proposal": N_("提案"),
-    "file": N_("照片或文件"),
-    "answer": N_("对提问的答复"),
-    "merge": N_("合并后的提案文本"),
-    "merge_refusal": N_("不同意合并的理由"),
-    "screening_appeal": N_("对初审的申诉"),
-    "opinion": N_("论证意见"),
-    "site_visit": N_("现场踏勘安排"),
-    "visit_report": N_("现场踏勘记录"),
-    "agenda_opinion": N_("对议题的意见"),
-    "conversation": N_("观点征集"),
-    "forum": N_("协商会"),
-    "forum_point": N_("协商会上的意见"),
-    "petition": N_("召开会议的要求"),
-    "interest": N_("利益申报"),
-    "motion": N_("动议"),
-    "speech": N_("会议发言"),
-    "suggestion": N_("对纪要的修改意见"),
-    "project": N_("项目"),
-    "imported_project": N_("台账中的项目"),
-    "activity": N_("活动的名称和说明"),
-    "quotation": N_("报价说明"),
-    "variation": N_("变更理由"),
-    "evidence": N_("进度说明"),
-    "milestone_check": N_("节点检查记录"),
-    "acceptance": N_("完成情况"),
-    "check_note": N_("验收和整改说明"),
-    "impression_answer": N_("对使用感受的答复"),
-    "settlement_point": N_("对决算的意见"),
-    "inspection": N_("监督员的查看记录"),
-    "supervisor_report": N_("监督小结"),
-    "finding": N_("发现事项"),
-    "finding_answer": N_("书面答复"),
-    "finding_review": N_("复查意见"),
-    "audit_response": N_("被审计单位的意见"),
-    "lesson": N_("项目经验"),
-    "matter_reply": N_("诉求办理说明"),
-    "need": N_("邻里需求"),
-    "need_note": N_("需求办理说明"),
-    "partner": N_("共建协议"),
-    "partner_offer": N_("共建单位的资源"),
-}
-"""Every kind of post that can be reported and hidden. `portal/post_sources.py` says where each is stored."""
 OVERSIGHT_KINDS = (
     *("finding", "finding_answer", "finding_review", "audit_response"),
     *("inspection", "supervisor_report", "milestone_check", "file"),
@@ -334,7 +291,7 @@ def choose_oversight_reviewer(
 def parse_post_token(token: str) -> PostKey | None:
     """Return the key whose `PostKey.token` this is, or None."""
     match = re.fullmatch(r"([a-z_]+)\.([0-9]{1,9})", token)
-    return PostKey(match[1], int(match[2])) if match and match[1] in KINDS else None
+    return PostKey(match[1], int(match[2])) if match and disclosure_codes.word("words", match[1]) else None
 
 
 def quotes_post(reason: str, text: str) -> bool:

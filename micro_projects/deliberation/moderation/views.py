@@ -14,6 +14,7 @@ from micro_projects.community.files import queries as file_queries
 from micro_projects.community.people.guest_limits import record_attempt
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
+from micro_projects.db.post_source import POST_SOURCES
 from micro_projects.deliberation.moderation import (
     holding,
     post_queries,
@@ -127,7 +128,7 @@ def _render_report_page(token: str, form: ReportForm, extra: Any = ()) -> str:
         hidden=hidden,
         decided=review is not None and review.state != "open" and review.edition == content.edition,
         form=form,
-        what=rules.KINDS[key.kind],
+        what=POST_SOURCES[key.kind].label,
         files=[file for file in review_queries.list_attachments(key) if file.public],
         hide_url=url_for("conduct.hide", token=token) if may_hide else "",
         extra=list(extra),
@@ -154,7 +155,7 @@ def hide(token: str) -> ResponseReturnValue:
             "deliberation/hide.html",
             form=form,
             content=content,
-            what=rules.KINDS[key.kind],
+            what=POST_SOURCES[key.kind].label,
             files=[file for file in review_queries.list_attachments(key) if file.public],
             is_proposal=key.kind == "proposal",
             series_size=len(post_queries.load_series(*key)),
@@ -273,6 +274,7 @@ def _render_review_page(
         words=words,
         late=review.due_at <= at,
         rules=rules,
+        sources=POST_SOURCES,
         forms={
             "decide": DecideForm(formdata=None, ground=interim.ground if interim else None),
             "appeal": AppealForm(formdata=None),
@@ -444,6 +446,7 @@ def public(place: str) -> str:
         hold_mode=holding.get_mode(community.id),
         page=paging.page(rows, lambda row: row.review.id),
         rules=rules,
+        sources=POST_SOURCES,
     )
 
 

@@ -11,9 +11,9 @@ from builders.page_navigation import Person
 from builders.proposals import OTHER, TEXT, Story
 from micro_projects.community.next_steps.collector import build_area_scope, collect_steps
 from micro_projects.db import user_text
+from micro_projects.db.post_source import POST_SOURCES
 from micro_projects.deliberation.discussion.comments import actions as comment_actions
 from micro_projects.deliberation.discussion.questions import actions as question_actions
-from micro_projects.deliberation.moderation import hookspecs as moderation_hookspecs
 from micro_projects.deliberation.moderation import integrity, post_queries, review_actions, rules
 from micro_projects.deliberation.moderation.models import ModerationReview
 from micro_projects.disclosure.log.models import LogEntry
@@ -201,8 +201,8 @@ def test_review_that_names_every_office_asks_for_a_substitute(story: Story) -> N
 
 @pytest.mark.each_database
 def test_every_kind_can_be_listed_and_masked(inside) -> None:
-    sources = moderation_hookspecs.get_post_sources()
-    assert sources.keys() == rules.KINDS.keys()
+    sources = POST_SOURCES
+    assert sources.keys() > {*rules.COUNTED_KINDS, *rules.OVERSIGHT_KINDS}
     assert {source.model.__tablename__ for source in sources.values()} <= {
         *filter(user_text.list_written_columns, db.metadata.tables),
         "comment",

@@ -9,7 +9,7 @@ from sqlalchemy import select
 from builders.markers import extract_text, find_stored
 from micro_projects.community.people import queries as people_queries
 from micro_projects.db.engine import create_engine
-from micro_projects.deliberation.moderation import hookspecs as moderation_hookspecs
+from micro_projects.db.post_source import POST_SOURCES
 from micro_projects.deliberation.moderation import post_queries, review_actions, review_queries
 from micro_projects.demo import snapshot
 from micro_projects.disclosure.log.models import Log
@@ -51,7 +51,7 @@ def database_url(home, clock):
 def choose_posts():
     """Return the posts with the rarest wording of each kind, and their texts that no other post has."""
     chosen, markers, others = [], set(), []
-    for kind, source in moderation_hookspecs.get_post_sources().items():
+    for kind, source in POST_SOURCES.items():
         by_text = {}
         for row in db.session.execute(source.query.where(*source.public).order_by(source.key)).all():
             post = post_queries.get_post(kind, row[0])

@@ -16,7 +16,7 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people.leave.rules import CAUSES
 from micro_projects.community.people.rules import ROLES
 from micro_projects.cycles.models import Cycle
-from micro_projects.deliberation.moderation import hookspecs as moderation_hookspecs
+from micro_projects.db.post_source import POST_SOURCES
 from micro_projects.deliberation.moderation import rules as moderation_rules
 from micro_projects.disclosure.departures.rules import KINDS as DEPARTURES
 from micro_projects.disclosure.facts.redactable_parts import RedactedText
@@ -148,7 +148,7 @@ def _build_record(row: Any) -> ExceptionRecord:
             record,
             asked_by=_(moderation_rules.REVIEWERS[row.role]) if row.role else "",
             agreed_by=_(moderation_rules.REVIEWERS[row.approving_role]) if row.approving_role else "",
-            reason=_label_reason(_(moderation_rules.KINDS[row.topic]), ground),
+            reason=_label_reason(_(POST_SOURCES[row.topic].label), ground),
         )
     return record
 
@@ -218,7 +218,7 @@ def _locate_hidings(records: Sequence[ExceptionRecord]) -> Iterator[ExceptionRec
 def _select_post_projects(hidden: dict[str, list[ExceptionRecord]]) -> Select[*tuple[Any, ...]]:
     branches = []
     for kind, records in hidden.items():
-        source = moderation_hookspecs.get_post_sources()[kind]
+        source = POST_SOURCES[kind]
         query = source.query.where(source.key.in_([record.number for record in records]))
         number, _author, _place, _path, record_kind, code, *_texts = query.subquery().c
         branches.append(
