@@ -114,7 +114,8 @@ def run_scheduler_in_steps(
     reset_session()
     acts = select(AuditEntry.act).where(AuditEntry.person_id.is_(None), AuditEntry.at > began)
     return (
-        Counter(w.job for w in done_since(began) if w.job not in NEWS),
+        # Members get their five working days from the draw, however late it comes.
+        Counter(w.job for w in done_since(began) if w.job not in (*NEWS, "round.call_checkers")),
         Counter(db.session.scalars(acts)),
         queries.round_or_404(ballot.ROUND).state,
     )
