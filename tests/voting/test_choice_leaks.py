@@ -166,7 +166,7 @@ def capture_all_output(
     paths = [path for _, path in addresses(world.app) if path is not None and path != "/sign-out"]
     caplog.clear()
     for login in logins:
-        with seeded_random(("in", login)):
+        with seeded_random(("in", login, world.clock.now())):
             client = world.client(login)
         for path in paths:
             if login and path.endswith(SAME_FOR_ALL):
