@@ -32,6 +32,8 @@ from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.execution.acceptance.models import Acceptance
+from micro_projects.execution.papers.facts import STANDS
+from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.project.card_queries import FINISHED
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
@@ -156,6 +158,13 @@ def _select_news(below: Sequence[str], now: datetime, week_ago: datetime) -> Exe
             Acceptance.confirmed_at,
             is_finished & (Acceptance.project_id == Project.id),
             Acceptance.confirmed_at > week_ago,
+            title=Project.title,
+        ),
+        select_occasion(
+            "finished",
+            Paper.confirmed_at,
+            is_finished & (Paper.project_id == Project.id) & (Paper.kind == "acceptance"),
+            STANDS & Paper.is_passed.is_(True) & (Paper.confirmed_at > week_ago),
             title=Project.title,
         ),
         select_occasion(

@@ -111,6 +111,8 @@ def _load_amounts(scope: Scope, projects: Sequence[rules.ProjectRow], at: dateti
         recovered = recoveries.get(project.id, ZERO)
         remainder = remainders.get(project.id, ZERO)
         variation = variations.get(project.id)
+        if project.changes is not None:
+            variation = project.changes if project.contracted else None
         varied = project.contracted + (variation or ZERO) if project.contracted else None
         amounts[project.code] = [
             *(project.approved, project.contracted, Money(account.public + account.others)),

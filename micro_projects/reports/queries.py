@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import date, datetime
 from typing import Any, NamedTuple
 
@@ -19,6 +20,8 @@ from micro_projects.execution.contracts.models import Contract, Variation
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.statement.calculation import FlowTotal, ProjectTotals, add_up
 from micro_projects.execution.imported.models import ImportedProject
+from micro_projects.execution.papers import rules as paper_rules
+from micro_projects.execution.papers.facts import load_facts
 from micro_projects.execution.payments.models import Recovery
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project, ProjectTask
@@ -35,6 +38,14 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.samples.models import MarkAsked, MarkSample
 from micro_projects.web.formatting import ZONE
 
+_COUNTED_AT = func.coalesce(Posting.happened_at, Posting.at)
+_MIRRORS = {
+    *(("cover", source, "committed") for source in ("pool", "contributed")),
+    ("cover", "committed", "variation_reserve"),
+    *((act, "committed", "grant") for act in ("overspend", "redate")),
+}
+"""The flows that undo an earlier one when papers arrive. They would inflate both gross totals."""
+
 
 def get_local_date(at: datetime | None) -> date | None:
     """Return the local date of a time, if there is one."""
@@ -43,7 +54,13 @@ def get_local_date(at: datetime | None) -> date | None:
 
 def list_projects(scope: Scope, at: datetime) -> list[ProjectRow]:
     """Return the year's projects as they stood at the time `at`, imported ones included, by code."""
-    rows = [_build_row(row) for row in db.session.execute(_select_projects(scope, at))]
+    found = db.session.execute(_select_projects(scope, at)).all()
+    on_paper = [row.id for row in found if row.on_paper]
+    facts = load_facts(on_paper) if on_paper else {}
+    rows = [
+        _follow_facts(_build_row(row), facts[row.id], at) if row.on_paper else _build_row(row)
+        for row in found
+    ]
     return sorted([*rows, *list_imported(scope, at)], key=lambda row: row.code)
 
 
@@ -68,7 +85,7 @@ def _select_projects(scope: Scope, at: datetime) -> Select[*tuple[Any, ...]]:
     proposal = aliased(SubjectRow)
     return (
         select(Project.id, Project.title, Project.kind, Project.state, Project.approved, Project.born_at)
-        .add_columns(Project.simplified, SubjectRow.code, SubjectRow.place_id, Cycle.batch)
+        .add_columns(Project.simplified, Project.on_paper, SubjectRow.code, SubjectRow.place_id, Cycle.batch)
         .add_columns(Contractor.name, Contract.amount, Evaluation.answers, Evaluation.satisfaction)
         .add_columns(
             Project.purchase, SubjectRow.is_corrected, proposal.is_corrected.label("is_proposal_corrected")
@@ -116,6 +133,23 @@ def _build_row(row: Any) -> ProjectRow:
     )
 
 
+def _follow_facts(row: ProjectRow, facts: Sequence[paper_rules.ProjectFact], at: datetime) -> ProjectRow:
+    """Return a project on paper as it really stood, whenever its papers were typed."""
+    last_day = at.astimezone(ZONE).date()
+    standing = paper_rules.add_up(facts, last_day)
+    repaid = (fact.party for fact in facts if fact.kind == "reimbursement" and fact.day <= last_day)
+    has_ended = row.state != "settled" and row.stage in ("finished", "terminated")
+    return replace(
+        row,
+        state=row.state if has_ended else standing.stage,
+        completed_on=standing.accepted_on,
+        contractor=standing.party,
+        claimant="、".join(sorted(set(repaid))),  # zh only
+        contracted=standing.contracted or None,
+        changes=standing.changes,
+    )
+
+
 def list_imported(scope: Scope, at: datetime) -> list[ProjectRow]:
     """Return the year's imported projects that were outside this system's accounts at the time `at`."""
     query = select(ImportedProject).where(
@@ -154,11 +188,13 @@ def load_project_accounts(scope: Scope, at: datetime) -> dict[str, ProjectTotals
         .join_from(Posting, SubjectRow, SubjectRow.id == Posting.subject_id)
         .join(debit, debit.id == Posting.debit_id)
         .join(credit, credit.id == Posting.credit_id)
-        .where(Posting.subject_id.in_(scope.select_subjects("project")), Posting.at <= at)
+        .where(Posting.subject_id.in_(scope.select_subjects("project")), at >= _COUNTED_AT)
         .group_by(*keys)
     )
     statement = add_up(
-        FlowTotal(f"project:{code}", act, source, target, amount.fen)
+        FlowTotal(f"project:{code}", act, target, source, -amount.fen)
+        if (act, source, target) in _MIRRORS
+        else FlowTotal(f"project:{code}", act, source, target, amount.fen)
         for code, act, source, target, amount in db.session.execute(query)
     )
     return {account.code: account for account in statement.projects}
@@ -178,14 +214,17 @@ def load_recoveries(scope: Scope, at: datetime) -> dict[int, Money]:
 
 def load_remainders(scope: Scope, at: datetime) -> dict[int, Money]:
     """Return what final accounts and terminations had returned by the time `at`, by project id."""
-    query = select(Posting.subject_id, func.sum(Posting.amount)).where(
-        Posting.act.in_(("settle", "terminate"))
+    is_retaken = (Posting.act == "cover") & LedgerAccount.kind.in_(("pool", "contributed"))
+    query = (
+        select(Posting.subject_id, func.sum(case((~is_retaken, Posting.amount), else_=-Posting.amount)))
+        .join(LedgerAccount, LedgerAccount.id == Posting.credit_id)
+        .where(Posting.act.in_(("settle", "terminate")) | is_retaken)
     )
-    return _sum_by_project(query, scope, at)
+    return {key: max(amount, ZERO) for key, amount in _sum_by_project(query, scope, at).items()}
 
 
 def _sum_by_project(query: Select[Any, Money], scope: Scope, at: datetime) -> dict[int, Money]:
-    query = query.where(Posting.subject_id.in_(scope.select_subjects("project")), Posting.at <= at)
+    query = query.where(Posting.subject_id.in_(scope.select_subjects("project")), at >= _COUNTED_AT)
     return {row[0]: row[1] for row in db.session.execute(query.group_by(Posting.subject_id))}
 
 

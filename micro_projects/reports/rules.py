@@ -67,6 +67,8 @@ class ProjectRow:
     claimant: str = ""
     """The worker who is reimbursed for a small purchase, which has no contractor."""
     is_corrected: bool = False
+    changes: Money | None = None
+    """The net change of the contract, for a project on paper."""
 
     @property
     def stage(self) -> str:

@@ -28,6 +28,9 @@ from micro_projects.deliberation.viewpoints.sealed_answers import load_sheets
 from micro_projects.demo import snapshot
 from micro_projects.demo.visitor import Page
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
+from micro_projects.execution.funds.queries import balance
+from micro_projects.execution.papers.facts import load_facts
+from micro_projects.execution.papers.rules import add_up
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.ops import doctor
@@ -270,3 +273,15 @@ def crawl_pages(app: Flask, client: Client, starts: tuple[str, ...]) -> Iterator
         if answer.mimetype == "text/html":
             links = Page(f"{HERE}{path}", 200, answer.get_data(as_text=True)).links
             waiting += [link.removeprefix(HERE) for link in links if link.startswith(f"{HERE}/")]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("release", ["1.4.0", "1.5.0-council"])
+def test_the_facts_of_released_projects_add_up_to_their_ledger(migrated: None, app: Flask, release: str):
+    with app.app_context():
+        facts = load_facts(select(Project.id))
+        assert any(fact.kind == "account" for known in facts.values() for fact in known)
+        for project in db.session.scalars(select(Project)).all():
+            standing = add_up(facts[project.id])
+            booked = (balance(project.id, "paid"), balance(project.id, "retention"))
+            assert (standing.paid, standing.retention) == booked, project.code

@@ -18,6 +18,8 @@ from micro_projects.api.v1.schemas import (
     describe,
 )
 from micro_projects.execution.pages import project_page
+from micro_projects.execution.papers.marks import MARKS
+from micro_projects.execution.papers.rules import KINDS
 from micro_projects.execution.project import page_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.machine import MILESTONE_STATES, PAYMENT_KINDS, PAYMENT_STATES
@@ -51,6 +53,23 @@ class NextStep(Schema):
     overdue = fields.Boolean(attribute="late")
 
 
+class Paper(Schema):
+    """A confirmed paper or, without a number, a step from before the project moved to paper."""
+
+    number = fields.Integer(allow_none=True)
+    kind = Choice(KINDS, attribute="fact.kind")
+    kind_label = Label(KINDS, "fact.kind")
+    happened_on = fields.Date(attribute="fact.day")
+    entered_on = fields.Date(allow_none=True)
+    amount_fen = fields.Integer(attribute="fact.amount.fen")
+    retained_fen = fields.Integer(attribute="fact.withheld.fen", **describe("Kept back beside the amount."))
+    party = fields.String(**describe("The supplier or payee."))
+    passed = fields.Boolean(attribute="fact.is_passed", allow_none=True)
+    signers = fields.List(fields.String())
+    marks = fields.List(Choice(MARKS), **describe("The rules that it did not keep."))
+    withdrawn = fields.Function(lambda entry: entry.withdrawal is not None, metadata={"type": "boolean"})
+
+
 class Progress(Schema):
     """Where a project stands."""
 
@@ -59,6 +78,7 @@ class Progress(Schema):
     pause_reason = fields.String(allow_none=True)
     next_steps = fields.List(fields.Nested(NextStep))
     milestones = fields.List(fields.Nested(Milestone))
+    papers = fields.List(fields.Nested(Paper), **describe("As they happened. Empty unless it is on paper."))
     photo_before = PublicPhoto(allow_none=True)
     photo_after = PublicPhoto(allow_none=True)
     news = fields.List(fields.Nested(Event), **describe("The latest disclosures, newest first."))
@@ -104,6 +124,7 @@ def get_project_progress(code: str) -> dict[str, Any]:
         "milestones": [
             row._asdict() | {"photo": shown["milestone_photos"][row.milestone.id]} for row in rows
         ],
+        "papers": shown["register"],
         "photo_before": page.before,
         "photo_after": page.after,
         "news": shown["news"],
@@ -115,7 +136,10 @@ def get_project_progress(code: str) -> dict[str, Any]:
 @v1.arguments(PageQuery, location="query")
 @v1.response(200, define_page(Payment))
 def list_payments(query: dict[str, Any], code: str) -> dict[str, Any]:
-    """List a project's payments, oldest first. A project in the state imported has none (404)."""
+    """List a project's payment requests, oldest first. A project in the state imported has none (404).
+
+    Payments recorded on paper are among the `papers` of its progress.
+    """
     project = project_queries.project(code)
     statuses = sending_queries.load_statuses(project.id)
     lines = page_queries.payments(project.id, read_cursor(query), query["limit"] + 1)

@@ -123,8 +123,11 @@ def get_project(code: str) -> dict[str, Any]:
     latest = evaluation_queries.newest(row["id"])
     row["evaluation_closes_at"] = latest.closes_at if latest and latest.closed_at is None else None
     page = page_queries.load_project_page(code, brief=True)
+    contracted = page.contract.amount + page.variations if page.contract else None
+    if standing := page.standing:
+        contracted = standing.contracted + standing.changes if standing.contracted else None
     row |= {
-        "contract_fen": (page.contract.amount + page.variations).fen if page.contract else None,
+        "contract_fen": None if contracted is None else contracted.fen,
         "paid_fen": page.balances["paid"].fen,
         "sent_fen": page.sent.fen,
         "unsent_fen": page.outstanding.unsent.fen,

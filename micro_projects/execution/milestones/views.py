@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any
 
-from flask import render_template, request, url_for
+from flask import redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
@@ -45,9 +45,11 @@ from micro_projects.web.preview import label_preview
 
 @bp.get("/projects/<code>/plan")
 @allow("project.read")
-def plan(code: str) -> str:
+def plan(code: str) -> ResponseReturnValue:
     """Show a project's planned and actual timeline, pauses, variations and open tasks."""
     page = page_queries.load_project_page(code)
+    if page.standing:  # its milestones ended when the papers took over
+        return redirect(url_for("projects.project", code=code, _anchor="papers"))
     at = now()
     project = page.project
     contract = page.contract

@@ -10,6 +10,7 @@ from typing import Any
 from sqlalchemy import (
     ColumnElement,
     CompoundSelect,
+    ScalarSelect,
     Select,
     case,
     cast,
@@ -26,6 +27,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once
+from micro_projects.disclosure.redactions.redacted_columns import any_withheld, redact_column, select_by_id
 from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract, Variation
@@ -53,6 +55,14 @@ STANDS = (
     .exists()
 )
 """The SQL condition that a paper counts."""
+PUBLIC_PARTY = case(
+    (
+        any_withheld(select_by_id(SubjectRow.place_id, Paper.project_id), ["project.paper"]),
+        redact_column(Paper.party, "project", Paper.project_id, "project.paper", "person"),
+    ),
+    else_=Paper.party,
+)
+"""A paper's supplier or payee, unless the name was redacted."""
 _OF_PAPER = {
     field.name: Paper.id if field.name == "paper_id" else getattr(Paper, field.name)
     for field in fields(ProjectFact)
@@ -82,6 +92,17 @@ def load_standing(project_id: int) -> Standing:
     return rules.add_up(load_facts([project_id])[project_id])
 
 
+def to_fact(paper: Paper) -> ProjectFact:
+    return ProjectFact(**{name: getattr(paper, column.key) for name, column in _OF_PAPER.items()})
+
+
+def select_latest(column: Any, *kinds: str) -> ScalarSelect[Any]:
+    """Select a value from the outer `Project`'s latest paper of these kinds that has one."""
+    query = select(column).where(Paper.project_id == Project.id, Paper.kind.in_(kinds), STANDS)
+    query = query.where(column.is_not(None)).order_by(Paper.day.desc(), Paper.amount.desc())
+    return query.limit(1).correlate(Project).scalar_subquery()
+
+
 @built_once
 def _select_listed_facts(project_ids: list[int]) -> CompoundSelect[*tuple[Any, ...]]:
     return _select_facts(project_ids)
@@ -90,7 +111,7 @@ def _select_listed_facts(project_ids: list[int]) -> CompoundSelect[*tuple[Any, .
 def _select_facts(project_ids: list[int] | Select[int]) -> CompoundSelect[*tuple[Any, ...]]:
     wanted = select(select(Project.id).where(Project.id.in_(project_ids)).cte("wanted"))
     parts = [
-        _select_row(Paper.project_id, **_OF_PAPER).where(STANDS),
+        _select_row(Paper.project_id, **_OF_PAPER | {"party": PUBLIC_PARTY}).where(STANDS),
         *_select_agreements(),
         *_select_work(),
         *_select_money(),
@@ -163,6 +184,7 @@ def _select_work() -> list[Select[*tuple[Any, ...]]]:
     later = aliased(Acceptance)
     is_latest = ~exists().where(later.project_id == Acceptance.project_id, later.number > Acceptance.number)
     delivered_at = func.coalesce(Milestone.done_at, Milestone.delivered_at)
+    is_cosigned = Acceptance.cosigned_at.is_not(None)
     is_confirmed = Acceptance.confirmed_at.is_not(None)
     return [
         _select_row(Milestone.project_id, "delivery", at=delivered_at).where(
@@ -171,6 +193,9 @@ def _select_work() -> list[Select[*tuple[Any, ...]]]:
         _select_row(Milestone.project_id, "inspection", at=MilestoneCheck.at, is_passed=MilestoneCheck.passed)
         .join(MilestoneCheck, MilestoneCheck.milestone_id == Milestone.id)
         .where(MilestoneCheck.kind == "inspection"),
+        _select_row(
+            Acceptance.project_id, "inspection", at=Acceptance.cosigned_at, is_passed=is_cosigned
+        ).where(is_cosigned),
         _select_row(
             Acceptance.project_id,
             "acceptance",

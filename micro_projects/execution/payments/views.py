@@ -63,11 +63,13 @@ from micro_projects.web.preview import publish
 
 @bp.get("/projects/<code>/payments")
 @allow("project.read")
-def payments(code: str) -> str:
+def payments(code: str) -> ResponseReturnValue:
     """List a project's payment requests in order."""
     project_page = page_queries.load_project_page(code)
     after = paging.after_id()
     rows = page_queries.payments(project_page.project.id, after, paging.SIZE + 1)
+    if project_page.standing and not rows:
+        return redirect(url_for("projects.project", code=code, _anchor="papers"))
     page = paging.page(rows, key=lambda line: line.request.number)
     list_url = url_for("projects.payments", code=code)
     return render_template(

@@ -2,17 +2,21 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import ScalarSelect, Select, or_, select
+from sqlalchemy import ScalarSelect, Select, func, or_, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.models import File
 from micro_projects.deliberation.council.disputes.models import RecordDispute
-from micro_projects.deliberation.council.sessions.models import AgendaItem
+from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
+from micro_projects.execution.acceptance.models import Acceptance, CheckItem, CheckItemEvent
+from micro_projects.execution.milestones.models import Milestone, MilestoneCheck
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.settlement.models import SettlementDraft
+from micro_projects.extensions import db
 from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.voting.rounds.models import RoundProject
@@ -27,10 +31,13 @@ class Background(NamedTuple):
     """The code of a session that dealt with the project, while a member disputes its paper record."""
     account_dispute: str | None = None
     """The state of the draft final account, while the contractor disputes it."""
+    inspected_at: datetime | None = None
+    checked_at: datetime | None = None
+    """When a supervisor last inspected a milestone on screen, and an item of the acceptance."""
 
 
 def add_background(query: Select[*tuple[Any, ...]]) -> Select[*tuple[Any, ...]]:
-    """Append the fields of `Background` to a query of `Project`."""
+    """Append the fields of `Background` to a query of `Project` and its latest `Acceptance`."""
     photo = aliased(File)
     current_version = select(Proposal.version).where(Proposal.id == Project.proposal_id).correlate(Project)
     account_dispute = select(SettlementDraft.state).where(
@@ -38,12 +45,24 @@ def add_background(query: Select[*tuple[Any, ...]]) -> Select[*tuple[Any, ...]]:
         SettlementDraft.state.in_(("disputed", "answered", "insisted")),
         Project.state == "settling",
     )
+    inspected_at = (
+        select(func.max(MilestoneCheck.at))
+        .join_from(Milestone, MilestoneCheck, MilestoneCheck.milestone_id == Milestone.id)
+        .where(Milestone.project_id == Project.id, MilestoneCheck.kind == "inspection")
+    )
+    checked_at = (
+        select(func.max(CheckItemEvent.at))
+        .join_from(CheckItem, CheckItemEvent, CheckItemEvent.item_id == CheckItem.id)
+        .where(CheckItem.acceptance_id == Acceptance.id, CheckItemEvent.kind != "answered")
+    )
     return (
         query.add_columns(
             ProposalVersion,
             photo,
             _select_disputed_session(),
             account_dispute.correlate(Project).scalar_subquery(),
+            inspected_at.correlate(Project).scalar_subquery(),
+            checked_at.correlate(Acceptance).scalar_subquery(),
         )
         .outerjoin(
             ProposalVersion,
@@ -74,3 +93,15 @@ def _select_disputed_session() -> ScalarSelect[str]:
         .correlate(Project)
         .scalar_subquery()
     )
+
+
+def find_termination_vote(project_id: int, entered_at: datetime) -> datetime:
+    """Return when the council decided on the termination. A meeting on paper is entered after it ended."""
+    query = (
+        select(CouncilSession.ended_at)
+        .join(AgendaItem, AgendaItem.session_id == CouncilSession.id)
+        .where(AgendaItem.subject_id == project_id, AgendaItem.purpose == "project.terminate")
+        .where(AgendaItem.state == "decided")
+        .order_by(AgendaItem.id.desc())
+    )
+    return min(db.session.scalar(query.limit(1)) or entered_at, entered_at)

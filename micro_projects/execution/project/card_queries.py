@@ -35,6 +35,8 @@ from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.milestones.models import EvidenceFile, Milestone
+from micro_projects.execution.papers.facts import PUBLIC_PARTY, select_latest
+from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.purchases.models import PurchaseReceipt
@@ -47,6 +49,20 @@ FINISHED = ("accepted", "settling", "settled", "evaluating", "closed", "closed_w
 STAGE = case(
     (Project.state.in_(FINISHED), "finished"), (Project.state == "terminated", "terminated"), else_="running"
 )
+_ON_PAPER = {
+    "contractor": func.coalesce(
+        select_latest(PUBLIC_PARTY, "comparison", "contract"),
+        case((Project.purchase == "", Contractor.name)),
+        select_latest(PUBLIC_PARTY, "payment"),
+    ),
+    "ends_on": func.coalesce(
+        select_latest(Paper.until, "contract", "change"), case((Project.purchase == "", Contract.ends_on))
+    ),
+}
+_CONTRACTOR = case((Project.on_paper, _ON_PAPER["contractor"]), else_=Contractor.name).label("contractor")
+_ENDS_ON = case((Project.on_paper, _ON_PAPER["ends_on"]), else_=Contract.ends_on).label("ends_on")
+_PURCHASE = case((Project.on_paper, ""), else_=Project.purchase).label("purchase")
+_DONE_ON_PAPER = (Project.on_paper, case((Project.state.in_(FINISHED), 100), else_=0))
 _ONLY_IMPORTED = (ImportedProject.project_id.is_(None), ImportedProject.withdrawn_at.is_(None))
 
 
@@ -114,11 +130,11 @@ def select_cards(place_id: int, now: datetime) -> Select[*tuple[Any, ...]]:
             Project.state,
             STAGE.label("stage"),
             Project.approved,
-            Contractor.name.label("contractor"),
-            Project.purchase,
+            _CONTRACTOR,
+            _PURCHASE,
             case((Project.purchase != "", payee.scalar_subquery())).label("payee"),
-            Contract.ends_on,
-            progress.correlate(Contract).scalar_subquery().label("done"),
+            _ENDS_ON,
+            case(_DONE_ON_PAPER, else_=progress.correlate(Contract).scalar_subquery()).label("done"),
             overdue_count.correlate(Project).scalar_subquery().label("late"),
             case((after_photo.id.is_not(None), before_photo.token)).label("before"),
             func.coalesce(

@@ -52,18 +52,23 @@ def _build_ending(page: ProjectPage, proposal: Proposal) -> Ending:
     project = page.project
     is_unsolved = page.result is not None and page.result.solved is False
     is_success = project.state != "closed_with_reservations" and not is_unsolved
-    cost = format_yuan(page.contracted_now - page.advances_owed)
+    cost = format_yuan(page.cost)
+    standing = page.standing
+    is_settled = standing.final is not None if standing else page.settlement is not None
+    finished = _FINISHED_SENTENCES[project.kind]
+    if standing and not standing.accepted_on:
+        finished = N_("已决算，没有验收合格的记录")
     concern = describe_concern(project) or _("项目已办结，但仍有保留意见。")
     return Ending(
         is_success=is_success,
-        sentence=_(_FINISHED_SENTENCES[project.kind]) if is_success else concern,
+        sentence=_(finished) if is_success else concern,
         photo=page.after or _find_last_photo(page),
         figures=(
-            (_("实际花费") if page.settlement else _("花费（待决算）"), cost),
+            (_("实际花费") if is_settled else _("花费（待决算）"), cost),
             (_("全程用时"), _("共%(days)d天", days=_count_days(page, proposal))),
             _describe_rating(page),
         ),
-        provider=page.contractor.name if page.contractor else "",
+        provider=page.provider,
         has_contributions=bool(page.contributed),
     )
 
@@ -78,7 +83,10 @@ def _count_days(page: ProjectPage, proposal: Proposal) -> int:
     """Count the days from submission to acceptance; at least one."""
     started = proposal.submitted_at or page.project.born_at
     accepted = (page.acceptance.confirmed_at if page.acceptance else None) or page.project.state_since
-    return max(1, (accepted.astimezone(ZONE).date() - started.astimezone(ZONE).date()).days)
+    ended_on = accepted.astimezone(ZONE).date()
+    if page.standing:
+        ended_on = page.standing.accepted_on or page.standing.days.get("account", ended_on)
+    return max(1, (ended_on - started.astimezone(ZONE).date()).days)
 
 
 def _describe_rating(page: ProjectPage) -> tuple[str, str]:

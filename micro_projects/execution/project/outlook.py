@@ -44,7 +44,9 @@ def _describe_planned_date(page: ProjectPage, now: datetime) -> str:
     if state == "evaluating" and page.evaluation and now < page.evaluation.closes_at:
         return str(_("评价将于%(end)s截止。", end=last_minute(page.evaluation.closes_at)))
     planned = page.project.planned_on if state == "funded" else None
-    if state in ("contracted", "executing") and page.contract:
+    if state in ("contracted", "executing") and page.standing:
+        planned = page.standing.due_on
+    elif state in ("contracted", "executing") and page.contract:
         planned = page.contract.ends_on
     return (
         str(_("计划于%(day)s完成。", day=day(planned, weekday=False))) if planned and today <= planned else ""

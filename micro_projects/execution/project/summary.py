@@ -8,6 +8,7 @@ from flask_babel import gettext as _
 from flask_babel import pgettext
 from sqlalchemy import select
 
+from micro_projects.execution.papers.rules import Standing
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.card_queries import FINISHED
 from micro_projects.execution.project.evaluation_models import Evaluation
@@ -66,6 +67,8 @@ def build_headline(page: ProjectPage, percent_done: int, today: date) -> str:
     headline = ""
     if project.stopped_at:
         headline = _("该应急项目已叫停")
+    elif page.standing:
+        headline = _describe_papers(page.standing)
     elif page.pause:
         headline = _(
             "已完成%(done)d%%，预计%(day)s恢复",
@@ -89,6 +92,20 @@ def build_headline(page: ProjectPage, percent_done: int, today: date) -> str:
     elif project.state == "rectifying":
         headline = _("验收发现问题，待整改后复验")
     return headline
+
+
+def _describe_papers(standing: Standing) -> str:
+    """Say only what the papers show: the next one may exist, and not be typed yet."""
+    days = {kind: day(on, weekday=False) for kind, on in standing.days.items()}
+    if standing.stage == "rectifying":
+        return str(_("验收发现问题，待整改后复验"))
+    if "delivery" in days:
+        return str(_("最近一次完工或交付是在%(day)s", day=days["delivery"]))
+    if "contract" in days and standing.due_on:
+        return str(_("已签订合同，约定%(day)s完成", day=day(standing.due_on, weekday=False)))
+    if "contract" in days:
+        return str(_("已于%(day)s签订合同", day=days["contract"]))
+    return str(_("已选定承接单位")) if standing.stage == "procuring" else ""
 
 
 def _describe_delivery(page: ProjectPage, percent_done: int, today: date) -> str:
@@ -124,6 +141,8 @@ def _describe_finished(page: ProjectPage) -> str:
                 satisfied=page.acceptance.participants_satisfied,
             )
         )
+    if page.standing and not page.standing.accepted_on:
+        return str(_("已决算，没有验收合格的记录"))
     return str(_("服务已完成") if page.project.kind == "service" else _("已完成并交付使用"))
 
 
@@ -143,6 +162,8 @@ def describe_concern(project: Project) -> str:
 
 def describe_cost(page: ProjectPage) -> str:
     """Return a sentence on what the project costs and who delivers it."""
+    if page.standing:
+        return _describe_cost_on_paper(page, page.standing)
     project = page.project
     contract = page.contract
     firm = page.contractor.name if page.contractor else ""
@@ -173,6 +194,20 @@ def describe_cost(page: ProjectPage) -> str:
         amount = _format_contract_amount(contract.amount, page.variations)
         sentence = _("由%(firm)s承接，合同金额%(amount)s。", firm=firm, amount=amount)
     return sentence
+
+
+def _describe_cost_on_paper(page: ProjectPage, standing: Standing) -> str:
+    if page.project.state == "terminated":
+        return str(_("项目已终止，支出%(sum)s。", sum=format_yuan(page.cost)))
+    if standing.contracted:
+        amount = _format_contract_amount(standing.contracted, standing.changes)
+        return str(_("由%(firm)s承接，合同金额%(amount)s。", firm=standing.party, amount=amount))
+    approved = format_yuan(page.project.approved)
+    if standing.paid:
+        return str(
+            _("立项金额%(amount)s，已支付%(paid)s。", amount=approved, paid=format_yuan(standing.paid))
+        )
+    return str(_("立项金额%(amount)s。", amount=approved))
 
 
 def _format_contract_amount(signed: Money, variations: Money) -> str:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from flask import render_template, url_for
+from flask import redirect, render_template, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
@@ -27,10 +27,12 @@ from micro_projects.web.preview import label_preview
 
 @bp.get("/projects/<code>/account")
 @allow("project.read")
-def account(code: str) -> str:
+def account(code: str) -> ResponseReturnValue:
     """Show a project's final account: amounts, penalty, remainder and the state of any dispute."""
     by = get_actor_or_none()
     page = page_queries.load_project_page(code, by.id if by else 0)
+    if page.standing and not page.settlement:
+        return redirect(url_for("projects.project", code=code, _anchor="papers"))
     project = page.project
     draft, points = settlement_queries.drafted(project.id)
     return render_template(

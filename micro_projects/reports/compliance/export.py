@@ -59,6 +59,8 @@ def describe_cell(cell: rules.Cell, translate: Translate = _) -> str:
         for part in cell.parts or (cell,)
         for label, _url in part.failures
     ]
+    if cell.parts:
+        failures += map(translate, cell.marks)
     if failures:
         return str(_("、").join(failures))
     return translate(rules.PENDING if cell.is_pending else rules.STATUSES["compliant"])

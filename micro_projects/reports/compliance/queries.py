@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Collection, Sequence
+from dataclasses import replace
 from datetime import datetime
 from typing import Any, NamedTuple
 
@@ -15,6 +17,8 @@ from micro_projects.deliberation.council.sessions.models import AgendaItem, Coun
 from micro_projects.disclosure.departures.queries import Departure
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution.contracts.models import Contract, Variation
+from micro_projects.execution.papers.mark_rules import MARKS
+from micro_projects.execution.papers.models import LoggedMarks, Paper
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -73,11 +77,15 @@ def load_report(scope: Scope, now: datetime) -> ComplianceReport:
     rows = []
     shared: dict[tuple[object, ...], Cell] = {}
     shown: set[tuple[str, str]] = set()
-    for project in db.session.execute(_select_projects(scope)).all():
+    projects = db.session.execute(_select_projects(scope)).all()
+    marks = _load_marks(scope) if any(project.on_paper for project in projects) else {}
+    for project in projects:
         url = f"/projects/{project.code}"
         key = project.proposal_id
         cells = _check_project(project, url, notices, sessions.get(key), rounds.get(key), now, shared)
         delivery = _check_delivery(project, url, notices, now)
+        if labels := marks.get(project.id):
+            delivery = replace(delivery, marks=labels, note="")
         failures = [failure for cell in (*cells, delivery) for failure in cell.failures]
         shown.update(failures)
         is_unchecked = any(cell.is_unchecked for cell in (*cells, delivery))
@@ -110,6 +118,17 @@ def load_report(scope: Scope, now: datetime) -> ComplianceReport:
     )
 
 
+def _load_marks(scope: Scope) -> dict[int, list[str]]:
+    """Return the labels of the marks on each project's papers, each once."""
+    query = select(Paper.project_id, LoggedMarks.codes).join_from(Paper, LoggedMarks)
+    found: dict[int, set[str]] = defaultdict(set)
+    for project_id, codes in db.session.execute(
+        query.where(Paper.project_id.in_(scope.select_subjects("project")))
+    ):
+        found[project_id].update(codes.split())
+    return {key: [label for code, label in MARKS.items() if code in codes] for key, codes in found.items()}
+
+
 def _check_delivery(project: Any, url: str, notices: Disclosures, now: datetime) -> Cell:
     """Check the notices that a project has, and those that its progress requires."""
     project_id = project.id
@@ -121,7 +140,7 @@ def _check_delivery(project: Any, url: str, notices: Disclosures, now: datetime)
     elif project.contracted_at:  # work that was stopped is paid although the notice never takes effect
         required["E1"] = None if project.stopped_at else project.paid_at
     if state in REQUIRED_IN_STATES["E3"]:
-        required["E3"] = own["E4"][0].published_at if own["E4"] else None
+        required["E3"] = own["E4"][0].published_at if own["E4"] and not project.on_paper else None
     if state in REQUIRED_IN_STATES["E4"]:
         required["E4"] = None
     if state in REQUIRED_IN_STATES["E5"]:
@@ -161,6 +180,10 @@ def _check_project(
         ]
     if project.state in ("urgent", "ratified", "not_ratified"):
         held_step_at = project.paid_at if project.urgent_start else project.born_at
+        if project.on_paper and not held_step_at:  # a paper that did not wait is marked instead
+            held_step_at = min(
+                filter(None, (notice.released_at for notice in notices[key, "E8"])), default=None
+            )
         waiting = Cell({}, url, note=rules.AWAITS_RATIFICATION)
         return [
             *[Cell({}, url, note=rules.URGENT)] * 4,
@@ -176,7 +199,7 @@ def _check_project(
         rules.check_discussion(screening, url),
         check_notices("D1", effective_at or deliberation.at or project.born_at),
         deliberation,
-        check_notices("D2", vote.at if vote else project.born_at),
+        check_notices("D2", vote.effective_at or vote.at if vote else project.born_at),
         rules.check_discussion(vote, url),
         check_notices("D3", project.born_at),
     ]
@@ -199,7 +222,7 @@ def _select_projects(scope: Scope) -> Select[*tuple[Any, ...]]:
             Proposal.state, Screening.decided_at, (late.exists() | late_review.exists()).label("late")
         )
         .add_columns(Project.urgent_start, paid_at.scalar_subquery().label("paid_at"))
-        .add_columns(Project.id, Project.state.label("project_state"), Project.stopped_at)
+        .add_columns(Project.id, Project.state.label("project_state"), Project.stopped_at, Project.on_paper)
         .add_columns(
             awarded.scalar_subquery().label("contracted_at"), varied.scalar_subquery().label("varied_at")
         )
@@ -289,15 +312,28 @@ def _load_rounds(scope: Scope, verified: dict[str, Check]) -> dict[int | None, D
     )
     disputed = select(AgendaItem.subject_id).where(AgendaItem.id.in_(last_items), _is_disputed())
     voted_at = case((Round.resolve_by == "residents", Round.opens_at), else_=Round.state_since)
+    met_at = (
+        select(func.max(CouncilSession.ended_at))
+        .join(AgendaItem, AgendaItem.session_id == CouncilSession.id)
+        .where(AgendaItem.subject_id == RoundProject.proposal_id, Round.resolve_by != "residents")
+        .where(AgendaItem.purpose == "proposal.resolve", AgendaItem.state == "decided")
+    )
     query = (
         select(RoundProject.proposal_id, SubjectRow.code, voted_at, late)
-        .add_columns(RoundProject.proposal_id.in_(disputed))
+        .add_columns(RoundProject.proposal_id.in_(disputed), met_at.scalar_subquery())
         .join_from(RoundProject, Round, Round.id == RoundProject.round_id)
         .join(SubjectRow, SubjectRow.id == Round.id)
         .where(Round.id.in_(scope.select_subjects("round")), Round.state == "adopted")
         .order_by(Round.id)
     )
     return {
-        proposal_id: Discussion(f"/rounds/{code}/result", at, overdue, verified.get(code), bool(is_disputed))
-        for proposal_id, code, at, overdue, is_disputed in db.session.execute(query)
+        proposal_id: Discussion(
+            f"/rounds/{code}/result",
+            min(at, held_at or at),
+            overdue,
+            verified.get(code),
+            bool(is_disputed),
+            at,
+        )
+        for proposal_id, code, at, overdue, is_disputed, held_at in db.session.execute(query)
     }

@@ -59,12 +59,15 @@ class Cell:
     """For the delivery, a cell for each notice, named by its `form`."""
     notices: Sequence[Disclosure] = field(default=(), compare=False)
     """The notices that were checked."""
+    marks: Sequence[str] = ()
+    """For the delivery, the label of each mark on its papers."""
 
     @property
     def failures(self) -> list[tuple[str, str]]:
         """The label and evidence URL of each failed check."""
-        if self.parts:
-            return [failure for part in self.parts for failure in part.failures]
+        if self.parts or self.marks:
+            marked = [(label, f"{self.url}#papers") for label in self.marks]
+            return [*(failure for part in self.parts for failure in part.failures), *marked]
         return [(CHECKS[name][1], check.url) for name, check in self.checks.items() if check.passed is False]
 
     @property
@@ -90,7 +93,7 @@ class Discussion(NamedTuple):
     is_disputed: bool = False
     """Whether the meeting's paper record is in doubt, or was found untrue and awaits a new vote."""
     effective_at: datetime | None = None
-    """When the votes of a meeting with a disclosed departure took effect."""
+    """When the votes of a meeting with a disclosed departure, or a council's resolution, took effect."""
 
 
 class Disclosure(NamedTuple):

@@ -12,6 +12,7 @@ from flask_babel import gettext as _
 from micro_projects.community.files import queries as file_queries
 from micro_projects.community.files.models import File
 from micro_projects.disclosure.notices import display
+from micro_projects.execution.papers.rules import KINDS
 from micro_projects.execution.project.models import Project
 from micro_projects.reports.dossier import queries, rules
 from micro_projects.reports.dossier.printing import render_dossier
@@ -23,19 +24,23 @@ def write_archive(output: IO[bytes], project: Project, attachments: Sequence[Fil
     """Write a ZIP of the PDF, the attachments and their index. Each attachment is named for what it shows."""
     rows = []
     descriptions = _describe_attachments(project, attachments)
+    days = {file.id: get_local_date(file.uploaded_at) for file in attachments}
+    for file_id, (paper, stands) in queries.load_scanned_papers(project).items():
+        chapter = rules.CHAPTERS[rules.CHAPTER_OF_PAPER[paper.kind]].title
+        words = (_(chapter), _("第%(number)d号单据", number=paper.number), _(KINDS[paper.kind]))
+        descriptions[file_id] = " ".join(words if stands else (*words, _("已撤回")))
+        days[file_id] = paper.day
     with zipfile.ZipFile(output, "w") as archive:
         archive.writestr("dossier.pdf", render_dossier(project, now, for_staff=True))
         for number, file in enumerate(attachments, 1):
             folder = "public" if file.public else "protected"
-            description = f"{get_local_date(file.uploaded_at):%Y%m%d} {descriptions[file.id]}"
+            description = f"{days[file.id]:%Y%m%d} {descriptions[file.id]}"
             name = f"{folder}/{rules.build_file_name(number, description, file.suffix)}"
             try:
                 archive.writestr(name, file_queries.body(file))
             except FileNotFoundError:
                 name = _("缺失")
-            rows.append(
-                Row([name, descriptions[file.id], get_local_date(file.uploaded_at), file.sha256.hex()])
-            )
+            rows.append(Row([name, descriptions[file.id], days[file.id], file.sha256.hex()]))
         columns = [(_("文件"), 56), (_("说明"), 50), (_("日期"), 11), ("SHA-256", 66)]
         note = _("不含已遮盖或已隐藏的文件。")
         archive.writestr(

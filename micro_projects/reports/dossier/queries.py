@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass, field
@@ -16,9 +17,13 @@ from micro_projects.deliberation.council.sessions.models import AgendaItem
 from micro_projects.disclosure.log.models import ContentPart, LogEntry, Notice, NoticeSubject, PostingReport
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.execution.imported.models import ImportedProject
+from micro_projects.execution.papers.facts import STANDS
+from micro_projects.execution.papers.models import Paper, PaperScan
 from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.purchases.models import PurchaseReceipt
+from micro_projects.execution.services_and_goods.rules import may_purchase
 from micro_projects.extensions import db
 from micro_projects.kernel.disclosure import disclosure_kinds
 from micro_projects.kernel.refusal import N_
@@ -52,8 +57,14 @@ def load_sections(project: Project) -> dict[str, Section]:
     if project.purchase:
         sections["contract"].title = N_("报销额度")
     notices = db.session.scalars(select(Notice).where(Notice.id.in_(_select_notices(project)))).all()
+    query = select(Paper.number, Paper.kind, STANDS).where(Paper.project_id == project.id)
+    papers = db.session.execute(query).all() if project.on_paper else []
+    chapters = {number: rules.CHAPTER_OF_PAPER[kind] for number, kind, _stands in papers}
     for entry in _list_entries(project, notices):
-        if chapter := disclosure_kinds[entry.kind].chapter:
+        chapter = disclosure_kinds[entry.kind].chapter
+        if entry.kind.startswith("project.paper"):
+            chapter = chapters.get(json.loads(entry.sentence_facts or "{}").get("number"), chapter)
+        if chapter:
             sections[chapter].entries.append(entry)
     _add_photos(project, notices, sections)
     documented = _find_posted_kinds(notices)
@@ -65,17 +76,29 @@ def load_sections(project: Project) -> dict[str, Section]:
         "progress": bool(sections["progress"].photos),
         "other": bool(sections["other"].entries),
     }
+    present |= {chapters[number]: True for number, _kind, stands in papers if stands}
+    optional = _list_optional_chapters(project)
     for key, section in sections.items():
         if not present.get(
             key, any(disclosure_kinds[entry.kind].completes_chapter for entry in section.entries)
         ):
             section.status = rules.explain_absence(key, project.state, urgent=urgent, imported_at_state=stage)
+            if key in optional and section.status != "imported":
+                section.status = "not_needed"
         elif key in ("D1", "D2", "D3") and key not in documented:
             section.status = "no_photo"
     is_requested = exists().where(PaymentRequest.project_id == project.id)
     if sections["payments"].status == "not_due" and db.session.scalar(select(is_requested)):
         sections["payments"].status = "under_way"
     return sections
+
+
+def _list_optional_chapters(project: Project) -> tuple[str, ...]:
+    """Return the chapters for which the rules ask no paper of this project."""
+    if not project.on_paper:
+        return ()
+    is_small = may_purchase(project.paperwork, project.procedure_amount, get_ruleset(project))
+    return ("procurement", "contract", "progress") if is_small else ("progress",)
 
 
 def _list_subject_ids(project: Project) -> list[int]:
@@ -180,7 +203,19 @@ def _match_files(project: Project) -> ColumnElement[bool]:
 
 def list_attachments(project: Project) -> Sequence[File]:
     """Return the dossier's files, public or not, except redacted and hidden ones."""
-    return file_queries.list_unrestricted(_match_files(project))
+    scans = select(PaperScan.file_id).join(Paper).where(Paper.project_id == project.id)
+    unconfirmed = scans.except_(scans.where(Paper.confirmed_at.is_not(None)))
+    return file_queries.list_unrestricted(_match_files(project) & File.id.not_in(unconfirmed))
+
+
+def load_scanned_papers(project: Project) -> dict[int, tuple[Paper, bool]]:
+    """Return the confirmed paper that each scan shows, and whether it still counts, by file id."""
+    query = select(PaperScan.file_id, Paper, STANDS).join_from(PaperScan, Paper)
+    query = query.where(Paper.project_id == project.id, Paper.confirmed_at.is_not(None))
+    return {
+        file_id: (paper, bool(stands))
+        for file_id, paper, stands in db.session.execute(query.order_by(Paper.number))
+    }
 
 
 def load_posted_notices(project: Project) -> dict[int | None, str]:

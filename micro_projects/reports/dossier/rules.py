@@ -39,6 +39,14 @@ CHAPTERS = {
     "evaluation": Chapter(N_("评价"), "closed"),
     "other": Chapter(N_("监督、异议和其他记录"), ""),
 }
+CHAPTER_OF_PAPER = {
+    **dict.fromkeys(("comparison", "award_notice"), "procurement"),
+    **dict.fromkeys(("contract", "change"), "contract"),
+    **dict.fromkeys(("delivery", "inspection"), "progress"),
+    **dict.fromkeys(("payment", "reimbursement", "release", "refund"), "payments"),
+    "acceptance": "acceptance",
+    "account": "settlement",
+}
 BEFORE_APPROVAL = ("minutes", "D1", "D2", "D3")
 """The chapters that an urgent project skips."""
 _UNDER_WAY = {
@@ -65,7 +73,7 @@ STATUSES = {
 HASH = re.compile(r"(?:sha256:)?[0-9a-f]{40,}")
 _DRAW_CODE = re.compile(r"(?!\d+$)[0-9a-f]{12,}")
 """A shortened hash. Digits alone may be an invoice number."""
-_BOOKKEEPING = ("salt", "lot", "version", "simplified", "became", "was", "serving", "milestone")
+_BOOKKEEPING = ("salt", "lot", "version", "simplified", "became", "was", "serving", "milestone", "two_hands")
 """Facts that only a verifier reads, or that an entry's sentence states."""
 _OMITTED_IF_ZERO = (
     "level",

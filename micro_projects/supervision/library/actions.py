@@ -49,6 +49,8 @@ def enter(project_id: int, now: datetime) -> None:
         started_on = standing.days.get("contract") or min(standing.days.values())
     if past := db.session.get(PastProject, project_id):  # its final account was corrected
         past.cost = cost
+        if project.on_paper:
+            past.started_on, past.in_use_on = started_on, project.in_use_on or past.in_use_on
         return
     measure = queries.measured(project.proposal_id or 0)
     assert project.in_use_on is not None

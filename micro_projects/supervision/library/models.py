@@ -12,6 +12,7 @@ from micro_projects.execution.debts.models import Repayment
 from micro_projects.execution.funds.income_reversals.models import IncomeReversal
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.payments.models import AdvanceOwed, PaymentRequest
+from micro_projects.execution.payments.rules import AFTER_SETTLEMENT
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.settlement.models import Settlement
 from micro_projects.extensions import Base
@@ -109,12 +110,14 @@ class PastProject(Base):
         select(func.sum(LedgerAccount.balance))
         .join(Project, Project.id == LedgerAccount.owner_id)
         .where(
-            Project.id == project_id, Project.purchase != "", LedgerAccount.kind.in_(("paid", "contracted"))
+            Project.id == project_id,
+            (Project.purchase != "") | (Project.on_paper & Project.state.in_(AFTER_SETTLEMENT)),
+            LedgerAccount.kind.in_(("paid", "contracted", "retention", "committed")),
         )
         .correlate_except(LedgerAccount, Project)
         .scalar_subquery()
     )
-    """What a purchase costs by the ledger, since its claim can be corrected after the final account."""
+    """What a purchase or a project on paper costs by the ledger, which can change after the final account."""
     any_withheld: Mapped[bool] = column_property(
         redacted_columns.any_withheld(place_id, NOTICES), deferred=True
     )

@@ -24,6 +24,8 @@ from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.disclosure.masks.rules import REDACTED
 from micro_projects.disclosure.notices.page_queries import facts_of
 from micro_projects.execution.contracts.correctable import PENALTY_CHANGES
+from micro_projects.execution.papers.mark_rules import MARKS
+from micro_projects.execution.papers.rules import KINDS as PAPERS
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
@@ -42,6 +44,7 @@ _PAGES = {
     "urgent": "/proposals/{code}",
     "overrun": "/projects/{code}/plan",
     "penalty_waiver": "/projects/{code}/account",
+    "mark": "/projects/{code}#papers",
     "hiding": "/words/reviews/{token}",
 }
 _ACTING = {
@@ -114,7 +117,7 @@ def _overlap(path: str, other: str) -> bool:
 
 
 def _build_record(row: Any) -> ExceptionRecord:
-    at = midnight(row.from_on, ZONE) if row.from_on and not row.subject else row.at
+    at = midnight(row.from_on, ZONE) if row.from_on and (row.kind == "mark" or not row.subject) else row.at
     record = ExceptionRecord(
         kind=row.kind,
         at=at,
@@ -142,6 +145,9 @@ def _build_record(row: Any) -> ExceptionRecord:
             reason=f"{acted} {_(CAUSES[row.reason])}",
             url=f"/projects/{row.code}/payments/{row.number}" if row.number else "",
         )
+    if row.kind == "mark":
+        marks = _("；").join(_(label) for code, label in MARKS.items() if code in row.reason.split())
+        return replace(record, reason=_label_reason(_(PAPERS[row.topic]), marks))
     if row.kind == "hiding":
         ground = _(moderation_rules.GROUNDS[row.reason]) if row.reason else ""
         return replace(

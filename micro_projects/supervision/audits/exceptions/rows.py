@@ -16,6 +16,7 @@ KINDS = {
     "budget_cut": N_("资金调减"),
     "correction": N_("记录更正"),
     "departure": N_("与计划不符"),
+    "mark": N_("单据不符合规则"),
     "substitute": N_("岗位代理"),
     "hiding": N_("内容隐藏"),
 }

@@ -40,6 +40,7 @@ from micro_projects.execution.contracts.models import Contract, Variation
 from micro_projects.execution.debts.models import WriteOff
 from micro_projects.execution.funds.top_ups.models import TopUp
 from micro_projects.execution.milestones.models import Milestone
+from micro_projects.execution.papers.models import LoggedMarks, Paper
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.procurement.models import Award
 from micro_projects.execution.project.models import Project
@@ -65,7 +66,7 @@ _COLUMNS: dict[str, TypeEngine[Any]] = {
 def select_exceptions(below: Sequence[str]) -> Executable:
     """Select the exceptions in and above these areas, each with its record, its project and the people's names."""
     found = union_all(
-        *_select_money(), *_select_logged(), _select_hidings(), *_select_substitutes()
+        *_select_money(), *_select_logged(), _select_marks(), _select_hidings(), *_select_substitutes()
     ).subquery()
     asker, approver, substitute = (aliased(Person) for _ in range(3))
     # In public, a contractor's representative goes by the company's name.
@@ -196,6 +197,18 @@ def _select_logged() -> list[_Source]:
             entry=LogEntry.index,
         ).where(LogEntry.kind == ENTRY_KIND),
     ]
+
+
+def _select_marks() -> _Source:
+    return _select_source(
+        "mark",
+        Paper.confirmed_at,
+        subject=Paper.project_id,
+        number=Paper.number,
+        topic=Paper.kind,
+        reason=LoggedMarks.codes,
+        from_on=Paper.day,
+    ).where(LoggedMarks.paper_id == Paper.id, LoggedMarks.codes != "")
 
 
 def _select_hidings() -> _Source:

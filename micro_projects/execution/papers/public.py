@@ -1,0 +1,137 @@
+"""A project's register as everybody sees it. Names and texts come from the log, so redactions apply."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date
+from typing import Any
+
+from sqlalchemy import select
+
+from micro_projects.disclosure.facts.redactable_parts import RedactedText
+from micro_projects.disclosure.log.models import ContentPart, LogEntry
+from micro_projects.disclosure.masks.rules import REDACTED
+from micro_projects.disclosure.notices.page_queries import facts_of
+from micro_projects.execution.papers import facts, marks, rules
+from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.papers.rules import ProjectFact
+from micro_projects.execution.project.models import Project
+from micro_projects.extensions import db
+from micro_projects.kernel.money import Money
+from micro_projects.web.formatting import ZONE
+
+
+@dataclass(frozen=True, slots=True)
+class Withdrawal:
+    """Why and when a paper stopped counting."""
+
+    reason: str
+    day: date
+
+
+@dataclass(frozen=True, slots=True)
+class Entry:
+    """A confirmed paper or, without a `number`, a step that was taken on screen."""
+
+    fact: ProjectFact
+    number: int | None = None
+    entered_on: date | None = None
+    party: str = ""
+    payer: str = ""
+    text: str = ""
+    maintainer: str = ""
+    signers: Sequence[str] = ()
+    entered_by: str = ""
+    confirmed_by: str = ""
+    lines: Sequence[tuple[str, Money]] = ()
+    retention_share: int | None = None
+    marks: Sequence[str] = ()
+    withdrawal: Withdrawal | None = None
+
+    @property
+    def label(self) -> str:
+        """The untranslated name of its kind."""
+        return rules.KINDS[self.fact.kind]
+
+    @property
+    def mark_labels(self) -> list[str]:
+        return [marks.MARKS[code] for code in self.marks]
+
+
+def list_entries(project_id: int, known: Sequence[ProjectFact]) -> list[Entry]:
+    """Return the register as it happened, with withdrawn papers, given the project's facts."""
+    query = select(Paper).where(Paper.project_id == project_id, Paper.confirmed_at.is_not(None))
+    papers = db.session.scalars(query.order_by(Paper.number)).all()
+    published, marked = _load_published(project_id), marks.load_marks([project_id])
+    withdrawals = {
+        paper.withdraws_id: Withdrawal(
+            _show(published[paper.number].get("reason")), paper.confirmed_at.astimezone(ZONE).date()
+        )
+        for paper in papers
+        if paper.withdraws_id and paper.confirmed_at
+    }
+    entries = [Entry(fact, party=fact.party) for fact in known if not fact.paper_id]
+    entries += (
+        _build_entry(paper, published[paper.number], marked.get(paper.id, ()), withdrawals.get(paper.id))
+        for paper in papers
+        if not paper.withdraws_id
+    )
+    kinds = list(rules.KINDS)
+    return sorted(entries, key=lambda entry: (entry.fact.day, kinds.index(entry.fact.kind)))
+
+
+def _load_published(project_id: int) -> defaultdict[int | None, dict[str, Any]]:
+    """Return the logged facts of each paper by its number; none where they were redacted as a whole."""
+    query = (
+        select(ContentPart)
+        .join(LogEntry, (LogEntry.log_id == ContentPart.log_id) & (LogEntry.index == ContentPart.index))
+        .where(LogEntry.subject_kind == Project.KIND, LogEntry.subject_id == project_id)
+        .where(LogEntry.kind.in_(("project.paper", "project.paper_withdrawn")))
+    )
+    parts: dict[tuple[int, int], dict[str, ContentPart]] = defaultdict(dict)
+    for part in db.session.scalars(query):
+        parts[part.log_id, part.index][part.name] = part
+    logged = filter(None, map(facts_of, parts.values()))
+    return defaultdict(dict, {values["number"]: values for values in logged})
+
+
+def _show(text: str | None) -> str:
+    return REDACTED if isinstance(text, RedactedText) else text or ""
+
+
+def _build_entry(
+    paper: Paper, logged: Mapping[str, Any], codes: Sequence[str], withdrawal: Withdrawal | None
+) -> Entry:
+    assert paper.entered_at is not None
+    return Entry(
+        facts.to_fact(paper),
+        number=paper.number,
+        entered_on=paper.entered_at.astimezone(ZONE).date(),
+        party=_show(logged.get("counterparty")),
+        payer=_show(logged.get("paid_by")),
+        text=_show(logged.get("text")),
+        maintainer=_show(logged.get("maintainer")),
+        signers=[_show(name) for name in logged.get("signed_by", ())],
+        entered_by=_show(logged.get("clerk")),
+        confirmed_by=_show(logged.get("confirmed_by")),
+        lines=[(_show(line.get("name")), Money(line["fen"])) for line in logged.get("paper_lines", ())],
+        retention_share=paper.retention_share,
+        marks=codes,
+        withdrawal=withdrawal,
+    )
+
+
+def list_inspections(project: Project) -> list[ProjectFact]:
+    """Return the inspections, and the acceptances that a supervisor attended, newest first. Each is a visit."""
+    marked = marks.load_marks([project.id]) if project.on_paper else {}
+    known = reversed(rules.sort_facts(facts.load_facts([project.id])[project.id]))
+    return [fact for fact in known if is_visit(fact, marked.get(fact.paper_id or 0, ()))]
+
+
+def is_visit(fact: ProjectFact, codes: Sequence[str]) -> bool:
+    """Return whether a fact with these marks shows somebody inspecting the work."""
+    if fact.kind == "acceptance":  # on screen, the supervisor's signature is an inspection of its own
+        return "no_supervisor" not in codes if fact.paper_id else not fact.is_passed
+    return fact.kind == "inspection"
