@@ -43,6 +43,9 @@ def evaluate(
         if stage.app.extensions["settings"].demo:  # the draw may pick too few residents who have accounts
             for _ in range(6 + 2 * n):
                 _evaluate_on_paper(stage, work.code)
+        if n == 0 or stage.app.extensions["settings"].demo:
+            page = stage.by("moderator").submit(f"{base}/evaluation/confirm", "/confirm")
+            stage.step("X10", "另一人确认代录的回答", page)
         stage.step("X10", "受邀的居民评价", f"{base}/evaluation")
     closed_states = ("closed", "closed_with_reservations")
     stage.until(lambda: all(state(stage, w.code) in closed_states for w in works), 40, "projects are closed")

@@ -3,6 +3,8 @@
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import ANYONE, SIGNED_IN, THE_CLOCK, role
 
+_STAFF = ("worker", "moderator", "officer", "district", "finance", "affairs")
+
 ACTS = {
     "round.read": ANYONE,
     "round.freeze": THE_CLOCK,
@@ -15,13 +17,13 @@ ACTS = {
     "booth.close": role("worker"),
     "booth.open": role("worker"),
     "code.issue": role("worker"),
-    "paper.read": role("worker", "moderator", "officer", "affairs", "auditor"),
+    "paper.read": role(*_STAFF, "auditor"),
     "paper.print": role("worker"),
     "paper.hand_out": role("worker"),
     "paper.account": role("worker"),
     "paper.hand_in": role("worker"),
-    "paper.enter": role("worker"),
-    "paper.settle": role("worker", "officer", "moderator"),
+    "paper.enter": role(*_STAFF),
+    "paper.settle": role(*_STAFF),
     "paper.close_pass": role("worker", "moderator"),
     "paper.finish": role("worker", "moderator"),
     "round.explain": role("worker", "moderator"),

@@ -11,7 +11,7 @@ from micro_projects.community.next_steps.assignment import (
     assign_step,
     involves_viewer,
 )
-from micro_projects.community.next_steps.scope import Scope
+from micro_projects.community.next_steps.scope import Scope, get_roles
 from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import NextStep
@@ -40,7 +40,7 @@ label_task("round.staff_booth", NC_("task", "在投票点值守"), Button.OPEN)
 
 def list_steps(scope: Scope) -> list[NextStep]:
     """Return the workers' steps during a vote, which opens and closes without them, and the rulings after it."""
-    if not involves_viewer(scope, "worker"):
+    if not involves_viewer(scope, *get_roles("paper.settle")):
         return []
     steps = list(iter_ruling_steps(scope))
     rows = {row.round.id: row for row in list_resident_votes(scope, "frozen", "open")}

@@ -420,6 +420,7 @@ BINDINGS = (
     proposal_hookspecs.proposals_disqualified.bind(result_actions.not_approvable),
     proposal_hookspecs.collect_proposal_history.bind(proposal_life),
     people_hookspecs.check_vote_under_way.bind(enrolment.is_vote_under_way),
+    people_hookspecs.list_voting_units.bind(enrolment.list_voting_units),
     people_hookspecs.list_frozen_roll_entries.bind(enrolment.list_voting_rights),
     cycle_hookspecs.check_cycle_unfinished.bind(unfinished),
     cycle_hookspecs.select_cycle_unfinished.bind(queries.cycle_waits),

@@ -2,19 +2,26 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import datetime
 from functools import partial
 
+from flask_babel import gettext as _
+
 from micro_projects.community.next_steps.assignment import (
+    assign_confirmation,
     assign_step,
+    build_community_record,
     involves_viewer,
     load_calendar,
     offer_to_viewer,
 )
 from micro_projects.community.next_steps.scope import Scope, get_roles
+from micro_projects.community.people import second_person
 from micro_projects.community.people.roll.households import list_alike_flats
+from micro_projects.community.people.roll.pending_removals import select_pending
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.cycles.hookspecs import AwaitedMotion
 from micro_projects.cycles.next_steps import OpenBatch
@@ -41,6 +48,7 @@ EARLIER_ROUND = N_("待上一轮表决的提案审定后，在本批次继续表
 label_task("round.vote", NC_("task", "请您投票"), Button.VOTE)
 label_task("round.finish_review", NC_("task", "办结复议"), Button.DECIDE)
 label_task("round.consent_void", NC_("task", "决定是否作废"), Button.DECIDE)
+label_task("round.confirm_removals", NC_("task", "确认名册变更"), Button.CONFIRM)
 label_task("round.check_flats", NC_("task", "核对疑似同户"), Button.CHECK)
 
 
@@ -51,6 +59,8 @@ def list_steps(scope: Scope) -> list[NextStep]:
         steps += [step for row in scope.load_once(load_rounds) for step in _iter_round_steps(scope, row)]
     if scope.viewer is not None and scope.is_for({"worker"}):
         steps += _iter_flat_checks(scope)
+    if scope.viewer is not None and scope.is_for(second_person.ROLES):
+        steps += _iter_removal_checks(scope)
     if scope.viewer is None or scope.reader:
         steps += _iter_proposal_waits(scope)
     return steps
@@ -155,6 +165,18 @@ def _iter_flat_checks(scope: Scope) -> Iterator[NextStep]:
                 facts={"count": len(pairs)},
                 optional=True,
             )
+
+
+def _iter_removal_checks(scope: Scope) -> Iterator[NextStep]:
+    """Yield one step per roll for all the changes that would take away votes."""
+    recorder_ids = defaultdict(list)
+    for removal, entry in db.session.execute(select_pending(scope.place_ids)):
+        recorder_ids[entry.place_id].append(removal.by_id)
+    for place_id, recorders in recorder_ids.items():
+        record = build_community_record(scope, place_id, _("名册"), N_("待确认"))
+        what = N_("有%(count)d条名册变更涉及居民的选票，请核实后确认或撤销")
+        page = Link("people.show_removals", {"place": record.code})
+        yield assign_confirmation(scope, record, "round.confirm_removals", what, page, recorders)
 
 
 def _iter_proposal_waits(scope: Scope) -> Iterator[NextStep]:

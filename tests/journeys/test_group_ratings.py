@@ -55,6 +55,9 @@ def test_all_25_answers_from_the_group_count_and_staff_entries_stand_out(app, cl
     assert len(slips) == 100
     for slip in slips[-15:]:
         clerk.submit(f"/projects/{STEPS}/evaluation/enter", who=slip, solved="yes", satisfaction="5")
+    assert "没有需要您确认的记录" in clerk.get(f"/projects/{STEPS}/evaluation/confirm").text
+    assert f"/projects/{STEPS}/evaluation/confirm" in year.staff["moderator"].get("/desk").text
+    year.staff["moderator"].submit(f"/projects/{STEPS}/evaluation/confirm", "/confirm")
     assert "7栋225" not in invitees
     assert "7栋225" in clerk.get(f"/projects/{STEPS}/evaluation/asked?after=100").text
 

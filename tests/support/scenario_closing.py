@@ -159,6 +159,7 @@ def evaluate_and_end_cycle(stage: Stage, cast: SimulatedProjects) -> None:
         for n, slip in enumerate(_slips(stage, project)[:few]):
             solved = "no" if project.life.has("not_solved") and n < 5 else "yes"
             page = worker.send(page, "/enter", who=slip, solved=solved, satisfaction="4")
+        stage.by("moderator").submit(f"{project.path}/evaluation/confirm", "/confirm")
     for project in with_incident(cast, "defect"):
         neighbours.mend(stage, project.code, project.contractor)
     stage.until(lambda: _is_ended(stage), 60, "the year ends")

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
 from typing import TypedDict, Unpack
 
 from micro_projects.community.next_steps.scope import Scope
+from micro_projects.community.people import second_person
 from micro_projects.community.people.leave.duty_roster import DutyRoster, load_roster
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.calendar_rules import Calendar
@@ -55,6 +56,27 @@ def assign_step(
         scope.paths[record.place_id], roles, since, step.due, scope.now, excluding
     )
     return step if due == step.due else replace(step, due=due, missed=step.due)
+
+
+def assign_confirmation(
+    scope: Scope,
+    record: OpenRecord,
+    name: str,
+    what: str,
+    page: Link,
+    recorder_ids: Sequence[int | None],
+    *,
+    excluding: Collection[int] = (),
+    due: datetime | None = None,
+) -> NextStep:
+    """Return one step to confirm several records, one per recorder id: for colleagues, or else the district."""
+    barred = second_person.find_barred(recorder_ids, list(scope.actors), scope.now) | set(excluding)
+    is_local = scope.find_people(second_person.LOCAL_ROLES, record.place_id, excluding=barred)
+    roles = second_person.LOCAL_ROLES if is_local else second_person.ROLES
+    facts = {"count": len(recorder_ids)}
+    return assign_step(
+        scope, record, roles, name, what, page, excluding=barred, facts=facts, due=due, optional=True
+    )
 
 
 def _load_roster(scope: Scope) -> DutyRoster:

@@ -1,5 +1,6 @@
 """Permissions for accounts, roles and the roll."""
 
+from micro_projects.community.people import second_person
 from micro_projects.community.people.appointments.rules import CONFIRMERS
 from micro_projects.community.people.leave import rules as leave_rules
 from micro_projects.kernel.refusal import N_
@@ -44,6 +45,7 @@ ACTS = {
     "people.roll": role("worker", "admin"),
     "people.import_roll": role("worker", "admin"),
     "people.remove_from_roll": role("worker", "admin"),
+    "people.confirm_removal": role(*second_person.ROLES),
     "people.add_resident": role("worker", "admin"),
     "people.mend_resident": role("worker", "admin"),
 }
@@ -59,6 +61,7 @@ AUDIT_LABELS = {
     "people.change_phone": N_("更换手机号"),
     "people.close_account": N_("注销本人账号"),
     "people.close_account_for": N_("注销已故或已离开人员的账号"),
+    "people.confirm_removal": N_("确认名册变更"),
     "people.confirm_role": N_("确认任职"),
     "people.confirmed_request": N_("确认居民的申请"),
     "people.decline_role": N_("退回任职申请"),
@@ -82,6 +85,7 @@ AUDIT_LABELS = {
     "people.record_leave": N_("登记任职人员请假"),
     "people.redeem_invitation": N_("凭邀请码加入名册"),
     "people.redeem_sms_code": N_("使用短信验证码"),
+    "people.refuse_removal": N_("撤销名册变更"),
     "people.refused_request": N_("退回居民的申请"),
     "people.remove_from_roll": N_("移出名册"),
     "people.renew_password": N_("本人设置新密码"),

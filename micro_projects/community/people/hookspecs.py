@@ -146,6 +146,11 @@ def suggest_start_page(actor: Actor, /) -> str:
 
 
 @Hook
+def list_voting_units(place_id: int, /) -> set[str]:
+    """Return the `unit` of each of a community's open batches in which residents vote."""
+
+
+@Hook
 def check_vote_under_way(place_id: int, /) -> bool:
     """Return whether a community has a voting round that is frozen or open."""
 

@@ -305,9 +305,14 @@ def plan_ratings(community: Community) -> Iterator[Task]:
         answered = len(evaluation_queries.list_invitees(evaluation.id)) - len(silent)
         slips = [line.asked.slip for line in silent if line.person_id not in community.visitor_ids]
         url = f"/projects/{project.code}/evaluation/enter"
-        for number, slip in zip(range(answered, RATINGS), slips, strict=False):
+        entries = list(zip(range(answered, RATINGS), slips, strict=False))
+        for number, slip in entries:
             solved, satisfaction = ("yes", "5") if number else ("no", "3")
             worker = f"worker{2 + number % 2}"  # all from one hand within the hour raises a lead
             yield community.plan_form(
                 project.code, worker, url, "/enter", who=slip, solved=solved, satisfaction=satisfaction
+            )
+        if entries or db.session.execute(evaluation_queries.select_unconfirmed([evaluation.id])).first():
+            yield community.plan_form(
+                project.code, "moderator", url.replace("/enter", "/confirm"), "/confirm"
             )

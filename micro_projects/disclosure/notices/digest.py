@@ -36,7 +36,7 @@ _KEY_FACTS = {
         "reply",
         "text",
     ),
-    "E5": ("asked", "staff_answers", "staff_yes", "satisfaction", "open_findings"),
+    "E5": ("asked", "staff_answers", "staff_yes", "unconfirmed_answers", "satisfaction", "open_findings"),
     "E7": ("ground", "text"),
     "E8": ("location", "wish"),
     "E9": ("import_grounds", "import_source", "reason", "decided_by"),

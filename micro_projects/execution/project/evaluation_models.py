@@ -66,6 +66,8 @@ class Evaluation(Base):
     """How many of an ``open`` evaluation's `answers` were entered by staff."""
     staff_yes: Mapped[int | None]
     """How many of those say "solved"; None if they or the others are too few, or one of them is no longer linked."""
+    unconfirmed: Mapped[int | None]
+    """How many answers that staff entered were discarded, because nobody confirmed them."""
 
     @property
     def invites_everybody(self) -> bool:

@@ -16,7 +16,7 @@ from micro_projects.community.people.deaths import queries, rules
 from micro_projects.community.people.deaths.models import DeathReport, EndedTerm
 from micro_projects.community.people.deaths.queries import NamedReport
 from micro_projects.community.people.models import Account, PersonKey, RoleHolding, RollEntry
-from micro_projects.community.people.roll import blind_index
+from micro_projects.community.people.roll import blind_index, pending_removals
 from micro_projects.community.people.roll.resident_rules import REASONS
 from micro_projects.community.people.rules import ROLES, UNNAMED
 from micro_projects.community.people.sign_in.resident_actions import end_sign_ins
@@ -126,6 +126,7 @@ def _end_offices(by: Actor, report: NamedReport, now: datetime) -> None:
 def _close_access(by: Actor, death: DeathReport, now: datetime) -> None:
     """Close the account and the roll entry. The password stays, so that a reversal needs nobody's slip."""
     revocation.end_codes([death.person_id], now)
+    pending_removals.release(death.person_id)
     if account := db.session.get(Account, death.person_id):
         account.closed_at = now
         end_sign_ins(account)

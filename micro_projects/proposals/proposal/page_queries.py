@@ -122,6 +122,11 @@ def find_interested_ids(proposals: Iterable[Proposal]) -> dict[int, set[int | No
     return interested_ids
 
 
+def find_authors_and_housemates(ids: Sequence[int]) -> set[int]:
+    """Return everybody who wrote one of these proposals, or lives with somebody who did."""
+    return {key for row in db.session.execute(*_select_authors_and_housemates(ids)) for key in row[1:]}
+
+
 @built_once
 def _select_authors_and_housemates(ids: Sequence[int]) -> Select[int, int, int]:
     authors = _build_author_query(ids).subquery()

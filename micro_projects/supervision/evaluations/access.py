@@ -1,5 +1,6 @@
 """Permissions for evaluations. An answer entered by staff records who entered it, and the resident is notified."""
 
+from micro_projects.community.people import second_person
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import ANYONE, ON_ROLL, THE_CLOCK, role
 
@@ -7,6 +8,7 @@ ACTS = {
     "evaluation.read": ANYONE,
     "evaluation.answer": ON_ROLL,
     "evaluation.record": role("worker", "affairs"),
+    "evaluation.confirm": role(*second_person.ROLES),
     "evaluation.draw": THE_CLOCK,
     "evaluation.await_number": THE_CLOCK,
     "evaluation.begin": THE_CLOCK,
@@ -19,6 +21,7 @@ AUDIT_LABELS = {
     "evaluation.await_number": N_("待录入评价抽签号码"),
     "evaluation.begin": N_("邀请居民评价"),
     "evaluation.close": N_("评价结束"),
+    "evaluation.confirm": N_("确认代录的评价"),
     "evaluation.note_call": N_("登记未完成的电话评价"),
     "evaluation.print_slips": N_("打印评价问卷"),
     "evaluation.remind": N_("提醒居民评价"),

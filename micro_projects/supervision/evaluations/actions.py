@@ -55,6 +55,7 @@ _RESULT_OPEN = N_(
 _RESULT_UNDRAWN_FEW = N_(
     "项目%(code)s“%(title)s”第%(number)d次居民评价：邀请了%(asked)d人，只有%(answers)d人回答，不作结论。"
 )
+_WITH_UNCONFIRMED = N_("%(result)s另有%(count)d份工作人员代录的回答未经他人确认，没有计入。")
 RESULT = N_(
     "项目%(code)s“%(title)s”第%(number)d次居民评价：抽签请了%(asked)d人，%(answers)d人回答，其中%(yes)d人说问题解决了。"
     "照这样推算，受益居民每10人里约有%(low)d到%(high)d人会说解决了。"
@@ -311,6 +312,7 @@ def close(by: Actor, project: Project, made: Evaluation, now: datetime) -> None:
     permit(by, "evaluation.close", project.place_id, project.path)
     ruleset = get_ruleset(project)
     findings = parties.open_findings(project)
+    made.unconfirmed = answer_box.discard_unconfirmed(made.id)
     staff_verdicts = answer_box.empty_box(made.id)
     tallies = queries.load_tallies(made.id)
     min_answers = compute_min_answers(ruleset, made.asked)
@@ -335,9 +337,11 @@ def close(by: Actor, project: Project, made: Evaluation, now: datetime) -> None:
     }
     if made.selection:
         facts |= {"everybody_asked": made.invites_everybody, **_build_feedback_facts(project)}
-    notice_actions.post_notice(
-        by, "E5", project.subject, [project.ref], result(project, made), now, facts=facts
-    )
+    message = result(project, made)
+    if made.unconfirmed:
+        facts["unconfirmed_answers"] = made.unconfirmed
+        message = build_message(_WITH_UNCONFIRMED, result=message, count=made.unconfirmed)
+    notice_actions.post_notice(by, "E5", project.subject, [project.ref], message, now, facts=facts)
     if made.solved is False:
         hookspecs.project_judged_unsolved.emit(project, by, now)
 

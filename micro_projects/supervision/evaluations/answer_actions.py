@@ -1,15 +1,17 @@
 """Commands for answering an evaluation, once per resident: online, by phone, on paper or at the counter.
 
-Who answered and what was answered are stored in separate, unlinkable rows; but see `replacement`.
+Who answered and what was answered are stored in separate, unlinkable rows; but see `answer_box`.
 """
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.inbox.actions import send_notification
+from micro_projects.community.people import second_person
 from micro_projects.community.people.models import RollEntry
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
@@ -66,6 +68,29 @@ def record(by: Actor, project: Project, who: str, said: Answers, now: datetime) 
     else:
         entry = proposal_queries.entry_typed(who, project.place_id, by)
         _store_answer(by, project, evaluation, entry.id, said, "counter", now)
+
+
+def list_to_confirm(by: Actor, project: Project) -> list[tuple[EvaluationMark, RollEntry]]:
+    """Return the unconfirmed answers that neither `by` nor their household entered."""
+    permit(by, "evaluation.confirm", project.place_id, project.path)
+    require_no_conflict_of_interest(by, project)
+    evaluation = require_found(queries.newest(project.id), rules.NOT_ASKING)
+    involved = second_person.find_involved(by)
+    return [
+        (mark, entry)
+        for mark, entry in db.session.execute(queries.select_unconfirmed([evaluation.id]))
+        if mark.by_id not in involved
+    ]
+
+
+def confirm(by: Actor, project: Project, entry_codes: Collection[str], now: datetime) -> None:
+    """Let the answers that colleagues entered for these residents count."""
+    marks = [mark for mark, entry in list_to_confirm(by, project) if entry.code in entry_codes]
+    require(marks, second_person.NOTHING_CHOSEN)
+    second_person.require_proven(by, now)
+    for mark in marks:
+        mark.awaits_check = False
+    audit_trail.write_audit_entry(by, "evaluation.confirm", project.ref, now, answers=len(marks))
 
 
 def print_slips(by: Actor, project: Project, made: Evaluation, slips: int, now: datetime) -> None:
@@ -193,6 +218,7 @@ def _store_answer(
             channel=channel,
             by_id=by.id if is_assisted else None,
             at=now,
+            awaits_check=is_assisted,
         )
     )
     db.session.flush()

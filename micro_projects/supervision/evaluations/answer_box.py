@@ -96,17 +96,33 @@ def remove_staff_answer(evaluation_id: int, entry_id: int) -> None:
 
 
 def unlink_answers_of(person_id: int) -> None:
-    """Make the answers that staff entered for a person final and anonymous. They still count."""
+    """Make the answers that staff entered for a person final and anonymous, or discard them if unconfirmed."""
     marks = (
-        select(EvaluationMark.evaluation_id, EvaluationMark.entry_id)
+        select(EvaluationMark)
         .join(RollEntry, RollEntry.id == EvaluationMark.entry_id)
         .where(RollEntry.person_id == person_id)
     )
-    for evaluation_id, entry_id in db.session.execute(marks).all():
-        box = read_box(evaluation_id)
-        if entry_id in box.by_staff:
-            box.final.append(box.by_staff.pop(entry_id))
-            _store_box(evaluation_id, box)
+    for mark in db.session.scalars(marks).all():
+        box = read_box(mark.evaluation_id)
+        if mark.entry_id in box.by_staff:
+            answer = box.by_staff.pop(mark.entry_id)
+            if mark.awaits_check:
+                db.session.delete(mark)
+            else:
+                box.final.append(answer)
+            _store_box(mark.evaluation_id, box)
+
+
+def discard_unconfirmed(evaluation_id: int) -> int:
+    """Remove the answers that nobody confirmed, with their marks, and return their number."""
+    box = _open_box(evaluation_id)
+    marks = delete(EvaluationMark).filter_by(evaluation_id=evaluation_id, awaits_check=True)
+    entry_ids = db.session.scalars(marks.returning(EvaluationMark.entry_id)).all()
+    for entry_id in entry_ids:
+        del box.by_staff[entry_id]
+    if entry_ids:
+        _store_box(evaluation_id, box)
+    return len(entry_ids)
 
 
 def empty_box(evaluation_id: int) -> list[bool]:

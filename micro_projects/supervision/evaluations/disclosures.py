@@ -48,6 +48,7 @@ KINDS = (
             "solved_from": Fact(N_("认定为已解决所需的比例"), "percent"),
             "staff_answers": Fact(N_("工作人员代录的回答数")),
             "staff_yes": Fact(N_("代录的回答中认为已解决的人数")),
+            "unconfirmed_answers": Fact(N_("未经确认、未计入的代录回答数")),
             "yes": Fact(N_("认为已解决的人数")),
         },
         order=(

@@ -9,6 +9,7 @@ from sqlalchemy import ColumnElement, Executable, Select, or_, select
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.audit_trail.time_placeholders import Moment
+from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.db.query_cache import built_once
@@ -184,3 +185,8 @@ def to_close(now: datetime) -> Sequence[Evaluation]:
     """Return the unclosed evaluations that are past their deadline."""
     query = select(Evaluation).where(Evaluation.closed_at.is_(None), Evaluation.closes_at <= now)
     return db.session.scalars(query.order_by(Evaluation.closes_at, Evaluation.id)).all()
+
+
+def compute_confirming_deadline(closes_at: datetime) -> datetime:
+    """Return until when the answers that staff entered can be confirmed."""
+    return place_queries.due_after(closes_at - timedelta.resolution, rules.CONFIRM_DAYS)

@@ -15,7 +15,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job, require_due
-from micro_projects.supervision.evaluations import actions, due_queries, rules
+from micro_projects.supervision.evaluations import actions, due_queries, queries, rules
 from micro_projects.supervision.evaluations.models import EvaluationDraw
 
 
@@ -88,9 +88,11 @@ def remind(due: Due, now: datetime) -> None:
 
 
 def closings(now: datetime) -> Iterator[Due]:
-    """Yield a due job for each evaluation that is past its deadline."""
+    """Yield a due job for each evaluation that is past its deadline, and awaits no confirmation."""
     for evaluation in due_queries.to_close(now):
-        yield Due(str(evaluation.id), evaluation.closes_at)
+        is_waiting = db.session.execute(queries.select_unconfirmed([evaluation.id]).limit(1)).first()
+        if not is_waiting or due_queries.compute_confirming_deadline(evaluation.closes_at) <= now:
+            yield Due(str(evaluation.id), evaluation.closes_at)
 
 
 def close(due: Due, now: datetime) -> None:

@@ -2,7 +2,7 @@
 
 from datetime import datetime
 
-from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, UniqueConstraint
+from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, UniqueConstraint, false
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
@@ -61,6 +61,8 @@ class EvaluationMark(Base):
     by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     """The staff member who entered the answer."""
     at: Mapped[datetime]
+    awaits_check: Mapped[bool] = mapped_column(default=False, server_default=false())
+    """Whether the entry still needs a second person's confirmation, without which it is discarded at closing."""
 
 
 class EvaluationAnswer(Base):
@@ -91,7 +93,17 @@ class EvaluationBox(Base):
 
 append_only("evaluation_draw")
 append_only("evaluation_answer")
-add_check_trigger("evaluation_mark_no_update", "evaluation_mark", when="UPDATE", sqlite_if="1 = 1")
+# A mark changes only by being confirmed.
+add_check_trigger(
+    "evaluation_mark_no_update",
+    "evaluation_mark",
+    when="UPDATE",
+    sqlite_if=(
+        "NOT OLD.awaits_check OR NEW.awaits_check OR NEW.evaluation_id <> OLD.evaluation_id "
+        "OR NEW.entry_id <> OLD.entry_id OR NEW.drawn <> OLD.drawn OR NEW.channel <> OLD.channel "
+        "OR NEW.by_id <> OLD.by_id OR NEW.at <> OLD.at"
+    ),
+)
 # Until closing, what staff entered can give way to the resident's own answer, and marks go with a lost box.
 add_check_trigger(
     "evaluation_mark_no_delete",

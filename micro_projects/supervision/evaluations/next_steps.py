@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Sequence
 
 from sqlalchemy import (
@@ -12,7 +13,9 @@ from sqlalchemy import (
 )
 
 from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.next_steps.assignment import assign_confirmation
 from micro_projects.community.next_steps.scope import Scope
+from micro_projects.community.people import second_person
 from micro_projects.community.people.models import RollEntry
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.ruleset.definition import Ruleset
@@ -31,17 +34,23 @@ from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep
 from micro_projects.kernel.refusal import N_, NC_
 from micro_projects.kernel.task_labels import Button, label_task
-from micro_projects.supervision.evaluations.due_queries import compute_min_answers, compute_opening_time
+from micro_projects.supervision.evaluations.due_queries import (
+    compute_confirming_deadline,
+    compute_min_answers,
+    compute_opening_time,
+)
 from micro_projects.supervision.evaluations.models import EvaluationInvitation, EvaluationMark
-from micro_projects.supervision.evaluations.queries import is_silent
+from micro_projects.supervision.evaluations.queries import is_silent, select_unconfirmed
 
 ANSWER = N_("请您评价：该项目是否解决了问题？")
 HELP = N_("尚有%(silent)d位居民未评价，可电话联系或发放问卷")
+CONFIRM = N_("有%(count)d份评价由工作人员代录，经您核实确认后才计入结论")
 AWAIT_START = N_("使用一段时间后，邀请居民评价")
 AWAIT_END = N_("等待受邀居民评价")
 HELPERS = frozenset({"worker", "affairs"})
 
 label_task("evaluation.answer", NC_("task", "评价项目成效"), Button.RATE)
+label_task("evaluation.confirm", NC_("task", "确认代录的评价"), Button.CONFIRM)
 label_task("evaluation.collect", NC_("task", "收集居民评价"), Button.RECORD)
 
 
@@ -59,7 +68,16 @@ def list_steps(scope: Scope) -> list[NextStep]:
         if row.selection != "open"
         or row.answers < compute_min_answers(Ruleset.thawed(row.pack_json.encode()), row.asked)
     }
-    relations = load_relations(list(lagging))
+    unconfirmed = {row.evaluation_id: row.id for row in rows if row.has_unconfirmed}
+    typist_ids = defaultdict(list)
+    if unconfirmed and scope.is_for(second_person.ROLES):
+        for mark, _entry in db.session.execute(select_unconfirmed(list(unconfirmed))):
+            typist_ids[unconfirmed[mark.evaluation_id]].append(mark.by_id)
+    relations = load_relations([*lagging, *typist_ids])
+    recused = {
+        key: {person for reason in RECUSED for person in relations[key][reason]}
+        for key in {*lagging, *typist_ids}
+    }
     for row in rows:
         record = build_record(row)
         args = {"code": row.code}
@@ -70,7 +88,22 @@ def list_steps(scope: Scope) -> list[NextStep]:
             opens_at = compute_opening_time(row.in_use_on, row.pack_json, 1)
             steps.append(NextStep("evaluation.await_start", record, AWAIT_START, not_before=opens_at))
             continue
-        steps.append(NextStep("evaluation.await_end", record, AWAIT_END, not_before=row.closes_at))
+        ends_at = compute_confirming_deadline(row.closes_at) if row.has_unconfirmed else row.closes_at
+        steps.append(NextStep("evaluation.await_end", record, AWAIT_END, not_before=ends_at))
+        if typists := typist_ids.get(row.id):
+            page = Link("evaluations.show_unconfirmed", args)
+            steps.append(
+                assign_confirmation(
+                    scope,
+                    record,
+                    "evaluation.confirm",
+                    CONFIRM,
+                    page,
+                    typists,
+                    excluding=recused[row.id],
+                    due=ends_at,
+                )
+            )
         if viewer and row.is_invited and row.closes_at > scope.now:
             roles = frozenset({"resident"})
             people = frozenset({viewer.id})
@@ -88,8 +121,7 @@ def list_steps(scope: Scope) -> list[NextStep]:
                 )
             )
         if row.id in lagging:
-            recused = {key for reason in RECUSED for key in relations[row.id][reason]}
-            people = scope.find_people(HELPERS, row.place_id, excluding=recused)
+            people = scope.find_people(HELPERS, row.place_id, excluding=recused[row.id])
             steps.append(
                 NextStep(
                     name="evaluation.collect",
@@ -111,6 +143,7 @@ def _select_projects(place_ids: Sequence[int], code: str, person_id: int, *, by_
     """Select the projects before or in an evaluation; `silent` counts who ignored its reminder."""
     silent = select(func.count()).where(EvaluationInvitation.evaluation_id == Evaluation.id, is_silent())
     answers = select(func.count()).where(EvaluationMark.evaluation_id == Evaluation.id, EvaluationMark.drawn)
+    unconfirmed = exists().where(EvaluationMark.evaluation_id == Evaluation.id, EvaluationMark.awaits_check)
     own_entries = select(RollEntry.id).where(RollEntry.person_id == person_id)
     lacks_number = exists().where(
         ProjectTask.project_id == Project.id,
@@ -124,6 +157,7 @@ def _select_projects(place_ids: Sequence[int], code: str, person_id: int, *, by_
             Project.in_use_on, Cycle.pack_json, Evaluation.closes_at, lacks_number.label("lacks_number")
         )
         .add_columns(Evaluation.selection, Evaluation.asked, answers.label("answers"))
+        .add_columns(Evaluation.id.label("evaluation_id"), unconfirmed.label("has_unconfirmed"))
         .add_columns(silent.where(Evaluation.reminded_at.is_not(None)).label("silent"))
         .add_columns(silent.where(EvaluationInvitation.entry_id.in_(own_entries)).label("is_invited"))
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)

@@ -284,6 +284,16 @@ def is_silent() -> ColumnElement[bool]:
     return EvaluationInvitation.declined_at.is_(None) & ~answered & listed
 
 
+def select_unconfirmed(evaluation_ids: Sequence[int]) -> Select[EvaluationMark, RollEntry]:
+    """Select the respondents whose answer, entered by staff, awaits a second person, in the order of entry."""
+    return (
+        select(EvaluationMark, RollEntry)
+        .join(RollEntry, RollEntry.id == EvaluationMark.entry_id)
+        .where(EvaluationMark.evaluation_id.in_(evaluation_ids), EvaluationMark.awaits_check)
+        .order_by(EvaluationMark.at, EvaluationMark.entry_id)
+    )
+
+
 def count_by_channel(evaluation_id: int) -> dict[str, int]:
     """Count an evaluation's respondents by channel."""
     query = select(EvaluationMark.channel, func.count()).where(EvaluationMark.evaluation_id == evaluation_id)

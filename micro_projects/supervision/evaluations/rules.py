@@ -21,6 +21,8 @@ NUMBER_AT = time(21, 30)
 DAYS = 14
 """The number of days an evaluation accepts answers."""
 REMIND_AFTER = 7
+CONFIRM_DAYS = 2
+"""The working days for which the count waits, if answers that staff entered are still unconfirmed."""
 REACH = 150
 """The radius in metres within which a grid's residents count as a project's beneficiaries."""
 SLIP = 6

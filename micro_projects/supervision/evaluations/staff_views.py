@@ -16,7 +16,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.parties import require_no_conflict_of_interest
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, require, require_found
-from micro_projects.supervision.evaluations import answer_actions, printing, queries, rules
+from micro_projects.supervision.evaluations import answer_actions, answer_box, printing, queries, rules
 from micro_projects.supervision.evaluations.answer_actions import CALL_AGAIN
 from micro_projects.supervision.evaluations.blueprint import bp
 from micro_projects.supervision.evaluations.forms import Answer, StaffAnswerForm
@@ -208,3 +208,40 @@ def _render_entry_form(code: str, form: StaffAnswerForm, refused: Refused | None
         counts=queries.count_by_channel(evaluation.id),
         is_open=evaluation.closed_at is None and now() < evaluation.closes_at,
     )
+
+
+@bp.get("/projects/<code>/evaluation/confirm")
+@allow("evaluation.confirm")
+def show_unconfirmed(code: str) -> ResponseReturnValue:
+    """List the answers that colleagues entered, to be checked against the questionnaires or with the residents."""
+    return _render_unconfirmed(project_queries.project(code))
+
+
+@bp.post("/projects/<code>/evaluation/confirm")
+@allow("evaluation.confirm")
+def confirm(code: str) -> ResponseReturnValue:
+    project = project_queries.project(code)
+    return handle_form(
+        None,
+        lambda at: answer_actions.confirm(get_actor(), project, set(request.form.getlist("chosen")), at),
+        lambda refused: _render_unconfirmed(project, refused),
+        url_for("evaluations.show_unconfirmed", code=code),
+    )
+
+
+def _render_unconfirmed(project: Project, refused: Refused | None = None) -> ResponseReturnValue:
+    rows = answer_actions.list_to_confirm(get_actor(), project)
+    shown = rows[:_PAGE_SIZE]
+    page = render_template(
+        "supervision/evaluations/confirm.html",
+        project=project,
+        rows=shown,
+        count=len(rows),
+        answers=answer_box.read_box(rows[0][0].evaluation_id).by_staff if rows else {},
+        names=people_queries.secrets([entry.person_id for _, entry in shown], "name"),
+        typists=people_queries.names([mark.by_id for mark, _ in shown if mark.by_id]),
+        channels=rules.CHANNELS,
+        marks=rules.MARKS,
+        errors=format_refusal_lines(refused),
+    )
+    return build_uncached_response(page, refused.refusal.status if refused else 200)

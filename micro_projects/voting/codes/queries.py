@@ -352,6 +352,7 @@ def voters(round_id: int, *, household: str = "", national_id: str = "", code: s
             HAS_ACCOUNT,
             HAS_LETTER,
             channel_of(round_id, RoundVoter.entry_id),
+            RollEntry.person_id,
         )
         .select_from(RollEntry)
         .join(RoundVoter, RoundVoter.entry_id == row_of(round_id, RollEntry.id))
@@ -367,4 +368,7 @@ def voters(round_id: int, *, household: str = "", national_id: str = "", code: s
         round_ = db.session.get(Round, round_id)
         spellings = list_spellings(round_.place_id if round_ else 0, household)
         query = query.where(match_round_community(round_id), RollEntry.household.in_(spellings))
-    return [Voter(*row) for row in db.session.execute(query.order_by(RollEntry.id).limit(MOST_FOUND))]
+    rows = db.session.execute(query.order_by(RollEntry.id).limit(MOST_FOUND)).all()
+    # Flatmates share surnames, so masked names do not tell them apart.
+    names = people_queries.secrets([row.person_id for row in rows], "name") if len(rows) > 1 else {}
+    return [Voter(*row[:-1])._replace(name=names.get(row.person_id, row.public_name)) for row in rows]

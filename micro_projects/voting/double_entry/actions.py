@@ -34,6 +34,7 @@ def enter(by: Actor, round_: Round, serial: str, marks: Marks, now: datetime) ->
     """
     permit(by, "paper.enter", round_.place_id, round_.path)
     _require_entering(round_)
+    _require_uninvolved(by, round_)
     entry_pass = queries.open_pass(round_.id, by.id) or _begin_pass(by, round_, "keyboard", now)
     entry = _store_entry(by, round_, entry_pass, serial, marks, now)
     audit_trail.write_audit_entry(by, "paper.enter", round_.ref, now)
@@ -44,6 +45,7 @@ def enter_file(by: Actor, round_: Round, lines: Sequence[tuple[str, Marks]], now
     """Record an uploaded file's (serial, marks) rows as one finished entry pass of this worker, all or nothing."""
     permit(by, "paper.enter", round_.place_id, round_.path)
     _require_entering(round_)
+    _require_uninvolved(by, round_)
     require(lines, paper_rules.NOTHING_ENTERED)
     open_pass = queries.open_pass(round_.id, by.id)
     require(open_pass is None, paper_rules.FINISH_FIRST)
@@ -166,6 +168,7 @@ def settle(by: Actor, round_: Round, serial: str, marks: Marks, now: datetime) -
     """
     permit(by, "paper.settle", round_.place_id, round_.path)
     _require_entering(round_)
+    _require_uninvolved(by, round_)
     formatted_serial = paper_numbers.serial(serial)
     differences = queries.differences(round_.id, serial)
     require(
@@ -223,6 +226,10 @@ def finish(by: Actor, round_: Round, in_box: int, because: str, now: datetime) -
         invalid=totals.invalid,
         late=now > deadline,
     )
+
+
+def _require_uninvolved(by: Actor, round_: Round) -> None:
+    require(by.id not in queries.find_involved(round_.id), paper_rules.INVOLVED)
 
 
 def _require_entering(round_: Round) -> None:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime, timedelta
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
-from sqlalchemy import Executable, Select, and_, func, select
+from sqlalchemy import ColumnElement, Executable, Select, and_, exists, func, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.people.models import Person
@@ -15,6 +15,7 @@ from micro_projects.community.places.calendar_rules import Calendar, add_working
 from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refusal
+from micro_projects.proposals.proposal.page_queries import find_authors_and_housemates
 from micro_projects.voting.paper import rules as paper_rules
 from micro_projects.voting.paper.models import PaperEntry, PaperPass, PaperSerial, PaperSettlement
 from micro_projects.voting.rounds import queries
@@ -30,6 +31,12 @@ def deadline(round_: Round, working_days: Calendar | None = None) -> datetime:
         round_.closes_at - timedelta.resolution
     )  # A round that closes at midnight ends on the previous day.
     return add_working_days(last_day, round_.entering_days, working_days or place_queries.calendar())
+
+
+def find_involved(round_id: int) -> set[int]:
+    """Return the authors of the proposals on the ballot, and their households."""
+    proposal_ids = [line.proposal_id for line in queries.projects(round_id) if line.proposal_id]
+    return find_authors_and_housemates(proposal_ids)
 
 
 def numbers(round_id: int) -> dict[int, str]:
@@ -164,6 +171,17 @@ def _select_entered_once_count(round_id: int) -> Select[int]:
         .subquery()
     )
     return select(func.count()).select_from(entered_once)
+
+
+def match_entered_twice(round_id: Any) -> ColumnElement[bool]:
+    """Return the SQL condition that both entries are finished, so that only rulings and the declaration remain."""
+    serials = select(PaperEntry.serial).where(PaperEntry.round_id == round_id, PaperEntry.undone_at.is_(None))
+    is_going_on = exists().where(PaperPass.round_id == round_id, PaperPass.finished_at.is_(None))
+    return (
+        serials.exists()
+        & ~serials.group_by(PaperEntry.serial).having(func.count() == 1).exists()
+        & ~is_going_on
+    )
 
 
 class Difference(NamedTuple):

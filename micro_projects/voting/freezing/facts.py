@@ -5,13 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from sqlalchemy import func, or_, select
-
 from micro_projects.community.audit_trail.models import SubjectRow
-from micro_projects.community.people.models import RollEntry
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.ruleset.validation import rule_applies
-from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.voting import hookspecs as voting_hookspecs
@@ -25,14 +21,11 @@ def frozen(
     cycle: Cycle,
     subject: SubjectRow,
     lines: Sequence[RoundProject],
-    roll_size: int | None = None,
+    roll_size: int,
     *,
     simplified: bool = False,
 ) -> dict[str, Any]:
-    """Return the round's frozen terms, except its dates, as published.
-
-    Pass `roll_size` if voters are already counted.
-    """
+    """Return the round's frozen terms, except its dates, as published."""
     ruleset = cycle.pack.for_procedure(simplified)
     budget = budget_of(cycle)
     if simplified and ruleset.resolve_by == "council":  # leave the rest to other batches
@@ -61,7 +54,7 @@ def frozen(
         "ties": ["cost", "lot"],
         "number_source": NUMBER_SOURCE,
         "unit": ruleset.unit,
-        "roll_size": _count_voters(ruleset.unit, subject.place_id) if roll_size is None else roll_size,
+        "roll_size": roll_size,
         "min_turnout": ruleset.min_turnout,
         "extension_days": ruleset.extension_days,
         "channels": ruleset.channels.split(),
@@ -107,25 +100,6 @@ def _get_urgent_reserve(cycle: Cycle) -> Money:
         available: Money = voting_hookspecs.get_allowed_overshoot(cycle.id)
         return available
     return cycle.pack.share(cycle.pack.urgent_reserve, Money(cycle.pack.pool))
-
-
-def voters(unit: str, place_id: int) -> Any:
-    """Return a query for the ids of the roll entries that vote: every resident, or each household's first entry."""
-    in_force = (RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
-    query = select(RollEntry.id).where(*in_force)
-    if unit == "household":
-        first_per_household = (
-            select(func.min(RollEntry.id))
-            .where(*in_force, RollEntry.household != "")
-            .group_by(RollEntry.household)
-        )
-        query = query.where(or_(RollEntry.household == "", RollEntry.id.in_(first_per_household)))
-    return query
-
-
-def _count_voters(unit: str, place_id: int) -> int:
-    """Count a community's eligible voters, as persons or households according to `unit`."""
-    return db.session.scalar(select(func.count()).select_from(voters(unit, place_id).subquery())) or 0
 
 
 def as_hex(value: bytes | None) -> str | None:

@@ -197,6 +197,12 @@ NO_DIFFERENCE = Refusal(
     N_("票号 %(serial)s 没有等待裁定的差异。"),
     N_("请返回差异列表，查看最新情况。"),
 )
+INVOLVED = Refusal(
+    "involved_in_ballot",
+    N_("选票上有您本人或同住人的提案，您不能录入或裁定选票。"),
+    N_("请由其他工作人员办理。"),
+    403,
+)
 NOT_A_THIRD = Refusal(
     "not_a_third",
     N_("录入过该选票的人员不得参与裁定。"),

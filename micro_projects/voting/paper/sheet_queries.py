@@ -198,8 +198,12 @@ def find_voters(round_: Round, typed: str) -> list[VoterMatch]:
     matching = query.where(
         has_name | in_household | (RollEntry.code == typed) | RollEntry.person_id.in_(by_secret)
     )
-    rows = db.session.execute(matching.order_by(RollEntry.id).limit(MOST_FOUND))
-    return [VoterMatch(row[0], row[1], row[2], row[3] is not None, row[4] == "paper") for row in rows]
+    rows = db.session.execute(matching.order_by(RollEntry.id).limit(MOST_FOUND)).all()
+    names = people_queries.secrets([row[0].person_id for row in rows], "name")  # flatmates share surnames
+    return [
+        VoterMatch(row[0], names.get(row[0].person_id, row[1]), row[2], row[3] is not None, row[4] == "paper")
+        for row in rows
+    ]
 
 
 def voter(round_: Round, code: str) -> RollEntry | None:

@@ -7,11 +7,13 @@ from typing import Any
 
 from flask import redirect, request, url_for
 from flask.typing import ResponseReturnValue
+from sqlalchemy import select
 
-from micro_projects.community.people import queries as people_queries
+from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refused
 from micro_projects.voting.blueprint import bp
 from micro_projects.voting.codes import printing as code_printing
+from micro_projects.voting.double_entry.queries import match_entered_twice
 from micro_projects.voting.paper import actions, numbers, printing, queries, rules, run_actions, sheet_queries
 from micro_projects.voting.paper.forms import OrderForm, ReturnSheetsForm, SpoiledForm, StackForm
 from micro_projects.voting.paper.models import PaperRun
@@ -47,16 +49,10 @@ def _render_overview(round_: Round, form: OrderForm, refused: Refused | None) ->
         may_print=has_permission("paper.print", round_) and round_.state in ("frozen", "open"),
         may_count=has_permission("paper.account", round_),
         may_enter=has_permission("paper.enter", round_),
-        may_settle=has_permission("paper.settle", round_),
         may_finish=has_permission("paper.finish", round_),
         finish=queries.finish(round_.id),
-        lacks_second=round_.state in ("frozen", "open") and _count_workers(round_) < 2,
+        is_entered=round_.state == "entering" and db.session.scalar(select(match_entered_twice(round_.id))),
     )
-
-
-def _count_workers(round_: Round) -> int:
-    """Count the community workers in the round's area."""
-    return len({holder.person_id for holder in people_queries.holders(round_.path, now(), ("worker",))})
 
 
 @bp.post("/rounds/<code>/paper")

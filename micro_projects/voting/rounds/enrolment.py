@@ -10,8 +10,11 @@ from typing import NamedTuple
 
 from sqlalchemy import Text, case, cast, delete, func, literal_column, select
 
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import change_detection
+from micro_projects.community.people.roll.pending_removals import HAS_VOTE, VOTING_FLAT
+from micro_projects.cycles.models import Cycle
 from micro_projects.db import bulk
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal, require
@@ -52,11 +55,11 @@ def read(unit: str, place_id: int, ahead: RollSnapshot | None = None) -> RollSna
         return ahead
     encoded = cast(RollEntry.id, Text)
     if unit == "household":
-        first_in_household = cast(func.min(RollEntry.id).over(partition_by=RollEntry.household), Text)
-        encoded = case((RollEntry.household == "", encoded), else_=encoded + ":" + first_in_household)  # type: ignore[assignment]
+        first_in_household = cast(func.min(RollEntry.id).over(partition_by=VOTING_FLAT), Text)
+        encoded = case((VOTING_FLAT == "", encoded), else_=encoded + ":" + first_in_household)  # type: ignore[assignment]
     entries = (
         select(RollEntry.id.op("/")(literal_column(str(PART))).label("part"), encoded.label("said"))
-        .where(RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
+        .where(RollEntry.place_id == place_id, HAS_VOTE)
         .subquery()
     )
     query = select(entries.c.part, func.aggregate_strings(entries.c.said, " ")).group_by(entries.c.part)
@@ -120,6 +123,14 @@ def waiting() -> dict[int, int]:
     for round_id, entries in db.session.execute(select(RoundEnrolment.round_id, RoundEnrolment.entries)):
         counts[round_id] = counts.get(round_id, 0) + _count_voters(entries)
     return counts
+
+
+def list_voting_units(place_id: int) -> set[str]:
+    """Return the `unit` of each of a community's open batches in which residents vote."""
+    query = select(Cycle).join(SubjectRow, SubjectRow.id == Cycle.id)
+    batches = db.session.scalars(query.where(SubjectRow.place_id == place_id, Cycle.state == "open"))
+    procedures = (batch.pack.for_procedure(simplified) for batch in batches for simplified in (False, True))
+    return {ruleset.unit for ruleset in procedures if ruleset.resolve_by == "residents"}
 
 
 def is_vote_under_way(place_id: int) -> bool:

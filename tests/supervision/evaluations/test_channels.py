@@ -301,5 +301,8 @@ def test_closing_an_account_unlinks_the_answer_entered_by_staff(works: Works) ->
     slip = queries.find_invitation(evaluation.id, resident.rolls[0].entry_id).slip
     with begin_write() as now:
         answer_actions.record(works.as_("worker1"), works.project, slip, YES, now)
+        checker = works.as_("affairs")
+        codes = [entry.code for _mark, entry in answer_actions.list_to_confirm(checker, works.project)]
+        answer_actions.confirm(checker, works.project, codes, now)
         close_account(resident, now)
     assert answer_box.read_box(evaluation.id) == ([(1, 1, 5)], {})

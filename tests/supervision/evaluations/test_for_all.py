@@ -14,6 +14,7 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.extensions import db
+from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.evaluations import answer_actions, answer_box, notifications, queries
 from micro_projects.supervision.evaluations.answer_actions import Answers
 from micro_projects.web.transactions import begin_write
@@ -32,12 +33,17 @@ def works(inside, clock, founded):
     return works
 
 
-def enter_answers(works, invitees, solved):
+def enter_answers(works, invitees, solved, *, confirmed=True):
     for invitee in invitees:
         with begin_write() as now:
             answer_actions.record(
                 works.as_("worker1"), works.project, invitee.asked.slip, Answers(solved, 4), now
             )
+
+    if confirmed:
+        ProjectForms(works).sign_in("affairs").submit(
+            f"/projects/{works.code}/evaluation/confirm", "/confirm"
+        )
 
 
 def count_reminders():
@@ -99,3 +105,30 @@ def test_questionnaires_are_printed_for_one_page_of_the_roll(works):
     document = pypdfium2.PdfDocument(worker.client.post(form.action, data=form.values).content)
     text = "".join(page.get_textpage().get_text_range() for page in document)
     assert [slip for slip in slips if slip in text] == slips[100:200]
+
+
+@pytest.mark.each_database
+def test_answers_that_staff_typed_count_only_once_somebody_else_confirms_them(works, tmp_path):
+    invitees = queries.list_invitees(queries.newest(works.project.id).id)[-11:]
+    enter_answers(works, invitees, solved=True, confirmed=False)
+    with begin_write():
+        answer_box.unlink_answers_of(invitees[-1].person_id)  # closing an account confirms nothing
+    url = f"/projects/{works.code}/evaluation/confirm"
+    typist, checker = (ProjectForms(works).sign_in(login) for login in ("worker1", "affairs"))
+    assert url not in typist.get("/desk").html
+    assert url in checker.get("/desk").html
+    codes = checker.get(url).form("/confirm").choices["chosen"]
+    assert len(codes) == 10
+    with pytest.raises(Refused, match="nothing_to_confirm"), begin_write() as now:
+        answer_actions.confirm(works.as_("worker1"), works.project, codes, now)
+
+    works.clock.forward(queries.newest(works.project.id).closes_at - works.clock.at)
+    works.pass_days(1)  # the count waits for the last day's entries
+    ProjectForms(works).sign_in("affairs").submit(url, "/confirm", chosen=codes[:3])
+    works.pass_days(14)
+
+    evaluation = queries.newest(works.project.id)
+    assert (evaluation.answers, evaluation.solved, evaluation.unconfirmed) == (3, None, 7)
+    notice = ProjectForms(works).sign_in("affairs").get(f"/notices/{works.code}-E5").text
+    assert "另有7份工作人员代录的回答未经他人确认" in notice
+    assert_records_are_sound(works, tmp_path)

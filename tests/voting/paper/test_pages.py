@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+from dataclasses import replace
 from datetime import timedelta
 
 import pypdfium2
@@ -12,10 +13,16 @@ from sqlalchemy import text
 
 from micro_projects.community.audit_trail import queries as audit_trail_queries
 from micro_projects.extensions import db
+from micro_projects.kernel.refusal import Refused
+from micro_projects.proposals.proposal import queries as proposal_queries
+from micro_projects.voting.double_entry import actions as entry_actions
 from micro_projects.voting.paper import numbers as paper_numbers
 from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.paper import sheet_queries
+from micro_projects.voting.paper.marks import Marks
+from micro_projects.voting.rounds import queries as round_queries
 from micro_projects.voting.rounds.models import RollMark
+from micro_projects.web.transactions import begin_write
 from support import papers
 from support.statements import record_statements
 from support.voting import VotingScenario
@@ -147,7 +154,7 @@ def test_entered_marks_are_hidden_from_other_staff(open_round: VotingScenario, c
     named = f"我的账号：</span>{open_round.actor('officer').name}</a>"
     assert named in client.get(f"{PAPER}/differences").text
     assert client.get(f"{PAPER}/differences/{serials[0]}").status_code == 409
-    for login, status in (("auditor", 200), ("resident01", 403), ("worker9", 403), ("finance", 403)):
+    for login, status in (("auditor", 200), ("resident01", 403), ("worker9", 403), ("finance", 200)):
         sign_in(login)
         assert client.get(PAPER).status_code == status, login
 
@@ -284,12 +291,11 @@ def test_voter_search_accepts_spaced_and_full_width_numbers(
     assert entry.code in client.post(f"{PAPER}/hand-in", data={"who": f"{phone[:3]} {phone[3:]}"}).text
 
 
-def test_sole_worker_is_warned_that_entry_needs_two_people(
-    open_round: VotingScenario, client, sign_in
-) -> None:  # type: ignore[no-untyped-def]
-    sign_in("worker1")
-    assert "尚缺一名录入人员" not in client.get(PAPER).text
-    for login in ("worker2", "worker3"):
-        papers.leave_office(open_round, login, "worker")
-    sign_in("worker1")
-    assert "尚缺一名录入人员" in client.get(PAPER).text
+def test_author_on_the_ballot_neither_enters_nor_settles(open_round):
+    serials = papers.handed_in(open_round, ["resident01"])
+    papers.to_entering(open_round)
+    author = proposal_queries.by_id(round_queries.projects(open_round.round.id)[0].proposal_id).author_id
+    officer = replace(open_round.actor("officer"), person_id=author)
+    for action in (entry_actions.enter, entry_actions.settle):
+        with pytest.raises(Refused, match="involved_in_ballot"), begin_write() as now:
+            action(officer, open_round.round, serials[0], Marks("", "blank"), now)

@@ -16,6 +16,7 @@ ACTS = (
     "people.import_roll",
     "people.join",
     "people.mend_resident",
+    "people.refuse_removal",
     "people.remove_from_roll",
     "people.restore_entry",
 )

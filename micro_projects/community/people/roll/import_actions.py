@@ -21,6 +21,7 @@ from micro_projects.community.people.roll import (
     blind_index,
     change_detection,
     import_comparison,
+    pending_removals,
     resident_rules,
 )
 from micro_projects.community.people.roll.comparison_rules import MOVED
@@ -82,7 +83,7 @@ def renew(by: Actor, ready: PreparedImport, now: datetime) -> None:
         blind_index.forget([*gone, *leaving])
         apply_corrections(by, place.id, ready.mended, now)
         insert_entries(by, place.id, ready.newcomers, now)
-    _restore_entries(by, ready.newcomers, now)
+    _restore_entries(by, place.id, ready.newcomers, now)
     counts = {"lines": len(ready.newcomers), "left": len(gone), "changed": len(comparison.changed)}
     audit_trail.write_audit_entry(by, "people.import_roll", None, now, place=place.id, **counts)
     db.session.flush()
@@ -105,10 +106,13 @@ def _remove_entries(by: Actor, entries: Sequence[int], reason: str, now: datetim
         for place_id in {row.place_id for row in rows}:
             person_ids = [row.person_id for row in rows if row.place_id == place_id]
             notify_of_removal(by, person_ids, place_id, build_message(reason), now)
+            pending_removals.hold_removals(by, place_id, [row.id for row in rows if row.place_id == place_id])
 
 
-def _restore_entries(by: Actor, newcomers: Sequence[Newcomer], now: datetime) -> None:
+def _restore_entries(by: Actor, place_id: int, newcomers: Sequence[Newcomer], now: datetime) -> None:
     """Restore the entries of the newcomers who were removed from this roll, at the flat that the file gives."""
+    moves = {newcomer.restores: newcomer.line.household for newcomer in newcomers if newcomer.restores}
+    pending_removals.hold_moves(by, place_id, moves)
     for newcomer in newcomers:
         if newcomer.restores:
             entry = db.session.get_one(RollEntry, newcomer.restores, populate_existing=True)
@@ -240,6 +244,10 @@ def apply_corrections(by: Actor, place_id: int, mended: Sequence[EncryptedCorrec
             if correction.shown
         ],
     )
+    flats = [(correction.changed.was, correction.changed.now.line.household) for correction in mended]
+    moves = {was.entry_id: flat for was, flat in flats if flat != was.household}
+    pending_removals.hold_moves(by, place_id, moves)
+    db.session.flush()
     columns = ("household", "grid_id", "age_band", "sex")
     new_values: dict[str, Any] = {name: bindparam(f"new_{name}") for name in columns}
     _execute_many(

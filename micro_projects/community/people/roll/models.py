@@ -1,4 +1,4 @@
-"""Blind indexes for roll search, and the progress of large imports."""
+"""Blind indexes for roll search, unconfirmed removals, and the progress of large imports."""
 
 from datetime import datetime
 
@@ -21,6 +21,24 @@ class RollClue(Base):
     """The community."""
     mark: Mapped[int] = mapped_column(BigInteger, primary_key=True)
     entry_id: Mapped[int] = mapped_column(ForeignKey("roll_entry.id"), primary_key=True)
+
+
+class PendingRemoval(Base):
+    """A removal, or a move into another flat, that takes away no vote until a second person confirms it."""
+
+    __tablename__ = "pending_removal"
+
+    entry_id: Mapped[int] = mapped_column(ForeignKey("roll_entry.id"), primary_key=True)
+    is_move: Mapped[bool] = mapped_column(primary_key=True)
+    household: Mapped[str]
+    """The flat that a mover left, and still votes under."""
+    by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    """None for the server's operator."""
+
+    @property
+    def token(self) -> str:
+        """Its value in a form."""
+        return f"{self.entry_id}-{self.is_move:d}"
 
 
 class RollImport(Base):

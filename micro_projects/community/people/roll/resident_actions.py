@@ -15,7 +15,13 @@ from micro_projects.community.people.activation.queries import in_office_beyond
 from micro_projects.community.people.identity import keep_number, match_people, phone_forms
 from micro_projects.community.people.matching import bare
 from micro_projects.community.people.models import FORMER_PHONE, Person, PersonSecret, RollEntry
-from micro_projects.community.people.roll import blind_index, households, import_encryption, resident_rules
+from micro_projects.community.people.roll import (
+    blind_index,
+    households,
+    import_encryption,
+    pending_removals,
+    resident_rules,
+)
 from micro_projects.community.people.roll.flat_queries import find_namesakes
 from micro_projects.community.people.roll.flat_rules import FlatMatch, compare_flats
 from micro_projects.community.people.roll.growth import record_growth
@@ -73,6 +79,7 @@ def add_resident(by: Actor, place: Place, said: Details, now: datetime) -> RollE
     if removed := find_removed_people(place.id, [person_id]).get(person_id):
         slips.warn(removed.describe(resident_rules.RESTORED))
         entry = db.session.get_one(RollEntry, removed.entry_id)
+        pending_removals.hold_moves(by, place.id, {entry.id: household})
         entry.household = household
         entry.grid_id = said.grid_id or entry.grid_id
         entry.age_band = band or entry.age_band
@@ -170,7 +177,9 @@ def correct_resident(
     if _store_encrypted_details(entry.person_id, said, now):
         revocation.start_phone_wait([entry.person_id], now)
     if said.household not in ("", entry.household):
-        entry.household, _ = households.match_household(place.id, said.household, said.grid_id, but=entry.id)
+        household, _ = households.match_household(place.id, said.household, said.grid_id, but=entry.id)
+        pending_removals.hold_moves(by, place.id, {entry.id: household})
+        entry.household = household
     entry.grid_id = said.grid_id or entry.grid_id
     facts = {"why": why} if said.national_id else {}
     audit_trail.write_audit_entry(
@@ -195,6 +204,7 @@ def merge_flats(by: Actor, place: Place, kept: str, merged: str, now: datetime) 
     entries = households.list_members(place.id, [kept, merged])
     is_pair = len({entry.household for entry in entries}) == 2
     require(is_pair and compare_flats(kept, merged) is not FlatMatch.DIFFERENT, resident_rules.NOT_ALIKE)
+    pending_removals.hold_moves(by, place.id, {entry.id: kept for entry in entries})
     for entry in entries:
         if entry.household == merged:
             correct_resident(by, place, entry, Details(household=kept), now)

@@ -37,13 +37,11 @@ def restore_resident(by: Actor, place: Place, entry: RollEntry, now: datetime) -
 def reinstate_entry(by: Actor, entry: RollEntry, now: datetime) -> None:
     """Put the same entry back in force, so that whatever it has supported or voted on cannot be done again.
 
-    Every earlier way into the account ends, unless it rests on an office. Raises `Refused` for somebody on another
-    roll, or whose death as an office holder is on record. The caller checks permission and counts the addition.
+    Every earlier way into the account ends, unless it rests on an office. The caller checks permission and counts
+    the addition.
     """
     person_id = entry.person_id
-    if (other := queries.entry_of(person_id)) is not None:
-        raise Refused(resident_rules.ON_ANOTHER_ROLL, place=db.session.get_one(Place, other.place_id).name)
-    require(not (load_deceased([person_id]) or find_undecided(person_id)), resident_rules.DEATH_ON_RECORD)
+    require_restorable(person_id)
     entry.removed_at = None
     entry.removed_reason = None
     entry.has_clues = None
@@ -62,6 +60,13 @@ def reinstate_entry(by: Actor, entry: RollEntry, now: datetime) -> None:
         restored=True,
     )
     db.session.flush()
+
+
+def require_restorable(person_id: int) -> None:
+    """Refuse somebody who is on another roll, or whose death as an office holder is on record."""
+    if (other := queries.entry_of(person_id)) is not None:
+        raise Refused(resident_rules.ON_ANOTHER_ROLL, place=db.session.get_one(Place, other.place_id).name)
+    require(not (load_deceased([person_id]) or find_undecided(person_id)), resident_rules.DEATH_ON_RECORD)
 
 
 def _end_access(person_id: int, now: datetime) -> None:

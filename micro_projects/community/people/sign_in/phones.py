@@ -15,6 +15,7 @@ from sqlalchemy import select, update
 
 from micro_projects.community.people import queries
 from micro_projects.community.people.models import Account, RollEntry
+from micro_projects.community.people.roll.pending_removals import HAS_VOTE
 from micro_projects.community.people.sign_in.resident_rules import MOST_ON_PHONE, NO_PASSWORD
 from micro_projects.community.people.sign_in.token_models import SignInToken
 from micro_projects.community.people.sign_in.tokens import end_tokens, hash_token, issue_token
@@ -88,7 +89,7 @@ def _query_phone(tokens: tuple[str, ...]) -> Phone:
     """Load the phone of these tokens. It follows its first person: whoever is no longer of their flat is left out."""
     tokens_by_hash = {hash_token(token): token for token in tokens}
     keys = select(SignInToken.phone).where(SignInToken.token_hash.in_(tokens_by_hash)).correlate(None)
-    is_on_roll = (RollEntry.person_id == SignInToken.person_id) & RollEntry.removed_at.is_(None)
+    is_on_roll = (RollEntry.person_id == SignInToken.person_id) & HAS_VOTE
     rows = db.session.execute(
         select(
             *SignInToken.__table__.columns,

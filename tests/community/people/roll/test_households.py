@@ -11,13 +11,12 @@ from builders import counter
 from builders.visitors import Visits
 from micro_projects.community.people import commands, queries
 from micro_projects.community.people.activation import queries as activation_queries
-from micro_projects.community.people.roll import blind_index
+from micro_projects.community.people.roll import blind_index, pending_removals
 from micro_projects.community.people.roll.flat_queries import find_namesakes
 from micro_projects.community.people.roll.household_rules import door_order
 from micro_projects.community.places import queries as place_queries
 from micro_projects.demo.visitor import Page
-from micro_projects.extensions import db
-from micro_projects.voting.freezing.facts import voters
+from micro_projects.voting.rounds import enrolment
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 NAMES = "甲乙丙丁戊己庚辛壬癸"
@@ -55,7 +54,7 @@ def stored(count: int) -> list[str]:
 def count_voting_households(place_id: int) -> int:
     """Where households vote, beside the demo's."""
     counter.refresh_session()
-    return len(db.session.execute(voters("household", place_id)).all()) - 150
+    return enrolment.read("household", place_id).voters - 150
 
 
 @pytest.mark.each_database
@@ -259,3 +258,12 @@ def test_namesakes_are_found_before_and_after_indexing(visits, founded):
     assert found["赵乙"] == []
     blind_index.put(blind_index.prepare([namesake.entry for namesake in found["赵 甲"]]))
     assert find_namesakes(founded.community, ["赵 甲", "赵乙"]) == found
+
+
+def test_import_that_merges_flats_takes_no_ballot_until_it_is_confirmed(visits, founded, monkeypatch):
+    import_households(visits, "户号", "9-101", "9-102", "9-103")
+    monkeypatch.setattr(pending_removals.hookspecs, "list_voting_units", lambda _place_id: {"household"})
+    import_households(visits, "户号", "9-101", "9-101", "9-104")
+    assert count_voting_households(founded.community) == 3
+    visits.presses("affairs", "/c/FT-LH/roll/removals", "/removals", decision="confirm")
+    assert count_voting_households(founded.community) == 2
