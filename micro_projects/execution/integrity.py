@@ -19,6 +19,7 @@ from micro_projects.execution.funds.income_reversals.filter_queries import is_no
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.imported.integrity import check_opening_balances
 from micro_projects.execution.milestones.models import Milestone, MilestoneCheck
+from micro_projects.execution.papers.integrity import check_paper_hands, check_paper_money
 from micro_projects.execution.payments.models import PaymentRequest, Reversal
 from micro_projects.execution.project.evaluation_actions import SETTLED
 from micro_projects.execution.project.models import Project, ProjectTask
@@ -93,7 +94,7 @@ def money() -> Iterator[Finding]:
                 LEDGER,
                 f"project {code}: contracts exceed the approved amount plus supplements and contributions",
             )
-        elif public.get(project.id, 0) > project.approved.fen + added:
+        elif not project.on_paper and public.get(project.id, 0) > project.approved.fen + added:
             yield Finding(
                 LEDGER, f"project {code}: its public money exceeds the approved amount plus supplements"
             )
@@ -190,7 +191,7 @@ def paid_once() -> Iterator[Finding]:
         yield Finding(ONCE, f"posting {number} is a payment without a released request")
     settled = exists().where(Settlement.project_id == Project.id)
     lost = select(SubjectRow.code).join(Project, Project.id == SubjectRow.id)
-    for code in db.session.scalars(lost.where(Project.state.in_(SETTLED), ~settled)):
+    for code in db.session.scalars(lost.where(Project.state.in_(SETTLED), ~Project.on_paper, ~settled)):
         yield Finding(ONCE, f"project {code} is settled, but its final account is missing")
 
 
@@ -319,6 +320,8 @@ CHECKS = (
     payments,
     work,
     waits,
+    check_paper_money,
+    check_paper_hands,
     check_purchases,
     check_external_awards,
     check_opening_balances,

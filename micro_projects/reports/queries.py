@@ -17,7 +17,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract, Variation
-from micro_projects.execution.funds.models import LedgerAccount, Posting
+from micro_projects.execution.funds.models import COUNTED_AT, LedgerAccount, Posting
 from micro_projects.execution.funds.statement.calculation import FlowTotal, ProjectTotals, add_up
 from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.papers import rules as paper_rules
@@ -38,7 +38,6 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.samples.models import MarkAsked, MarkSample
 from micro_projects.web.formatting import ZONE
 
-_COUNTED_AT = func.coalesce(Posting.happened_at, Posting.at)
 _MIRRORS = {
     *(("cover", source, "committed") for source in ("pool", "contributed")),
     ("cover", "committed", "variation_reserve"),
@@ -188,7 +187,7 @@ def load_project_accounts(scope: Scope, at: datetime) -> dict[str, ProjectTotals
         .join_from(Posting, SubjectRow, SubjectRow.id == Posting.subject_id)
         .join(debit, debit.id == Posting.debit_id)
         .join(credit, credit.id == Posting.credit_id)
-        .where(Posting.subject_id.in_(scope.select_subjects("project")), at >= _COUNTED_AT)
+        .where(Posting.subject_id.in_(scope.select_subjects("project")), at >= COUNTED_AT)
         .group_by(*keys)
     )
     statement = add_up(
@@ -224,7 +223,7 @@ def load_remainders(scope: Scope, at: datetime) -> dict[int, Money]:
 
 
 def _sum_by_project(query: Select[Any, Money], scope: Scope, at: datetime) -> dict[int, Money]:
-    query = query.where(Posting.subject_id.in_(scope.select_subjects("project")), at >= _COUNTED_AT)
+    query = query.where(Posting.subject_id.in_(scope.select_subjects("project")), at >= COUNTED_AT)
     return {row[0]: row[1] for row in db.session.execute(query.group_by(Posting.subject_id))}
 
 

@@ -106,6 +106,7 @@ def of_place(place: Place) -> Dataset | None:
 PAYING = (
     *("money.commit", "money.opening", "money.contract", "money.replace", "project.mending"),
     *("money.pay", "money.release_retention", "money.reverse", "money.reclaim", "money.strike"),
+    *("project.paper", "project.paper_withdrawn", "money.paper"),
     *("correction", "project.milestone", "money.terminate", "project.terminated"),
 )
 """The entry kinds needed to work out payments and returned advances per contractor."""

@@ -44,7 +44,8 @@ MAKERS: dict[str, Make] = dict(_list_generators())
 
 def names(data: Dataset) -> list[str]:
     """Return the names of all data files a cycle may currently have, in display order."""
-    return [*MAKERS, *table_rounds.names(data)]
+    listed = (name for name in MAKERS if not (data.before_papers and name.startswith("papers.")))
+    return [*listed, *table_rounds.names(data)]
 
 
 def make(data: Dataset, name: str) -> bytes | None:

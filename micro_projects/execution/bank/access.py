@@ -21,12 +21,14 @@ ACTS = {
     "bank.settle": role("finance"),
     "bank.review": role("finance", "officer", "district"),
     "bank.read_lines": role("auditor"),
+    "bank.compare": role("auditor"),
     "bank.undo_match": role("finance"),
     "bank.confirm_receipt": role("contractor", "worker"),
     "bank.reconcile": THE_CLOCK,
 }
 
 AUDIT_LABELS = {
+    "bank.compare": N_("与财务部门的付款清单核对"),
     "bank.confirm_explanation": N_("银行流水说明复核通过"),
     "bank.confirm_receipt": N_("确认收到款项"),
     "bank.end_rule": N_("停用流水规则"),

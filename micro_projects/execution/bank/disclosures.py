@@ -21,4 +21,19 @@ KINDS = (
             "statements_until": Fact(N_("对账单截止日期")),
         },
     ),
+    DisclosureKind(
+        "bank.compared",
+        N_("与财务部门的付款清单核对"),
+        N_("审计员将全年付款与财务部门的清单核对后，公开一致和不一致的笔数、金额及清单的校验值。"),
+        "bank.compare",
+        facts={
+            "agreed_count": Fact(N_("两边一致的笔数"), "count"),
+            "compared_by": Fact(N_("核对人")),
+            "only_ledger_count": Fact(N_("仅账簿有的笔数"), "count"),
+            "only_ledger_fen": Fact(N_("仅账簿有的金额"), "money"),
+            "only_list_count": Fact(N_("仅清单有的笔数"), "count"),
+            "only_list_fen": Fact(N_("仅清单有的金额"), "money"),
+            "other_payee_count": Fact(N_("收款人不同的笔数"), "count"),
+        },
+    ),
 )

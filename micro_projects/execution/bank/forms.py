@@ -121,6 +121,17 @@ class Upload(Form):
     closing = MoneyField(_l("期末余额"), [Optional()])
 
 
+class PaymentListForm(Form):
+    """The form for uploading the finance office's list of payments."""
+
+    file = FileField(
+        _l("付款清单"),
+        [FileOrRows(_l("请选择付款清单。"))],
+        description=_l("Excel 或 CSV，须有日期和金额，最好还有收款人。也可上传银行对账单。"),
+    )
+    pasted = pasted_rows()
+
+
 class FindLinesForm(Form):
     """The form for finding bank lines by counterparty and memo text."""
 

@@ -162,11 +162,13 @@ def grants(path: str, cycles: Collection[int]) -> Sequence[Grant]:
     """
     running = _has_batch(Cycle.id, or_(_BATCH.state == "open", _BATCH.id.in_(cycles)))
     conditions = (SubjectRow.path.startswith(path, autoescape=True), running)
-    imported = select(func.coalesce(func.sum(Posting.amount), 0)).where(
-        Posting.credit_id == LedgerAccount.id, Posting.act == "opening"
+    given = case((Posting.credit_id == LedgerAccount.id, Posting.amount), else_=-Posting.amount)
+    not_granted = select(func.coalesce(func.sum(given), 0)).where(
+        (Posting.credit_id == LedgerAccount.id) | (Posting.debit_id == LedgerAccount.id),
+        Posting.act.in_(("opening", "overspend")),
     )
     balance_of_grants = type_coerce(
-        LedgerAccount.balance + imported.scalar_subquery(), LedgerAccount.balance.type
+        LedgerAccount.balance + not_granted.scalar_subquery(), LedgerAccount.balance.type
     )
     years = (
         select(Cycle.id, SubjectRow.code, balance_of_grants)

@@ -45,6 +45,7 @@ WITHOUT_VOTE = {
 OVER_KEPT = N_("还可能经复议立项的提案超出投票预算%(amount)s，按冻结的规则从应急预备金留出。")
 REST = N_("投票预算没有用完的%(amount)s已退回年度资金。")
 SURPLUS = N_("名单上的提案即使全部立项，投票预算也有富余；其中%(amount)s退回年度资金，供其他批次使用。")
+LATE = N_("%(year)d年度已经结束，项目%(code)s后来退回的%(amount)s记为未使用结余。")
 PASSED_ON = N_("第%(batch)d批没有用到的%(account)s%(amount)s转给第%(other)d批。")
 RECEIVED = N_("第%(batch)d批收到第%(other)d批转来的%(account)s%(amount)s。")
 

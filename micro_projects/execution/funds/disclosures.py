@@ -296,6 +296,7 @@ KINDS = (
             "figure": Fact(N_("款项")),
             "figures": Fact(N_("全年合计"), order=("figure", "fen")),
             "open_items": Fact(N_("未结清的款项"), order=("project", "figure", "fen")),
+            "payments_compared": Fact(N_("全部付款已与财务部门的清单核对"), "flag"),
         },
     ),
     DisclosureKind(

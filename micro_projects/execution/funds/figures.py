@@ -32,6 +32,7 @@ IF_ANY = ("finished", "unspent", "overspent")
 SENDING = ("sent", "unsent", "unrecorded")
 """The parts of `paid`."""
 OPEN = (
+    "overspent",
     "owed",
     "unrecovered",
     "unsent",

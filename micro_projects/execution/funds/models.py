@@ -5,7 +5,7 @@ The models of the subpackages (top-ups, pledges and so on) are imported here too
 
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
+from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, func, text
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, add_trigger, append_only, never_deleted
@@ -89,6 +89,9 @@ class Posting(Base):
     happened_at: Mapped[datetime | None] = mapped_column(default=None)
     """The real day of the paper behind it, but no earlier than the project's approval."""
 
+
+COUNTED_AT = func.coalesce(Posting.happened_at, Posting.at)
+"""The time under which a posting counts."""
 
 append_only("posting")
 never_deleted("ledger_account")

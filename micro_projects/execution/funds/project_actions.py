@@ -11,7 +11,7 @@ from sqlalchemy import select
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.execution.funds import queries, rules
-from micro_projects.execution.funds.actions import Move, post
+from micro_projects.execution.funds.actions import LATE, Move, post
 from micro_projects.execution.funds.income_reversals.filter_queries import pending_reversal_number
 from micro_projects.execution.funds.income_reversals.rules import OPEN
 from micro_projects.execution.funds.models import LedgerAccount, Posting
@@ -23,7 +23,6 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.i18n.messages import Sentence, build_message
 
-LATE = N_("%(year)d年度已经结束，项目%(code)s后来退回的%(amount)s记为未使用结余。")
 OVER = N_("项目%(code)s超出投票预算的%(amount)s，按冻结的规则由应急预备金支付。")
 
 Facts = Mapping[str, Any] | None

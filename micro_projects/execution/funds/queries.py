@@ -30,7 +30,7 @@ from micro_projects.db.types import to_money
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.execution.funds.freezes.queries import in_force as frozen
-from micro_projects.execution.funds.models import LedgerAccount, Posting
+from micro_projects.execution.funds.models import COUNTED_AT, LedgerAccount, Posting
 from micro_projects.execution.funds.rules import SOURCES
 from micro_projects.execution.project.machine import FOLLOWS_PAPERS
 from micro_projects.execution.project.models import Project
@@ -174,7 +174,7 @@ def postings(
 ) -> Sequence[LedgerLine]:
     """Return a page of a cycle's postings, newest first, numbered below `before` (0 for the first page).
 
-    `about` filters by project code and `span` by a half-open time range.
+    `about` filters by project code and `span` by a half-open range of real days.
     """
     query, params = _select_newest_lines(cycle_id, limit)
     if before:
@@ -182,7 +182,7 @@ def postings(
     if about:
         query = query.where(SubjectRow.kind == "project", SubjectRow.code == about)
     if span:
-        query = query.where(Posting.at >= span[0], Posting.at < span[1])
+        query = query.where(span[0] <= COUNTED_AT, span[1] > COUNTED_AT)
     return [LedgerLine(*row) for row in db.session.execute(query, params)]
 
 
@@ -198,12 +198,18 @@ def _select_newest_lines(cycle_id: int, limit: int) -> Any:
 
 
 def between(cycle_id: int, since: datetime, until: datetime) -> Sequence[LedgerLine]:
-    """Return a cycle's postings from `since` to before `until`, oldest first."""
+    """Return a cycle's postings booked from `since` to before `until`, oldest first."""
     query = _select_ledger_lines().where(
         Posting.cycle_id == cycle_id, Posting.at >= since, Posting.at < until
     )
     query = query.order_by(Posting.number)
     return [LedgerLine(*row) for row in db.session.execute(query)]
+
+
+def count_booked_later(cycle_id: int, since: datetime, until: datetime) -> int:
+    """Return how many postings count under a period, but were booked after it."""
+    query = select(func.count()).where(Posting.cycle_id == cycle_id, Posting.at >= until)
+    return db.session.scalar(query.where(Posting.happened_at >= since, Posting.happened_at < until)) or 0
 
 
 def posting_time_range(cycle_id: int) -> tuple[datetime, datetime] | None:

@@ -8,6 +8,7 @@ from flask import render_template, request, url_for
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
+from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution.funds import months, queries, rules
 from micro_projects.execution.funds.blueprint import bp
 from micro_projects.execution.funds.form_handling import build_breadcrumbs, titles
@@ -104,6 +105,18 @@ def postings(place: str, year: Slug) -> str:
         next_url=url_for("funds.postings", **url_args, before=page.next_key) if page.next_key else "",
         first_url=url_for("funds.postings", **url_args) if before else "",
     )
+
+
+@bp.app_template_global()
+def find_later_bookings_url(entry: LogEntry) -> str:
+    """Return the address of a signed month's postings, if papers have added to them since."""
+    closing = closing_queries.find_month(entry.log_id, entry.index)
+    if closing is None or not queries.count_booked_later(
+        closing.cycle_id, closing.starts_at, closing.ends_at
+    ):
+        return ""
+    month = f"{closing.starts_at.astimezone(formatting.ZONE):%Y-%m}"
+    return url_for("funds.postings", **cycle_queries.by_id(closing.cycle_id).url_args, month=month)
 
 
 bp.add_app_template_global(translate_figure_label, "figure_label")

@@ -8,18 +8,18 @@ from datetime import date, datetime
 from itertools import groupby
 from typing import Any
 
-from sqlalchemy import select
+from sqlalchemy import select, update
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.cycles.models import Cycle
+from micro_projects.execution.bank.models import BankMatch
 from micro_projects.execution.contracts.queries import on_notice_elsewhere
 from micro_projects.execution.funds import queries as funds_queries
-from micro_projects.execution.funds.actions import Move, post
+from micro_projects.execution.funds.actions import LATE, Move, post
 from micro_projects.execution.funds.freezes.queries import list_in_force
 from micro_projects.execution.funds.models import Posting
 from micro_projects.execution.funds.pledges import queries as pledge_queries
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
-from micro_projects.execution.funds.project_actions import LATE
 from micro_projects.execution.funds.queries import LedgerLine
 from micro_projects.execution.funds.year import queries as year_queries
 from micro_projects.execution.papers import facts, funding, rules
@@ -40,6 +40,7 @@ from micro_projects.web.i18n.messages import build_message
 _OWN = ("committed", "contracted", "retention", "paid")
 _TAKEN_OVER = N_("项目%(code)s改按单据登记，合同待付的%(amount)s转回立项预留。")
 _FROM_UNSPENT = N_("%(year)d年度已经结束，项目%(code)s此前退回的%(amount)s从未使用结余中转回。")
+_WITHDRAWN = N_("撤回单据")
 _BOOKED = N_("项目%(code)s第%(number)d号单据入账，计入%(day)s。")
 _MESSAGES = {
     ("cover", True): N_("按单据，项目%(code)s需动用此前退回的资金或变更预备金%(amount)s，计入%(day)s。"),
@@ -64,6 +65,7 @@ def book(by: Actor, project: Project, papers: Sequence[Paper], now: datetime) ->
     """Post newly confirmed papers, and bring the project's funding into line with all its facts."""
     cycle = db.session.get_one(Cycle, project.cycle_id)
     take_over(by, project, now)
+    _undo_matches(by, [paper.withdraws_id for paper in papers if paper.withdraws_id], now)
     lines = funds_queries.all_of(project.id)
     known = facts.load_facts([project.id])[project.id]
     ended_on = _to_day(project.state_since) if project.state == "terminated" else None
@@ -94,6 +96,13 @@ def rebalance(by: Actor, owner_id: int, now: datetime) -> None:
     query = select(Project).where(Project.on_paper, Project.id.in_(owned)).order_by(Project.id)
     for project in db.session.scalars(query).all():
         book(by, project, (), now)
+
+
+def _undo_matches(by: Actor, withdrawn_ids: Sequence[int], now: datetime) -> None:
+    """Free the bank lines that were matched to withdrawn papers."""
+    postings = select(Posting.id).where(Posting.act == "paper", Posting.voucher_id.in_(withdrawn_ids))
+    matches = update(BankMatch).where(BankMatch.posting_id.in_(postings), BankMatch.undone_at.is_(None))
+    db.session.execute(matches.values(undone_at=now, undone_by=by.id, undone_reason=_WITHDRAWN))
 
 
 def _to_day(at: datetime) -> date:

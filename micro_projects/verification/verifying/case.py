@@ -28,6 +28,7 @@ KEPT = (
     "project.awarded_elsewhere",
     "project.invite",
     "project.opened",
+    "project.paper",
     "redaction",
     "replacement",
     "round.",

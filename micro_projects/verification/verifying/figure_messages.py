@@ -154,6 +154,18 @@ FIGURES: Mapping[str, tuple[str, str]] = {
         "项目%(project)s已付%(paid)s分，超过合同及追加金额合计%(most)s分",
         "project %(project)s: %(paid)s fen was paid, but the contract and extra funding total %(most)s",
     ),
+    "paper_alone": (
+        "第%(number)s号单据由同一人录入和确认",
+        "one person entered and confirmed paper %(number)s",
+    ),
+    "paper_other": (
+        "第%(number)s号单据缺失，或与其账目、撤回记录不符",
+        "paper %(number)s is missing, or disagrees with its postings or its withdrawal",
+    ),
+    "paper_refund": (
+        "按单据退给出资人的份额未重新计算",
+        "a contributor's share of a remainder on paper is not recomputed",
+    ),
     "same_hand": (
         "付款的申请、核实和拨付未由三人分别办理",
         "the payment was not handled by three different people",

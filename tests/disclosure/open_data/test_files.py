@@ -139,6 +139,9 @@ def test_only_expected_columns_are_always_empty(read: Read) -> None:
             "findings.outstanding_cny",
         ),  # see reports/test_documents
         "payments.reversed_at",  # nothing came back; see test_eventful
+        # see execution/papers/test_ledger_readers
+        *(f"{t.name}.{c.name}" for t in TABLES.values() for c in t.columns if "paper" in c.source),
+        "projects.overspent_cny",
         # the played year draws samples; see journeys/test_group_ratings
         *(f"evaluations.{name}" for name in ("everybody_asked", "staff_answers", "staff_solved")),
     }, "a column nobody fills is a promise not kept"

@@ -1,15 +1,29 @@
 """What confirmed papers post to the ledger, and under which day."""
 
+import random
 from collections import Counter
 from datetime import timedelta
 
 import pytest
 
 from builders import papers
-from builders.papers import record
+from builders.batches import close_year
+from builders.money_actions import freeze
+from builders.money_checks import assert_records_are_sound
+from builders.papers import paper, record, withdraw
+from micro_projects.community.audit_trail.actions import apply_transition
+from micro_projects.cycles.rules import MACHINE as CYCLE
 from micro_projects.execution.funds import queries
+from micro_projects.execution.funds.freezes import actions as freeze_actions
+from micro_projects.execution.funds.freezes import queries as freeze_queries
+from micro_projects.execution.funds.pledges import actions as pledge_actions
+from micro_projects.execution.funds.pledges import queries as pledge_queries
+from micro_projects.execution.funds.year.queries import load_year_totals
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money
 from micro_projects.web.formatting import ZONE
+from micro_projects.web.transactions import begin_write
+from support.integrity_checks import findings
 
 pytestmark = pytest.mark.founded
 
@@ -41,3 +55,98 @@ def test_the_ramp_has_the_same_ledger_in_any_order(approved, order):
         ("retention", 8): 2_820,
     }
     assert queries.balance(approved.project.id, "committed") == Money(0)
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("seed", range(3))
+def test_overspending_and_its_refund_have_their_days_in_any_order(approved, seed, tmp_path):
+    works = approved
+    wrong = paper(works, "payment", ago(works, 60), 99_000)
+    record(works, wrong)
+    rest = [
+        paper(works, "contract", ago(works, 50), 90_000),
+        paper(works, "payment", ago(works, 40), 80_000),
+        paper(works, "payment", ago(works, 30), 30_000),
+        paper(works, "account", ago(works, 10), 105_000),
+    ]
+    random.Random(seed).shuffle(rest)
+    for each in rest[:2]:
+        record(works, each)
+    withdraw(works, wrong)
+    for each in (*rest[2:], paper(works, "refund", ago(works, 20), 5_000)):
+        record(works, each)
+    assert changes_by_day(works) == {
+        ("paid", 40): 80_000,
+        ("paid", 30): 30_000,
+        ("variation_reserve", 30): -9_000,
+        ("grant", 30): -11_000,
+        ("paid", 20): -5_000,
+        ("grant", 20): 5_000,
+    }
+    totals = load_year_totals(works.project.place_id, works.cycle.year)
+    assert (
+        totals.overspent == queries.sum_overspent([works.project.id])[works.project.id] == Money.yuan(6_000)
+    )
+    assert totals.total == totals.allocated + totals.unallocated
+    assert_records_are_sound(works, tmp_path)
+
+
+def test_a_project_taken_over_keeps_its_payments_and_retakes_its_savings(works, tmp_path):
+    works.to_execution().paid("advance", 4_000)  # ¥16,000 of ¥18,000
+    works.pass_days(5)
+    record(
+        works, paper(works, "change", ago(works, 2), 2_500), paper(works, "payment", ago(works, 1), 14_500)
+    )
+    changes = changes_by_day(works)
+    assert (changes["pool", 2], changes["variation_reserve", 2]) == (-2_000, -500)
+    assert queries.balance(works.project.id, "paid") == Money.yuan(18_500)
+    assert_records_are_sound(works, tmp_path)
+
+
+def test_a_contributors_unsent_refund_follows_a_corrected_account(approved, tmp_path):
+    works = approved
+    with begin_write() as now:
+        terms = pledge_actions.Terms("organisation", "莲花商会", Money.yuan(10_000), "", "协议 1 号")
+        pledge_actions.agree(works.as_("officer"), works.project.subject, terms, now)
+        pledge_actions.contribute(works.as_("finance"), works.project.subject, 1, terms.amount, "到账", now)
+    (wrong,) = record(works, paper(works, "account", ago(works, 5), 50_000))
+    withdraw(works, wrong, paper(works, "account", ago(works, 4), 80_000))
+    assert changes_by_day(works) == {("pool", 4): 18_000, ("contributed", 4): 2_000}
+    assert pledge_queries.of_project(works.project.id)[0].back == Money.yuan(2_000)
+    assert load_year_totals(works.project.place_id, works.cycle.year).refunded == Money.yuan(2_000)
+    assert_records_are_sound(works, tmp_path)
+
+
+def test_a_payment_during_a_freeze_is_recorded_but_the_remainder_waits_for_the_thaw(approved):
+    works = approved
+    with begin_write() as now:
+        freeze(works, works.as_("district"), now, 0)
+        row = freeze_queries.of_cycle(works.cycle_id)[0].freeze
+        freeze_actions.confirm(works.as_("finance"), works.cycle, row, now)
+    record(works, paper(works, "payment", yuan=70_000), paper(works, "account", yuan=70_000))
+    assert changes_by_day(works) == {("paid", 0): 70_000}
+    with begin_write() as now:
+        freeze_actions.ask_thaw(works.as_("district"), works.cycle, row, "裁定 9 号", now)
+        freeze_actions.thaw(works.as_("finance"), works.cycle, row, now)
+    assert changes_by_day(works) == {("paid", 0): 70_000, ("pool", 0): 20_000}
+    assert findings() == []
+
+
+def test_money_owed_lets_the_year_close_and_later_papers_use_only_what_was_returned(approved, tmp_path):
+    works = approved
+    record(works, paper(works, "account", ago(works, 9), 80_000))
+    assert not queries.is_unfinished(works.cycle_id)
+    with begin_write() as now:
+        apply_transition(works.cycle, CYCLE, "end", by=CLOCK_ACTOR, at=now)
+    close_year(works)
+    works.pass_days(1)
+    unspent = queries.balance(works.cycle_id, "unspent")
+    (payment,) = record(works, paper(works, "payment", ago(works, 5), 93_000))
+    assert queries.balance(works.cycle_id, "unspent") == unspent - Money.yuan(10_000)
+    assert queries.sum_overspent([works.project.id]) == {works.project.id: Money.yuan(3_000)}
+    withdraw(works, payment, paper(works, "payment", ago(works, 5), 80_000))
+    record(works, paper(works, "refund", ago(works, 1), 1_000))
+    assert queries.balance(works.cycle_id, "unspent") == unspent + Money.yuan(1_000)
+    assert not queries.sum_overspent([works.project.id])
+    assert not queries.balance(works.cycle_id, "pool")
+    assert_records_are_sound(works, tmp_path)

@@ -11,7 +11,7 @@ from typing import Any
 from micro_projects.disclosure.open_data.tables.history_records import Contract, Transaction
 from micro_projects.disclosure.open_data.tables.input_types import DatasetScope, Disclosure
 from micro_projects.disclosure.open_data.tables.project_history import ProjectHistory
-from micro_projects.disclosure.open_data.tables.value_formats import amount, instant
+from micro_projects.disclosure.open_data.tables.value_formats import amount
 
 OCID_PREFIX = "ocds-unregistered"
 OC4IDS_PREFIX = "oc4ids-unregistered"
@@ -115,7 +115,7 @@ def transaction(where: DatasetScope, made: Transaction) -> Json:
     return {
         "id": made.seen.id,
         "source": page(where, made.seen),
-        "date": instant(made.seen.at),
+        "date": made.at,
         "value": amount(made.fen),
         "payer": office(where),
         "payee": contractor_reference(made.firm),

@@ -119,9 +119,13 @@ def _build_parties(data: Dataset, history: ProjectHistory) -> list[Json]:
     contractors = {contract.firm["credit_code"]: contract.firm for contract in history.contracts}
     if history.award is not None:
         contractors[history.award.firm["credit_code"]] = history.award.firm
+    for paper in history.papers.list_standing("contract"):
+        firm = history.papers.find_firm(paper)
+        contractors[firm["credit_code"]] = firm
+    payees = {made.firm["credit_code"]: made.firm["name"] for made in history.transactions if made.day}
     repairers = [
         {"credit_code": code, "name": name}
-        for code, name in history.menders.items()
+        for code, name in (history.menders | payees).items()
         if code not in contractors
     ]
     return [
@@ -139,7 +143,9 @@ def _build_completion(data: Dataset, history: ProjectHistory) -> Json | None:
     """Return a project's OC4IDS completion details, or None if it has not been accepted."""
     if history.acceptance is None:
         return None
-    completion: Json = {"endDate": instant(history.acceptance.at), "finalScope": history.acceptance.text}
+    entry = history.acceptance
+    ended_at = midnight(entry.facts["done_on"]) if "paper_number" in entry.facts else instant(entry.at)
+    completion: Json = {"endDate": ended_at, "finalScope": entry.text}
     if history.settlement is not None:
         completion |= {
             "finalValueDetails": history.settlement.text,
@@ -208,15 +214,34 @@ def _build_process_summary(data: Dataset, history: ProjectHistory) -> Json:
             ],
             "milestones": [_build_milestone(history, milestone) for milestone in contract.milestones],
         }
+    if history.on_paper:
+        summary |= _summarise_papers(data, history)
     if history.settlement is not None:
         summary["finalValue"] = _compute_final_value(data, history, history.settlement.facts)
     return _drop_empty_values(summary)
+
+
+def _summarise_papers(data: Dataset, history: ProjectHistory) -> Json:
+    """Return the parts of a project's summary that its papers decide."""
+    transactions = [made for made in history.transactions if made.contract or made.day]
+    summary: Json = {"transactions": [building_blocks.transaction(data.where, made) for made in transactions]}
+    if contract := history.papers.find_latest("contract"):
+        due_on = contract.facts.get("until_on")
+        summary |= {
+            "externalReference": contract.facts.get("document_number"),
+            "suppliers": [building_blocks.contractor_reference(history.papers.find_firm(contract))],
+            "contractValue": amount(history.sum_contracts()[0]),
+            "contractPeriod": due_on and {"endDate": last_second(due_on)},
+        }
+    return summary
 
 
 def _get_contracting_status(history: ProjectHistory) -> str:
     """Return a project's OC4IDS contracting status: `pre-award`, `active` or `closed`."""
     if history.settlement is not None or history.terminated is not None:
         return "closed"
+    if history.papers.list_standing("contract", "payment", "reimbursement"):
+        return "active"
     is_redacted = history.signed and history.contract is None and history.stage != "procuring"
     return "active" if history.running is not None or is_redacted else "pre-award"
 

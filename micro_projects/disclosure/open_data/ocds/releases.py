@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from micro_projects.disclosure.open_data.ocds import building_blocks, contract_releases
+from micro_projects.disclosure.open_data.ocds import building_blocks, contract_releases, paper_releases
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.history_records import follows_replacement
 from micro_projects.disclosure.open_data.tables.input_types import DatasetScope, Disclosure
@@ -303,6 +303,9 @@ def _build_reversal_release(scope: DatasetScope, history: ProjectHistory, entry:
 
 MAKERS: dict[str, Maker] = {
     **contract_releases.MAKERS,
+    "project.paper": paper_releases.build_release,
+    "project.paper_withdrawn": paper_releases.build_release,
+    "money.paper": paper_releases.build_transaction,
     "money.commit": _build_planning_release,
     "money.opening": _build_import_release,
     "money.contribute": _build_planning_release,

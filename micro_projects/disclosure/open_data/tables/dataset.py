@@ -53,6 +53,8 @@ class Dataset:
     """Legacy reading: the `payments` table left out recoveries and repaid advances."""
     with_method: bool = field(default=False, kw_only=True)
     """Legacy calendars: they had a `METHOD` but no organiser, no time zone and no end for meetings."""
+    before_papers: bool = field(default=False, kw_only=True)
+    """Legacy files: they had no table `papers`, and no column whose source is a paper."""
 
     def __post_init__(self) -> None:
         """Read every entry as corrected."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 import tomllib
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 FILE = Path(__file__).with_name("dictionary.toml")
@@ -49,6 +49,13 @@ class Table:
     def names(self) -> list[str]:
         """Return the table's column names in order."""
         return [column.name for column in self.columns]
+
+    def drop_paper_columns(self) -> Table:
+        """Return the table as releases without papers had it."""
+        added = ("project.paper", "money.paper", "money.overspend")
+        return replace(
+            self, columns=tuple(each for each in self.columns if not each.source.startswith(added))
+        )
 
 
 def _load_table_definitions() -> dict[str, Table]:

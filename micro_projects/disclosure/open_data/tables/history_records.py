@@ -8,6 +8,7 @@ from datetime import date, timedelta
 from typing import Any
 
 from micro_projects.disclosure.open_data.tables.input_types import Disclosure
+from micro_projects.disclosure.open_data.tables.value_formats import instant, midnight
 
 STAGES = {
     "money.commit": "funded",
@@ -189,6 +190,12 @@ class Transaction:
     """None if the contract's facts are redacted."""
     firm: dict[str, str]
     fen: int
+    day: str = ""
+    """The real day, for a paper."""
+
+    @property
+    def at(self) -> str:
+        return midnight(self.day) if self.day else instant(self.seen.at)
 
 
 @dataclass(slots=True)

@@ -23,6 +23,7 @@ from micro_projects.disclosure.open_data.tables.history_records import (
     voids_acceptance,
 )
 from micro_projects.disclosure.open_data.tables.input_types import Disclosure
+from micro_projects.disclosure.open_data.tables.paper_records import PaperRecord, Register, make_local_code
 
 
 @dataclass
@@ -55,6 +56,8 @@ class ProjectHistory:
     overdue: int = 0
     penalty_fen: int = 0
     seen: list[Disclosure] = field(default_factory=list)
+    papers: Register = field(default_factory=Register, kw_only=True)
+    on_paper: bool = field(default=False, kw_only=True)
     signed: int = field(default=0, kw_only=True)
     """The number of contracts signed, including those whose facts are redacted."""
     paid_before_fen: int = field(default=0, kw_only=True)
@@ -106,8 +109,30 @@ class ProjectHistory:
     def retention_fen(self) -> int:
         """Return the retention money still held, in fen."""
         unreversed = [payment for payment in self.payments if payment.reversed is None]
-        return sum(payment.withheld for payment in unreversed) - sum(
-            payment.paid for payment in unreversed if payment.seen.kind == "money.release_retention"
+        released = (payment.paid for payment in unreversed if payment.seen.kind == "money.release_retention")
+        withheld = sum(payment.withheld for payment in unreversed)
+        return withheld - sum(released) - self.sum_paper_postings("paper", "retention")
+
+    @property
+    def is_replaced(self) -> bool:
+        """Whether the latest contract made on screen ended because its contractor was replaced."""
+        ended = self.contract and self.contract.ended
+        return ended is not None and ended.kind in ("money.replace", "project.moved")
+
+    def sum_contracts(self) -> tuple[int, int]:
+        """Return the amount signed and its changes, on screen and on paper, in fen."""
+        signed, varied = self.papers.sum_standing("contract"), self.papers.sum_standing("change")
+        if self.contract is None or self.is_replaced:
+            return signed, varied
+        return signed + self.contract.signed_fen, varied + self.contract.fen - self.contract.signed_fen
+
+    def sum_paper_postings(self, act: str, account: str) -> int:
+        """Return what an account gave, less what it received, in one kind of posting caused by papers."""
+        return sum(
+            posting["fen"] * ((posting["from"] == account) - (posting["to"] == account))
+            for entry in self.seen
+            if entry.kind == f"money.{act}" and "happened_on" in entry.facts
+            for posting in entry.facts["postings"]
         )
 
     def sum_payments(self, sending: str) -> int:
@@ -132,7 +157,12 @@ class ProjectHistory:
 
     def sum_recovered(self, finding: str | None = None) -> int:
         """Return the money recovered on one finding, or on all, in fen."""
-        return -sum(
+        on_paper = sum(
+            paper.fen
+            for paper in self.papers.list_standing("refund")
+            if (code := paper.facts.get("finding")) and finding in (None, code)
+        )
+        return on_paper - sum(
             transaction.fen
             for transaction, reversal in self.list_repayments()
             if not reversal and (code := transaction.seen.facts.get("finding")) and finding in (None, code)
@@ -144,6 +174,10 @@ class ProjectHistory:
         Every entry is also appended to `seen`.
         """
         self.seen.append(told)
+        self.on_paper |= told.kind == "project.paper"
+        if self.on_paper and (step := PAPER_STEPS.get(told.kind)):
+            step(self, told)
+            return
         if (self.earlier and told.kind in READ_LATER) or follows_replacement(told):
             return
         if told.kind == "notice.E3" and self.acceptance is not None and not self.earlier:
@@ -525,6 +559,61 @@ def _count_overdue_step(history: ProjectHistory, entry: Disclosure) -> None:
     history.overdue += 1
 
 
+def _apply_paper(history: ProjectHistory, entry: Disclosure) -> None:
+    if entry.facts:
+        history.papers.by_number[entry.facts["number"]] = PaperRecord(entry)
+
+
+def _withdraw_paper(history: ProjectHistory, entry: Disclosure) -> None:
+    """Let a paper stop counting, and with it the notice that it caused."""
+    number = entry.facts.get("withdraws_number", 0)
+    if paper := history.papers.by_number.get(number):
+        paper.withdrawn = entry
+        history.papers.by_number[entry.facts["number"]] = paper
+    if history.acceptance and history.acceptance.facts.get("paper_number") == number:
+        history.acceptance = None
+    if history.settlement and history.settlement.facts.get("paper_number") == number:
+        history.settlement = None
+
+
+def _apply_marks(history: ProjectHistory, entry: Disclosure) -> None:
+    if paper := history.papers.by_number.get(entry.facts.get("number", 0)):
+        paper.marks = list(entry.facts["paper_marks"])
+
+
+def _book_paper(history: ProjectHistory, entry: Disclosure) -> None:
+    """Record what a paper or its withdrawal moved. The amount counts even if the paper's facts are redacted."""
+    postings = entry.facts.get("postings", ())
+    fen = sum(each["fen"] * ((each["to"] == "paid") - (each["from"] == "paid")) for each in postings)
+    firm, day = {"credit_code": make_local_code(""), "name": ""}, entry.facts.get("happened_on", "")
+    if paper := history.papers.by_number.get(entry.facts.get("paper_number", 0)):
+        paper.postings += [each["number"] for each in postings]
+        firm, day = history.papers.find_firm(paper), paper.day
+    if fen:
+        history.transactions.append(Transaction(entry, None, firm, fen, day))
+
+
+def _follow_papers(history: ProjectHistory, entry: Disclosure) -> None:
+    history.stage = entry.facts.get("became", history.stage)
+    if voids_acceptance(entry):
+        history.acceptance = None
+
+
+def _apply_account_paper(history: ProjectHistory, entry: Disclosure) -> None:
+    history.settlement = entry
+
+
+PAPER_STEPS: dict[str, Callable[[ProjectHistory, Disclosure], None]] = {
+    "project.paper": _apply_paper,
+    "project.paper_withdrawn": _withdraw_paper,
+    "project.paper_marks": _apply_marks,
+    "money.paper": _book_paper,
+    "project.moved": _follow_papers,
+    "notice.E1": lambda history, entry: None,  # the comparison says more
+    "notice.E3": _apply_acceptance,
+    "notice.E4": _apply_account_paper,
+}
+"""These replace `STEPS` once a project is on paper, when notices no longer show its stage."""
 STEPS: dict[str, Callable[[ProjectHistory, Disclosure], None]] = {
     "money.commit": _apply_funding,
     "money.opening": _apply_import,

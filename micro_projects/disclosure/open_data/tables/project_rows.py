@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from datetime import date
 from typing import Any
 
-from micro_projects.disclosure.open_data.tables import old_advances
+from micro_projects.disclosure.open_data.tables import old_advances, paper_rows
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.history_records import Contract, Milestone
 from micro_projects.disclosure.open_data.tables.project_history import ProjectHistory
@@ -32,6 +32,7 @@ def projects(data: Dataset) -> Iterator[Row]:
             _build_general_columns(history)
             | _build_contract_columns(data, history)
             | _build_completion_columns(data, history)
+            | (paper_rows.build_project_columns(history) if history.on_paper else {"on_paper": False})
         )
 
 
@@ -139,7 +140,7 @@ def days_late(data: Dataset, life: ProjectHistory, contract: Contract, milestone
         return int(milestone.verified.facts["days_late"])
     if milestone.verified is not None:
         done_on = local_day(milestone.verified.at)
-    elif contract.ended is not None or life.acceptance is not None:
+    elif contract.ended is not None or life.acceptance is not None or life.on_paper:
         return None
     elif milestone.submitted:
         return int(milestone.submitted.facts["days_late"])
@@ -208,6 +209,7 @@ def payments(data: Dataset) -> Iterator[Row]:
             }
         if not data.without_repayments:
             yield from _build_repayment_rows(history)
+        yield from paper_rows.list_payments(history)
 
 
 def _build_repayment_rows(history: ProjectHistory) -> Iterator[Row]:
@@ -256,7 +258,7 @@ def contractors(data: Dataset) -> Iterator[Row]:
     ]
     for transaction, project in sorted(transactions, key=lambda pair: pair[0].seen.at):
         code = transaction.firm["credit_code"]
-        key = code, local_day(transaction.seen.at).year
+        key = code, local_day(transaction.at).year
         names[code] = transaction.firm.get("name") or names.get(code, "")
         paid[key] += transaction.fen
         projects[key].add(project)
@@ -291,6 +293,7 @@ def quotations(data: Dataset) -> Iterator[Row]:
                     "opened_at": instant(invitation.opened.at),
                     "chosen": quotation["contractor"] in winner_codes,
                 }
+    yield from paper_rows.list_quotations(data)
 
 
 def variations(data: Dataset) -> Iterator[Row]:
@@ -355,4 +358,5 @@ def ledger(data: Dataset) -> Iterator[Row]:
                 "about_kind": entry.about_kind,
                 "about": entry.about,
                 "disclosure": entry.id,
+                "happened_on": entry.facts.get("happened_on") or local_day(entry.at).isoformat(),
             }

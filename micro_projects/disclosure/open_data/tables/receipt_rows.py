@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
+from micro_projects.disclosure.open_data.tables.paper_rows import list_by_project
 from micro_projects.disclosure.open_data.tables.value_formats import instant, yuan
 
 _ENDINGS = "公司|[店铺厂馆院社部场厅坊站所]|超市|商[行城]|百货|中心|协会|学校|工作室|药房|酒[楼家]"  # zh only
@@ -49,6 +50,22 @@ def list_receipts(data: Dataset) -> Iterator[dict[str, Any]]:
                 "document": receipt["document"],
                 "disclosed_at": instant(entry.at),
                 "disclosure": entry.id,
+            }
+    for history, paper in list_by_project(data, "payment", "reimbursement"):
+        for position, line in enumerate(paper.facts.get("paper_lines", ()), 1):
+            claimed = line.get("project_share", line["fen"])
+            yield _describe_purchase({"seller": line.get("name")}) | {
+                "project": history.code,
+                "paper": paper.facts["number"],
+                "position": position,
+                "status": "reversed" if paper.withdrawn else "paid",
+                "receipt_number": line.get("receipt_number"),
+                "issued_on": line.get("issued_on"),
+                "total_cny": yuan(line["fen"]),
+                "claimed_cny": yuan(claimed),
+                "paid_cny": yuan(0 if paper.withdrawn else claimed),
+                "disclosed_at": instant(paper.seen.at),
+                "disclosure": paper.seen.id,
             }
 
 

@@ -12,6 +12,7 @@ from micro_projects.disclosure.open_data.licence import LICENCE
 from micro_projects.disclosure.open_data.tables import (
     governance_rows,
     notice_rows,
+    paper_rows,
     project_rows,
     proposal_rows,
     receipt_rows,
@@ -30,6 +31,7 @@ ROWS: dict[str, Callable[[Dataset], Iterable[Row]]] = {
     "payments": project_rows.payments,
     "firms": project_rows.contractors,
     "receipts": receipt_rows.list_receipts,
+    "papers": paper_rows.list_papers,
     "ledger": project_rows.ledger,
     "quotations": project_rows.quotations,
     "variations": project_rows.variations,
@@ -51,11 +53,15 @@ MADE_BY_US = ("integer", "percent", "money", "day", "instant", "boolean")
 """Column types that never hold user text and need no escaping, so negative amounts keep their minus sign."""
 
 
+def _get_table(data: Dataset, name: str) -> Table:
+    return TABLES[name].drop_paper_columns() if data.before_papers else TABLES[name]
+
+
 def rows(data: Dataset, name: str) -> Iterator[Row]:
     """Yield the rows of the table `name`, each with exactly the dictionary's columns."""
-    table = TABLES[name]
+    table = _get_table(data, name)
     for row in ROWS[name](data):
-        assert row.keys() <= set(table.names), f"{name}: {row.keys() - set(table.names)}"
+        assert row.keys() <= set(TABLES[name].names), f"{name}: {row.keys() - set(table.names)}"
         shown = row if data.own_codes else _drop_generated_values(row)
         code = row.get(table.columns[0].name)  # a table with this link starts with its record's code
         if code in data.corrected_codes:
@@ -114,7 +120,7 @@ def _format_cell(column: Column, value: Any) -> str:
 
 def table_csv(data: Dataset, name: str) -> bytes:
     """Return the table `name` as CSV."""
-    return as_csv(TABLES[name], rows(data, name))
+    return as_csv(_get_table(data, name), rows(data, name))
 
 
 def table_in_words(data: Dataset, name: str) -> bytes:

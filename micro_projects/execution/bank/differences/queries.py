@@ -60,7 +60,8 @@ def _find_straddling_postings(cycle_id: int, until: datetime) -> dict[int, date]
         .join(BankLine, BankLine.id == BankMatch.line_id)
         .where(
             Posting.cycle_id == cycle_id,
-            (Posting.at < until) != (BankLine.booked_on < until.astimezone(ZONE).date()),
+            (case((Posting.act == "paper", Posting.happened_at), else_=Posting.at) < until)
+            != (BankLine.booked_on < until.astimezone(ZONE).date()),
         )
     )
     return {row[0]: row[1] for row in db.session.execute(query)}

@@ -61,6 +61,7 @@ QUIET = Refusal(
     N_("如该期间确无收支，请填写期初余额和期末余额后重新上传；否则请检查是否选错文件。"),
     422,
 )
+_NO_PAYMENTS = Refusal("no_payments_listed", N_("文件中没有流水记录。"), N_("请检查是否选错文件。"), 422)
 BAD_DAY = N_("无法识别交易日期“%(typed)s”。")
 DAY_COUNT = N_("交易日期被表格软件转换为数字“%(typed)s”，请直接上传网银下载的原文件。")
 WHICH_DAY = N_("交易日期“%(typed)s”无法区分月和日，请直接上传网银下载的原文件。")
@@ -131,6 +132,39 @@ def read(
     return replace(result, notes=(*table.notes, *result.notes), unread=table.unread, layouts=table.layouts)
 
 
+def read_payment_list(data: bytes, today: date, told: Mapping[str, str] | None = None) -> ParseResult:
+    """Parse a list of payments. It needs no balances, and a single column of amounts may show payments as positive."""
+    book = read_workbook(data)
+    try:
+        table = columns.find(book, told)
+    except Refused as refused:
+        if refused.refusal is not columns.NO_HEADINGS:
+            raise
+        table = columns.find(book, {**columns.OF_LIST, **(told or {})})
+    body = _skip_footers(_iter_keyed_rows(table), table.day)
+    rows = _strip_minus_signs(_split_by_direction([row for row in body if not _is_remark(row)]), "out")
+    negative = sum(row.cells.get("amount", "").startswith("-") for row in rows)
+    if "way" not in table.places and not {"out", "in"} <= table.places.keys() and 2 * negative < len(rows):
+        rows = [replace(row, cells=row.cells | {"out": row.cells["amount"], "in": ""}) for row in rows]
+    lines, faults = _parse_lines(rows, today)
+    if not lines and not faults:
+        raise Refused(_NO_PAYMENTS, layouts=table.layouts)
+    found = Statement(tuple(lines), ZERO, ZERO, today, today)
+    return ParseResult((found,), tuple(faults), tuple(table.notes), table.unread, table.layouts)
+
+
+def _parse_lines(rows: Sequence[_Row], today: date) -> tuple[list[StatementLine], list[Fault]]:
+    lines, faults = [], []
+    for row in rows:
+        if _is_zero(row.cells):
+            continue
+        try:
+            lines.append(_parse_line(row, today))
+        except _InvalidRow as error:
+            faults.append(_build_fault(row, error))
+    return lines, faults
+
+
 def _parse_table(
     table: columns.StatementTable, today: date, opening: Money | None, closing: Money | None
 ) -> ParseResult:
@@ -147,16 +181,10 @@ def _parse_table(
     surrounding_text = "\t".join([table.above, *("\t".join(row) for row in others)])
     currency = labels.find_foreign_currency(surrounding_text)
     require(not currency, FOREIGN, typed=currency[:40])
-    lines = []
-    faults = [Fault(rows[0].line, NO_WAY)] if _lacks_direction(rows) else []
+    lines, faults = _parse_lines(rows, today)
+    if _lacks_direction(rows):
+        faults.insert(0, Fault(rows[0].line, NO_WAY))
     zero = [row.line for row in rows if _is_zero(row.cells)]
-    for row in rows:
-        if _is_zero(row.cells):
-            continue
-        try:
-            lines.append(_parse_line(row, today))
-        except _InvalidRow as error:
-            faults.append(_build_fault(row, error))
     own_accounts = {digits(row.cells["own"]): row.line for row in reversed(rows) if row.cells.get("own")}
     if len(own_accounts) > 1:
         faults.append(Fault(max(own_accounts.values()), OTHER_OWN))

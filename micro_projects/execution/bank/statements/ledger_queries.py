@@ -32,9 +32,12 @@ from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.funds.income_reversals.filter_queries import is_not_reversed
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
+from micro_projects.execution.papers.facts import STANDS
+from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
+from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import Money
 from micro_projects.web.formatting import ZONE
 
@@ -58,6 +61,8 @@ class BankPosting(NamedTuple):
     refund_id: int | None
     """The pledge movement's id, for a refund to a contributor."""
     pledge_id: int | None
+    payee: str = ""
+    """As a paper names them."""
 
 
 @cache
@@ -102,8 +107,9 @@ def _select_bank_postings() -> Select[*tuple[Any, ...]]:
     """Build the base query for ledger postings that pass through the bank account, oldest first, excluding
     cancelled ones.
 
-    Each row has the posting with its cycle, project, payment or refund, whether a bank line is matched to it and,
-    last, whether the money goes out. A contributor's share of a repaid advance goes out as a refund.
+    Each row has the posting with its cycle, project, payment or refund, whether a bank line is matched to it,
+    whether the money goes out, and its paper's day and payee. A contributor's share of a repaid advance goes out
+    as a refund.
     """
     debit = aliased(LedgerAccount)
     credit = aliased(LedgerAccount)
@@ -128,6 +134,8 @@ def _select_bank_postings() -> Select[*tuple[Any, ...]]:
             PledgeMove.id,
             PledgeMove.pledge_id,
             debit.kind.in_(rules.OUTSIDE),
+            Paper.day,
+            Paper.party,
         )
         .join(debit, debit.id == Posting.debit_id)
         .join(credit, credit.id == Posting.credit_id)
@@ -136,8 +144,11 @@ def _select_bank_postings() -> Select[*tuple[Any, ...]]:
         .outerjoin(Project, Project.id == Posting.subject_id)
         .outerjoin(PaymentRequest, voucher)
         .outerjoin(PledgeMove, refund)
+        .outerjoin(Paper, and_(Paper.id == Posting.voucher_id, Posting.act == "paper"))
+        .where(Paper.id.is_(None) | STANDS)
         .where(crosses | (Posting.act == "reclaim"), is_not_reversed())
-        .where(Posting.act != "opening")  # that money moved before the project was imported
+        # Imported money moved earlier, and overspending brings none in.
+        .where(Posting.act.not_in(("opening", "overspend", "redate")))
         .order_by(Posting.id)
     )
 
@@ -147,7 +158,12 @@ def _load_bank_postings(query: Executable, values: Mapping[str, Any]) -> list[Ba
     negated.
     """
     rows: Iterable[Any] = db.session.execute(query, values)
-    return [BankPosting._make((*row[:4], -row[4] if row[14] else row[4], *row[5:14])) for row in rows]
+    postings = []
+    for *columns, goes_out, day, payee in rows:
+        posting = BankPosting._make((*columns, payee or ""))
+        at = midnight(day, ZONE) if day else posting.at
+        postings.append(posting._replace(amount=-posting.amount if goes_out else posting.amount, at=at))
+    return postings
 
 
 def of_cycle(cycle_id: int) -> list[BankPosting]:
@@ -211,7 +227,7 @@ def group_into_movements(rows: Sequence[BankPosting], firms: Names, others: Name
     """
     groups: dict[tuple[Any, ...], list[BankPosting]] = {}
     for row in rows:
-        voucher = row.id if row.act == "reclaim" else row.payment_id or row.refund_id
+        voucher = row.id if row.act in ("reclaim", "paper") else row.payment_id or row.refund_id
         key: tuple[object, ...] = (row.cycle, row.act, row.subject_id, voucher, row.at, row.amount > Money(0))
         if row.act == "remit":  # one transfer returns what all of a year's batches left
             key = (row.cycle.rpartition("-")[0], row.act, row.at)
@@ -226,7 +242,9 @@ def _build_movement(
     first = group[0]
     code = ""
     payee_indexes = contractor_indexes.get(first.subject_id, frozenset())
-    if first.payment:
+    if first.payee:
+        payee_indexes = frozenset({encryption.name_index(first.payee)})
+    elif first.payment:
         code = rules.payment_code(first.subject, first.payment)
     elif first.pledge_id:
         code = rules.refund_code(first.subject, first.number)

@@ -14,6 +14,7 @@ from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.db.types import to_money
 from micro_projects.execution.bank.queries import PAID_OUT
 from micro_projects.execution.bank.rules import payment_code
+from micro_projects.execution.bank.vouchers.paper_queries import list_paper_vouchers
 from micro_projects.execution.bank.vouchers.recovery_queries import list_recovery_vouchers
 from micro_projects.execution.bank.vouchers.rules import PostedPayment
 from micro_projects.execution.budget_codes import queries as budget_code_queries
@@ -50,6 +51,7 @@ def paid(path: str, since: datetime, until: datetime) -> Sequence[PostedPayment]
     vouchers = [_build_voucher_payment(row, codes) for row in rows] + list_recovery_vouchers(
         path, since, until
     )
+    vouchers += list_paper_vouchers(path, since, until)
     return sorted(vouchers, key=lambda voucher: voucher.on)
 
 

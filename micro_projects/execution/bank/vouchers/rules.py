@@ -51,6 +51,7 @@ class PostedPayment:
     """The cycle whose budget paid."""
     is_payment: bool = True
     """False for a reversal, a repaid advance or its counter-entry."""
+    is_paper: bool = False
 
 
 @dataclass(frozen=True, slots=True)

@@ -14,6 +14,7 @@ from micro_projects.execution.funds import actions, notifications, rules, two_pe
 from micro_projects.execution.funds.freezes import queries
 from micro_projects.execution.funds.freezes import rules as freeze_rules
 from micro_projects.execution.funds.freezes.models import MoneyFreeze
+from micro_projects.execution.papers import booking
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
@@ -115,6 +116,7 @@ def thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
     row.thawed_by = by.id
     audit_trail.apply_transition(row, freeze_rules.MACHINE, "thaw", by=by, at=now, owner=row.owner_id)
     _disclose_freeze_change(cycle, row, confirming_office, now)
+    booking.rebalance(by, row.owner_id, now)
     cycle_rounds = round_queries.of_cycle(cycle.id) if row.owner_id == cycle.id else ()
     if cycle_rounds and cycle_rounds[-1].state == "void":
         actions.release_voided(by, cycle_rounds[-1].subject, now)

@@ -16,6 +16,7 @@ from micro_projects.execution.funds.income_reversals import queries, rules
 from micro_projects.execution.funds.income_reversals.models import IncomeReversal
 from micro_projects.execution.funds.income_reversals.queries import IncomeEntry
 from micro_projects.execution.funds.rules import REASON_NEEDED
+from micro_projects.execution.papers import booking
 from micro_projects.execution.payments import advance_actions
 from micro_projects.execution.payments.recovery_queries import find_finding_code
 from micro_projects.execution.project.refusals import HAS_INTEREST
@@ -104,6 +105,7 @@ def confirm(by: Actor, cycle: Cycle, number: int, now: datetime) -> None:
     _post_reversal(by, reversal, entry, now)
     if reversal.contract_id is not None:
         advance_actions.owe_again(reversal.contract_id, now, reversal.amount)
+    booking.rebalance(by, entry.first.subject.id, now)
     _notify_about_reversal({reversal.proposed_by}, CONFIRMED, cycle, entry, now)
 
 

@@ -20,6 +20,7 @@ from micro_projects.execution.funds.income_reversals.rules import OPEN
 from micro_projects.execution.funds.pledges import queries
 from micro_projects.execution.funds.pledges import rules as pledge_rules
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
+from micro_projects.execution.papers import booking
 from micro_projects.execution.project import procedure_actions
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
@@ -157,6 +158,7 @@ def contribute(
         facts=_build_contributor_facts(row) | {"reference": move.reference},
     )
     procedure_actions.apply_limit(by, project.id, now)
+    booking.rebalance(by, project.id, now)
 
 
 def _record_pledge_move(pledge_id: int, act: str, amount: Money, reference: str, now: datetime) -> PledgeMove:

@@ -40,6 +40,11 @@ def _select_closings(cycle_id: int) -> Select[Closing, str]:
     return query.order_by(Closing.ends_at.desc(), Closing.kind.desc())
 
 
+def find_month(log_id: int, index: int) -> Closing | None:
+    """Return the month whose statement is this log entry."""
+    return db.session.scalar(select(Closing).filter_by(kind="month", log_id=log_id, index=index))
+
+
 def flow_totals(cycle_id: int) -> list[FlowTotal]:
     """Return a cycle's postings summed by subject, transaction kind and accounts."""
     return flow_totals_split_at(cycle_id, None)[0]

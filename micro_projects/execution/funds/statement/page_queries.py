@@ -6,10 +6,12 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any
 
+from flask_babel import gettext as _
 from sqlalchemy import func, select
 
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.models import Cycle
+from micro_projects.disclosure.notices.display import sentence
 from micro_projects.execution.funds import rules
 from micro_projects.execution.funds.models import LedgerAccount
 from micro_projects.execution.funds.statement import closing_queries
@@ -58,7 +60,10 @@ def load_statement(cycle: Cycle, now: datetime) -> dict[str, Any]:
         sending = open_items.sum_sending_at(cycle_ids, paid, until)
 
     entry = {"log": closed[0].log, "index": closed[0].closing.index} if closed else None
+    comparison = account_queries.find_comparison(cycle.id) if is_year else None
     return {
+        "comparison": comparison,
+        "compared": _describe_comparison(comparison) if is_year and statement.projects else "",
         "entry": {"log": account.log, "index": account.position} if account else entry,
         "is_incomplete": is_year and bool(closed) and not account and is_incomplete(len(closed), positions),
         "is_restated": account is not None and account.issued_at != until,
@@ -74,6 +79,13 @@ def load_statement(cycle: Cycle, now: datetime) -> dict[str, Any]:
         "balanced": add_up([*before, *after]).balances == _load_balances(cycle_ids),
         "titles": titles,
     }
+
+
+def _describe_comparison(comparison: account_queries.PaymentComparison | None) -> str:
+    if comparison is None:
+        return str(_("本年度的付款尚未与财务部门的付款清单核对。"))
+    later = _("此后又有付款入账，尚未核对。") if comparison.is_outdated else ""
+    return f"{sentence(comparison.entry)} {later}".strip()
 
 
 def _load_balances(cycle_ids: Sequence[int]) -> dict[str, int]:

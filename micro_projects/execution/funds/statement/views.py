@@ -126,6 +126,7 @@ def _build_statement_document(context: dict[str, Any], year: Slug) -> Document:
         documents.lead(describe_use(figures, year)),
         *([documents.prose(context["unconfirmed"])] if context["unconfirmed"] else []),
         *([documents.prose(context["returns"])] if context["returns"] else []),
+        *([documents.prose(context["compared"])] if context["compared"] else []),
         *([documents.prose(_(INCOMPLETE))] if context["is_incomplete"] else []),
         *([documents.prose(describe_history(context["cycle"].code))] if context["is_restated"] else []),
         documents.facts([(_("截至"), day(at)), (_("公开记录"), log_reference)]),

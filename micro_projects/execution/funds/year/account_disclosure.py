@@ -43,7 +43,7 @@ def disclose_account(cycle: Cycle, now: datetime) -> None:
     """Publish the account of a cycle's closed year, under its first batch."""
     batches = account_queries.list_closed_batches(cycle.id)
     account = account_queries.compute_account(batches)
-    facts = {
+    facts: dict[str, object] = {
         "as_of": account.until.isoformat(),
         "batches": account.batch_codes,
         "figures": [{"fen": amount.fen, "figure": name} for name, amount in account.amounts.items()],
@@ -52,5 +52,7 @@ def disclose_account(cycle: Cycle, now: datetime) -> None:
             for item in account.open_items
         ],
     }
+    comparison = account_queries.find_comparison(batches[0].closing.cycle_id)
+    facts["payments_compared"] = comparison is not None and not comparison.is_outdated
     first = db.session.get_one(Cycle, batches[0].closing.cycle_id)
     disclose_about(first, account_queries.ENTRY_KIND, summarise_account(cycle.year, account), now, facts)

@@ -18,6 +18,7 @@ from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.execution.funds import figures
+from micro_projects.execution.funds.models import Posting
 from micro_projects.execution.funds.statement import closing_queries
 from micro_projects.execution.funds.statement.calculation import add_up
 from micro_projects.execution.funds.statement.closing_models import Closing
@@ -27,6 +28,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 
 ENTRY_KIND = "money.year_account"
+COMPARED = "bank.compared"
 RECORD_KIND = "year_account"
 
 
@@ -98,6 +100,32 @@ def find_published(first_batch_id: int) -> PublishedAccount | None:
     )
     row = db.session.execute(query).first()
     return PublishedAccount(row[0], row[1], row[2], json.loads(row[3] or "{}")) if row else None
+
+
+class PaymentComparison(NamedTuple):
+    """The log entry of the latest comparison with the finance office's list."""
+
+    entry: LogEntry
+    log: str
+    is_outdated: bool
+    """Whether payments were booked after it."""
+
+
+def find_comparison(first_batch_id: int) -> PaymentComparison | None:
+    is_outdated = exists().where(
+        Posting.cycle_id.in_(select_year_ids(first_batch_id)),
+        Posting.at > LogEntry.issued_at,
+        Posting.act.in_(("pay", "release_retention", "paper")),
+    )
+    query = (
+        select(LogEntry, Log.code, is_outdated)
+        .join_from(LogEntry, Log, Log.id == LogEntry.log_id)
+        .where(LogEntry.subject_kind == Cycle.KIND, LogEntry.subject_id == first_batch_id)
+        .where(LogEntry.kind == COMPARED)
+        .order_by(LogEntry.log_id.desc(), LogEntry.index.desc())
+    )
+    row = db.session.execute(query.limit(1)).first()
+    return PaymentComparison(*row) if row else None
 
 
 def list_years_without_account(place_ids: Sequence[int]) -> Sequence[Any]:

@@ -13,6 +13,7 @@ from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.debts import queries as debt_queries
 from micro_projects.execution.funds import figures
 from micro_projects.execution.funds.models import LedgerAccount
+from micro_projects.execution.funds.queries import sum_overspent
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.sending import queries as sending_queries
 from micro_projects.execution.sending import refund_queries
@@ -45,7 +46,7 @@ class OpenItem(NamedTuple):
 
 
 def list_positions(cycle_ids: Sequence[int]) -> list[ProjectPosition]:
-    """Return where the money of these batches' projects stands now, in two queries."""
+    """Return where the money of these batches' projects stands now."""
     in_batches = (SubjectRow.kind == Project.KIND) & SubjectRow.cycle_id.in_(cycle_ids)
     balance = select(func.sum(LedgerAccount.balance)).where(LedgerAccount.owner_id == Project.id)
     columns = [
@@ -56,17 +57,22 @@ def list_positions(cycle_ids: Sequence[int]) -> list[ProjectPosition]:
         execution_hookspecs.select_unrecovered_sum(Project.id).label("unrecovered"),
     ]
     query = (
-        select(SubjectRow.code, Project.title, SubjectRow.cycle_id)
+        select(SubjectRow.code, Project.title, SubjectRow.cycle_id, Project.on_paper)
         .add_columns(*columns, *sending_queries.list_outstanding_columns())
         .join_from(SubjectRow, Project, Project.id == SubjectRow.id)
         .where(in_batches)
     )
     positions = {}
-    for row in db.session.execute(query):
+    rows = db.session.execute(query).all()
+    any_on_paper = any(row.on_paper for row in rows)
+    for row in rows:
         amounts = dict.fromkeys(figures.OPEN, ZERO)
         amounts |= {column.name: getattr(row, column.name) or ZERO for column in columns}
         amounts |= Outstanding(row.unsent, row.unrecorded).split(amounts["paid"])
         positions[row.code] = ProjectPosition(row.code, row.title, row.cycle_id, amounts)
+    overspent = sum_overspent(select(SubjectRow.id).where(in_batches)) if any_on_paper else {}
+    for project_id, amount in overspent.items():
+        positions[db.session.get_one(SubjectRow, project_id).code].amounts["overspent"] = amount
     for debt in debt_queries.list_debts(in_batches) if positions else ():
         if position := positions.get(debt.code):
             position.amounts["owed"] += debt.owed

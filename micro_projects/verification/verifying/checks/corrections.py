@@ -83,7 +83,7 @@ def _check_corrected_values(case: VerificationRun) -> Iterator[ReportLine]:
         moved = sum(posting.fen if posting.receives == "contracted" else -posting.fen for posting in postings)
         if old is None or entry.subject in redacted:
             yield report_unchecked(entry.where, "rests_withheld")
-        elif _is_in_scope(case, entry) and confirmed.pop(entry.subject, None) != new:
+        elif is_in_scope(case, entry) and confirmed.pop(entry.subject, None) != new:
             yield fault(entry.where, "corrected_alone")
         elif moved != new - old:
             yield fault(entry.where, "sum_other", what="postings", said=str(moved), right=new - old)
@@ -94,7 +94,7 @@ def _check_corrected_values(case: VerificationRun) -> Iterator[ReportLine]:
     )
 
 
-def _is_in_scope(case: VerificationRun, entry: Entry) -> bool:
+def is_in_scope(case: VerificationRun, entry: Entry) -> bool:
     """Return whether the source has all of a project's entries; of other projects, a bundle has only the money."""
     scope = str(case.manifest["of"]) if case.manifest else ""
     return not scope or scope.replace("/", "-") in (entry.code, entry.code.rpartition("-")[0])

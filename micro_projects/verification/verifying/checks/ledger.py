@@ -301,6 +301,8 @@ def _check_final_account(
     """
     facts = entry.facts
     assert facts is not None
+    if "paper_number" in facts:  # see `papers`
+        return
     if "postings" not in facts:
         yield report_unchecked(entry.where, "no_postings")
         return

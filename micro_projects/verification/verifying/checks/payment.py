@@ -15,6 +15,7 @@ from typing import Any
 from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.case import Entry, VerificationRun
 from micro_projects.verification.verifying.checks.entry_runner import check_each_entry
+from micro_projects.verification.verifying.checks.papers import check_papers
 from micro_projects.verification.verifying.checks.refunds import Sources, returned
 from micro_projects.verification.verifying.postings import Posting, RedactedPostings, posting_of
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
@@ -97,6 +98,7 @@ def payment(case: VerificationRun) -> Iterator[ReportLine]:
         "project.debt_written_off",
         untold=lambda entry: _note_redacted(entry, totals),
     )
+    yield from check_papers(case)
 
 
 def _note_redacted(entry: Entry, totals: _ProjectTotals) -> None:
@@ -135,7 +137,7 @@ def _check_project_entry(
     if entry.kind in ("money.contract", "money.correct"):
         yield from _check_contract(entry, code, totals, redacted_acts)
     if (
-        entry.kind in ("money.strike", "money.correct")
+        entry.kind in ("money.strike", "money.correct", "money.cover")
         and totals.committed[code]
         and totals.given_back[code] < 0
     ):
@@ -251,7 +253,7 @@ def _apply_posting(posting: Posting, code: str, totals: _ProjectTotals) -> None:
     """Apply one posting to the project's committed, contracted, supplement and paid totals."""
     if posting.receives == "pool":
         totals.given_back[code] += posting.fen
-    elif posting.gives == "pool" and posting.act in ("strike", "correct"):
+    elif posting.gives == "pool" and posting.act in ("strike", "correct", "cover"):
         totals.given_back[code] -= posting.fen
     if posting.act == "reverse":
         if posting.receives == "contracted":

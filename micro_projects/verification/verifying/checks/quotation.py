@@ -43,6 +43,9 @@ def quotation(case: VerificationRun) -> Iterator[ReportLine]:
                 return
             for position, quote in enumerate(lines, 1):
                 yield from _check_receipt(entry, position, quote)
+        elif "paper_number" in strict_json.mapping(facts):
+            yield report_unchecked(entry.where, "not_sealed")
+            return
         else:
             yield from _check_award(entry, quotes_by_project.get(entry.code.rpartition("-E1")[0]))
         yield Checked(1)

@@ -49,6 +49,9 @@ def returned(
     if entry.kind == "money.strike":
         for number in strict_json.numbers(facts, "struck"):
             sources.pledged.subtract(sources.moved.pop(number, {}))
+    elif "happened_on" in facts:
+        if "given_back" in facts:  # a share depends on later papers, and on which refunds were already sent
+            yield report_unchecked(entry.where, "paper_refund")
     elif entry.kind == "money.penalty":
         fen = sum(posting.fen for posting in postings)
         yield from (

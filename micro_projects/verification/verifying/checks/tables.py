@@ -153,6 +153,7 @@ def _build_dataset(case: VerificationRun, data_files: Mapping[str, bytes]) -> Da
                 disclosures,
                 "" if "/" in scope else scope,
                 with_method=with_method,
+                before_papers="papers.csv" not in data_files and not any(case.of("project.paper")),
             )
             if disclosures
             else None

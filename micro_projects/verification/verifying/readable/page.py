@@ -216,10 +216,8 @@ def _render_postings(disclosures: Sequence[_Disclosure], vocabulary: Mapping[str
             ]
             number = int(posting["number"])
             amount = format_money(posting["fen"])
-            rows.setdefault(
-                number,
-                [str(number), format_instant(disclosure.issued_at), *accounts, amount, disclosure.link],
-            )
+            day = escape(disclosure.facts.get("happened_on", "")) or format_instant(disclosure.issued_at)
+            rows.setdefault(number, [str(number), day, *accounts, amount, disclosure.link])
     headings = ("序号", "日期", "转出科目", "转入科目", "金额", "公开记录")
     return (
         render_table(headings, [rows[number] for number in sorted(rows)]) if rows else "<p>暂无资金记录。</p>"

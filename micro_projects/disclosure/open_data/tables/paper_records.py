@@ -1,0 +1,77 @@
+"""A project's papers, as its log entries give them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from hashlib import sha256
+from typing import Any
+
+from micro_projects.disclosure.open_data.tables.input_types import Disclosure
+from micro_projects.kernel.payee_codes import LOCAL_PREFIX, STAFF_PREFIX
+
+
+@dataclass(slots=True)
+class PaperRecord:
+    """A confirmed paper. It counts until it is withdrawn."""
+
+    seen: Disclosure
+    withdrawn: Disclosure | None = None
+    marks: list[str] = field(default_factory=list)
+    postings: list[int] = field(default_factory=list)
+
+    @property
+    def facts(self) -> Mapping[str, Any]:
+        return self.seen.facts
+
+    @property
+    def kind(self) -> str:
+        return str(self.facts["paper_kind"])
+
+    @property
+    def day(self) -> str:
+        return str(self.facts["happened_on"])
+
+    @property
+    def fen(self) -> int:
+        return int(self.facts["fen"])
+
+
+@dataclass(slots=True)
+class Register:
+    """A project's papers by number. A withdrawal's number leads to the paper that it withdraws."""
+
+    by_number: dict[int, PaperRecord] = field(default_factory=dict)
+
+    def list_all(self) -> list[PaperRecord]:
+        """Return the papers as they happened, withdrawn ones too."""
+        papers = (paper for number, paper in self.by_number.items() if paper.facts["number"] == number)
+        return sorted(papers, key=lambda paper: paper.day)
+
+    def list_standing(self, *kinds: str) -> list[PaperRecord]:
+        return [paper for paper in self.list_all() if paper.kind in kinds and not paper.withdrawn]
+
+    def find_latest(self, kind: str) -> PaperRecord | None:
+        return next(reversed(self.list_standing(kind)), None)
+
+    def sum_standing(self, *kinds: str) -> int:
+        return sum(paper.fen for paper in self.list_standing(*kinds))
+
+    def find_due_day(self) -> str | None:
+        """Return the last agreed day of completion, if any was agreed."""
+        days = (paper.facts.get("until_on") for paper in reversed(self.list_standing("contract", "change")))
+        return next(filter(None, days), None)
+
+    def find_firm(self, paper: PaperRecord) -> dict[str, str]:
+        """Return a paper's supplier or payee. A reimbursed person is not named."""
+        if paper.kind == "reimbursement":
+            return {"credit_code": f"{STAFF_PREFIX}PAPER", "name": ""}
+        name = paper.facts.get("counterparty") or ""
+        namesakes = (other for other in self.list_all() if name and other.facts.get("counterparty") == name)
+        code = next(filter(None, (other.facts.get("credit_code") for other in (paper, *namesakes))), None)
+        return {"credit_code": code or make_local_code(name), "name": name}
+
+
+def make_local_code(name: str) -> str:
+    """Return a stand-in for the credit code of a firm that is known only by name."""
+    return LOCAL_PREFIX + sha256(name.encode()).hexdigest()[:12].upper()

@@ -1,0 +1,135 @@
+"""Papers in the ledger's pages, open data, the bank, `doctor` and `verify`."""
+
+import io
+import json
+from datetime import timedelta
+
+import pytest
+
+from builders import papers
+from builders.bank import Bank, Entry, csv_of
+from builders.money_checks import assert_records_are_sound
+from builders.papers import FIRM, paper, record, withdraw
+from builders.visitors import Visits
+from micro_projects.disclosure.open_data import export
+from micro_projects.execution.bank.statements import ledger_queries
+from micro_projects.execution.bank.vouchers import queries as voucher_queries
+from micro_projects.execution.funds.statement.closing_queries import closings
+from micro_projects.execution.papers import booking, publishing
+from micro_projects.kernel.money import Money
+from micro_projects.verification.evidence import bundle
+from micro_projects.verification.verifying.command import run
+from support import published_schemas
+from support.integrity_checks import findings
+
+pytestmark = pytest.mark.founded
+
+
+def read_rows(files, name):
+    return json.loads(files[f"{name}.json"])["rows"]
+
+
+def test_open_data_gives_real_days_and_forgets_withdrawn_papers(approved, tmp_path):
+    ramp = papers.ramp(approved)
+    (wrong,) = record(approved, paper(approved, "payment", ramp[3].day, 62_400))
+    for each in (ramp[7:], ramp[4:7], ramp[:3]):
+        record(approved, *each)
+    withdraw(approved, wrong, ramp[3])
+    assert_records_are_sound(approved, tmp_path)
+    files = export.files("FT-LH", 2026)
+    (project,) = read_rows(files, "projects")
+    expected = {
+        "stage": "settled",
+        "contractor_name": FIRM,
+        "contract_now_cny": "94000.00",
+        "paid_cny": "91180.00",
+        "retention_held_cny": "2820.00",
+        "signed_on": str(ramp[2].day),
+        "accepted_on": str(ramp[6].day),
+        "days_late": 0,
+    }
+    assert {name: project[name] for name in expected} == expected
+    assert [(row["sent_on"], row["net_cny"]) for row in read_rows(files, "payments")] == [
+        (str(ramp[3].day), "0.00"),
+        (str(ramp[3].day), "26400.00"),
+        (str(ramp[7].day), "64780.00"),
+    ]
+    assert [(row["contractor_name"], row["paid_cny"]) for row in read_rows(files, "firms")] == [
+        (FIRM, "91180.00")
+    ]
+    assert sum(bool(row["withdrawn_at"]) for row in read_rows(files, "papers")) == 1
+    assert sum(bool(row["marks"]) for row in read_rows(files, "papers")) == project["marked_papers"]
+    (contract,) = json.loads(files["ocds-records.json"])["records"][0]["compiledRelease"]["contracts"]
+    assert contract["value"]["amount"] == 94_000
+    assert sum(each["value"]["amount"] for each in contract["implementation"]["transactions"]) == 91_180
+    for name, schema in (
+        ("ocds-releases.json", "release-package-schema.json"),
+        ("ocds-records.json", "record-package-schema.json"),
+        ("oc4ids.json", "oc4ids-project-package-schema.json"),
+    ):
+        assert published_schemas.faults(schema, json.loads(files[name])) == []
+
+
+def test_a_signed_month_points_to_what_was_booked_later(approved, client):
+    month = closings(approved.cycle_id)[-1]
+    day = approved.project.born_at.date() + timedelta(days=1)
+    statement = f"/disclosures/{month.log}/{month.closing.index}"
+    postings = f"/c/FT-LH/2026/money/postings?month={day:%Y-%m}"
+    assert postings not in client.get(statement).text
+    record(approved, paper(approved, "payment", day, 126_400))
+    assert postings in client.get(statement).text
+    assert "126,400" in client.get(postings).text
+    assert "超支" in client.get("/c/FT-LH/2026/money/statement").text
+    since = month.closing.starts_at
+    (voucher,) = voucher_queries.paid(approved.project.path, since, month.closing.ends_at)
+    assert (voucher.on, voucher.paid) == (day, Money.yuan(126_400))
+
+
+def test_doctor_and_verify_find_a_payment_that_was_not_booked_or_had_one_hand(
+    approved, monkeypatch, tmp_path
+):
+    monkeypatch.setattr(booking, "book", lambda *args: None)
+    monkeypatch.setattr(publishing, "pseudonymize_actors", lambda _, hands: dict.fromkeys(hands, "0" * 16))
+    record(approved, paper(approved, "payment", yuan=500))
+    assert [finding for finding in findings() if "facts add up to 50000" in finding]
+    path, output = tmp_path / "year.zip", io.StringIO()
+    path.write_bytes(b"".join(bundle.make("FT-LH/2026")))
+    assert run([str(path)], output, output) == 1
+    assert "由同一人录入和确认" in output.getvalue()
+    assert "或与其账目、撤回记录不符" in output.getvalue()
+
+
+def test_a_paper_matches_a_bank_line_until_it_is_withdrawn(inside, clock, founded):
+    bank = Bank(inside, clock, founded).begin()
+    bank.oversee()
+    bank.born().with_account().pass_days(60)
+    day = bank.today() - timedelta(days=50)
+    (payment,) = record(bank, paper(bank, "payment", day, 30_000))  # beyond the money
+    bank.imported(csv_of([Entry(day, Money.yuan(-30_000), FIRM)], Money.yuan(50_000)))
+
+    def list_shown():
+        return [row.shown for row in ledger_queries.of_cycle(bank.cycle_id) if row.act != "open"]
+
+    assert list_shown() == [True]
+    withdraw(bank, payment, paper(bank, "payment", day, 30_000, payer="街道财务"))
+    assert list_shown() == [False]
+    assert findings() == []
+
+
+def test_the_auditor_sees_what_only_one_side_has_and_the_statement_says_so(approved, client):
+    day = approved.today() - timedelta(days=20)
+    record(approved, *(paper(approved, "payment", day, yuan) for yuan in (26_400, 5_000, 700)))
+    statement, page = "/c/FT-LH/2026/money/statement", "/c/FT-LH/2026/batches/compare"
+    assert "尚未与财务部门的付款清单核对" in client.get(statement).text
+    listed = f"支付日期\t收款人\t支付金额\n{day}\t{FIRM}\t26400\n{day}\t南山建设\t700\n{day}\t北岭市政\t888\n"
+    visits = Visits(approved.app, approved.clock)
+    visits.sees("finance", page, 403)
+    assert "未找到" in visits.presses("auditor", page, page, 422, pasted="姓名\n张三").text
+    shown = visits.presses("auditor", page, page, pasted=listed)
+    assert all(words in shown.text for words in ("北岭市政", "888", "5,000", "南山建设"))
+    assert "26,400" not in shown.text
+    visits.sends("auditor", page, **shown.form(page, frozenset({"token"})).values)
+    assert "一致1笔，收款人不同1笔，仅账簿有1笔，仅清单有1笔" in client.get(statement).text
+    approved.pass_days(1)
+    record(approved, paper(approved, "payment", day, 888))
+    assert "此后又有付款入账" in client.get(statement).text
