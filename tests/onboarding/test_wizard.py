@@ -39,6 +39,7 @@ def test_wizard_creates_one_community_and_no_district(app, client):
         assert (place.level, place.parent_id) == ("community", None)
         assert place.uses("mediation")
         assert not place.uses("bank")
+        assert not place.uses("online_steps")
     assert count_residents(app) == 2
     plan = admin.get(f"/c/{PLACE}/cycles/new").form(names=frozenset({"pool"})).values
     assert (plan["pool"], plan["seconders"]) == (["200000.00"], ["2"])

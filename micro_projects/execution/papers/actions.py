@@ -44,7 +44,7 @@ def enter(by: Actor, project: Project, papers: Sequence[Paper], now: datetime) -
         *queries.list_papers(Paper.project_id == project.id, queries.WAITING),
         *(paper for paper in papers if paper not in returns),
     ]
-    held = []
+    held: list[Paper] = []
     for paper in sorted(returns, key=lambda paper: (paper.kind == "refund", paper.amount)):
         (held if queries.is_overdrawn(project.id, [*counted, paper]) else counted).append(paper)
     require(not any(paper.replaces_id for paper in held), refusals.EXCESS)

@@ -8,6 +8,7 @@ from datetime import datetime
 from sqlalchemy import func, select, update
 
 from micro_projects.community.audit_trail.actions import apply_transition, write_audit_entry
+from micro_projects.community.inbox.actions import send_notification
 from micro_projects.community.people.actions import require_independent_signer
 from micro_projects.execution.contracts import pause_actions, variation_actions
 from micro_projects.execution.papers import booking, facts, notices, publishing, queries, refusals, signers
@@ -21,6 +22,7 @@ from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.machine import FOLLOWS_PAPERS, LAPSES, MACHINE, PAYMENT, STATES
 from micro_projects.execution.project.models import Project, ProjectTask
+from micro_projects.execution.project.notifications import PAYMENT_RETURNED, url
 from micro_projects.execution.project.rules import add_months
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -69,6 +71,10 @@ def _take_over(by: Actor, project: Project, now: datetime) -> None:
         if claim.state in project_queries.OPEN_PAYMENTS:
             claim.returned_reason = why
             apply_transition(claim, PAYMENT, "return", by=by, at=now, project=project.id)
+            words = {"title": project.title, "number": claim.number, "reason": build_message(why)}
+            send_notification(
+                [parties.payee(claim)], build_message(PAYMENT_RETURNED, **words), url(project), now
+            )
     require(not project_queries.open_payments(project.id), refusals.REVERSING)
     if variation := project_queries.open_variation(project.id):
         variation_actions.lapse(by, project, variation, "on_paper", now)
@@ -76,7 +82,7 @@ def _take_over(by: Actor, project: Project, now: datetime) -> None:
         apply_transition(withdrawal, WITHDRAWAL, "lapse", by=by, at=now, project=project.id)
     ending = project_queries.termination(project.id)
     if ending and parties.is_being_replaced(ending):
-        ending.carried, ending.carried_at, ending.closed_at = False, now, now
+        ending.closed_at = now  # undecided: finance neither agreed nor refused
     pause_actions.close(project, by.id, why, now)
     kept = (*_OUTLIVING, "hear_firm") if ending and not ending.closed_at else _OUTLIVING
     open_tasks = update(ProjectTask).filter_by(project_id=project.id, met_at=None)

@@ -101,8 +101,10 @@ class Entry:
         if kind in ("contract", "payment", "release", "refund"):
             values["party"] = deals[-1].party if deals else self.standing.party
         if kind == "contract" and not self.standing.contracted:
-            known = [*rules.sort_facts(facts.load_facts([self.project.id])[self.project.id]), *deals]
-            values["amount"] = next((row.amount for row in reversed(known) if row.kind == "comparison"), None)
+            known = rules.sort_facts(facts.load_facts([self.project.id])[self.project.id])
+            prices = [fact.amount for fact in known if fact.kind == "comparison"]
+            prices += [paper.amount for paper in deals if paper.kind == "comparison"]
+            values["amount"] = prices[-1] if prices else None
         part = self._add(kind, formdata=None, data=values)
         part.shown.data = part.prefilled
         return part
@@ -133,7 +135,7 @@ class Entry:
         _require_unchanged(used, sources)
         for part in used:
             source = sources.get(part.paper_id.data)
-            require(source in (None, corrected) or not (source and source.confirmed_at), refusals.CONFIRMED)
+            require(source is None or source is corrected or not source.confirmed_at, refusals.CONFIRMED)
             file_ids = [key for key in part.files if key in (part.kept_scans.data or ())]
             for upload in part.scans.uploads:
                 about = (project.ref, project.place_id, project.path, rules.KINDS[part.kind])

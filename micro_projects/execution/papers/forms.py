@@ -157,9 +157,8 @@ class PaperForm(_Part):
         asked = {"paper_id", "shown", "scans", "kept_scans", "day"}
         asked |= {*self.layout.needed, *self.layout.usual, *self.layout.folded}
         asked |= set() if kind == "award_notice" else {"signers", "outsiders"}
-        self.finding_id.choices = [
-            SelectChoice(str(key), label) for key, label in {"": _("无"), **findings}.items()
-        ]
+        self.finding_id.choices = [SelectChoice("", _("无"))]
+        self.finding_id.choices += [SelectChoice(str(key), code) for key, code in findings.items()]
         self.signers.choices = [SelectChoice(str(key), label) for key, label in signers.items()]
         self.signers.validate_choice = self.kept_scans.validate_choice = False
         for name in [field.short_name for field in self]:
@@ -215,7 +214,7 @@ class PaperForm(_Part):
                 values = {"seller": read.seller, "amount": read.total, "day": read.issued_on}
                 row = rows[0] if rows else self.lines.append_entry().form
                 fill_empty_fields(row, **values, invoice_number=read.full_number)
-        sums = [row.share.data or row.amount.data for row in self._list_rows()]
+        sums = [row.share.data or row.amount.data or ZERO for row in self._list_rows()]
         if sums and all(sums):
             kept_back = Money.sum(self[name].data or ZERO for name in ("withheld", "penalty") if name in self)
             fill_empty_fields(self, amount=max(Money.sum(sums) - kept_back, ZERO))

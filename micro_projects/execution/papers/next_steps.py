@@ -40,7 +40,7 @@ def list_steps(scope: Scope) -> list[NextStep]:
     for paper in papers:
         waiting[paper.project_id].append(barred[paper.id])
     finder = PeopleFinder(scope)
-    steps = []
+    steps: list[NextStep] = []
     for row in rows:
         record = build_record(row)
         if row.has_waiting:

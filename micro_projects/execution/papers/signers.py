@@ -116,8 +116,8 @@ def _load_suppliers(project_ids: Collection[int]) -> dict[int, list[tuple[str, i
         .where(Contract.project_id.in_(project_ids), Contractor.kind != "staff")
     )
     suppliers = defaultdict(list)
-    for project_id, name, contractor_id in db.session.execute(union(on_paper, on_screen)):
-        suppliers[project_id].append((name, contractor_id))
+    for row in db.session.execute(union(on_paper, on_screen)):
+        suppliers[row.project_id].append((row.party, row.contractor_id))
     return suppliers
 
 

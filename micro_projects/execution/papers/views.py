@@ -7,7 +7,6 @@ from functools import partial
 
 from flask import flash, render_template, request, url_for
 from flask.typing import ResponseReturnValue
-from flask_babel import gettext as _
 from sqlalchemy import ColumnElement
 
 from micro_projects.community.files import queries as file_queries
@@ -30,6 +29,7 @@ from micro_projects.web.access import allow, permit
 from micro_projects.web.context import get_actor
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
+from micro_projects.web.i18n.messages import Sentence, build_message, translate_message
 from micro_projects.web.idempotency import forget_submissions
 from micro_projects.web.optimistic_lock import CHANGED
 from micro_projects.web.preview import ask_first, publish
@@ -49,23 +49,25 @@ def papers(code: str) -> ResponseReturnValue:
         sources = [paper for paper in _list_unconfirmed(project, chosen) if not paper.corrects_id]
     entry = Entry(project, sources, is_posted=request.method == "POST")
     form = entry.form
+    if wrong and request.method == "GET" and (withdrawal := queries.find_withdrawal(wrong.id)):
+        form.reason.data = withdrawal.text
     render = partial(_render_page, entry, ReasonForm(formdata=None), wrong=wrong, is_editing=bool(sources))
     if request.method == "POST" and form.button.data not in ("enter", "draft", "withdraw"):
         form.validate()
         return render(None, opened=entry.add_fields(form.button.data))
 
-    def save_papers(now: datetime) -> str:
+    def save_papers(now: datetime) -> Sentence:
         by = get_actor()
         typed = [] if form.button.data == "withdraw" else entry.build_papers(by, now, wrong)
         if wrong:
             actions.withdraw(by, project, wrong, form.reason.data, now, typed[0] if typed else None)
-            return _("已提交，另一人确认后生效。")
+            return build_message(N_("已提交，另一人确认后生效。"))
         if form.button.data == "draft":
             actions.save_drafts(by, project, typed, now)
-            return _("草稿已保存，尚未提交核对。")
+            return build_message(N_("草稿已保存，尚未提交核对。"))
         if actions.enter(by, project, typed, now):
-            return _("有退款或质保金超过了已登记的金额，已存为草稿；请先录入相应的付款凭证。")
-        return _("已提交%(count)d份单据，另一人核对后生效。", count=len(typed))
+            return build_message(N_("有退款或质保金超过了已登记的金额，已存为草稿；请先录入相应的付款凭证。"))
+        return build_message(N_("已提交%(count)d份单据，另一人核对后生效。"), count=len(typed))
 
     return handle_form(form, save_papers, render, partial(_say_and_return, code))
 
@@ -77,16 +79,16 @@ def confirm_papers(code: str) -> ResponseReturnValue:
     project = _get_project(code)
     form = ReasonForm()
 
-    def decide(now: datetime) -> str:
+    def decide(now: datetime) -> Sentence:
         waiting = {_build_token(paper): paper for paper in _list_unconfirmed(project, queries.WAITING)}
         ticked = set(request.form.getlist("paper"))
         require(ticked <= waiting.keys(), CHANGED)
         chosen = [waiting[token] for token in sorted(ticked)]
         if "return" in request.form:
             actions.return_papers(get_actor(), project, chosen, form.reason.data, now)
-            return _("已退回，并已通知录入人。")
+            return build_message(N_("已退回，并已通知录入人。"))
         confirm_actions.confirm(get_actor(), project, chosen, now)
-        return _("已确认并公开%(count)d份单据。", count=len(chosen))
+        return build_message(N_("已确认并公开%(count)d份单据。"), count=len(chosen))
 
     return handle_form(
         form,
@@ -103,11 +105,11 @@ def confirm_papers(code: str) -> ResponseReturnValue:
 def delete_draft_paper(code: str, number: int) -> ResponseReturnValue:
     project = _get_project(code)
 
-    def delete(now: datetime) -> str:
+    def delete(now: datetime) -> Sentence:
         paper = next(iter(queries.list_papers(Paper.id == number)), None)
         actions.delete_draft(get_actor(), project, require_found(paper, refusals.NO_PAPER), now)
         forget_submissions()
-        return _("已删除。")
+        return build_message(N_("已删除。"))
 
     def render(refused: Refused | None) -> str:
         return _render_page(Entry(project), ReasonForm(formdata=None), refused)
@@ -134,8 +136,8 @@ def _build_token(paper: Paper) -> str:
     return f"{paper.id}:{queries.compute_version(paper)}"
 
 
-def _say_and_return(code: str, outcome: str) -> str:
-    flash(outcome, "papers")
+def _say_and_return(code: str, outcome: Sentence) -> str:
+    flash(translate_message(outcome), "papers")
     return url_for("projects.papers", code=code)
 
 

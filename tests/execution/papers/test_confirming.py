@@ -11,16 +11,20 @@ from builders.papers import paper
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.encrypted_field_queries import secrets
 from micro_projects.community.people.models import RoleHolding
-from micro_projects.disclosure.log.models import Notice
+from micro_projects.deliberation.council.recusals.interest_models import Interest
+from micro_projects.disclosure.log.models import LogEntry, Notice
+from micro_projects.execution.contracts import pause_actions
 from micro_projects.execution.papers import actions
 from micro_projects.execution.papers.facts import load_standing
+from micro_projects.execution.papers.models import LoggedMarks
 from micro_projects.execution.project import queries as project_queries
-from micro_projects.execution.termination import termination_actions
+from micro_projects.execution.termination import replacement_actions, termination_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight.models import Finding
 from micro_projects.web.transactions import begin_write
+from support.integrity_checks import findings
 from support.plain_sql import assert_sql_rejected
 
 pytestmark = pytest.mark.founded
@@ -179,6 +183,58 @@ def test_a_running_contract_finishes_on_paper(works, pages):
     assert [claim.state for claim in project_queries.payments(project.id)] == ["released", "returned"]
     assert (pages.waits(), project_queries.open_variation(project.id)) == ([], None)
     assert not pages.offers("contractor1", "/payments/new")
+
+
+def pause(works):
+    works.to_execution()
+    with begin_write() as now:
+        pause_actions.suspend(
+            works.as_("officer"), works.project, "连日暴雨", works.today() + timedelta(9), now
+        )
+
+
+def propose_replacement(works):
+    works.to_execution()
+    with begin_write() as now:
+        replacement_actions.propose_replacement(works.as_("officer"), works.project, "停工", "nobody", now)
+
+
+RUNNING = {
+    "awarded": lambda works: works.born().registered().procuring().quoted().awarded(),
+    "paused": pause,
+    "being replaced": propose_replacement,
+    "being accepted": lambda works: works.to_execution().verified(1, 2).asked_to_accept(),
+    "accepted": lambda works: works.to_execution().verified(1, 2).asked_to_accept().accepted().pass_days(14),
+}
+
+
+@pytest.mark.parametrize("situation", RUNNING)
+def test_any_running_project_can_be_settled_on_paper(works, pages, situation):
+    RUNNING[situation](works)
+    papers.record(works, paper(works, "payment", yuan=16_000), paper(works, "account", yuan=16_000))
+    assert (works.project.state, pages.waits()) == ("settled", [])
+    assert pages.offers("officer", "/papers")
+    assert "¥16,000" in Objecting(works).sees("", f"/library/{works.code}")
+    works.pass_days(0.01)
+    assert findings() == []
+
+
+def test_a_mark_that_another_record_causes_is_logged_within_a_day(approved):
+    def list_logged():
+        entries = db.session.scalars(select(LogEntry).filter_by(kind="project.paper_marks")).all()
+        return len(entries), db.session.scalars(select(LoggedMarks.codes)).one().split()
+
+    papers.record(approved, paper(approved, "contract", yuan=88_000))
+    count, codes = list_logged()
+    assert "tied_supplier" not in codes
+    with begin_write() as now:
+        member = {"person_id": approved.as_("moderator").id, "place_id": approved.project.place_id}
+        db.session.add(
+            Interest(**member, organisation=papers.FIRM, since_on=date(2026, 1, 1), declared_at=now)
+        )
+    approved.pass_days(1)
+    approved.pass_days(1)
+    assert list_logged() == (count + 1, sorted([*codes, "tied_supplier"]))
 
 
 def test_sealed_quotations_are_opened_first(works):
