@@ -29,6 +29,7 @@ registry.load_models()
 TABLES = Base.metadata.tables
 TESTS = Path(__file__).parents[1]
 PACKAGES = ("projects", "funds", "bank", "oversight", "evaluations", "neighbourhood", "library")
+ON_SCREEN = ("procurement", "award", "contract", "variation", "acceptance", "payment_request", "settlement")
 TriggerCase = tuple[dict[str, str], str]
 EXPLICIT_CASES: dict[str, TriggerCase] = {
     # the guard: rows that are there, with what is wanted of them; what is tried (a table: one more row of it)
@@ -60,7 +61,23 @@ EXPLICIT_CASES: dict[str, TriggerCase] = {
         "UPDATE imported_project SET budget = budget + 1",
     ),
     "milestone_plan": ({"contract": "amount = 5"}, "milestone amount = 6"),
-    "past_project_cost_insert": ({}, "past_project"),
+    **{f"{table}_on_screen": ({"project": "on_paper"}, table) for table in ON_SCREEN},
+    **{
+        f"{table}_no_{verb}_once_confirmed": (
+            {"paper": "confirmed_at IS NOT NULL", **({} if verb == "insert" else {table: ""})},
+            statement,
+        )
+        for table in ("paper_scan", "paper_signer", "paper_line")
+        for verb, statement in (
+            ("insert", table),
+            ("update", f"UPDATE {table} SET id = id"),
+            ("delete", f"DELETE FROM {table}"),
+        )
+    },
+    "paper_no_delete_once_confirmed": ({"paper": "confirmed_at IS NOT NULL"}, "DELETE FROM paper"),
+    "paper_start": ({}, "paper confirmed_at IS NOT NULL"),
+    "paper_compared": ({"paper": "withdraws_id IS NULL"}, f"UPDATE paper SET confirmed_at = '{DAYS[0]}'"),
+    "past_project_cost_insert": ({"project": "NOT on_paper"}, "past_project"),
     "ordered_refund_owed": ({}, "ordered_payment refund_id = 1 AND payment_id IS NULL"),
     "advance_repayment_within": ({"contract": ""}, "advance_repayment"),
     "debt_write_off_starts": ({}, "debt_write_off decided_at IS NOT NULL"),
@@ -270,7 +287,9 @@ def test_every_money_and_project_trigger_has_test() -> None:
         t for t in TRIGGERS.values() if "refused" in t.sqlite[0] and table_packages.get(t.table) in PACKAGES
     ]
     assert len(refusing) > 200
-    assert [t.name for t in refusing if not derive_trigger_case(t) and t.name not in named] == []
+    assert [
+        t.name for t in refusing if not derive_trigger_case(t) and t.name not in {*named, *EXPLICIT_CASES}
+    ] == []
 
 
 @pytest.mark.postgres

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 from flask import Flask
 
 from micro_projects import registry
 from micro_projects.db.triggers import MACHINES
+from micro_projects.execution.papers.rules import STAGES
 from micro_projects.kernel.state_machine import CLOCK, Machine
 from micro_projects.web.access import TABLE
 from support.code import ROOT
@@ -202,6 +205,7 @@ ACTS: dict[str, dict[str, str]] = {
         "close": "evaluation.close",
         "close_with_reservations": "evaluation.close",
         "terminate": "project.terminate",
+        **{f"paper_{stage}": "project.confirm_papers" for stage in STAGES},
     },
     "check_item": {
         "pass": "project.cosign",
@@ -405,7 +409,9 @@ def test_each_transition_is_referenced_in_source() -> None:
         )
     )
     steps = {(kind, step.act) for kind, machine in MACHINES_BY_KIND.items() for step in machine.steps}
-    assert sorted((kind, act) for kind, act in steps if f'"{act}"' not in code) == []
+    built = tuple(re.findall(r'MACHINE, f"(\w+_)\{', code))  # a prefix followed by the target state
+    unnamed = [(kind, act) for kind, act in steps if f'"{act}"' not in code and not act.startswith(built)]
+    assert sorted(unnamed) == []
 
 
 def test_action_table_covers_every_state_machine() -> None:

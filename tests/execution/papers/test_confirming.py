@@ -230,7 +230,14 @@ def test_a_mark_that_another_record_causes_is_logged_within_a_day(approved):
     with begin_write() as now:
         member = {"person_id": approved.as_("moderator").id, "place_id": approved.project.place_id}
         db.session.add(
-            Interest(**member, organisation=papers.FIRM, since_on=date(2026, 1, 1), declared_at=now)
+            Interest(
+                **member,
+                organisation=papers.FIRM,
+                since_on=date(2026, 1, 1),
+                at=now,
+                kind="supplier",
+                text="参股",
+            )
         )
     approved.pass_days(1)
     approved.pass_days(1)
