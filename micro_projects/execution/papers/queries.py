@@ -28,6 +28,10 @@ def list_papers(*conditions: ColumnElement[bool]) -> list[Paper]:
     )
 
 
+def list_unconfirmed(project_id: int, condition: ColumnElement[bool]) -> list[Paper]:
+    return list_papers(Paper.project_id == project_id, Paper.confirmed_at.is_(None), condition)
+
+
 def sort_papers(papers: Collection[Paper]) -> list[Paper]:
     kinds = list(rules.KINDS)
     return sorted(

@@ -116,7 +116,7 @@ def _load_suppliers(project_ids: Collection[int]) -> dict[int, list[tuple[str, i
         .where(Contract.project_id.in_(project_ids), Contractor.kind != "staff")
     )
     suppliers = defaultdict(list)
-    for row in db.session.execute(union(on_paper, on_screen)):
+    for row in db.session.execute(select(union(on_paper, on_screen).subquery())):
         suppliers[row.project_id].append((row.party, row.contractor_id))
     return suppliers
 

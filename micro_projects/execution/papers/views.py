@@ -7,7 +7,6 @@ from functools import partial
 
 from flask import flash, render_template, request, url_for
 from flask.typing import ResponseReturnValue
-from sqlalchemy import ColumnElement
 
 from micro_projects.community.files import queries as file_queries
 from micro_projects.community.files.rules import WIDTHS
@@ -46,7 +45,7 @@ def papers(code: str) -> ResponseReturnValue:
         sources = [queries.find_replacement(wrong.id) or wrong]
     else:
         chosen = Paper.id.in_(request.args.getlist("draft", type=_parse_number))
-        sources = [paper for paper in _list_unconfirmed(project, chosen) if not paper.corrects_id]
+        sources = [paper for paper in queries.list_unconfirmed(project.id, chosen) if not paper.corrects_id]
     entry = Entry(project, sources, is_posted=request.method == "POST")
     form = entry.form
     if wrong and request.method == "GET" and (withdrawal := queries.find_withdrawal(wrong.id)):
@@ -80,7 +79,9 @@ def confirm_papers(code: str) -> ResponseReturnValue:
     form = ReasonForm()
 
     def decide(now: datetime) -> Sentence:
-        waiting = {_build_token(paper): paper for paper in _list_unconfirmed(project, queries.WAITING)}
+        waiting = {
+            _build_token(paper): paper for paper in queries.list_unconfirmed(project.id, queries.WAITING)
+        }
         ticked = set(request.form.getlist("paper"))
         require(ticked <= waiting.keys(), CHANGED)
         chosen = [waiting[token] for token in sorted(ticked)]
@@ -126,10 +127,6 @@ def _get_project(code: str) -> Project:
 def _parse_number(text: str) -> int:
     """Parse a query argument, cut to what the database's integers hold."""
     return int(text[:9])
-
-
-def _list_unconfirmed(project: Project, condition: ColumnElement[bool]) -> list[Paper]:
-    return queries.list_papers(Paper.project_id == project.id, Paper.confirmed_at.is_(None), condition)
 
 
 def _build_token(paper: Paper) -> str:
