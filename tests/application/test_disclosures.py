@@ -29,6 +29,7 @@ from micro_projects.web.i18n.locale import in_english
 from scripts import disclosures
 from support.code import files, nodes
 from support.disclosure_check import FORMS, SCHEMAS, faults
+from support.former import FORMER
 
 pytestmark = pytest.mark.fast
 
@@ -168,6 +169,7 @@ def test_every_disclosure_kind_is_used_in_source() -> None:
         for c in CODES
         if c not in strings and not (c.partition(".")[0] + "." in first and c.partition(".")[2] in strings)
     ]
+    silent = [code for code in silent if f"the disclosure {code}" not in FORMER]
     assert not silent, "Nothing discloses these kinds: pass each code to disclose_about"
 
 
