@@ -65,7 +65,8 @@ def book(by: Actor, project: Project, papers: Sequence[Paper], now: datetime) ->
     """Post newly confirmed papers, and bring the project's funding into line with all its facts."""
     cycle = db.session.get_one(Cycle, project.cycle_id)
     take_over(by, project, now)
-    _undo_matches(by, [paper.withdraws_id for paper in papers if paper.withdraws_id], now)
+    if withdrawn_ids := [paper.withdraws_id for paper in papers if paper.withdraws_id]:
+        _undo_matches(by, withdrawn_ids, now)
     lines = funds_queries.all_of(project.id)
     known = facts.load_facts([project.id])[project.id]
     ended_on = _to_day(project.state_since) if project.state == "terminated" else None

@@ -77,7 +77,7 @@ def plan_funding(
     needs: Sequence[Need], limits: Mapping[str, Money], may_return: Money | None
 ) -> dict[tuple[str, date], Money]:
     """Return what each account gives, or takes back, on each day. What exceeds `limits` comes from `grant`."""
-    plan = {}
+    plan: dict[tuple[str, date], Money] = {}
     before: dict[str, Money] = {}
     for need, (_, remainder) in zip(needs, _list_remainders(needs), strict=True):
         lacking = max(need.amount, ZERO)

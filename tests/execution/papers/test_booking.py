@@ -19,6 +19,9 @@ from micro_projects.execution.funds.freezes import queries as freeze_queries
 from micro_projects.execution.funds.pledges import actions as pledge_actions
 from micro_projects.execution.funds.pledges import queries as pledge_queries
 from micro_projects.execution.funds.year.queries import load_year_totals
+from micro_projects.execution.papers import booking
+from micro_projects.execution.papers.rules import ProjectFact, add_up
+from micro_projects.execution.termination import termination_actions
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money
 from micro_projects.web.formatting import ZONE
@@ -103,6 +106,25 @@ def test_a_project_taken_over_keeps_its_payments_and_retakes_its_savings(works, 
     assert_records_are_sound(works, tmp_path)
 
 
+def test_a_payment_after_a_termination_retakes_what_was_returned(works, tmp_path):
+    works.born().terminating()
+    with begin_write() as now:
+        termination_actions.terminate(works.as_("officer"), works.project, now)
+    works.pass_days(2)
+    record(works, paper(works, "payment", ago(works, 1), 3_000))
+    assert changes_by_day(works) == {("paid", 1): 3_000, ("pool", 1): -3_000}
+    assert works.project.state == "terminated"
+    assert_records_are_sound(works, tmp_path)
+
+
+def test_retention_kept_on_screen_is_released_on_paper(works, tmp_path):
+    works.born().to_the_end()
+    kept = queries.balance(works.project.id, "retention").fen // 100
+    record(works, paper(works, "release", yuan=kept))
+    assert changes_by_day(works) == {("paid", 0): kept, ("retention", 0): -kept}
+    assert_records_are_sound(works, tmp_path)
+
+
 def test_a_contributors_unsent_refund_follows_a_corrected_account(approved, tmp_path):
     works = approved
     with begin_write() as now:
@@ -150,3 +172,33 @@ def test_money_owed_lets_the_year_close_and_later_papers_use_only_what_was_retur
     assert not queries.sum_overspent([works.project.id])
     assert not queries.balance(works.cycle_id, "pool")
     assert_records_are_sound(works, tmp_path)
+
+
+@pytest.mark.parametrize("seed", range(2))
+def test_any_papers_and_withdrawals_are_booked_and_leave_nothing_to_rebalance(approved, seed, tmp_path):
+    works, chance, standing = approved, random.Random(seed), []
+    for _ in range(30):
+        if standing and chance.random() < 0.35:
+            wrong = chance.choice(standing)
+            left = [each for each in standing if each is not wrong]
+            if min(sum_paid_and_retained(left)) >= 0:
+                withdraw(works, wrong)
+                standing = left
+            continue
+        kind = chance.choice(["payment", "payment", "contract", "change", "release", "refund", "account"])
+        yuan = chance.randint(1, 900) * (1 if kind == "release" else 100)
+        new = paper(works, kind, ago(works, chance.randint(0, 80)), yuan, withheld=900 * (kind == "payment"))
+        if min(sum_paid_and_retained([*standing, new])) >= 0:
+            standing += record(works, new)
+    count = len(queries.all_of(works.project.id))
+    with begin_write() as now:
+        booking.rebalance(CLOCK_ACTOR, works.project.id, now)
+    assert len(queries.all_of(works.project.id)) == count
+    assert_records_are_sound(works, tmp_path)
+
+
+def sum_paid_and_retained(rows):
+    standing = add_up(
+        ProjectFact(row.kind, row.day, amount=row.amount, withheld=row.withheld) for row in rows
+    )
+    return standing.paid.fen, standing.retention.fen

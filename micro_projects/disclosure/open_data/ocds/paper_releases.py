@@ -55,7 +55,7 @@ def _build_contract(scope: DatasetScope, history: ProjectHistory) -> Json:
     award_id = f"{history.code}-AP{signed.facts['number'] if signed else ''}"
     total, due_on = sum(history.sum_contracts()), papers.find_due_day()
     has_ended = papers.find_latest("account") or history.terminated or history.settlement
-    contract = {
+    contract: Json = {
         "id": f"{history.code}-CP",
         "awardID": award_id,
         "status": "terminated" if has_ended else "active",

@@ -116,7 +116,7 @@ class ProjectHistory:
     @property
     def is_replaced(self) -> bool:
         """Whether the latest contract made on screen ended because its contractor was replaced."""
-        ended = self.contract and self.contract.ended
+        ended = self.contract.ended if self.contract else None
         return ended is not None and ended.kind in ("money.replace", "project.moved")
 
     def sum_contracts(self) -> tuple[int, int]:
