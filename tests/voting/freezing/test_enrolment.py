@@ -11,7 +11,7 @@ from sqlalchemy.exc import DBAPIError, IntegrityError
 from sqlalchemy.orm import Session
 
 from micro_projects.community.people.models import RollEntry
-from micro_projects.community.people.roll.actions import remove_from_roll
+from micro_projects.community.people.roll.actions import decide_removals, remove_from_roll
 from micro_projects.db import bulk
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.extensions import db
@@ -119,7 +119,8 @@ def test_freeze_rereads_roll_only_if_it_changed_after_prefetch(story: VotingScen
     entries = [*db.session.scalars(select(RollEntry).where(RollEntry.place_id == place.id))]
     if leaves:
         with begin_write() as now:
-            remove_from_roll(story.actor("worker1"), place, entries.pop(), "迁出", now)
+            remove_from_roll(story.actor("worker1"), place, entries[-1], "迁出", now)
+            decide_removals(story.actor("affairs"), place, [f"{entries.pop().id}-0"], now, confirm=True)
     with begin_write() as now, record_statements() as asked:
         job.run(due, now, ahead)
     assert sum("WHERE roll_entry.place_id =" in statement for statement in asked) == leaves
@@ -131,7 +132,7 @@ def test_freeze_rereads_roll_only_if_it_changed_after_prefetch(story: VotingScen
 def test_freeze_job_reads_roll_once_before_its_transaction(story: VotingScenario) -> None:
     with record_statements() as asked:
         freeze_without_writing_voters(story, "household")
-    (read,) = [at for at, statement in enumerate(asked) if "PARTITION BY roll_entry.household" in statement]
+    (read,) = [at for at, statement in enumerate(asked) if "PARTITION BY coalesce" in statement]
     assert "FROM due_work" in asked[read + 1] or "advisory" in asked[read + 1], "the act begins"
 
 

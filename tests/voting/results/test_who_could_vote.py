@@ -10,7 +10,7 @@ from micro_projects.community.inbox.models import Notification
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import RollEntry
-from micro_projects.community.people.roll.actions import remove_from_roll
+from micro_projects.community.people.roll.actions import decide_removals, remove_from_roll
 from micro_projects.community.people.roll.resident_actions import Details, add_resident, correct_resident
 from micro_projects.community.people.roll.restore_actions import restore_resident
 from micro_projects.extensions import db
@@ -73,6 +73,7 @@ def test_result_counts_additions_recoveries_and_a_removal_undone_after_the_vote(
         correct_resident(worker, place, renamed, Details("吴假三"), now)
         opponent = people_queries.entry_of(story.actor("resident40").id)
         remove_from_roll(worker, place, opponent, "迁出本社区", now)
+        decide_removals(story.actor("affairs"), place, [f"{opponent.id}-0"], now, confirm=True)
     story.to(story.freeze().opens_at)
     reset_password(story, "resident39")
     story.cast_many([story.codes[:1]] * 30)

@@ -49,7 +49,7 @@ def hold_moves(by: Actor, place_id: int, moves: Mapping[int, str]) -> None:
     if not moves or "household" not in hookspecs.list_voting_units(place_id):
         return
     roll = select(RollEntry.id, VOTING_FLAT).where(RollEntry.place_id == place_id, HAS_VOTE)
-    flats = dict(db.session.execute(roll).all())
+    flats: dict[int, str] = dict(db.session.execute(roll).all())
     held = set(db.session.scalars(select(PendingRemoval.entry_id).where(PendingRemoval.is_move)))
     moves = {key: flat for key, flat in moves.items() if key in flats and key not in held}
     occupied = {flat for key, flat in flats.items() if flat and moves.get(key, flat) == flat}
