@@ -90,9 +90,16 @@ def hand_in(by: Actor, round_: Round, entry: RollEntry, number: int, press: str,
     notifications.handed_in(households.people_of(round_.id, [voter]), round_, now)
 
 
-def deny_at_counter(by: Actor, round_: Round, entry: RollEntry, now: datetime) -> None:
-    """Record "I have not voted" for a resident whose paper ballot was refused."""
+def deny_at_counter(by: Actor, round_: Round, entry: RollEntry, number: int, now: datetime) -> None:
+    """Record "I have not voted" for a resident whose paper ballot, with stub `number`, was refused.
+
+    That sheet is spoiled, so a worker who invents denials uses up sheets that are accounted for in public.
+    """
     permit(by, "paper.hand_in", round_.place_id, round_.path)
+    stub = _require_stub(round_, number)
+    _require_outstanding(stub)
+    stub.ended = "spoiled"
+    audit_trail.write_audit_entry(by, "paper.spoil", round_.ref, now, stub=number)
     voter = require_found(queries.voter_of(round_.id, entry.person_id), rules.NOT_VOTER)
     casting.deny(by, round_, voter, now, on_behalf_of=entry.person_id)
 

@@ -77,7 +77,8 @@ def paper_deny(code: str) -> ResponseReturnValue:
     round_ = round_for(code, "paper.hand_in")
     with begin_write() as at:
         entry = require_found(sheet_queries.voter(round_, request.form.get("voter", "")), rules.NO_ENTRY)
-        actions.deny_at_counter(get_actor(), round_, entry, at)
+        number = numbers.read_stub(request.form.get("stub", ""), round_.code)
+        actions.deny_at_counter(get_actor(), round_, entry, number, at)
     return redirect(url_for("voting.paper_counter", code=code, denied=1), 303)
 
 

@@ -19,11 +19,13 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.voting.counting.calls import count_calls
 from micro_projects.voting.rounds import provenance
 from micro_projects.voting.rounds.models import Round, RoundProject
+from micro_projects.voting.rounds.queries import count_missing_ballots
 from micro_projects.voting.samples import rules
 from micro_projects.voting.samples.check_models import VoteCall, VoteCheck
 from micro_projects.voting.samples.models import MarkAsked, MarkSample
 from micro_projects.web.i18n.messages import Sentence, build_message
 
+_WITH_MISSING = N_("有%(n)d人声明没有投过票，已从票差中扣减。%(findings)s")
 _DISPUTED = N_("居民反映名下选票不实，已查实%(n)d件。")
 _DENIED_IN_SAMPLES = N_("其他抽查发现%(n)d张选票被否认或查无此人。")
 
@@ -73,7 +75,7 @@ def describe_findings(check: VoteCheck) -> Sentence:
     assert check.outcome is not None
     safe = (check.safe_winners or "").split()
     totals = build_message(rules.TOTALS, **count_answers(check))
-    return build_message(
+    findings = build_message(
         rules.FINDINGS[check.outcome] if check.drawn or check.outcome != "proven" else rules.NOBODY_ASKED,
         totals=totals,
         population=check.population,
@@ -81,6 +83,8 @@ def describe_findings(check: VoteCheck) -> Sentence:
         most_false=check.most_false,
         safe=build_message(rules.SAFE, codes=", ".join(safe)) if safe else build_message(rules.NONE_SAFE),
     )
+    missing = count_missing_ballots(check.round_id)
+    return build_message(_WITH_MISSING, n=missing, findings=findings) if missing else findings
 
 
 def allows_adoption(check: VoteCheck | None) -> bool:

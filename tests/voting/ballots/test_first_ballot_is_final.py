@@ -130,6 +130,10 @@ def test_worker_records_the_denial_of_a_resident_whose_paper_is_refused(voting, 
         {"web": 1},
         1,
     )
+    voting.cast("resident02", voting.codes[0])
+    other = sent | {"voter": papers.entry_of(voting, "resident02").code}
+    assert client.post(f"{url}/not-voted", data=other).refusal  # that sheet is spoiled
+    assert queries.count_missing_ballots(voting.round.id) == 1
     sign_in("resident01")
     assert "如未作过该声明" in client.get("/letters").text
 

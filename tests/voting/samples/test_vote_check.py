@@ -294,6 +294,7 @@ def test_each_i_have_not_voted_counts_against_the_margin(opened):
     assert find_check(opened.close()).margin == 0  # eleven more ballots could elect the other project
     opened.check()
     assert "不足以证实整个结果" in list_motions(opened)[0]
+    assert "有11人声明没有投过票" in list_motions(opened)[0]
 
 
 def test_vote_with_a_check_of_release_1_5_is_checked_afresh_and_keeps_its_denials(opened):
