@@ -39,6 +39,7 @@ from micro_projects.execution.imported.next_steps import list_steps as list_open
 from micro_projects.execution.imported.review_actions import apply_upheld_objection
 from micro_projects.execution.imported.review_queries import describe_subjects, find_interested_people
 from micro_projects.execution.next_steps.steps import list_awaited_motions, list_steps
+from micro_projects.execution.papers.booking import rebalance
 from micro_projects.execution.papers.next_steps import list_steps as list_paper_steps
 from micro_projects.execution.papers.publishing import disclose_marks
 from micro_projects.execution.procurement import actions as procurement_actions
@@ -126,11 +127,11 @@ def proposal_approved(proposal: Proposal, by: Actor, now: datetime) -> None:
 def waits_for(subject_id: int, notice: Any) -> bool:
     """Return whether a step of the project is waiting for this public notice to take effect.
 
-    On paper or in a terminated project only a contractor's suspension (E7) waits. Nothing waits for an award notice
-    (E1) if the award was cancelled or its contractor is suspended.
+    In a terminated project only a contractor's suspension (E7) waits, and on paper also a variation (E6). Nothing
+    waits for an award notice (E1) if the award was cancelled or its contractor is suspended.
     """
     project = queries.by_id(subject_id)
-    if notice.kind != "E7" and (project.on_paper or project.state == "terminated"):
+    if notice.kind != "E7" and (project.state == "terminated" or (project.on_paper and notice.kind != "E6")):
         return False
     if notice.kind != "E1":
         return True
@@ -149,7 +150,7 @@ def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
     (variation) or E7 (contractor suspension).
     """
     project = queries.by_id(subject_id)
-    if project.on_paper and kind != "E7":
+    if project.on_paper and kind not in ("E6", "E7"):
         return
     if kind == "E1" and project.state == "procuring" and procurement_queries.is_award_effective(project.id):
         if not award_actions.drop_if_suspended(CLOCK_ACTOR, project, now) and not project.urgent_start:
@@ -161,6 +162,9 @@ def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
         task_actions.open_task(project, "settle", "finance", now)
     elif kind == "E6":
         variation_actions.apply_after_notice(project, by, now)
+        if project.on_paper:
+            rebalance(by, project.id, now)
+            disclose_marks(project, now)
     elif kind == "E7":
         suspension_actions.impose_after_notice(project, by, now)
     if kind in overdue_actions.BEHIND.values():
@@ -172,7 +176,7 @@ def objection_upheld(subject_id: int, notice: Any, outcome: str, by: Actor, now:
     contractor suspension (E7).
     """
     project = queries.by_id(subject_id)
-    opens_finding = project.on_paper and notice.kind != "E7"
+    opens_finding = project.on_paper and notice.kind not in ("E6", "E7")
     if outcome != "fact" or opens_finding:
         shut_gates([as_corrected(notice, project)], [project.id])
     if opens_finding:
@@ -240,7 +244,10 @@ def vary_due(place_id: int, now: datetime) -> list[AgendaDue]:
 
 def vary_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
     """Apply the declared result of the council's motion on a project's variation."""
-    variation_actions.variation_decided(queries.by_id(subject_id), choice == "carry", by, now)
+    project = queries.by_id(subject_id)
+    variation_actions.variation_decided(project, choice == "carry", by, now)
+    if project.on_paper:
+        disclose_marks(project, now)
 
 
 TERMINATE = {

@@ -62,6 +62,7 @@ EXPLICIT_CASES: dict[str, TriggerCase] = {
     ),
     "milestone_plan": ({"contract": "amount = 5"}, "milestone amount = 6"),
     **{f"{table}_on_screen": ({"project": "on_paper"}, table) for table in ON_SCREEN},
+    "variation_on_screen": ({"project": "on_paper"}, "variation contract_id IS NOT NULL"),
     **{
         f"{table}_no_{verb}_once_confirmed": (
             {"paper": "confirmed_at IS NOT NULL", **({} if verb == "insert" else {table: ""})},

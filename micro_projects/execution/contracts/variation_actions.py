@@ -377,7 +377,7 @@ def _apply_variation(by: Actor, project: Project, variation: Variation, now: dat
 def _void_invitation_if_rescoped(project: Project, variation: Variation, now: datetime) -> None:
     """Void the current invitation to quote if a pre-contract variation changed the scope."""
     invitation = award_queries.procurement(project.id)
-    if variation.scope and invitation is not None and invitation.void_at is None:
+    if variation.scope and not project.on_paper and invitation is not None and invitation.void_at is None:
         invitation.void_at = now
         invitation.void_why = "rescoped"
         db.session.flush()

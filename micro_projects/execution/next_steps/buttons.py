@@ -18,7 +18,7 @@ from micro_projects.execution.contracts.variation_actions import VARIABLE
 from micro_projects.execution.payments import advance_actions
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.project import parties, queries
-from micro_projects.execution.project.machine import MACHINE
+from micro_projects.execution.project.machine import FOLLOWS_PAPERS, MACHINE
 from micro_projects.execution.project.page_queries import ProjectPage
 from micro_projects.execution.project.step_rules import NO_MANDATE, OBSTACLES, ON_SCREEN
 from micro_projects.execution.purchases.actions import can_purchase
@@ -79,9 +79,16 @@ def list_optional_links(
         for line in lines
         if not any(OBSTACLES[name] in line.step.blocked for name in NO_MANDATE)
     }
-    variation = queries.open_variation(project.id) if project.state in (*VARIABLE, "procuring") else None
+    is_variable = project.on_paper or project.state in (*VARIABLE, "procuring")
+    variation = queries.open_variation(project.id) if is_variable else None
     for option in (
         Option(N_("录入单据"), "papers", "enter_papers", applies=True),
+        Option(
+            N_("提请议事会表决变更"),
+            "rescope",
+            "rescope",
+            project.on_paper and project.state in FOLLOWS_PAPERS and variation is None,
+        ),
         *_list_procurement_options(page, steps, variation, by),
         *_list_contract_options(page, variation, by, now),
     ):

@@ -271,5 +271,8 @@ def _advise_work(standing: Standing, setting: Setting) -> Iterator[str]:
         yield _("完工、到货或活动举办之前，累计最多付款%(amount)s。", amount=advance)
     if standing.contracted:
         limit = formatting.money(setting.ruleset.share(setting.ruleset.variation, standing.contracted))
-        yield _("改变项目内容，或增减金额累计超过%(amount)s的，须先经议事会表决。", amount=limit)
+        yield _(
+            "改变项目内容，或增减金额累计超过%(amount)s的，须先经议事会表决：请在项目页点击“提请议事会表决变更”。",
+            amount=limit,
+        )
     yield _("验收单须有居民监督员签字，验收合格后再决算。")

@@ -161,7 +161,9 @@ for table in ("procurement", "award", "contract", "variation", "acceptance", "pa
         f"{table}_on_screen",
         table,
         when="INSERT",
-        sqlite_if="(SELECT on_paper FROM project WHERE id = NEW.project_id)",
+        # The council still votes on a change, which then belongs to no contract on screen.
+        sqlite_if="(SELECT on_paper FROM project WHERE id = NEW.project_id)"  # noqa: S608 # nosec B608 - ours
+        + (" AND NEW.contract_id IS NOT NULL" if table == "variation" else ""),
     )
 for when in ("UPDATE", "DELETE"):
     add_check_trigger(

@@ -7,7 +7,7 @@ from datetime import datetime
 from micro_projects.execution.contracts import variation_actions
 from micro_projects.execution.contracts.models import Variation
 from micro_projects.execution.project import award_queries, queries, refusals
-from micro_projects.execution.project.machine import VARIATION
+from micro_projects.execution.project.machine import FOLLOWS_PAPERS, VARIATION
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
@@ -15,14 +15,20 @@ from micro_projects.kernel.refusal import require
 from micro_projects.web.access import permit
 
 
+def list_states(project: Project) -> tuple[str, ...]:
+    """Return the states in which a change can be put to the council in this way."""
+    return tuple(FOLLOWS_PAPERS) if project.on_paper else ("procuring",)
+
+
 def rescope(by: Actor, project: Project, amount: Money, scope: bool, reason: str, now: datetime) -> Variation:
     """Propose and return a pre-contract variation of scope or budget; it always needs the council.
 
-    Allowed only while no invitation is awaiting its opening and no award is in force.
+    On paper, this is how every change reaches the council. On screen, it is allowed only
+    while no invitation is awaiting its opening and no award is in force.
     """
     permit(by, "project.rescope", project.place_id, project.path)
-    require(project.state == "procuring", refusals.NOT_RUNNING)
-    require(award_queries.award(project.id) is None, refusals.AWARD_STANDS)
+    require(project.state in list_states(project), refusals.NOT_RUNNING)
+    require(project.on_paper or award_queries.award(project.id) is None, refusals.AWARD_STANDS)
     invitation = award_queries.procurement(project.id)
     require(not (invitation and invitation.awaits_opening), refusals.NOT_OPENED)
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)

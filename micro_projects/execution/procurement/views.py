@@ -345,7 +345,17 @@ def rescope(code: str) -> ResponseReturnValue:
     """Show and handle the form for proposing a changed scope or more money before the contract."""
     project = queries.project(code)
     form = Rescope()
-    if not form.is_submitted():
+    lede = _(
+        "报价单位不足或报价过高时，可提请调整。调整须经议事会表决、街道确认并公示，调整后总额不得超过%(cap)s。",
+        cap=project.cap,
+    )
+    if project.on_paper:
+        lede = _(
+            "议事会表决同意后再签变更单据。追加的资金经街道确认、公示后到位，总额不得超过%(cap)s。",
+            cap=project.cap,
+        )
+        form.scope.description = _("只增减工程量、不追加资金的，也请勾选。")
+    elif not form.is_submitted():
         choice = load_award_choices({project.id: hook_queries.proposers(project)}, now()).get(project.id)
         form.amount.data = choice.shortfall if choice else None
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
@@ -357,11 +367,8 @@ def rescope(code: str) -> ResponseReturnValue:
             get_actor(), project, form.amount.data or ZERO, form.scope.data, form.reason.data or "", at
         ),
         title=_("调整内容或金额"),
-        states=("procuring",),
-        lede=_(
-            "报价单位不足或报价过高时，可提请调整。调整须经议事会表决、街道确认并公示，调整后总额不得超过%(cap)s。",
-            cap=project.cap,
-        ),
+        states=rescope_actions.list_states(project),
+        lede=lede,
         label=label_preview(_("提交议事会并公开")),
     )
 

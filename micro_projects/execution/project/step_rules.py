@@ -182,7 +182,7 @@ ON_SCREEN = frozenset(
             "award",
             "reinvite",
         ),
-        *("request_withdrawal", "decide_withdrawal", "rescope", "contract", "start", "suspend", "resume"),
+        *("request_withdrawal", "decide_withdrawal", "contract", "start", "suspend", "resume"),
         *(
             "propose_replacement",
             "replace",
@@ -190,7 +190,6 @@ ON_SCREEN = frozenset(
             "inspect",
             "verify",
             "propose_variation",
-            "decide_variation",
         ),
         *(
             "request_payment",

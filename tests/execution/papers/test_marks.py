@@ -5,8 +5,13 @@ from datetime import timedelta
 import pytest
 
 from builders import papers
+from builders.council import Council
+from builders.resolving import carry_first_item
+from micro_projects.execution.contracts.variation_actions import confirm_variation
+from micro_projects.execution.funds.queries import sum_overspent
 from micro_projects.execution.papers import marks
 from micro_projects.web import formatting
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 
@@ -56,3 +61,20 @@ def test_a_short_notice_too_few_bids_and_overspending_are_marked(approved):
         "contract": ["over_money"],
         "acceptance": ["no_supervisor"],
     }
+
+
+def test_a_change_that_the_council_voted_for_and_funded_has_no_mark(approved, pages):
+    papers.record(approved, *papers.ramp(approved)[:3])
+    assert pages.offers("worker1", "/rescope")
+    pages.press("worker1", "/rescope", 200, amount="18000", reason="加长坡道")
+    early = papers.paper(approved, "change", yuan=20_000)
+    papers.record(approved, early)
+    assert list_marks(approved, [early]) == {"change": ["over_money", "no_vote"]}
+    carry_first_item(Council(approved.app, approved.clock, approved.founded))
+    timely = papers.paper(approved, "change", yuan=20_000)
+    papers.withdraw(approved, early, timely)
+    assert pages.offers("officer", "/variation")
+    with begin_write() as now:
+        confirm_variation(approved.as_("officer"), approved.project, now)
+    approved.pass_days(15)
+    assert marks.load_marks([approved.project.id]) == sum_overspent([approved.project.id]) == {}
