@@ -100,7 +100,9 @@ def _build_contract_summary(page: ProjectPage) -> Document:
                 (_("预付款"), contract.advance if contract.advance > ZERO else ""),
                 (
                     _("质保金"),
-                    _("每笔节点款暂扣%(share)s%%，预付款不扣", share=f"{contract.retention / 100:g}")
+                    _("合同总额（含预付款）的%(share)s%%", share=f"{contract.retention / 100:g}")
+                    if contract.retains_advance
+                    else _("每笔节点款暂扣%(share)s%%，预付款不扣", share=f"{contract.retention / 100:g}")
                     if contract.retention
                     else "",
                 ),

@@ -9,7 +9,7 @@ ACTS = {
     "letters.follow": SIGNED_IN,
     "letters.unfollow": SIGNED_IN,
     "letters.dispute": ANYONE,  # a signed-out phone or a voting code also proves whose record it is
-    "letters.answer_dispute": role("affairs", "district", "auditor"),
+    "letters.answer_dispute": role("affairs", "district", "auditor", "council_member"),
 }
 
 AUDIT_LABELS = {

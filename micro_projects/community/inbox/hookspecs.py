@@ -8,9 +8,10 @@ from datetime import datetime
 
 from sqlalchemy import ColumnElement, ScalarSelect, SQLColumnExpression
 
+from micro_projects.community.inbox.disputes.models import OwnDispute
 from micro_projects.community.inbox.rules import Milestone
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import Hook, KindHook
+from micro_projects.kernel.hooks import Event, Hook, KindHook
 from micro_projects.kernel.subject import SubjectLink
 
 
@@ -32,6 +33,11 @@ def check_awaited(msgid: str, /) -> bool:
 @Hook
 def reinstate_seat(by: Actor, holding_id: int, term_until: str, now: datetime, /) -> None:
     """Resume a member's term, which was to end on the ISO date `term_until` (or never, if empty)."""
+
+
+@Event
+def paper_examined(dispute: OwnDispute, role: str, by: Actor, now: datetime, /) -> None:
+    """Emitted when the dispute of a paper has been answered in the examining `role`."""
 
 
 @Hook

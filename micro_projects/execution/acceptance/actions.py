@@ -20,7 +20,7 @@ from micro_projects.execution.activities import delivery_record
 from micro_projects.execution.activities.project_changes import cancel_coming_activities
 from micro_projects.execution.milestones import actions as milestone_actions
 from micro_projects.execution.project import parties, queries, real_days, refusals, rules, task_actions
-from micro_projects.execution.project.actions import get_ruleset
+from micro_projects.execution.project.actions import get_ruleset, get_warranty_months
 from micro_projects.execution.project.disclosure_actions import (
     disclose,
     is_latest_notice,
@@ -187,7 +187,7 @@ def accept(by: Actor, project: Project, hand_over: HandOver, now: datetime) -> A
     acceptance.in_use_on = hand_over.in_use_on
     project.in_use_on = counts_from
     if project.paperwork != "service" and not project.purchase:  # no contractor gives a warranty for those
-        project.retention_until = rules.add_months(counts_from, get_ruleset(project).retention_months)
+        project.retention_until = rules.add_months(counts_from, get_warranty_months(project))
     apply_transition(project, MACHINE, "accept", by=by, at=now)
     task_actions.complete_task(project, "accept", now)
     _post_acceptance_notice(by, project, acceptance, now, reason=hand_over.reason)

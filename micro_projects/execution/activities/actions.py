@@ -14,9 +14,10 @@ from micro_projects.execution.activities import delivery_record, notifications, 
 from micro_projects.execution.activities.models import Activity
 from micro_projects.execution.activities.rules import Plan
 from micro_projects.execution.project import queries as project_queries
+from micro_projects.execution.project import task_actions
 from micro_projects.execution.project.disclosure_actions import to_date_argument
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.purchases.actions import can_purchase, set_planned_days
+from micro_projects.execution.purchases.actions import set_planned_days
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
@@ -35,12 +36,8 @@ _NOT_LOGGED = {"contact", "author_hosts", "takes_sign_ups"}
 
 
 def can_schedule(project: Project) -> bool:
-    """Return whether the project is a service that is under contract, or that the community may run itself."""
-    return (
-        project.kind == "service"
-        and project.stopped_at is None
-        and (project.state in rules.UNDER_CONTRACT or can_purchase(project))
-    )
+    """Return whether the project is a service that is approved and not yet over. It needs no paper."""
+    return project.kind == "service" and project.stopped_at is None and project.state in rules.RUNNING
 
 
 def require_organiser(by: Actor, project: Project) -> None:
@@ -213,6 +210,8 @@ def _update_planned_days(project: Project, now: datetime) -> None:
         return
     db.session.flush()
     if activities := queries.list_scheduled(project):
-        set_planned_days(project, activities[0].day, activities[-1].day, now)
+        project.planned_on = activities[0].day
+        if task_actions.is_open(project, "purchase"):
+            set_planned_days(project, activities[0].day, activities[-1].day, now)
     else:
         project.planned_on = None

@@ -19,8 +19,8 @@ MAX_AHEAD = timedelta(days=365)
 MIN_PUBLIC_RATINGS = 3
 """Fewer ratings are not shown, because the organiser could tell whose they are."""
 USUAL_HOURS = range(6, 22)
-UNDER_CONTRACT = ("contracted", "executing", "rectifying")
-TAKES_ATTENDANCE = (*UNDER_CONTRACT, "funded", "procuring", "suspended", "acceptance")
+RUNNING = ("funded", "procuring", "contracted", "executing", "rectifying")
+TAKES_ATTENDANCE = (*RUNNING, "suspended", "acceptance")
 """Project states in which attendance can be entered or corrected."""
 CAUSES = {
     "paused": N_("项目暂停实施。恢复后还来得及办的场次，会再通知。"),
@@ -34,7 +34,7 @@ NOT_FOUND = Refusal("no_activity", N_("未找到该活动。"), N_("请到项目
 NOT_RUNNING = Refusal(
     "activity_project_not_running",
     N_("该项目当前无法安排活动。"),
-    N_("服务项目可在签订合同后、申请验收前安排活动；小额自办项目立项后即可安排。"),
+    N_("服务项目可在立项后、验收前安排活动。"),
 )
 INCOMPLETE = Refusal(
     "activity_incomplete", N_("须填写活动地点和联系人。"), N_("每项不超过80字，请勿填写证件号码。"), 422

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
+from datetime import UTC, datetime
 from typing import Any
 
 from sqlalchemy import Executable, Select, func, literal, or_, select
@@ -21,55 +22,58 @@ from micro_projects.execution.project.task_actions import WORK
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 
+_NEVER = datetime(9000, 1, 1, tzinfo=UTC)
 
-def records(contractor_ids: Collection[int]) -> dict[int, PerformanceRecord]:
-    """Return the performance record of each given contractor, keyed by id."""
-    return {
-        row[0]: _build_record(*row[1:]) for row in db.session.execute(*_select_performance([*contractor_ids]))
-    }
+
+def records(contractor_ids: Collection[int], until: datetime | None = None) -> dict[int, PerformanceRecord]:
+    """Return the performance record of each given contractor, keyed by id: as it stood at `until`, or stands now."""
+    rows = db.session.execute(*_select_performance([*contractor_ids], until or _NEVER))
+    return {row[0]: _build_record(*row[1:]) for row in rows}
 
 
 @built_once
-def _select_performance(contractor_ids: Sequence[int]) -> Executable:
+def _select_performance(contractor_ids: Sequence[int], until: datetime) -> Executable:
     """Build the query for each contractor's performance figures.
 
     Rows are (id, contracts, contracts ended early, tasks, late tasks, returned milestones, failed acceptances,
     defects, survey answers, "solved" answers, penalties, terminated projects).
     """
+    tasks = _select_task_count().where(func.coalesce(ProjectTask.overdue_at, ProjectTask.met_at) <= until)
     return select(
         Contractor.id,
-        _correlate_to_contractor(select(func.count()).select_from(Contract)),
+        _correlate_to_contractor(select(func.count()).select_from(Contract).where(Contract.at < until)),
         _correlate_to_contractor(
-            select(func.count()).select_from(Contract).where(Contract.ended_at.is_not(None))
+            select(func.count()).select_from(Contract).where(Contract.ended_at <= until)
         ),
-        _correlate_to_contractor(_select_task_count()),
-        _correlate_to_contractor(_select_task_count().where(_is_task_late())),
+        _correlate_to_contractor(tasks),
+        _correlate_to_contractor(tasks.where(_is_task_late())),
         _correlate_to_contractor(
             select(func.count())
             .select_from(MilestoneCheck)
             .join(Milestone, Milestone.id == MilestoneCheck.milestone_id)
             .join(Contract, Contract.id == Milestone.contract_id)
-            .where(~MilestoneCheck.passed)
+            .where(~MilestoneCheck.passed, MilestoneCheck.at <= until)
         ),
         _correlate_to_contractor(
             select(func.count())
             .select_from(Acceptance)
             .join(Contract, Contract.project_id == Acceptance.project_id)
             .where(Acceptance.did_not_pass(), _is_during_contract(Acceptance.requested_at))
+            .where(Acceptance.requested_at <= until)
         ),
-        _select_defect_count(),
-        _correlate_to_contractor(_select_evaluation_sum(Evaluation.answers)),
-        _correlate_to_contractor(_select_evaluation_sum(Evaluation.yes)),
+        _select_defect_count(until),
+        _correlate_to_contractor(_select_evaluation_sum(Evaluation.answers, until)),
+        _correlate_to_contractor(_select_evaluation_sum(Evaluation.yes, until)),
         _correlate_to_contractor(
             select(func.sum(Posting.amount))
             .join(Contract, Contract.project_id == Posting.subject_id)
-            .where(Posting.act == "penalty", _is_during_contract(Posting.at))
+            .where(Posting.act == "penalty", _is_during_contract(Posting.at), Posting.at <= until)
         ),
         _correlate_to_contractor(
             select(func.count())
             .select_from(Contract)
             .join(Project, Project.id == Contract.project_id)
-            .where(Project.state == "terminated", Contract.ended_at.is_(None))
+            .where(Project.state == "terminated", Project.state_since <= until, Contract.ended_at.is_(None))
         ),
     ).where(Contractor.id.in_(contractor_ids))
 
@@ -110,7 +114,8 @@ def _select_task_count() -> Select[Any]:
         .join(Project, Project.id == ProjectTask.project_id)
         .where(
             ProjectTask.holder == "contractor",
-            ProjectTask.what.in_((*WORK, "rectify")),
+            # A timely repair of faulty work is no punctual delivery.
+            ProjectTask.what.in_(WORK) | ((ProjectTask.what == "rectify") & _is_task_late()),
             or_(
                 _is_during_contract(ProjectTask.met_at) & or_(done, _is_task_late()), undone & _is_task_late()
             ),
@@ -118,21 +123,24 @@ def _select_task_count() -> Select[Any]:
     )
 
 
-def _select_evaluation_sum(column: Any) -> Select[Any]:
+def _select_evaluation_sum(column: Any, until: datetime) -> Select[Any]:
     """Select the sum of an evaluation column, from the first survey only so that no resident counts twice."""
     return (
         select(func.sum(column))
         .select_from(Evaluation)
         .join(Contract, Contract.project_id == Evaluation.project_id)
         .where(Evaluation.number == 1, Evaluation.yes.is_not(None), Contract.ended_at.is_(None))
+        .where(Evaluation.closed_at <= until)
     )
 
 
-def _select_defect_count() -> Any:
+def _select_defect_count(until: datetime) -> Any:
     """Return a subquery counting the contractor's defects through an oversight hook, or 0 without the hook."""
     if not execution_hookspecs.select_defect_count.is_implemented():
         return literal(0)
-    defect_count = execution_hookspecs.select_defect_count(Contract.project_id, _is_during_contract)
+    defect_count = execution_hookspecs.select_defect_count(
+        Contract.project_id, lambda at: _is_during_contract(at) & (at <= until)
+    )
     return _correlate_to_contractor(select(func.sum(defect_count)).select_from(Contract))
 
 

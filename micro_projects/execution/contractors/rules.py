@@ -72,7 +72,7 @@ class PerformanceRecord:
     replaced: int
     """Contracts that ended early because the contractor was replaced."""
     steps: int
-    """Milestones, acceptance requests and rectifications that are completed or overdue."""
+    """Milestones and acceptance requests that are completed or overdue, and late rectifications."""
     late: int
     """How many of `steps` missed their deadline."""
     returned: int

@@ -114,6 +114,8 @@ def contract(
         amount=terms.amount,
         advance=terms.advance,
         retention=ruleset.retention,
+        retains_advance=terms.retains_advance and bool(ruleset.retention),
+        warranty_months=terms.warranty_months,
         penalty=ruleset.penalty,
         penalty_most=ruleset.penalty_most,
         defect_days=terms.defect_days,
@@ -146,6 +148,7 @@ def apply_agreed_terms(project: Project, terms: Terms) -> Ruleset:
         ruleset,
         penalty=ruleset.penalty if terms.penalty is None else terms.penalty,
         penalty_most=ruleset.penalty_most if terms.penalty_most is None else terms.penalty_most,
+        retention_months=terms.warranty_months or ruleset.retention_months,
         defect_days=ruleset.defect_days if terms.defect_days is None else terms.defect_days,
     )
 
@@ -281,6 +284,8 @@ def build_contract_facts(
     """Return a contract's terms and milestones as facts for the public log."""
     return {
         **({"method": project.purchase} if project.purchase else {}),
+        **({"retains_advance": True} if signed.retains_advance else {}),
+        **({"warranty_months": signed.warranty_months} if signed.warranty_months else {}),
         "advance": signed.advance.fen,
         "amount": signed.amount.fen,
         "contractor": {

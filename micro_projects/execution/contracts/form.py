@@ -9,7 +9,7 @@ from typing import Any
 
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
-from wtforms import DateField, DecimalField, FieldList, FormField, IntegerField, StringField
+from wtforms import BooleanField, DateField, DecimalField, FieldList, FormField, IntegerField, StringField
 from wtforms.validators import NumberRange, Optional
 
 from micro_projects.execution.contracts.template import PlannedMilestone, Terms
@@ -64,6 +64,8 @@ class ContractForm(Form):
     starts_on = DateField(_l("开工日期"), [required()])
     ends_on = DateField(_l("完工日期"), [required()])
     retention = IntegerField(_l("约定的质保金比例（百分比）"), [Optional(), NumberRange(0, 10)])
+    retains_advance = BooleanField(_l("质保金按合同总额计算，含预付款"))
+    warranty_months = IntegerField(_l("质保期（月）"), [Optional(), NumberRange(1, 120)])
     daily_penalty = DecimalField(
         _l("约定的每日违约金（合同金额的百分比）"),
         [Optional(), NumberRange(_LEAST_PERCENT, 1)],
@@ -127,6 +129,8 @@ class ContractForm(Form):
             self.starts_on.data,
             self.ends_on.data,
             self.retention.data,
+            warranty_months=self.warranty_months.data,
+            retains_advance=self.retains_advance.data,
         )
         if not self.is_copied:
             return terms

@@ -2,7 +2,7 @@
 
 from datetime import date, datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
+from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, false, text
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState
@@ -46,6 +46,10 @@ class Contract(Base):
     advance: Mapped[Money]
     retention: Mapped[int]
     """The share retained from each payment, in basis points."""
+    retains_advance: Mapped[bool] = mapped_column(default=False, server_default=false())
+    """Whether that share is of the whole price, so that the advance's part comes off the first later payment."""
+    warranty_months: Mapped[int | None] = mapped_column(default=None)
+    """None if the rules' apply."""
     penalty: Mapped[int]
     """The daily penalty for late completion (逾期违约金), in basis points of the amount."""
     penalty_most: Mapped[int]

@@ -55,17 +55,33 @@ def build_draft(
         documents.blanks("", 4) if wish == WITHHELD else documents.prose(wish),
         documents.table(_("节点和付款计划"), columns, rows),
         documents.heading(_("条款")),
-        documents.numbered(_build_clauses(project.kind, pack, warranty=project.paperwork != "service")),
+        documents.numbered(
+            _build_clauses(
+                project.kind,
+                pack,
+                warranty=project.paperwork != "service",
+                retains_advance=terms.retains_advance,
+            )
+        ),
         documents.signatures([_("甲方（盖章）"), _("乙方（盖章）"), _("签字"), _("日期")]),
     ]
     title = _("%(kind)s合同", kind=_(KINDS[project.kind]))
     return Document(title, office, project.code, now, pieces, watermark=_("待签"))
 
 
-def _build_retention_clause(ruleset: Ruleset) -> str:
+def _build_retention_clause(ruleset: Ruleset, *, retains_advance: bool) -> str:
     """Return the retention and warranty clause. The warranty starts at first use, which may precede acceptance."""
     if not ruleset.retention:
         return str(_("不留质保金；质保期自启用之日起%(months)d个月。", months=ruleset.retention_months))
+    if retains_advance:
+        return str(
+            _(
+                "按合同总额（含预付款）的%(share)s%%从节点款中暂扣质保金。质保期为自启用之日起%(months)d个月，"
+                "期满且无未修复缺陷的，退还质保金。",
+                share=f"{ruleset.retention / 100:g}",
+                months=ruleset.retention_months,
+            )
+        )
     return str(
         _(
             "每笔节点款暂扣%(share)s%%作为质保金，预付款不扣。质保期为自启用之日起%(months)d个月，"
@@ -76,7 +92,9 @@ def _build_retention_clause(ruleset: Ruleset) -> str:
     )
 
 
-def _build_clauses(kind: str, ruleset: Ruleset, *, warranty: bool = True) -> list[str]:
+def _build_clauses(
+    kind: str, ruleset: Ruleset, *, warranty: bool = True, retains_advance: bool = False
+) -> list[str]:
     """Return the translated standard contract clauses for a project kind under the cycle's rules."""
     kind_clause = {
         "service": _("乙方应安排具备相应资格的人员到场；人员变动须提前告知社区，服务次数和时长不得减少。"),
@@ -93,7 +111,9 @@ def _build_clauses(kind: str, ruleset: Ruleset, *, warranty: bool = True) -> lis
         else _(
             "每个节点完成后，乙方应提交表中所列佐证，经居民监督员查验、社区工作者核实后，方可支付该节点款项。"
         ),
-        _build_retention_clause(ruleset) if warranty else _("服务项目不涉及实物保修，不适用质保金条款。"),
+        _build_retention_clause(ruleset, retains_advance=retains_advance)
+        if warranty
+        else _("服务项目不涉及实物保修，不适用质保金条款。"),
         _(
             "因乙方原因迟延完成的，每天按合同金额的%(day)s%%计违约金，最多%(most)s%%，从结算款中扣除。",
             day=f"{ruleset.penalty / 100:g}",

@@ -22,11 +22,13 @@ class Terms:
     starts_on: date
     ends_on: date
     retention: int | None = None
-    """The percentage that a small council agreed to hold back, where its default is none."""
+    """The agreed percentage; None if the rules' applies."""
     penalty: int | None = None
     """As `Contract.penalty`. This and the following terms are those of the rules if None."""
     penalty_most: int | None = None
     defect_days: int | None = None
+    warranty_months: int | None = None
+    retains_advance: bool = False
 
 
 @dataclass(frozen=True, slots=True)

@@ -71,7 +71,7 @@ class BidRow(Row):
     phone = StringField(
         _l("电话"), [at_most(30)], description=_l("单位电话将公开，个人电话不公开。"), filters=[to_half_width]
     )
-    address = StringField(_l("地址"), [at_most(120)], description=_l("单位电话将公开，个人电话不公开。"))
+    address = StringField(_l("地址"), [at_most(120)])
 
     def validate_credit_code(self, field: StringField) -> None:
         """Point out a mistyped code in its own row."""

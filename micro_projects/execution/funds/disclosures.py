@@ -102,7 +102,11 @@ KINDS = (
         N_("支出安排"),
         N_("签订合同或凭票报销时，公开金额、经办方和付款安排。"),
         "project.contract",
-        facts={"number": Fact(N_("合同编号"))},
+        facts={
+            "number": Fact(N_("合同编号")),
+            "retains_advance": Fact(N_("质保金按合同总额计算，含预付款"), "flag"),
+            "warranty_months": Fact(N_("质保期（月）"), "count"),
+        },
         chapter="contract",
         completes_chapter=True,
     ),

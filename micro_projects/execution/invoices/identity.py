@@ -84,4 +84,4 @@ def _is_similar_name(one: str, other: str, least_ratio: float) -> bool:
     short, long = sorted((_LEGAL_FORM.sub("", normalize_name(name)) for name in (one, other)), key=len)
     if not short:
         return bool(one) and one == other
-    return (len(short) > 3 and short in long) or SequenceMatcher(None, short, long).ratio() >= least_ratio
+    return (len(short) > 2 and short in long) or SequenceMatcher(None, short, long).ratio() >= least_ratio

@@ -117,6 +117,10 @@ class PayingBody:
         return name == plain_name(self.holder) or re.fullmatch(official, name) is not None
 
 
+_OWNERS = "(?:业主委员会|业委会|业主大会)$"  # zh only
+_OWNERS_PAY = N_("发票的购买方是业主委员会。本站尚未登记付款账户，请核对是否由其付款。")
+
+
 def check_buyer(buyer: str, bodies: Sequence[PayingBody]) -> Condition:
     """Return the payment condition that the invoice's buyer is a paying body.
 
@@ -124,5 +128,12 @@ def check_buyer(buyer: str, bodies: Sequence[PayingBody]) -> Condition:
     """
     if any(body.matches(buyer) for body in bodies):
         return Condition(True, N_("发票的购买方是付款单位。"))
+    if not bodies[0].holder and re.search(_OWNERS, plain_name(buyer)):
+        return Condition(True, _OWNERS_PAY)
     text = N_("发票的购买方不是付款单位（%(payer)s），暂不能付款。请退回该付款申请，并要求重新开具发票。")
+    if not bodies[0].holder:
+        text = N_(
+            "发票的购买方不是付款单位（%(payer)s），暂不能付款。"
+            "如确由购买方付款，请财务先登记付款账户；否则请退回申请，要求重新开具发票。"
+        )
     return Condition(False, text, {"payer": bodies[0].name}, "contractor")

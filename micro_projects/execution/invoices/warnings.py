@@ -11,7 +11,10 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.web import slips
 from micro_projects.web.i18n.messages import Sentence, build_message
 
-WRONG_BUYER = N_("发票%(number)s的购买方不是付款单位（%(payer)s），即使提交也无法付款。请重新开具发票。")
+WRONG_BUYER = N_(
+    "发票%(number)s的购买方不是付款单位（%(payer)s），即使提交也无法付款。"
+    "请重新开具发票；如确由购买方付款，请财务先登记付款账户。"
+)
 BUYER_NOT_CHECKED = N_("购买方未核对：系统未能识别发票%(number)s的购买方。请对照原件，确认抬头为付款单位。")
 
 

@@ -57,5 +57,13 @@ KINDS = (
         facts={"paper_marks": Fact(N_("不符合规则之处"))},
         chapter="progress",
     ),
+    DisclosureKind(
+        "project.paper_examined",
+        N_("核实单据"),
+        N_("单据经向签字人或收款人核实确有错误，或由两位议事会成员代为核实的，公开结果和核查人。"),
+        "letters.answer_dispute",
+        facts={"examined_by": Fact(N_("核查人")), "is_upheld": Fact(N_("记录是否有误"), "flag")},
+        chapter="progress",
+    ),
 )
 CODES = {"paper_kind": rules.KINDS, "paper_marks": MARKS}

@@ -30,6 +30,8 @@ MARKS = {
     "over_advance": N_("付款超过预付比例，此前没有完工或验收记录"),
     "few_signers": N_("签字的人少于三位"),
     "during_hold": N_("当时付款已被暂停，或资金已被冻结"),
+    "repeated": N_("与另一笔付款的票据、原件或日期和金额相同"),
+    "disputed": N_("经向签字人或收款人核实，记录有误"),
     "early_release": N_("质保期未满就退还质保金"),
     "open_defect": N_("当时尚有问题未整改"),
     "no_acceptance": N_("此前没有验收合格的记录"),

@@ -28,9 +28,11 @@ from micro_projects.execution.contractors.models import Contractor, Suspension
 from micro_projects.execution.funds.freezes.models import MoneyFreeze
 from micro_projects.execution.funds.queries import sum_overspent
 from micro_projects.execution.papers import facts, mark_rules, rules
+from micro_projects.execution.papers.disputes import list_upheld
 from micro_projects.execution.papers.mark_rules import MARKS as MARKS
 from micro_projects.execution.papers.mark_rules import Contents, Period, Setting
 from micro_projects.execution.papers.models import Paper, PaperLine
+from micro_projects.execution.papers.repeats import find_repeats
 from micro_projects.execution.papers.rules import ProjectFact, Standing
 from micro_projects.execution.procurement.conflict_queries import bidders
 from micro_projects.execution.procurement.rules import Overseer, ties
@@ -79,6 +81,8 @@ def _find_in_other_records(
     papers: Sequence[Paper], settings: dict[int, Setting]
 ) -> Iterator[tuple[int, str]]:
     """Yield (paper id, code) for each mark that a project's facts alone cannot show."""
+    yield from ((paper_id, "disputed") for paper_id in list_upheld(list(settings)))
+    yield from ((paper_id, "repeated") for paper_id in find_repeats(list(settings)))
     if deals := [paper for paper in papers if paper.kind in ("comparison", "contract")]:
         yield from ((paper.id, "tied_supplier") for paper in _list_tied(deals))
         yield from ((paper.id, "suspended_supplier") for paper in _list_suspended(deals))

@@ -9,12 +9,15 @@ from typing import Any
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files import queries as file_queries
 from micro_projects.community.inbox.actions import send_notification
+from micro_projects.community.inbox.disputes.actions import ask_in_person
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.activation.queries import logins
 from micro_projects.community.people.own_records import mark_disputable
 from micro_projects.disclosure.facts.redactable_parts import mark_person_name, mark_user_text
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.papers import marks, queries, rules
 from micro_projects.execution.papers.models import LoggedMarks, Paper
+from micro_projects.execution.papers.signers import list_involved
 from micro_projects.execution.project.disclosure_actions import disclose, to_date_argument
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import url
@@ -151,6 +154,7 @@ def disclose_marks(project: Project, now: datetime) -> None:
 
 def notify_signers(project: Project, papers: Sequence[Paper], now: datetime) -> None:
     """Tell those whom a paper names what it says, with the button that disputes it. Each paper has its own message."""
+    told: set[int] = set()
     for paper in papers:
         if paper.withdraws_id:
             continue
@@ -158,6 +162,7 @@ def notify_signers(project: Project, papers: Sequence[Paper], now: datetime) -> 
         signer_ids = {signer.person_id for signer in paper.signers}
         payee_ids = {paper.payee_id} if paper.kind in (*rules.SPENDING, "release") else set()
         words = {"title": project.title, "paper": describe_paper(paper), "paper_id": paper.id}
+        words |= {"fen": paper.amount.fen, "involved": " ".join(map(str, sorted(list_involved(paper))))}
         party = build_message(_PARTY, name=paper.party) if paper.party else ""
         for people, message in (
             (signer_ids, build_message(_SIGNED, **words, party=party)),
@@ -165,3 +170,6 @@ def notify_signers(project: Project, papers: Sequence[Paper], now: datetime) -> 
         ):
             disputable = mark_disputable(message, "paper", project.place_id, paper.entered_by)
             send_notification(people - seen_it, disputable, url(project), now, at_once=True)
+            told.update(filter(None, people - seen_it))
+    for person_id in sorted(told - set(logins(list(told)))):
+        ask_in_person(person_id, now)

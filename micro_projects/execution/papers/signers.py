@@ -81,6 +81,13 @@ def find_barred(papers: Sequence[Paper], person_ids: Collection[int], now: datet
     return barred
 
 
+def list_involved(paper: Paper) -> set[int]:
+    """Return who typed, confirmed, signed or was paid by a paper, with their households."""
+    people = (*paper.typists, *paper.signers)
+    ids = {paper.entered_by, paper.confirmed_by, paper.payee_id, *(row.person_id for row in people)}
+    return set().union(*_load_households(list(filter(None, ids))).values())
+
+
 def _load_households(person_ids: Collection[int]) -> dict[int, set[int]]:
     own, other = aliased(RollEntry), aliased(RollEntry)
     query = (

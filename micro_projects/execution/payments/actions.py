@@ -98,7 +98,7 @@ def request_payment(
         milestone_id=milestone.id if milestone else None,
         mending_id=mending.id if mending else None,
         amount=amount,
-        withheld=rules.withheld(amount, contract.retention) if kind == "milestone" else ZERO,
+        withheld=_compute_withheld(contract, amount) if kind == "milestone" else ZERO,
         invoice_number=invoice_data.number,
         used_before=invoice_data.used_before,
         invoice_issuer=contractor.credit_code,
@@ -120,6 +120,21 @@ def request_payment(
         invoice_actions.register_invoice(project, request, contractor, details, now)
     forward_request(by, project, request, now)
     return request
+
+
+def _compute_withheld(contract: Contract, amount: Money) -> Money:
+    """Return the retention on a milestone's payment, with whatever the advance still owes to it."""
+    if not contract.retains_advance:
+        return rules.withheld(amount, contract.retention)
+    earlier = [
+        row
+        for row in queries.payments(contract.project_id)
+        if (row.contract_id, row.kind) == (contract.id, "milestone")
+        and row.state not in queries.VOID_PAYMENTS
+    ]
+    total = contract.advance + Money.sum(row.amount for row in earlier) + amount
+    due = rules.withheld(total, contract.retention) - Money.sum(row.withheld for row in earlier)
+    return max(ZERO, min(due, amount - Money(1)))  # a payment pays something
 
 
 def _resolve_request_contract(

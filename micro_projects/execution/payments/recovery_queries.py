@@ -4,13 +4,25 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from sqlalchemy import Row, Select, func, select
+from sqlalchemy import (
+    ColumnElement,
+    Row,
+    Select,
+    SQLColumnExpression,
+    func,
+    literal_column,
+    select,
+    type_coerce,
+    union_all,
+)
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.funds.income_reversals.filter_queries import is_not_reversed
 from micro_projects.execution.funds.models import LedgerAccount, Posting
+from micro_projects.execution.papers.facts import STANDS
+from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.payments.advance_actions import unearned
 from micro_projects.execution.payments.models import PaymentRequest, Recovery
 from micro_projects.execution.project import queries as project_queries
@@ -23,17 +35,29 @@ def select_recovered() -> Select[Money]:
     return select(func.sum(Recovery.amount)).join_from(Recovery, Posting).where(is_not_reversed())
 
 
+def select_for_finding(finding_id: SQLColumnExpression[int]) -> ColumnElement[Money]:
+    """Select the money recovered on a finding, on screen and by refund papers."""
+    booked = select_recovered().where(Recovery.finding_id == finding_id)
+    refunded = select(func.sum(Paper.amount)).where(Paper.finding_id == finding_id, STANDS)
+    on_screen, on_paper = (
+        func.coalesce(query.scalar_subquery(), literal_column("0")) for query in (booked, refunded)
+    )
+    return type_coerce(on_screen + on_paper, Paper.amount.type)
+
+
 def sum_for_finding(finding_id: int) -> Money:
     """Return the money recovered on a finding."""
-    return db.session.scalar(select_recovered().where(Recovery.finding_id == finding_id)) or ZERO
+    return sum_by_finding([finding_id]).get(finding_id, ZERO)
 
 
 def sum_by_finding(finding_ids: Sequence[int]) -> dict[int, Money]:
     """Return the money recovered on those of the findings that have any."""
     query = select_recovered().add_columns(Recovery.finding_id).where(Recovery.finding_id.in_(finding_ids))
-    return {
-        finding_id: amount for amount, finding_id in db.session.execute(query.group_by(Recovery.finding_id))
-    }
+    refunds = select(Paper.amount, Paper.finding_id).where(Paper.finding_id.in_(finding_ids), STANDS)
+    sums: dict[int, Money] = {}
+    for amount, finding_id in db.session.execute(union_all(query.group_by(Recovery.finding_id), refunds)):
+        sums[finding_id] = sums.get(finding_id, ZERO) + amount
+    return sums
 
 
 def sum_for_contract(contract_id: int) -> Money:

@@ -69,7 +69,7 @@ def comparison(invitation: Procurement | None) -> Comparison:
     ties = queries.ties(invitation.id)
     contractors = {contractor.id: contractor for _quotation, contractor in quotations}
     names = people_queries.names([tie.person_id for tie in ties if tie.person_id is not None])
-    records = performance_records.records(contractors)
+    records = performance_records.records(contractors, invitation.opened_at)
     cancelled_ids = queries.awarded_before(invitation.id)
     replaced = queries.replaced(invitation.id) if cancelled_ids else set()
     suspended = queries.find_cancelled_by_suspension(invitation.id) if cancelled_ids - replaced else set()

@@ -20,6 +20,7 @@ from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.obstacle_queries import require_unblocked
+from micro_projects.execution.project.queries import newest_contract
 from micro_projects.execution.purchases.rules import RECORD_DAYS
 from micro_projects.execution.services_and_goods import rules as goods_rules
 from micro_projects.execution.urgent import rules as urgent_rules
@@ -49,8 +50,15 @@ def get_contract_rules(project: Project, agreed_percent: int | None = None) -> R
     if project.small_repair or get_ruleset(project).small_council:  # added money can take it over the limit
         cost = max(cost, funds_queries.balance(project.id, "committed"))
     ruleset = goods_rules.adapt_rules(project.paperwork, cost, get_ruleset(project))
-    may_agree = ruleset.small_council and not ruleset.retention and project.paperwork != "service"
-    return replace(ruleset, retention=100 * agreed_percent) if agreed_percent and may_agree else ruleset
+    if agreed_percent is None or project.paperwork == "service":  # no warranty would ever release it
+        return ruleset
+    return replace(ruleset, retention=100 * agreed_percent)
+
+
+def get_warranty_months(project: Project) -> int:
+    """Return the warranty that the contract on screen agreed, or else that of the rules."""
+    contract = newest_contract(project.id)
+    return (contract.warranty_months if contract else None) or get_ruleset(project).retention_months
 
 
 def create_project(

@@ -14,6 +14,7 @@ from micro_projects.deliberation.council.disputes.models import RecordDispute
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.execution.acceptance.models import Acceptance, CheckItem, CheckItemEvent
 from micro_projects.execution.milestones.models import Milestone, MilestoneCheck
+from micro_projects.execution.procurement.models import Withdrawal
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.settlement.models import SettlementDraft
 from micro_projects.extensions import db
@@ -34,6 +35,7 @@ class Background(NamedTuple):
     inspected_at: datetime | None = None
     checked_at: datetime | None = None
     """When a supervisor last inspected a milestone on screen, and an item of the acceptance."""
+    has_withdrawn_award: bool = False
 
 
 def add_background(query: Select[*tuple[Any, ...]]) -> Select[*tuple[Any, ...]]:
@@ -55,6 +57,9 @@ def add_background(query: Select[*tuple[Any, ...]]) -> Select[*tuple[Any, ...]]:
         .join_from(CheckItem, CheckItemEvent, CheckItemEvent.item_id == CheckItem.id)
         .where(CheckItem.acceptance_id == Acceptance.id, CheckItemEvent.kind != "answered")
     )
+    withdrawn = select(Withdrawal.id).where(
+        Withdrawal.project_id == Project.id, Withdrawal.award_id.is_not(None), Withdrawal.state == "confirmed"
+    )
     return (
         query.add_columns(
             ProposalVersion,
@@ -63,6 +68,7 @@ def add_background(query: Select[*tuple[Any, ...]]) -> Select[*tuple[Any, ...]]:
             account_dispute.correlate(Project).scalar_subquery(),
             inspected_at.correlate(Project).scalar_subquery(),
             checked_at.correlate(Acceptance).scalar_subquery(),
+            withdrawn.correlate(Project).exists(),
         )
         .outerjoin(
             ProposalVersion,

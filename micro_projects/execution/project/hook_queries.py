@@ -25,6 +25,8 @@ from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract, Variation
 from micro_projects.execution.milestones.models import EvidenceFile, Milestone
+from micro_projects.execution.papers.facts import STANDS
+from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.procurement.models import Award, BidderTie, Procurement
 from micro_projects.execution.project import interest_queries
@@ -100,6 +102,7 @@ def has_interest_in(person_id: int, project_id: SQLColumnExpression[int]) -> Col
         ),
         exists().where(Contract.project_id == Project.id, Contract.contractor_id.in_(contractor_ids)),
         exists().where(RepairOrder.project_id == Project.id, RepairOrder.contractor_id.in_(contractor_ids)),
+        exists().where(Paper.project_id == Project.id, Paper.contractor_id.in_(contractor_ids), STANDS),
     )
     is_involved = or_(
         Project.proposal_id.in_(select_written(person_id)),
@@ -121,7 +124,10 @@ def get_contractor_credit_codes(project_id: int) -> set[str]:
         .join(Contract, Contract.contractor_id == Contractor.id)
         .where(Contract.project_id == project_id)
     )
-    return set(db.session.scalars(union(awarded, signed)))
+    named = select(Contractor.credit_code).join(Paper, Paper.contractor_id == Contractor.id)
+    return set(
+        db.session.scalars(union(awarded, signed, named.where(Paper.project_id == project_id, STANDS)))
+    )
 
 
 def owns_file(by: Actor, file: File) -> bool | None:

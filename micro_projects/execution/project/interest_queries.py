@@ -18,6 +18,8 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.papers.facts import STANDS
+from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.procurement.models import Award, BidderTie, Procurement
 from micro_projects.execution.project.models import Project
@@ -79,7 +81,13 @@ def select_interests(project_ids: Sequence[int] | Select[int]) -> list[Select[*t
         Contractor.credit_code == PaymentRequest.direct_payee,
         Contractor.kind == "staff",
     )
+    papers = select(Paper.project_id).where(Paper.project_id.in_(project_ids), STANDS)
+    suppliers = papers.add_columns(provider, Contractor.person_id).where(Contractor.id == Paper.contractor_id)
+    payees = papers.add_columns(literal("buyer"), Paper.payee_id).where(Paper.payee_id.is_not(None))
     return [
+        suppliers,
+        payees,
+        _select_housemates(payees, "buyer_household"),
         authors,
         payers,
         _select_housemates(payers, "buyer_household"),

@@ -103,9 +103,16 @@ def disclose_overdue(by: Actor, project: Project, wait: ProjectTask, now: dateti
         return
     if _recompute_deadline(by, project, wait, now):
         return  # If the new deadline has also passed, the job is due again at once.
-    contract = queries.contract(project.id) if wait.what == "reply_account" else None
-    if contract and db.session.get_one(Contractor, contract.contractor_id).on_paper:
+    if wait.what == "reply_account" and _works_on_paper(project):
         task_actions.complete_task(project, wait.what, now)  # it owes no reply, and cannot give one here
+        return
+    if wait.what in (*task_actions.WORK, "rectify") and _works_on_paper(project):
+        # Only the typing is known to be late. The real day, once entered, decides about the supplier.
+        clerks = {holder.person_id for holder in people_queries.holders(project.path, now, ("worker",))}
+        message = build_message(
+            OVERDUE, title=project.title, holder=build_message(rules.HOLDERS[wait.holder])
+        )
+        inbox.send_notification(clerks, message, url(project), now)
         return
     if deadline_actions.is_impossible(project, wait, now):
         _hold_task(by, project, wait, now)
@@ -140,6 +147,12 @@ def disclose_overdue(by: Actor, project: Project, wait: ProjectTask, now: dateti
     )
     facts = {"due_at": due.isoformat(), "holder": held_by, "what": wait.what}
     disclose(project, "overdue", message, now, facts)
+
+
+def _works_on_paper(project: Project) -> bool:
+    """Return whether staff enter what the project's contractor does."""
+    contract = queries.contract(project.id)
+    return contract is not None and db.session.get_one(Contractor, contract.contractor_id).on_paper
 
 
 def _hold_task(by: Actor, project: Project, task: ProjectTask, now: datetime) -> None:

@@ -19,6 +19,8 @@ from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.debts import actions as debt_actions
 from micro_projects.execution.funds import project_actions
 from micro_projects.execution.funds import queries as funds_queries
+from micro_projects.execution.papers import booking
+from micro_projects.execution.papers.facts import load_standing
 from micro_projects.execution.payments import advance_actions
 from micro_projects.execution.project import (
     award_queries,
@@ -29,7 +31,7 @@ from micro_projects.execution.project import (
     rules,
     task_actions,
 )
-from micro_projects.execution.project.actions import get_ruleset
+from micro_projects.execution.project.actions import get_ruleset, get_warranty_months
 from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.machine import MACHINE, MILESTONE
 from micro_projects.execution.project.models import Project
@@ -66,6 +68,9 @@ TERMINATED_OWING = N_(
     "项目%(code)s“%(title)s”终止：按已核实的工作结清，还没有请款的%(owed)s留给承接单位，余款%(remainder)s退回，"
     "应收回预付款%(reclaim)s。"
 )
+_TERMINATED_ON_PAPER = N_(
+    "项目%(code)s“%(title)s”终止：按已登记的单据结清，余款退回。此后的付款或退款仍须登记。"
+)
 
 
 def propose_termination(by: Actor, project: Project, reason: str, fault: str, now: datetime) -> Termination:
@@ -77,7 +82,8 @@ def propose_termination(by: Actor, project: Project, reason: str, fault: str, no
     require(MACHINE.can(project.state, "terminate"), refusals.NOT_RUNNING)
     contract = queries.contract(project.id)
     ruleset = get_ruleset(project)
-    require(fault != "contractor" or queries.newest_contract(project.id), settlement_rules.WITHOUT_FIRM)
+    has_supplier = queries.newest_contract(project.id) or load_standing(project.id).party
+    require(fault != "contractor" or has_supplier, settlement_rules.WITHOUT_FIRM)
     termination = invite_contractor_response(
         by, project, contract, reason, fault, now, letter=TO_SAY_ITS_SIDE
     )
@@ -178,7 +184,7 @@ def termination_decided(project: Project, carried: bool, by: Actor, now: datetim
 def _notify_to_request_payment(project: Project, until: datetime, now: datetime) -> None:
     """Notify the contractor to request payment for verified work by `until`; silence does not block termination."""
     contract = queries.contract(project.id)
-    if contract is not None and (owed := claims.owed(contract)):
+    if contract is not None and not project.on_paper and (owed := claims.owed(contract)):
         message = build_message(TO_ASK_BEFORE_END, title=project.title, amount=owed, at=until)
         representative_id = award_queries.get_representative_id(contract.contractor_id)
         inbox.send_notification([representative_id], message, f"{url(project)}/payments/new", now)
@@ -201,23 +207,18 @@ def terminate(by: Actor, project: Project, now: datetime) -> Termination:
     termination = _require_pending_termination(project)
     require(termination.carried, refusals.NO_MOTION)
     require_unblocked(project, "terminate_officer")
+    if project.on_paper:
+        _terminate_on_paper(by, project, termination, now)
+        return termination
     require_paid(project, now)
     open_claims = claims.get_overdue_claims(project, now)
     held_back = claims.kept_under_contract(project, Money.sum(open_claims.values()))
     contract = queries.contract(project.id)
     termination.reclaim = reclaim = advance_actions.unearned(contract) if contract else ZERO
-    apply_transition(project, MACHINE, "terminate", by=by, at=now)
-    cancel_coming_activities(project, "stopped", now)
-    task_actions.complete_all_tasks(project, now)
-    _drop_unverified_milestones(by, project, now)
-    termination.confirmed_by = by.id
-    termination.confirmed_at = now
-    termination.closed_at = now
-    _close_pause_and_variation(by, project, termination, now)
+    _end_project(by, project, termination, now)
     balances = funds_queries.balances(project.id)
     termination.remainder = balances.get("contracted", ZERO) + balances.get("committed", ZERO) - held_back
-    months = get_ruleset(project).retention_months
-    project.retention_until = rules.add_months(now.astimezone(ZONE).date(), months)
+    project.retention_until = rules.add_months(now.astimezone(ZONE).date(), get_warranty_months(project))
     demanded = (
         _demand_advance_repayment(project, termination, contract, now) if contract and reclaim else ZERO
     )
@@ -238,6 +239,40 @@ def terminate(by: Actor, project: Project, now: datetime) -> Termination:
     if termination.fault == "contractor" and not _was_replaced_for_fault(project):
         suspend(by, project, "terminated", termination.reason, now, told=termination.reason_told)
     return termination
+
+
+def _end_project(by: Actor, project: Project, termination: Termination, now: datetime) -> None:
+    apply_transition(project, MACHINE, "terminate", by=by, at=now)
+    cancel_coming_activities(project, "stopped", now)
+    task_actions.complete_all_tasks(project, now)
+    _drop_unverified_milestones(by, project, now)
+    termination.confirmed_by = by.id
+    termination.confirmed_at = now
+    termination.closed_at = now
+    _close_pause_and_variation(by, project, termination, now)
+
+
+def _terminate_on_paper(by: Actor, project: Project, termination: Termination, now: datetime) -> None:
+    """Keep what the papers paid or retained, and return the rest. Later papers still count."""
+    held = funds_queries.balance(project.id, "committed")
+    termination.reclaim = ZERO
+    termination.remainder = held
+    _end_project(by, project, termination, now)
+    if months := load_standing(project.id).warranty_months:
+        project.retention_until = rules.add_months(now.astimezone(ZONE).date(), months)
+    db.session.flush()
+    message = build_message(_TERMINATED_ON_PAPER, code=project.code, title=project.title)
+    facts = {
+        "fault": termination.fault,
+        "reason": termination.reason_told,
+        "reclaim": 0,
+        "remainder": held.fen,
+    }
+    disclose(project, "terminated", message, now, facts)
+    booking.rebalance(by, project.id, now)
+    is_at_fault = termination.fault == "contractor" and queries.newest_contract(project.id)
+    if is_at_fault and not _was_replaced_for_fault(project):
+        suspend(by, project, "terminated", termination.reason, now, told=termination.reason_told)
 
 
 def _was_replaced_for_fault(project: Project) -> bool:

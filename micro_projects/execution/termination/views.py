@@ -13,10 +13,11 @@ from micro_projects.execution.blueprint import bp
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.debts import queries as debt_queries
 from micro_projects.execution.debts.rules import Debt
+from micro_projects.execution.papers.facts import load_standing
 from micro_projects.execution.payments import advance_actions
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.project import hook_queries, page_queries, parties, queries
-from micro_projects.execution.project.actions import get_ruleset
+from micro_projects.execution.project.actions import get_ruleset, get_warranty_months
 from micro_projects.execution.project.form_handling import handle_project_form, with_optimistic_lock
 from micro_projects.execution.project.forms import Confirm
 from micro_projects.execution.project.machine import MACHINE
@@ -285,6 +286,10 @@ def warranty(code: str) -> str:
         ruleset=ruleset,
         today=now().astimezone(ZONE).date(),
         defects=warranty_queries.defects(project, ruleset.defect_days),
+        warranty=warranty_queries.find_warranty(project, ruleset.defect_days),
+        months=get_warranty_months(project),
+        supplier=(load_standing(project.id).party if project.on_paper else "")
+        or (page.contractor.name if page.contractor else ""),
         repairs=repairs,
         repair_statuses=statuses,
         repairers={

@@ -11,6 +11,7 @@ from micro_projects.execution.contractors.hearing_actions import open_hearing
 from micro_projects.execution.contractors.log_names import mark_name, name_in_summary
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
+from micro_projects.execution.papers.refusals import ON_PAPER
 from micro_projects.execution.procurement import conflict_queries
 from micro_projects.execution.procurement.actions import require_not_suspended
 from micro_projects.execution.procurement.opening_actions import tie_facts
@@ -85,6 +86,7 @@ def order_repair(
     `Refused` if it still has time, the company is ineligible or the retention is insufficient.
     """
     permit(by, "project.order_mending", project.place_id, project.path)
+    require(not project.on_paper, ON_PAPER)
     require(reason.strip(), refusals.REASON_NEEDED)
     require(amount > ZERO, NOTHING_TO_MOVE)
     days = get_ruleset(project).defect_days
@@ -149,7 +151,8 @@ def order_repair(
         **({"tied": tie_facts(ties, [firm])} if ties else {}),
     }
     disclose(project, "mending", message, now, facts)
-    open_hearing(by, project, "defect", now, known_at=defect.reported_at)
+    if warranty_queries.find_warranty(project, days).repair_days:
+        open_hearing(by, project, "defect", now, known_at=defect.reported_at)
     return row
 
 

@@ -16,6 +16,9 @@ from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contractors.rules import PAYEE_KINDS
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.hookspecs import Defect
+from micro_projects.execution.papers import queries as paper_queries
+from micro_projects.execution.papers.facts import STANDS
+from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.queries import VOID_PAYMENTS, newest_contract
@@ -29,10 +32,33 @@ ASKED_WITHIN = timedelta(days=90)
 
 
 class OpenDefect(NamedTuple):
-    """An open defect and the contractor's deadline to repair it before another company may be engaged."""
+    """An open defect, and when another company may be engaged: the contractor's deadline, if it agreed to one."""
 
     defect: Defect
     mend_until: datetime | None
+
+
+class Warranty(NamedTuple):
+    """The agreed repair time, and who looks after the result as the papers say."""
+
+    repair_days: int
+    """0 if no repair time was agreed."""
+    maintainer: str = ""
+
+
+def find_warranty(project: Project, days: int) -> Warranty:
+    """Return what the latest contract agreed. One that was drafted on screen has the rules' `days`."""
+    maintainer = ""
+    if project.on_paper:
+        maintainer = paper_queries.find_maintainer(project.id)
+        if signed := paper_queries.list_papers(
+            Paper.project_id == project.id, Paper.kind == "contract", STANDS
+        ):
+            return Warranty(signed[-1].repair_days or 0, maintainer)
+    contract = newest_contract(project.id)
+    if contract is None:
+        return Warranty(0 if project.on_paper else days, maintainer)
+    return Warranty(days if contract.defect_days is None else contract.defect_days, maintainer)
 
 
 def defects(project: Project, days: int) -> list[OpenDefect]:
@@ -44,8 +70,8 @@ def defects(project: Project, days: int) -> list[OpenDefect]:
         reported.append(
             Defect(project.id, _("验收被退回，须重新验收"), f"/projects/{project.code}/acceptance", None)
         )
-    if reported and (contract := newest_contract(project.id)):
-        days = contract.defect_days or days
+    if reported:
+        days = find_warranty(project, days).repair_days or days
     in_order = sorted(reported, key=lambda defect: defect.id)
     return [
         OpenDefect(defect, place_queries.due_after(defect.since, days) if defect.since else None)

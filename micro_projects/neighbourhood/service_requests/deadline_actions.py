@@ -20,6 +20,7 @@ from micro_projects.neighbourhood.service_requests.dispatching import (
     add_history_entry,
     assign_all,
     build_history_entry,
+    has_repair_time,
 )
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.service_requests.rules import MACHINE
@@ -46,10 +47,10 @@ def note_all_overdue(by: Actor, matters: Sequence[ServiceRequest], now: datetime
     until = first.due_at
     reporters = queries.reporters_of(matters)
     assert until is not None
-    if not queries.holders(first.path, first.firm_id, now, in_grid=first.grid_id is not None).by_office.get(
-        office
-    ):
-        assign_all(matters, rules.ABOVE[office], now, reporters)  # nobody could answer, so nobody is late
+    holders = queries.holders(first.path, first.firm_id, now, in_grid=first.grid_id is not None)
+    if not holders.by_office.get(office) or (office == "contractor" and not has_repair_time(first)):
+        # Nobody could answer, or agreed to by now, so nobody is late.
+        assign_all(matters, rules.ABOVE[office], now, reporters)
         audit_trail.write_each(
             by, "matter.reassign", [(request.ref, None) for request in matters], now, was=office
         )

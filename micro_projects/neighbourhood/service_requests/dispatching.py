@@ -11,7 +11,8 @@ from micro_projects.cycles import queries as cycle_queries
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.project import award_queries
 from micro_projects.execution.project.parties import CLERKS
-from micro_projects.execution.project.queries import newest_contract
+from micro_projects.execution.project.queries import by_id
+from micro_projects.execution.warranty.queries import find_warranty
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.mentions import accuses_office, names_person
@@ -108,11 +109,19 @@ def _get_answer_days(service_request: ServiceRequest) -> int:
     if duty is not None and duty.days is not None:
         return duty.days
     ruleset = pack_of(service_request)
-    contract = (
-        newest_contract(service_request.about_id or 0) if service_request.office == "contractor" else None
+    agreed = _find_repair_days(service_request) if service_request.office == "contractor" else 0
+    return rules.days(
+        service_request.office, service_request.topic, ruleset.matter_days, agreed or ruleset.defect_days
     )
-    defect_days = (contract.defect_days if contract else None) or ruleset.defect_days
-    return rules.days(service_request.office, service_request.topic, ruleset.matter_days, defect_days)
+
+
+def _find_repair_days(defect: ServiceRequest) -> int:
+    return find_warranty(by_id(defect.about_id or 0), pack_of(defect).defect_days).repair_days
+
+
+def has_repair_time(defect: ServiceRequest) -> bool:
+    """Return whether the contractor agreed to a deadline. Otherwise the defect's date only says when staff step in."""
+    return _find_repair_days(defect) > 0
 
 
 def get_recused_ids(

@@ -27,7 +27,11 @@ from micro_projects.neighbourhood.problem_reports import rules as problem_report
 from micro_projects.neighbourhood.problem_reports.forms import CategoryForm
 from micro_projects.neighbourhood.problem_reports.joint_handling_actions import may_change_category
 from micro_projects.neighbourhood.service_requests import forms, guest_reporters, page_queries, queries, rules
-from micro_projects.neighbourhood.service_requests.dispatching import find_paper_provider, handles
+from micro_projects.neighbourhood.service_requests.dispatching import (
+    find_paper_provider,
+    handles,
+    has_repair_time,
+)
 from micro_projects.neighbourhood.service_requests.handler_actions import is_reported_by_contractor, may_show
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest, ServiceRequestEvent
 from micro_projects.web.access import may
@@ -234,7 +238,9 @@ def describe_status(matter: ServiceRequest, *, mine: bool) -> str:
     office = _(rules.OFFICES[matter.office])
     due = last_minute(matter.due_at)
     text = _(WORDS[matter.state]) if matter.state in WORDS else ""
-    if matter.state == "dispatched" and matter.overdue_at is not None:
+    if (matter.state, matter.office) == ("dispatched", "contractor") and not has_repair_time(matter):
+        text = _("已交承接单位修复。合同未约定修复时限，%(due)s仍未修复的，由工作人员跟进。", due=due)
+    elif matter.state == "dispatched" and matter.overdue_at is not None:
         text = _("此前到期尚无答复记录，现由%(office)s办理，%(due)s前答复。", office=office, due=due)
     elif matter.state == "dispatched":
         text = _("由%(office)s办理，%(due)s前答复。", office=office, due=due)

@@ -14,8 +14,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.types import MoneyType
 from micro_projects.disclosure.redactions import redacted_columns
-from micro_projects.execution.payments.models import Recovery
-from micro_projects.execution.payments.recovery_queries import select_recovered
+from micro_projects.execution.payments.recovery_queries import select_for_finding
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
@@ -132,4 +131,4 @@ def _build_outstanding_column() -> ColumnElement[Money]:
 
 
 def _build_recovered_column() -> Label[Money]:
-    return select_recovered().where(Recovery.finding_id == Finding.id).label("recovered")
+    return type_coerce(func.nullif(select_for_finding(Finding.id), ZERO), MoneyType()).label("recovered")

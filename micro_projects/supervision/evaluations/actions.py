@@ -56,6 +56,7 @@ _RESULT_UNDRAWN_FEW = N_(
     "项目%(code)s“%(title)s”第%(number)d次居民评价：邀请了%(asked)d人，只有%(answers)d人回答，不作结论。"
 )
 _WITH_UNCONFIRMED = N_("%(result)s另有%(count)d份工作人员代录的回答未经他人确认，没有计入。")
+_RESULT_NOBODY = N_("项目%(code)s“%(title)s”第%(number)d次居民评价：邀请了%(asked)d人，无人回答，不作结论。")
 RESULT = N_(
     "项目%(code)s“%(title)s”第%(number)d次居民评价：抽签请了%(asked)d人，%(answers)d人回答，其中%(yes)d人说问题解决了。"
     "照这样推算，受益居民每10人里约有%(low)d到%(high)d人会说解决了。"
@@ -417,11 +418,11 @@ def _build_group_facts(answers: int | None, yes: int | None, marks: int | None) 
 def result(project: Project, made: Evaluation) -> Sentence:
     """Return the one-sentence public summary of an evaluation's result."""
     params = {"code": project.code, "title": project.title, "number": made.number, "asked": made.asked}
-    if made.yes is None or not made.answers:
+    if not made.answers:
+        return build_message(_RESULT_NOBODY, **params)
+    if made.yes is None:
         text = RESULT_INCONCLUSIVE if get_ruleset(project).evaluation_by_roll else RESULT_FEW
-        return build_message(
-            _RESULT_UNDRAWN_FEW if made.selection else text, **params, answers=made.answers or 0
-        )
+        return build_message(_RESULT_UNDRAWN_FEW if made.selection else text, **params, answers=made.answers)
     if made.selection == "open":
         return build_message(
             _RESULT_OPEN, **params, answers=made.answers, staff=made.staff_answers, yes=made.yes

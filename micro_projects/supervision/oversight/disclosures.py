@@ -111,7 +111,11 @@ KINDS = (
         N_("答复发现事项"),
         N_("书面答复发现事项时公开。"),
         "finding.answer",
-        facts={"answers": Fact(N_("答复次数")), "finding": Fact(N_("编号"))},
+        facts={
+            "answers": Fact(N_("答复次数")),
+            "finding": Fact(N_("编号")),
+            "given_on": Fact(N_("实际答复日期")),
+        },
     ),
     DisclosureKind(
         "finding.closed",

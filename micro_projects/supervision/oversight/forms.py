@@ -222,6 +222,7 @@ class Answer(AttachmentForm):
         [required(), at_most(3000), reject_personal_numbers],
         description=_l("请写明核查情况、整改措施和完成时间，内容将公开。"),
     )
+    given_on = DateField(_l("实际答复日期"), [Optional()], description=_l("此前已书面答复、现在补录的才填。"))
     photo = PhotoField(_l("整改后的照片"))
     alt = AltField(of="photo")
 

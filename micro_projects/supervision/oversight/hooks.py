@@ -31,8 +31,8 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import SubjectLink
 from micro_projects.supervision.oversight import queries, rules, task_queries
 from micro_projects.supervision.oversight.findings import actions as finding_actions
+from micro_projects.supervision.oversight.findings import paper_actions, review_queries, unrecovered_queries
 from micro_projects.supervision.oversight.findings import queries as finding_queries
-from micro_projects.supervision.oversight.findings import review_queries, unrecovered_queries
 from micro_projects.supervision.oversight.findings.rules import ANY_HANDLER
 from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES
 from micro_projects.supervision.oversight.models import Finding, Supervision
@@ -236,6 +236,7 @@ BINDINGS = (
     inbox_hookspecs.describe_subjects.bind("finding", describe),
     execution_hookspecs.select_defect_count.bind(finding_queries.count_about),
     next_step_hookspecs.list_next_steps.bind("oversight", list_steps),
+    inbox_hookspecs.paper_examined.bind(paper_actions.publish_examination),
     voting_hookspecs.vote_denied.bind(marks_denied),
     execution_hookspecs.project_funded.bind(funded),
     disclosure_hookspecs.lot_drawn.bind(queries.PURPOSE, drawn),

@@ -66,6 +66,7 @@ RAISED_AS = {
     "auditor": N_("审计员"),
     "affairs": N_("居务监督委员会"),
     "objection": N_("异议处理人"),
+    "paper": N_("单据核查人"),
 }
 """Whoever upholds an objection to a project on paper raises a finding, which the roles of `TAKE_OVER` review."""
 CHECKS = {

@@ -8,6 +8,7 @@ import icalendar
 import pytest
 from sqlalchemy.exc import DBAPIError
 
+from builders import papers
 from builders.projects import SUPERVISOR, Works
 from builders.purchases import ProjectForms
 from micro_projects.community.people import queries as people_queries
@@ -405,3 +406,12 @@ def test_hiding_an_activity_covers_its_title_in_the_delivery_record(works, forms
     assert "保健品" not in forms.open("", "/delivery").text
     forms.sign_in("moderator").submit(review.path, "/decide", outcome="keep", reason="不是广告。")
     assert "保健品" in forms.open("", "/delivery").text
+
+
+def test_a_large_service_runs_its_activities_from_approval_with_or_without_papers(works):
+    works.born(Money.yuan(80_000), "service", title="全年健康讲座")
+    before = schedule(works, ANNA)
+    papers.record(works, papers.paper(works, "comparison", yuan=78_000))
+    after = schedule(works, BO, venue="二楼活动室")
+    assert [queries.count_participants(activity) for activity in (before, after)] == [1, 1]
+    assert findings() == []

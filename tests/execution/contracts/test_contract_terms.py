@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import timedelta
 from io import BytesIO
 
@@ -11,7 +12,12 @@ from pypdf import PdfReader
 from builders.projects import Works
 from builders.visitors import Visits
 from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.execution.contracts.actions import contract
+from micro_projects.execution.funds.queries import balance
 from micro_projects.execution.payments.rules import retention_over
+from micro_projects.execution.project.rules import add_months
+from micro_projects.kernel.money import Money
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -57,3 +63,14 @@ def test_warranty_page_shows_last_covered_day(works: Works) -> None:
     assert f"保修至{last.year}年{last.month}月{last.day}日（含当天）" in page
     assert f"质保期满（{last.year}年{last.month}月{last.day}日）" in page
     assert retention_over(until, until).facts["day"]["day"].startswith(last.isoformat())
+
+
+def test_contract_takes_its_own_retention_of_the_whole_price_and_its_own_warranty(works: Works) -> None:
+    works.born().registered().procuring().quoted().awarded()
+    terms = replace(works.terms(advance=4_000), retention=5, retains_advance=True, warranty_months=24)
+    with begin_write() as now:
+        contract(works.as_("officer"), works.project, terms, works.parts(), now)
+    works.executing().paid("advance", 4_000).verified(1, 2).paid("milestone", 3_000, 1)
+    works.accepted().paid("milestone", 7_000, 2)
+    assert balance(works.project.id, "retention") == Money.yuan(700), "5% of all that was paid"
+    assert works.project.retention_until == add_months(works.project.in_use_on, 24)

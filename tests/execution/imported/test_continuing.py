@@ -6,6 +6,7 @@ from datetime import timedelta
 
 import pytest
 
+from builders import papers
 from builders.ledgers import RUNNING, import_rows
 from builders.objections import Objecting
 from builders.projects import SUPERVISOR, Works, credit
@@ -252,3 +253,14 @@ def test_only_unusual_lines_are_flagged(works):
         ("新账", "非启用本系统前立项"),
         ("补录", "导入时间远晚于启用时间"),
     ]
+
+
+def test_imported_project_finishes_on_paper(works):
+    import_rows(works.as_("officer"), RUNNING)
+    assert confirm(works).status_code == 303
+    works.seat(SUPERVISOR)
+    steps = (("acceptance", 0), ("payment", 35_000), ("account", 50_000))
+    papers.record(works, *(papers.paper(works, kind, yuan=yuan) for kind, yuan in steps))
+    assert works.project.state == "settled"
+    assert funds_queries.balance(works.project.id, "paid") == Money.yuan(50_000)
+    assert findings() == []

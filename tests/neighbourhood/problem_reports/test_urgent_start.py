@@ -10,6 +10,7 @@ from neighbourhood.problem_reports.test_urgent import ratify
 from onboarding.test_standalone_council import CYCLE, Council
 from sqlalchemy.exc import IntegrityError
 
+from builders import papers
 from builders.objections import Objecting, latest_notice
 from builders.projects import SUPERVISOR
 from builders.purchases import ProjectForms, make_uploads
@@ -213,3 +214,14 @@ def test_verifier_reports_payment_before_the_urgent_notice_took_effect(order, fa
         for kind, owner, code, facts in (rows[index] for index in order)
     ]
     assert len(list(_check_urgent_payments(SimpleNamespace(of=lambda *kinds: entries)))) == faults
+
+
+@pytest.mark.founded
+def test_urgent_repair_finishes_on_paper(here):
+    approve_repair(here)
+    here.pass_days(1)
+    steps = (("acceptance", 0), ("payment", 3_300), ("account", 3_300))
+    papers.record(here, *(papers.paper(here, kind, yuan=yuan) for kind, yuan in steps))
+    assert here.project.state == "settled"
+    assert funds_queries.balance(here.project.id, "paid") == Money.yuan(3_300)
+    assert findings() == []

@@ -52,6 +52,8 @@ def dispute_record(by: Actor, record: OwnRecord, now: datetime, *, is_unreached:
         place_id=record.facts["place_id"],
         recorder_id=record.facts["recorder_id"] or None,
         kind=record.kind,
+        paper_id=record.facts.get("paper_id"),
+        involved=record.facts.get("involved", ""),
         is_unreached=is_unreached,
         at=now,
         due_at=place_queries.due_after(now, rules.ANSWER_DAYS),
@@ -60,7 +62,7 @@ def dispute_record(by: Actor, record: OwnRecord, now: datetime, *, is_unreached:
     db.session.flush()
     audit_trail.write_audit_entry(by, "letters.dispute", None, now, place=dispute.place_id)
     message = build_message(_TO_EXAMINE, due=dispute.due_at)
-    send_notification(_list_examiners(dispute, now), message, f"/disputes/{dispute.id}", now)
+    send_notification(_find_examiners(dispute, now)[1], message, f"/disputes/{dispute.id}", now)
 
 
 def dispute_flat(by: Actor, now: datetime) -> None:
@@ -75,29 +77,45 @@ def dispute_flat(by: Actor, now: datetime) -> None:
 
 
 def ask_in_person(person_id: int, now: datetime) -> None:
-    """Have the examiners ask somebody who cannot sign in about the loss of their seat, role or roll entry."""
-    for record in queries.list_recent_records(Notification.person_id == person_id, now):
-        if record.kind in rules.ENDINGS:
-            dispute_record(DISPUTER, record, now, is_unreached=True)
+    """Have the examiners ask somebody who cannot sign in about the loss of their seat, role or roll entry.
+
+    Of the papers that have just named them, the largest is the sample, unless they are still to be asked about one.
+    """
+    records = queries.list_recent_records(Notification.person_id == person_id, now)
+    asked = [record for record in records if record.kind in rules.ENDINGS]
+    papers = [record for record in records if record.kind == "paper"]
+    new = [record for record in papers if record.letter.at == now]
+    if new and not any(record.dispute and not record.dispute.outcome for record in papers):
+        asked.append(max(new, key=lambda record: record.facts["fen"]))
+    for record in asked:
+        dispute_record(DISPUTER, record, now, is_unreached=True)
 
 
 def require_examiner(by: Actor, dispute: OwnDispute, now: datetime) -> None:
     """Raise `Refused` unless the actor examines this dispute, or answered it."""
     permit(by, "letters.answer_dispute", dispute.place_id, db.session.get_one(Place, dispute.place_id).path)
-    require(by.id == dispute.answered_by or by.id in _list_examiners(dispute, now, by), rules.NOT_EXAMINER)
+    has_answered = by.id in (dispute.answered_by, dispute.proposed_by)
+    require(has_answered or by.id in _find_examiners(dispute, now, by)[1], rules.NOT_EXAMINER)
 
 
 def answer_dispute(by: Actor, dispute: OwnDispute, outcome: str, answer: str, now: datetime) -> None:
-    """Record what the examiner found, and tell the person."""
+    """Record what the examiner found, and tell the person. A member's answer waits for a second who agrees."""
     require_examiner(by, dispute, now)
     require(dispute.answered_at is None, rules.ANSWERED)
-    dispute.outcome = outcome
-    dispute.answer = answer
-    dispute.answered_by = by.id
-    dispute.answered_at = now
+    role, examiners = _find_examiners(dispute, now, by)
+    require(by.id in examiners, rules.NOT_EXAMINER)
     audit_trail.write_audit_entry(
         by, "letters.answer_dispute", None, now, place=dispute.place_id, outcome=outcome
     )
+    dispute.answer = answer
+    if role != rules.MEMBER:
+        dispute.proposed_by = dispute.proposed_outcome = None
+    elif outcome != dispute.proposed_outcome:
+        dispute.proposed_by, dispute.proposed_outcome = by.id, outcome
+        return
+    dispute.outcome = outcome
+    dispute.answered_by = by.id
+    dispute.answered_at = now
     what = build_message(rules.KINDS[dispute.kind])
     message = build_message(_ANSWERED, what=what, outcome=build_message(rules.OUTCOMES[outcome]))
     if not dispute.is_unreached:
@@ -105,6 +123,8 @@ def answer_dispute(by: Actor, dispute: OwnDispute, outcome: str, answer: str, no
         send_notification([dispute.person_id], message, "/letters/own", now)
     if outcome == "upheld":
         _pass_on_upheld(by, dispute, now)
+    if dispute.paper_id:
+        hookspecs.paper_examined.emit(dispute, role, by, now)
 
 
 def _pass_on_upheld(by: Actor, dispute: OwnDispute, now: datetime) -> None:
@@ -129,6 +149,8 @@ def _pass_on_upheld(by: Actor, dispute: OwnDispute, now: datetime) -> None:
         )
 
 
-def _list_examiners(dispute: OwnDispute, now: datetime, viewer: Actor | None = None) -> frozenset[int]:
+def _find_examiners(
+    dispute: OwnDispute, now: datetime, viewer: Actor | None = None
+) -> tuple[str, frozenset[int]]:
     place = db.session.get_one(Place, dispute.place_id)
-    return queries.find_examiners(Scope({place.id: place.path}, now, viewer), dispute)[1]
+    return queries.find_examiners(Scope({place.id: place.path}, now, viewer), dispute)

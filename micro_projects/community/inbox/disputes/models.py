@@ -26,6 +26,9 @@ class OwnDispute(Base):
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"), index=True)
     recorder_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     kind: Mapped[str]
+    paper_id: Mapped[int | None] = mapped_column(ForeignKey("paper.id"), index=True)
+    involved: Mapped[str] = mapped_column(default="", server_default="")
+    """The ids of the others who had a hand in the record, separated by spaces."""
     is_unreached: Mapped[bool]
     """Whether the system opened it because the person cannot read the notification, so that they are asked."""
     at: Mapped[datetime]
@@ -34,6 +37,9 @@ class OwnDispute(Base):
     answer: Mapped[str] = mapped_column(default="")
     answered_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     answered_at: Mapped[datetime | None]
+    proposed_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    """Where two members decide, the first of them."""
+    proposed_outcome: Mapped[str | None]
 
 
 never_deleted("own_dispute")

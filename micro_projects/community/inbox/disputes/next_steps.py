@@ -19,7 +19,9 @@ label_task("dispute.answer", NC_("task", "向本人核实记录"), Button.ANSWER
 
 def list_steps(scope: Scope) -> list[NextStep]:
     """Return the answer that each open dispute waits for."""
-    if (scope.code and "-HS" not in scope.code) or not involves_viewer(scope, "affairs", "auditor"):
+    if (scope.code and "-HS" not in scope.code) or not involves_viewer(
+        scope, "affairs", "auditor", rules.MEMBER
+    ):
         return []
     query = select(OwnDispute).where(
         OwnDispute.answered_at.is_(None), OwnDispute.place_id.in_(scope.place_ids)

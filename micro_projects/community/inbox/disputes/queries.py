@@ -42,8 +42,10 @@ class OwnRecord:
     @property
     def examiner(self) -> str:
         """The public name of whoever answered it."""
-        examiner_id = self.dispute and self.dispute.answered_by
-        return db.session.get_one(Person, examiner_id).public_name if examiner_id else ""
+        if not (self.dispute and self.dispute.answered_by):
+            return ""
+        ids = filter(None, (self.dispute.proposed_by, self.dispute.answered_by))
+        return _("、").join(db.session.get_one(Person, person_id).public_name for person_id in ids)
 
     @property
     def text(self) -> str:
@@ -77,13 +79,16 @@ def find_last_flat(person_id: int) -> str | None:
 
 def find_examiners(scope: Scope, dispute: OwnDispute) -> tuple[str, frozenset[int]]:
     """Return the examining role and its people. Whoever keeps the roll or the accounts could be behind any record."""
-    excluded = {dispute.person_id, dispute.recorder_id}
+    excluded = {dispute.person_id, dispute.recorder_id, *map(int, dispute.involved.split())}
     excluded |= scope.load_once(_load_doubted)
     for keeper in ("worker", "admin"):
         excluded |= scope.find_holders(keeper, dispute.place_id)
     roles = rules.list_examining_roles(dispute.kind)
     for role in roles:
-        if people := scope.find_people([role], dispute.place_id, excluding=excluded):
+        people = scope.find_people([role], dispute.place_id, excluding=excluded)
+        if role == rules.MEMBER:
+            people -= {dispute.proposed_by}
+        if people:
             return role, people
     return roles[0], frozenset()
 

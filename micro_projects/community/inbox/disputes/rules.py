@@ -22,6 +22,8 @@ ENDINGS = ("seat", "role", "roll")
 AFTER_SIGN_OUT = (*ENDINGS, "account", ANSWER)
 """What a phone is still told about somebody whom it no longer signs in."""
 OUTCOMES = {"stands": N_("反映的情况不属实，原记录无误"), "upheld": N_("反映的情况属实，原记录有误")}
+MEMBER = "council_member"
+"""The examining role of last resort. It takes two who agree."""
 ANSWER_DAYS = 3
 SHOWN_FOR = timedelta(days=90)
 MOST_BY_LETTER = 5
@@ -34,4 +36,6 @@ NOT_EXAMINER = Refusal(
 
 def list_examining_roles(kind: str) -> tuple[str, ...]:
     """Return who examines a dispute. A later role does so only if nobody in an earlier one can."""
+    if kind == "paper":
+        return ("affairs", "district", "auditor", MEMBER)
     return ("district", "affairs", "auditor") if kind in ENDINGS else ("affairs", "district", "auditor")

@@ -101,6 +101,8 @@ def answer_dispute(number: int) -> ResponseReturnValue:
             names=people_queries.names(person_ids) | people_queries.secrets(person_ids, "name"),
             flat=queries.find_last_flat(dispute.person_id),
             housemates=housemates,
+            outcomes=rules.OUTCOMES,
+            is_proposer=dispute.proposed_by == get_actor().id,
             form=form,
             extra=format_refusal_lines(refused),
         )

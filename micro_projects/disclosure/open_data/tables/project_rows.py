@@ -276,9 +276,10 @@ def quotations(data: Dataset) -> Iterator[Row]:
     """Yield one table row per opened quotation."""
     for history in _list_funded_histories(data):
         for invitation in history.invitations:
-            awards = (
+            awards = [
                 award for award in history.awards if award.invitation == invitation.number or not data.exact
-            )
+            ]
+            standing_codes = {award.firm["credit_code"] for award in awards if award.cancelled is None}
             winner_codes = {award.firm["credit_code"] for award in awards}
             for quotation in invitation.quotations:
                 assert invitation.opened is not None
@@ -292,6 +293,7 @@ def quotations(data: Dataset) -> Iterator[Row]:
                     "days": quotation.get("days"),
                     "opened_at": instant(invitation.opened.at),
                     "chosen": quotation["contractor"] in winner_codes,
+                    "award_cancelled": quotation["contractor"] in winner_codes - standing_codes,
                 }
     yield from paper_rows.list_quotations(data)
 

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.kernel.garbage_collection import pause_collection
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
@@ -16,6 +17,7 @@ from micro_projects.supervision.audits.flags import (
     import_queries,
     money_queries,
     money_rules,
+    paper_leads,
     queries,
     rules,
 )
@@ -31,6 +33,7 @@ from micro_projects.supervision.audits.flags.earlier_rules import (
 )
 from micro_projects.supervision.audits.flags.limit_queries import list_splits
 from micro_projects.supervision.audits.flags.money_checks import CHECKS as MONEY
+from micro_projects.supervision.audits.flags.paper_queries import PaperWork, load_paper_works
 from micro_projects.supervision.audits.flags.peers.cache import compare_district
 from micro_projects.supervision.audits.flags.peers.catalogue import RULES
 from micro_projects.supervision.audits.flags.peers.rows import Lead
@@ -38,6 +41,7 @@ from micro_projects.supervision.audits.flags.period import ALL_TIME, Period, Sub
 from micro_projects.supervision.audits.flags.role_queries import CombinedRoles, list_combined_roles
 from micro_projects.supervision.audits.flags.row_keys import list_codes
 from micro_projects.supervision.audits.flags.rows import Project
+from micro_projects.supervision.audits.flags.scope import within
 from micro_projects.supervision.audits.flags.spending import catalogue as spending_catalogue
 from micro_projects.supervision.audits.flags.spending.queries import load_spending
 
@@ -48,6 +52,7 @@ CHECKS = (
     *MONEY,
     *spending_catalogue.RULES,
     *contract_catalogue.RULES,
+    *paper_leads.CHECKS,
     Check(
         "near_cap",
         N_("估算金额接近上限"),
@@ -280,16 +285,21 @@ def evaluate_flags(
     rows: dict[str, Sequence[Any]] = {}
     compared_at = now
     history = load_history() if any(location.is_corrected for location in subjects.values()) else []
+    on_paper = load_paper_works(within(SubjectRow.path, paths))
+    if any(check in paper_leads.CHECKS for check in checks):
+        rows.update(paper_leads.find_leads(on_paper))
     reads_contracts = any(check in contract_catalogue.RULES for check in checks)
     if reads_contracts or any(check in spending_catalogue.RULES for check in checks):
         spending = load_spending(paths, history)
-        rows.update(spending_catalogue.find_leads(spending))
+        rows.update(
+            spending_catalogue.find_leads(spending, [work.build_claim() for work in on_paper.values()])
+        )
         if reads_contracts:
-            rows.update(
-                contract_catalogue.find_leads(load_dealings(paths, spending.claims, history), history)
-            )
+            dealings = load_dealings(paths, spending.claims, history)
+            dealings.on_paper = list(filter(None, (work.build_deal() for work in on_paper.values())))
+            rows.update(contract_catalogue.find_leads(dealings, history))
     if any(check not in RULES and check.code not in rows for check in checks):
-        rows.update(_apply_fixed_rules(paths, now, period, history))
+        rows.update(_apply_fixed_rules(paths, now, period, history, on_paper))
     if period != ALL_TIME:
         for code, flag_rows in rows.items():
             rows[code] = [row for row in flag_rows if _is_in_period(row, period, active)]
@@ -327,11 +337,15 @@ def _is_in_period(row: Any, period: Period, active: set[str]) -> bool:
 
 
 def _apply_fixed_rules(
-    paths: Sequence[str], now: datetime, period: Period, history: Sequence[Undone]
+    paths: Sequence[str],
+    now: datetime,
+    period: Period,
+    history: Sequence[Undone],
+    on_paper: Mapping[str, PaperWork],
 ) -> dict[str, Sequence[Any]]:
     """Return the rows of the flags with fixed thresholds, which read only the audited areas."""
     rulesets, windows = queries.cycles(paths)
-    projects, with_earlier_costs, signed = queries.load_projects_and_contracts(paths, rulesets)
+    projects, with_earlier_costs, signed = queries.load_projects_and_contracts(paths, rulesets, on_paper)
     money = money_queries.load_financial_rows(paths, now)
     channels, last_minute = queries.counts(paths, windows)
     notices = queries.list_notice_postings(paths)

@@ -5,9 +5,13 @@ from __future__ import annotations
 from datetime import date, datetime
 from typing import NamedTuple
 
-from sqlalchemy import exists, select, true
+from sqlalchemy import CompoundSelect, exists, select, true, union
 
 from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
+from micro_projects.execution.papers.facts import STANDS
+from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.settlement.models import Settlement
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
 from micro_projects.web.formatting import ZONE
@@ -48,6 +52,25 @@ class SubjectLocation(NamedTuple):
     is_corrected: bool = False
 
 
+def _select_by_real_days(period: Period) -> tuple[CompoundSelect[int], CompoundSelect[int]]:
+    """Select the projects that were settled before the period, and those with a paper or payment in it.
+
+    An evaluation, a follower or the return of retention does not bring last year's project into an audit.
+    """
+    papers = select(Paper.project_id).where(STANDS)
+    paid = select(PaymentRequest.project_id).where(PaymentRequest.kind != "retention")
+    return (
+        union(
+            select(Settlement.project_id).where(Settlement.at < period.starts_at),
+            papers.where(Paper.kind == "account", Paper.day < period.since),
+        ),
+        union(
+            paid.where(PaymentRequest.released_at.between(period.starts_at, period.ends_at)),
+            papers.where(Paper.kind != "release", Paper.day.between(period.since, period.until)),
+        ),
+    )
+
+
 def locate_subjects(period: Period) -> dict[str, SubjectLocation]:
     """Return the district's batches, proposals, rounds and projects by code. A project replaces its proposal."""
     acted = exists().where(
@@ -68,7 +91,10 @@ def locate_subjects(period: Period) -> dict[str, SubjectLocation]:
             code: SubjectLocation(kind, path, True, code in corrected) for _, code, kind, path, *_ in rows
         }
     cycles = {row.cycle_id for row in rows if row.active and row.kind == "proposal"}
+    finished, dated = (set(db.session.scalars(query)) for query in _select_by_real_days(period))
     active = {row.code for row in rows if row.active or row.id in cycles}
+    active -= {row.code for row in rows if row.id in finished}
+    active |= {row.code for row in rows if row.id in dated}
     return {
         code: SubjectLocation(kind, path, code in active, code in corrected)
         for _, code, kind, path, *_ in rows

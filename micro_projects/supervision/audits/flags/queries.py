@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bisect import bisect_right
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
@@ -48,6 +48,7 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.supervision.audits.flags import rows, rules
 from micro_projects.supervision.audits.flags.money_rules import LatePosting as Hung
 from micro_projects.supervision.audits.flags.money_rules import flag_late_posting
+from micro_projects.supervision.audits.flags.paper_queries import PaperWork
 from micro_projects.supervision.audits.flags.peers.participation_queries import join_pending_actions
 from micro_projects.supervision.audits.flags.scope import is_district, place_name, subjects, within
 from micro_projects.supervision.library.models import PastProject
@@ -86,7 +87,7 @@ def _select_cycles(below: Sequence[str]) -> Select[int, str, str, datetime | Non
 
 
 def load_projects_and_contracts(
-    paths: Sequence[str], by_cycle: dict[int, Ruleset]
+    paths: Sequence[str], by_cycle: dict[int, Ruleset], on_paper: Mapping[str, PaperWork] = {}
 ) -> tuple[list[rows.Project], list[rows.Project], list[rows.Project]]:
     """Return the areas' projects as three lists: with their current contract, with replaced contractors'
     earnings added to it, and once per contract ever signed.
@@ -96,6 +97,8 @@ def load_projects_and_contracts(
     signed = []
     for row in db.session.execute(*_select_projects(paths, whole=is_district(paths))):
         project = _build_project_row(row, by_cycle)
+        if (work := on_paper.get(project.code)) and row.ended_at is None:
+            project = _add_papers(project, work)
         if project.contract is not None:
             signed.append(project)
         if row.ended_at is not None:
@@ -108,6 +111,22 @@ def load_projects_and_contracts(
             else project
         )
     return list(current.values()), list(with_earlier_costs.values()), signed
+
+
+def _add_papers(project: rows.Project, work: PaperWork) -> rows.Project:
+    """Add a project's papers to what it did on screen."""
+    passed = [paper.is_passed for paper in work.list_papers("acceptance")]
+    if project.contract is None and work.order:
+        project = project._replace(
+            firm_id=work.supplier_key, firm=work.order.party, contract=work.amount, signed_on=work.order.day
+        )
+    return project._replace(
+        varied=project.varied + Money(sum(map(abs, work.changes))),
+        variations=project.variations + len(work.changes),
+        compared=project.compared or bool(work.rivals),
+        failed=project.failed + passed.count(False),
+        accepted=project.accepted or any(passed),
+    )
 
 
 @built_once

@@ -16,7 +16,8 @@ class Project(NamedTuple):
     kind: str
     place: str
     approved: Money
-    firm_id: int | None
+    firm_id: int | str | None
+    """A supplier known only from papers goes by its name."""
     firm: str | None
     contract: Money | None
     signed_on: date | None

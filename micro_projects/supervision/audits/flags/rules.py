@@ -92,7 +92,7 @@ def find_dominant_contractors(projects: Iterable[Project]) -> list[DominantContr
     """Return contractors with at least `SAME_FIRM` contracts and most of the contract value in a community, most
     contracts first.
     """
-    groups: dict[tuple[int, str], list[Project]] = defaultdict(list)
+    groups: dict[tuple[int | str, str], list[Project]] = defaultdict(list)
     spent: dict[str, int] = defaultdict(int)
     for project in _deduplicate_contracts(projects):
         if project.firm_id is not None and project.contract is not None:
@@ -121,7 +121,7 @@ def find_dominant_contractors(projects: Iterable[Project]) -> list[DominantContr
 
 def _deduplicate_contracts(contracts: Iterable[Project]) -> Iterable[Project]:
     """Return only the first contract for each project and contractor, so that re-signing is not counted twice."""
-    first: dict[tuple[str, int | None], Project] = {}
+    first: dict[tuple[str, int | str | None], Project] = {}
     for project in contracts:
         first.setdefault((project.code, project.firm_id), project)
     return first.values()
@@ -134,7 +134,7 @@ def split(projects: Iterable[Project]) -> list[Split]:
     A group shares a community and kind, has similar titles and was signed within `SPLIT_DAYS`. Each contract is
     below the threshold and had no competitor; together they reach it.
     """
-    groups: dict[tuple[int, str, str], list[Project]] = defaultdict(list)
+    groups: dict[tuple[int | str, str, str], list[Project]] = defaultdict(list)
     for project in _deduplicate_contracts(projects):
         if (
             project.firm_id is None

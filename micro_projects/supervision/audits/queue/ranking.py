@@ -18,7 +18,7 @@ _PETTY = Money.yuan(100)
 """A lead about less than this ranks with the least serious, whatever its check."""
 _CONNECTING = frozenset(
     "doubtful_urgency split limit_split split_purchase related repeated warranty_repair reused_photo "
-    "reused_invoice repeated_receipt repeated_session consecutive_receipts".split()
+    "reused_invoice repeated_paper repeated_receipt repeated_session consecutive_receipts".split()
 )
 """The checks that make one scheme of the records that they name. A common firm, person or batch does not."""
 _LONGEST_CHAIN = 6

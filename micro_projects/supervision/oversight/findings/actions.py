@@ -26,7 +26,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.refusal import N_, require
+from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.supervision.oversight import hookspecs as oversight_hookspecs
 from micro_projects.supervision.oversight import notifications, queries, rules
@@ -57,6 +57,7 @@ RAISED = {
     "supervisor": N_("居民监督员对%(about)s提出发现事项%(finding)s，须在%(due)s前书面答复。"),
     "auditor": N_("审计员对%(about)s提出发现事项%(finding)s，须在%(due)s前书面答复。"),
     "affairs": N_("居务监督委员会对%(about)s提出发现事项%(finding)s，须在%(due)s前书面答复。"),
+    "paper": N_("%(about)s的单据经核实有误，列为发现事项%(finding)s，须在%(due)s前书面答复。"),
     "objection": N_("对%(about)s的异议成立，列为发现事项%(finding)s，须在%(due)s前书面答复。"),
 }
 ANSWERED = N_("发现事项%(finding)s已作书面答复，提出人在%(due)s前复查。")
@@ -77,6 +78,9 @@ LATE = {
 LATE_ADDRESSEES = N_("发现事项%(finding)s还有%(n)d方的书面答复尚未登记，%(due)s到期。")
 TO_FINANCE = N_("发现事项%(finding)s涉及%(amount)s。如有款项退回，请在该事项页面登记。")
 LATE_TAKEN_OVER = N_("发现事项%(finding)s的答复到期尚无复查记录：应由%(holder)s办理，%(due)s到期。")
+_WRONG_DAY = Refusal(
+    "wrong_answer_day", N_("实际答复日期有误。"), N_("日期须在%(first)s至%(last)s之间。"), 422
+)
 
 
 def raise_finding(
@@ -101,9 +105,9 @@ def raise_finding(
 
     The actor must be the project's supervisor, an auditor or a supervisory committee member. `payment` is a payment
     number. The responsible `office` and each of the `others` answer separately. `acting_for` is the role in whose
-    place the actor checked a vote, or ``objection``.
+    place the actor checked a vote, or else ``objection`` or ``paper`` for one that they upheld.
     """
-    if acting_for != "objection":  # deciding it was the permission, and a panel member holds no role
+    if acting_for not in ("objection", "paper"):  # deciding it was the permission, and no role is needed
         permit(by, "sample.check" if acting_for else "finding.raise", about.place_id, about.path)
     raised_as = acting_for or _require_raiser_role(by, about)
     require(text.strip(), rules.SAYS_NOTHING)
@@ -116,8 +120,11 @@ def raise_finding(
     subject = audit_trail.new_subject("finding", code, about.place_id, about.path, about.cycle_id)
     file = attach_file(by, photo, ref, about.place_id, about.path, alt, now) if photo else None
     due = _compute_deadline(severity, deadline, now)
-    if about.kind == "project" and db.session.get_one(Project, about.id).purchase:
-        # A reimbursed worker is no contractor, and could not answer as one.
+    project = db.session.get(Project, about.id)
+    if project and (
+        project.purchase or (project.on_paper and not finding_queries.contractor_person(project.id))
+    ):
+        # Neither a reimbursed worker nor a supplier known only from papers could answer as a contractor.
         office, *others = ("worker" if name == "contractor" else name for name in (office, *others))
     offices = " ".join(finding_rules.choose_addressees(office, others, about_payment=payment is not None))
     finding = Finding(
@@ -233,6 +240,7 @@ def answer(
     alt: str = "",
     office: str = "",
     documents: Sequence[StoredUpload] = (),
+    given_on: date | None = None,
 ) -> None:
     """Record and publish the answer of one addressee, by default the actor's own. The last one starts the review.
 
@@ -247,6 +255,9 @@ def answer(
     allowed = addressees.list_answerable(by, finding)
     office = office or next(iter(allowed), "")
     require(office in allowed, finding_rules.NOT_AWAITED)
+    first, today = (at.astimezone(ZONE).date() for at in (finding.state_since, now))
+    require(first <= (given_on or today) <= today, _WRONG_DAY, first=first, last=today)
+    given_on = None if given_on == today else given_on
     _replace_recused_supervisors(finding, now)
     number = finding.answers + 1
     about = Subject(finding.about_kind, finding.about_id)
@@ -261,6 +272,7 @@ def answer(
             office=office,
             by_superior=office not in {*roles, finding_rules.ANY_HANDLER},
             by_clerk=provider is not None,
+            given_on=given_on,
             by_id=by.id,
             at=now,
             text=text,
@@ -275,6 +287,8 @@ def answer(
     finding.answers = number
     finding.awaiting = " ".join(remaining or finding.offices)
     facts = {"addressees": [office], **_attach_documents(by, finding, documents, now)}
+    if given_on:
+        facts["given_on"] = given_on.isoformat()
     if remaining:
         label = build_message(finding_rules.OFFICES[office])
         message = build_message(PARTLY_ANSWERED, finding=finding.code, office=label, due=finding.due_at)

@@ -1,6 +1,6 @@
 """Database models for findings, answers, reviews and payment holds."""
 
-from datetime import datetime
+from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, false
 from sqlalchemy.orm import Mapped, column_property, mapped_column
@@ -22,7 +22,9 @@ class Finding(IsSubject, HasState, Base):
     __tablename__ = "finding"
     __table_args__ = (
         CheckConstraint("severity IN ('note','defect','serious','question')", name="severity"),
-        CheckConstraint("raised_as IN ('supervisor','auditor','affairs','objection')", name="raised_as"),
+        CheckConstraint(
+            "raised_as IN ('supervisor','auditor','affairs','objection','paper')", name="raised_as"
+        ),
         CheckConstraint("state <> 'answered' OR due_at IS NOT NULL", name="due"),
         Index("ix_finding_about_id_state", "about_id", "state"),
         Index("ix_finding_state_due_at", "state", "due_at"),
@@ -114,6 +116,8 @@ class FindingAnswer(Base):
     """Whether an officer gave it because the addressee missed the deadline."""
     by_clerk: Mapped[bool] = mapped_column(server_default=false())
     """Whether staff entered it for a contractor that works on paper."""
+    given_on: Mapped[date | None]
+    """The day of an answer that was given on paper before it was entered."""
 
 
 class FindingAttachment(Base):

@@ -13,6 +13,7 @@ from micro_projects.execution.funds import project_actions
 from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.funds.models import Posting
 from micro_projects.execution.funds.rules import NOTHING_TO_MOVE, bank_reference
+from micro_projects.execution.papers.refusals import ON_PAPER
 from micro_projects.execution.payments import recovery_queries as payment_recovery_queries
 from micro_projects.execution.payments.models import Recovery
 from micro_projects.execution.procurement.conflict_queries import require_untied
@@ -34,6 +35,7 @@ def record_recovery(
 ) -> None:
     """Post one bank receipt back to the project's sources. Contracts are numbered from 1 in order of signing."""
     permit(by, "finding.record_recovery", finding.place_id, finding.path)
+    require(not project_queries.by_id(finding.about_id).on_paper, ON_PAPER)
     contracts = project_queries.contracts(finding.about_id)
     require(1 <= contract_number <= len(contracts) and not finding.dropped, rules.NOT_RECOVERABLE)
     contract = contracts[contract_number - 1]

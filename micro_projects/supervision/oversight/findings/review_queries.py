@@ -104,6 +104,8 @@ def _build_reviewer_role_case(today: date) -> ColumnElement[str]:
     ]
     same = [(and_(Finding.raised_as == role, select_holders(role).exists()), role) for role in RAISED_AS]
     others = [(select_holders(role).exists(), role) for role in TAKE_OVER]
+    # The committee may have signed or confirmed a disputed paper.
+    same.append((and_(Finding.raised_as == "paper", select_holders("auditor").exists()), "auditor"))
     return case((or_(*stays), "raiser"), *same, *others, else_=TAKE_OVER[0])
 
 

@@ -20,8 +20,8 @@ _STANDS = (Finding.state != "closed") | (Finding.answers > 0)
 
 
 def _select_rest() -> ColumnElement[Money]:
-    recovered = payment_recovery_queries.select_recovered().where(Recovery.finding_id == Finding.id)
-    return type_coerce(Finding.amount - func.coalesce(recovered.scalar_subquery(), 0), Finding.amount.type)
+    recovered = payment_recovery_queries.select_for_finding(Finding.id)
+    return type_coerce(Finding.amount - recovered, Finding.amount.type)
 
 
 def select_unrecovered_sum(project_id: SQLColumnExpression[int]) -> ScalarSelect[Money]:

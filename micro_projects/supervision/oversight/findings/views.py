@@ -17,6 +17,7 @@ from micro_projects.community.inbox import hookspecs as inbox_hookspecs
 from micro_projects.community.people.queries import names
 from micro_projects.community.places import queries as place_queries
 from micro_projects.execution.payments import recovery_queries
+from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.parties import CLERKS
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
@@ -171,7 +172,7 @@ def _render_finding(finding: Finding, *, form: Any = None, refused: Refused | No
     answers = finding_queries.list_answers(finding.id)
     reviews = finding_queries.list_reviews(finding.id)
     recoveries = recovery_queries.list_recoveries(finding.id)
-    recovered = Money.sum(amount for amount, _posting, stands in recoveries if stands)
+    recovered = recovery_queries.sum_for_finding(finding.id)
     record_version(finding.rounds)
     review = finding.state != "closed" and actions.may_review(actor, finding, now())
     own = actor is not None and actor.id == finding.raised_by
@@ -233,6 +234,8 @@ def _build_recovery_form(finding: Finding, recovered: Money, submitted: Any) -> 
     allowed = may(get_actor_or_none(), "finding.record_recovery", finding.place_id, finding.path)
     if not allowed or finding.dropped or finding.amount == recovered:
         return None
+    if finding.about_kind == "project" and project_queries.by_id(finding.about_id).on_paper:
+        return None  # a refund paper names the finding
     payers = recovery_queries.list_payers(finding.about_id)
     form: forms.RecoveryForm = _get_submitted_or_blank_form(submitted, forms.RecoveryForm)
     form.contract.choices = [SelectChoice(str(number), name) for number, name in enumerate(payers, 1)][::-1]
@@ -260,6 +263,7 @@ def answer(code: str) -> ResponseReturnValue:
             at,
             photo=form.photo.prepared,
             alt=form.alt.data or "",
+            given_on=form.given_on.data,
             office=form.office.data or "",
             documents=form.list_documents(),
         )

@@ -38,6 +38,10 @@ def _apply_to_each(*rules: Callable[[Deal], Iterable[Observation]]) -> _Rule:
     return lambda dealings: (found for deal in dealings.deals for rule in rules for found in rule(deal))
 
 
+def _apply_to_awards(rule: Callable[[Deal], Iterable[Observation]]) -> _Rule:
+    return lambda dealings: (found for deal in (*dealings.deals, *dealings.on_paper) for found in rule(deal))
+
+
 RULES: dict[Check, _Rule] = {
     Check(
         "arranged_bids",
@@ -45,7 +49,7 @@ RULES: dict[Check, _Rule] = {
         N_("各单位报价相同、过于接近或呈规律性差异，报价说明雷同，或落选报价全部超出预算。"),
         COLUMNS,
         section="award",
-    ): _apply_to_each(award_rules.find_arranged_bids),
+    ): _apply_to_awards(award_rules.find_arranged_bids),
     Check(
         "tied_award",
         N_("报价单位存在关联"),
@@ -59,14 +63,14 @@ RULES: dict[Check, _Rule] = {
         N_("中选价比其他报价高一成以上，或虽仅略高，但中选理由不充分。"),
         COLUMNS,
         section="award",
-    ): _apply_to_each(award_rules.find_dearer_winner),
+    ): _apply_to_awards(award_rules.find_dearer_winner),
     Check(
         "weak_competition",
         N_("采购竞争不足"),
         N_("报价单位数量不足、金额接近限额或预算，或采购要求具有排他性。"),
         COLUMNS,
         section="award",
-    ): _apply_to_each(award_rules.find_weak_competition),
+    ): _apply_to_awards(award_rules.find_weak_competition),
     Check(
         "doubtful_winner",
         N_("中选单位需要核实"),
@@ -154,7 +158,7 @@ def find_leads(dealings: Dealings, history: Sequence[Undone] = ()) -> dict[str, 
     """Return each flag's distinct leads, the largest first, then those that a correction would have removed."""
     titles = {record.code: record.title for record in dealings.exceptions}
     titles |= {claim.code: claim.title for claim in dealings.claims}
-    titles |= {deal.code: deal.title for deal in dealings.deals}
+    titles |= {deal.code: deal.title for deal in (*dealings.deals, *dealings.on_paper)}
     leads = _apply_rules(dealings, titles)
     for rewind in list_rewinds(history, "contract", "title"):
         earlier = Dealings(
@@ -180,9 +184,15 @@ def find_leads(dealings: Dealings, history: Sequence[Undone] = ()) -> dict[str, 
 
 def _apply_rules(dealings: Dealings, titles: dict[str, str]) -> dict[str, list[SpendingLead]]:
     leads = {}
+    on_paper = {deal.code for deal in dealings.on_paper}
     for check, rule in RULES.items():
         rows = (
-            SpendingLead(titles[found.code], found, amount=found.amount, page=_PAGES[check.section])
+            SpendingLead(
+                titles[found.code],
+                found,
+                amount=found.amount,
+                page="" if found.code in on_paper else _PAGES[check.section],
+            )
             for found in rule(dealings)
             if found.code in titles
         )

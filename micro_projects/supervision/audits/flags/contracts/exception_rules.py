@@ -80,7 +80,9 @@ def find_doubtful_urgency(dealings: Dealings) -> Iterator[Observation]:
     """Yield urgent orders that may only be a way around the vote."""
     if not dealings.orders:
         return
-    providers = {deal.code: text_rules.normalize_name(deal.firm) for deal in dealings.deals} | {
+    providers = {
+        deal.code: text_rules.normalize_name(deal.firm) for deal in (*dealings.deals, *dealings.on_paper)
+    } | {
         claim.code: max(claim.expenses, key=lambda expense: expense.charged).seller_key
         for claim in dealings.claims
         if claim.expenses

@@ -170,6 +170,8 @@ class Dealings:
     """Everything that these flags read about whole communities."""
 
     deals: Sequence[Deal] = ()
+    on_paper: Sequence[Deal] = ()
+    """Awards known from papers, which say too little for the rules on performance."""
     claims: Sequence[Claim] = ()
     exceptions: Sequence[ExceptionRecord] = ()
     """Only those of projects."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from datetime import date, timedelta
 from functools import cache
 from typing import Any
@@ -54,6 +54,7 @@ from micro_projects.supervision.audits.flags.earlier_rules import (
     Undone,
 )
 from micro_projects.supervision.audits.flags.money_queries import list_bids
+from micro_projects.supervision.audits.flags.paper_queries import PaperWork, load_paper_works
 from micro_projects.supervision.audits.flags.peers.earlier_records import add_history
 from micro_projects.supervision.audits.flags.peers.participation_queries import add_activity, add_turnout
 from micro_projects.supervision.audits.flags.peers.rows import (
@@ -79,6 +80,7 @@ def load_records(history: Sequence[Undone] | None = None) -> Records:
     contested = {tender[0].code for tender in tenders if len(tender) > 1}
     works = {row.id: _build_work(row, row.code in contested) for row in db.session.execute(_select_works())}
     _add_receipts(works)
+    _add_papers(works, load_paper_works())
     records = Records(
         works=list(works.values()),
         steps=_add_people(works),
@@ -117,6 +119,7 @@ def load_nearby_records(projects: Sequence[Project], history: Sequence[Undone] =
         if row.author_id:
             works[row.id].people.add(Party("author", row.author_id, ""))
     _add_receipts(works, PaymentRequest.project_id.in_(works))
+    _add_papers(works, load_paper_works(SubjectRow.id.in_(works)))
     records = Records(
         works=list(works.values()),
         photos=list(_list_photos(works, File.subject_id.in_(works))),
@@ -221,6 +224,27 @@ def _add_receipts(works: dict[int, Work], *conditions: ColumnElement[bool]) -> N
             if state not in VOID_PAYMENTS:
                 work.amount += amount.fen
                 work.provider = shop
+
+
+def _add_papers(works: dict[int, Work], on_paper: Mapping[str, PaperWork]) -> None:
+    """Give each project on paper the supplier, amount and day that it has none of on screen."""
+    for papers in on_paper.values():
+        if not (work := works.get(papers.project.project_id)):
+            continue
+        work.varied += sum(fen for fen in papers.changes if fen > 0)
+        if papers.rivals:
+            work.limits = tuple(fen for fen in work.limits if fen != papers.ruleset.quotations_from)
+        if work.provider:
+            continue
+        if order := papers.order:
+            work.provider = Party(
+                "contractor" if order.contractor_id else "shop", papers.supplier_key, order.party
+            )
+            work.amount, work.day = papers.amount.fen, order.day
+        elif expenses := papers.build_claim().expenses:
+            largest = max(expenses, key=lambda expense: expense.total)
+            work.provider = Party("shop", "".join(largest.seller.split()), largest.seller)
+            work.amount, work.reimbursed = sum(expense.charged for expense in expenses), True
 
 
 def _select_step(

@@ -135,7 +135,7 @@ def find_repeated_receipts(spending: Spending) -> Iterator[Observation]:
         amount = format_fen(one.total)
         if one.day == other.day and _look_alike(one, other):
             yield from _observe_all(receipts, SIMILAR_PICTURE, day=one.day, amount=amount)
-        elif one.seller_key == other.seller_key and _is_same_purchase(one, other):
+        elif _may_be_one_seller(one, other) and _is_same_purchase(one, other):
             yield from _observe_all(receipts, SAME_PURCHASE, seller=one.seller, amount=amount)
     invoices = (
         expense for expense in expenses if len(expense.number) >= INVOICE_DIGITS and not expense.share
@@ -143,6 +143,12 @@ def find_repeated_receipts(spending: Spending) -> Iterator[Observation]:
     for one, other in _pair_rows(group_by(invoices, lambda expense: expense.number).values()):
         if one.seller_key != other.seller_key and _count_days(one, other) <= HISTORY_DAYS:
             yield from _observe_all({one: 0, other: 0}, SAME_NUMBER, number=one.number)
+
+
+def _may_be_one_seller(one: Expense, other: Expense) -> bool:
+    """A name is easily varied, so across projects only two numbers tell receipts of one day and amount apart."""
+    is_unnumbered = one.day == other.day and one.code != other.code and not (one.number and other.number)
+    return is_unnumbered or one.seller_key == other.seller_key
 
 
 def _is_same_purchase(one: Expense, other: Expense) -> bool:

@@ -32,6 +32,7 @@ from micro_projects.supervision.audits.flags.contracts.rows import Dealings
 from micro_projects.supervision.audits.flags.deviation_rules import group_by
 from micro_projects.supervision.audits.flags.earlier_queries import load_history
 from micro_projects.supervision.audits.flags.money_queries import load_financial_rows
+from micro_projects.supervision.audits.flags.paper_leads import find_repeated_papers
 from micro_projects.supervision.audits.flags.peers.catalogue import find_leads as find_peer_leads
 from micro_projects.supervision.audits.flags.peers.queries import load_nearby_records
 from micro_projects.supervision.audits.flags.row_keys import list_own_codes
@@ -144,6 +145,7 @@ def _collect_leads(projects: Sequence[Project]) -> tuple[Spending, Dealings, dic
     nearby = replace(load_nearby_records(projects, history), bids=money.bids)
     found: dict[str, Sequence[Any]] = {
         **find_leads(spending),
+        **find_repeated_papers(projects),
         **find_contract_leads(dealings, history),
         **apply_project_rules(signed, with_earlier_costs, money, history),
         **find_peer_leads(nearby, only=MATCHES),
