@@ -118,7 +118,7 @@ def test_a_payment_after_a_termination_retakes_what_was_returned(works, tmp_path
 
 
 def test_retention_kept_on_screen_is_released_on_paper(works, tmp_path):
-    works.born().to_the_end()
+    works.born().registered(1, 2, 3).to_the_end()
     kept = queries.balance(works.project.id, "retention").fen // 100
     record(works, paper(works, "release", yuan=kept))
     assert changes_by_day(works) == {("paid", 0): kept, ("retention", 0): -kept}
