@@ -43,19 +43,6 @@ def open_paying_account(stage: Stage) -> None:
     )
 
 
-def open_claimant_account(stage: Stage, code: str) -> None:
-    """Demo step: register and verify the account of the worker who paid for a project."""
-    number = f"7559000000008001{stage.cast.number}"
-    stage.by("worker1").submit(f"/projects/{code}/payee-account", bank="示范银行青禾支行", number=number)
-    with stage.app.app_context():
-        contract = project_queries.contract(project_queries.project(code).id)
-        assert contract is not None
-        credit_code = db.session.get_one(Contractor, contract.contractor_id).credit_code
-    stage.by("finance").submit(
-        f"/contractors/{credit_code}/account", "/account", called=stage.cast.phone, heard=number
-    )
-
-
 def open_accounts(stage: Stage, works: Sequence[Work]) -> None:
     """Demo step: register the community's and contractors' bank accounts, and have finance verify the latter."""
     finance = stage.by("finance")

@@ -21,8 +21,6 @@ from micro_projects.execution.project import queries as project_queries
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.formatting import ZONE
 
-CLERK = "worker1"
-"""Who enters the documents of a provider without an account."""
 FIRMS = {
     "contractor1": (
         "青禾安居工程有限公司",
@@ -288,22 +286,9 @@ def pay(stage: Stage, claims: Sequence[tuple[Work, str, Money]], pause: timedelt
         stage.step("X7", f"拨付 {amount}，三人经手", page)
 
 
-def _submit_as_provider(
-    stage: Stage, login: str, path: str, action: str = "", /, files: Any = None, **fields: str
-) -> None:
-    """Submit a provider's form, with its signed document if `login` is staff who enter it from paper."""
-    page = stage.by(login).get(path)
-    if any("paper" in form.offered for form in page.forms):
-        files = {**(files or {}), "paper": ("signed.jpg", picture(path, 90), "image/jpeg")}
-    stage.by(login).send(page, action, files, **fields)
-
-
 def request_payment(stage: Stage, work: Work, what: str, amount: Money, invoice: str) -> None:
     """Demo step: request a payment as the contractor, with this invoice number."""
-    _submit_as_provider(
-        stage,
-        work.contractor,
-        f"/projects/{work.code}/payments/new",
+    stage.by(work.contractor).submit(f"/projects/{work.code}/payments/new",
         what=what,
         amount=amount.plain(),
         number=invoice,
@@ -323,18 +308,17 @@ def milestone(stage: Stage, work: Work, number: int) -> None:
 def deliver_milestone(stage: Stage, work: Work, number: int) -> None:
     """Demo step: deliver a milestone with its evidence as the contractor."""
     path = f"/projects/{work.code}/milestones/{number}"
-    login = "worker2" if work.contractor == CLERK else work.contractor  # the clerk will verify it
-    stage.by(login).submit(
+    stage.by(work.contractor).submit(
         f"{path}/files",
         files={"file": ("site.jpg", work.illustrate("work" if number == 1 else "after"), "image/jpeg")},
         alt=f"{work.title}：第{number}个节点完成后的现场",
     )
-    page = stage.by(login).get(f"{path}/deliver")
+    page = stage.by(work.contractor).get(f"{path}/deliver")
     line = {}
     if "lines-0-title" in page.form("/deliver").offered:  # a service or goods
         today = stage.clock.at.astimezone(ZONE).date().isoformat()
         line = {"lines-0-delivered_on": today, "lines-0-title": work.title, "lines-0-quantity": "12"}
-    _submit_as_provider(stage, login, page.path, "/deliver", text="按合同完成，记录附后。", **line)
+    stage.by(work.contractor).submit(page.path, "/deliver", text="按合同完成，记录附后。", **line)
 
 
 def inspect_milestone(stage: Stage, work: Work, number: int) -> None:
@@ -433,10 +417,7 @@ def inspect_items(stage: Stage, work: Work, *, fault: bool) -> None:
 
 def rectify_item(stage: Stage, work: Work, item_url: str) -> None:
     """Demo step: rectify a failed acceptance item as the contractor."""
-    _submit_as_provider(
-        stage,
-        work.contractor,
-        f"{item_url}/mend",
+    stage.by(work.contractor).submit(f"{item_url}/mend",
         "/mend",
         files={"photo": ("mended.jpg", work.illustrate("after"), "image/jpeg")},
         text="已重新打磨并包上护角。",
@@ -461,14 +442,10 @@ def request_acceptance(stage: Stage, work: Work) -> None:
     """Demo step: request acceptance as the contractor, with before and after photos."""
     page = stage.by(work.contractor).get(f"/projects/{work.code}/acceptance/request")
     if "asked" in page.form("/request").offered:  # a service
-        _submit_as_provider(
-            stage, work.contractor, page.path, text="约定的场次都已完成。", asked="20", satisfied="19"
+        stage.by(work.contractor).submit(page.path, text="约定的场次都已完成。", asked="20", satisfied="19"
         )
         return
-    _submit_as_provider(
-        stage,
-        work.contractor,
-        page.path,
+    stage.by(work.contractor).submit(page.path,
         files={
             "before": ("before.jpg", work.illustrate("before"), "image/jpeg"),
             "after": ("after.jpg", work.illustrate("after"), "image/jpeg"),
@@ -482,7 +459,7 @@ def request_acceptance(stage: Stage, work: Work) -> None:
 def settle(stage: Stage, works: Sequence[Work]) -> None:
     """Demo step: agree and settle each project's final account (X9)."""
     for work in works:
-        _submit_as_provider(stage, work.contractor, f"/projects/{work.code}/account/agree", "/agree")
+        stage.by(work.contractor).submit(f"/projects/{work.code}/account/agree", "/agree")
         page = stage.by("finance").submit(
             f"/projects/{work.code}/settle", text="按合同和核实工程量决算，无争议。"
         )

@@ -129,7 +129,7 @@ def _offer_actions(proposal: Proposal, position: phases.Position, now: datetime)
             yield N_("查看居民评价"), f"/projects/{proposal.code}/evaluation"
             yield from _offer_vote_result(proposal)
         yield N_("查看进展和付款"), f"/projects/{proposal.code}"
-        if phase in ("in_use", "evaluating") and not project_queries.project(proposal.code).purchase:
+        if phase in ("in_use", "evaluating") and not project_queries.project(proposal.code).on_paper:
             yield N_("查看监督员巡查记录"), f"/projects/{proposal.code}/oversight"
     yield from _offer_neighbours(proposal, position, now)
     if proposal.state != "draft" and phases.find_phase(proposal) == "ended":

@@ -1,17 +1,20 @@
-"""Demo steps for a small activity that staff run themselves and for a small repair, from approval to settlement."""
+"""Demo steps for projects on paper: a worker types the signed papers, and finance confirms them."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import date, timedelta
 
-from micro_projects.demo import executing, proposing
+from micro_projects.community.people import queries as people_queries
+from micro_projects.demo import executing
 from micro_projects.demo.invoices import build_invoice_pdf, draw_receipt, make_number
 from micro_projects.demo.stage import Stage
+from micro_projects.demo.visitor import Value
 from micro_projects.execution.invoices.contents import InvoiceContents
 from micro_projects.execution.invoices.queries import find_paying_bodies
+from micro_projects.execution.papers.facts import load_standing
 from micro_projects.execution.project import queries as project_queries
-from micro_projects.kernel.money import Money
+from micro_projects.kernel.money import ZERO, Money
 from micro_projects.supervision.oversight import queries as oversight_queries
 from micro_projects.supervision.oversight.panel.rules import MIN_SEATS
 from micro_projects.web.formatting import ZONE
@@ -20,46 +23,107 @@ EXPENSES = (("街坊茶点铺", "茶叶、点心和水果", 62), ("青禾文体�
 """Seller, purpose and percentage of the approved amount."""
 _DONE = "已按提案办好。"
 """Fits whatever a visitor proposed."""
+_HANDYMAN = "何师傅"
+_LAG = 7
+"""Days between the work and the typing."""
+Papers = dict[str, dict[str, Value]]
+"""The fields of one paper of each kind."""
 
 
 def settle(stage: Stage, code: str) -> executing.Work:
-    """Take an approved small service to settlement: supervisors, the activity, acceptance and reimbursement."""
+    """Take an approved small service to settlement. The worker paid for it, and is reimbursed."""
     work = executing.known(stage, code)
     day = _find_supervisors(stage, code)
-    _record_invoices(stage, work, day, EXPENSES, "在党群服务中心办了一场，志愿者接送行动不便的老人。")
-    _accept_and_reimburse(stage, code, "认识了好几位老邻居，下次还来。")
+    work.supervisors = executing.supervisors(stage, code)
+    stage.pass_days(_LAG)
+    expenses = [(seller, title, Money(work.approved.fen * share // 100)) for seller, title, share in EXPENSES]
+    worker_id = _get_person_id(stage, "worker1")
+    with stage.app.app_context():
+        worker = people_queries.names([worker_id])[worker_id]
+    papers: Papers = {
+        "delivery": {"text": "在党群服务中心办了一场，志愿者接送行动不便的老人。"},
+        "acceptance": {"is_passed": "yes"},
+        "reimbursement": {"party": worker},
+        "account": {"amount": Money.sum(amount for _seller, _title, amount in expenses).plain()},
+    }
+    _record(stage, work, day, papers, {"reimbursement": _build_invoices(stage, code, day, expenses)})
     return work
 
 
 def settle_repair(stage: Stage, code: str) -> None:
     """Take an approved small repair to settlement. The handyman only signs a receipt."""
     work = executing.known(stage, code)
-    _record_repair(stage, work, _find_supervisors(stage, code), "人工、水泥和防滑砖")
-    _accept_and_reimburse(stage, code, "补得平整，不绊脚了。", signed_by="站长")
+    _find_supervisors(stage, code)
+    work.supervisors = executing.supervisors(stage, code)
+    finish(stage, work)
 
 
-def record_purchase(stage: Stage, work: executing.Work) -> None:
-    """Record any small project as done today, in words that fit any idea."""
+def finish(stage: Stage, work: executing.Work) -> None:
+    """Record the papers that any project still lacks, dated today and in words that fit any idea."""
     today = stage.clock.at.astimezone(ZONE).date()
-    if work.kind == "works":
-        _record_repair(stage, work, today, "人工和材料")
-    else:
-        bought = work.title if work.kind == "goods" else "所需物料"
-        _record_invoices(stage, work, today, [("青禾百货商店", bought, 94)], _DONE)
+    with stage.app.app_context():
+        standing = load_standing(project_queries.project(work.code).id)
+    total = standing.cost or Money(work.approved.fen * (100 if work.kind == "works" else 94) // 100)
+    papers: Papers = {"account": {"amount": total.plain()}}
+    invoices = {}
+    if "delivery" not in standing.days:
+        papers["delivery"] = {"text": _DONE}
+    if not standing.accepted_on:
+        papers["acceptance"] = {"is_passed": "yes"}
+    if (owed := total - standing.paid - standing.retention) > ZERO:
+        seller = standing.party or (_HANDYMAN if work.kind == "works" else "青禾百货商店")
+        papers["payment"] = {"party": seller, "amount": owed.plain()}
+        if seller != _HANDYMAN:
+            bought = "所需物料" if work.kind == "service" else work.title
+            invoices["payment"] = _build_invoices(stage, work.code, today, [(seller, bought, owed)])
+    _record(stage, work, today, papers, invoices)
 
 
-def _accept_and_reimburse(stage: Stage, code: str, impression: str, **handover: str) -> None:
-    """Have a recorded claim checked, accepted, posted as notice E3 and paid."""
-    path = f"/projects/{code}"
-    supervisor = stage.by(executing.supervisors(stage, code)[0])
-    checklist = supervisor.get(f"{path}/acceptance/cosign")
-    supervisor.send(checklist, "/cosign", **dict.fromkeys(checklist.form("/cosign").choices, "passed"))
-    stage.by("resident12").submit(f"{path}/acceptance", "/impressions", text=impression)
-    page = stage.by("officer").submit(f"{path}/acceptance/accept", "/accept", None, **handover)
-    stage.step("X8", "监督员签署验收单，街道核对票据并验收", page)
-    proposing.see_through(stage, f"{code}-E3")
-    page = stage.by("finance").submit(f"{path}/purchase/settle", "/settle")
-    stage.step("X9", "财务报销并决算，结余退回", page)
+def confirm(stage: Stage, code: str) -> None:
+    """Confirm the papers that wait, as finance."""
+    page = stage.by("finance").submit(f"/projects/{code}/papers", "/papers/confirm")
+    stage.step("X9", "财务对照原件确认单据，结余退回", page)
+
+
+def _record(
+    stage: Stage, work: executing.Work, day: date, papers: Papers, invoices: Mapping[str, Sequence[bytes]]
+) -> None:
+    """Enter the papers in one submission, each with its scan, and have them confirmed."""
+    fields: dict[str, Value] = {"button": "enter"}
+    files = []
+    for kind, values in papers.items():
+        logins = ("officer", *(work.supervisors if kind == "acceptance" else ("worker2", "finance")))
+        signers = [str(_get_person_id(stage, login)) for login in logins]
+        typed = {"day": day.isoformat(), "signers": signers, **values}
+        fields |= {f"{kind}1-{name}": value for name, value in typed.items()}
+        scans = [("invoice.pdf", invoice) for invoice in invoices.get(kind, ())]
+        scans.append(("signed.jpg", draw_receipt(f"{work.code}/{kind}")))
+        files += [(f"{kind}1-scans", scan) for scan in scans]
+    page = stage.by("worker1").submit(f"/projects/{work.code}/papers", "/papers", files, **fields)
+    stage.step("X5", "社区照签字的单据录入完工、验收、付款和决算", page)
+    confirm(stage, work.code)
+
+
+def _get_person_id(stage: Stage, login: str) -> int:
+    with stage.app.app_context():
+        account = people_queries.account(stage.cast.login(login))
+        assert account is not None
+        return account.person_id
+
+
+def _build_invoices(
+    stage: Stage, code: str, day: date, expenses: Sequence[tuple[str, str, Money]]
+) -> list[bytes]:
+    with stage.app.app_context():
+        buyer = find_paying_bodies(project_queries.project(code).path)[-1].name
+    return [
+        build_invoice_pdf(
+            InvoiceContents(
+                make_number(f"{code}/{row}", day.year), day, total, seller=seller, buyer=buyer, items=(title,)
+            )
+        )
+        for row, (seller, title, total) in enumerate(expenses)
+    ]
 
 
 def _find_supervisors(stage: Stage, code: str) -> date:
@@ -100,50 +164,3 @@ def _draw_supervisors(stage: Stage, code: str) -> date:
     stage.step("X2", "公开抽签产生监督员，预告活动日期", draw_page)
     stage.to_hour(16, days=1)
     return day
-
-
-def _record_invoices(
-    stage: Stage, work: executing.Work, day: date, expenses: Sequence[tuple[str, str, int]], text: str
-) -> None:
-    """Enter the activity or delivery, a photo and the receipts in one form."""
-    fields = {
-        "lines-0-delivered_on": day.isoformat(),
-        "lines-0-quantity": "6",
-        "declared": "y",
-    }
-    if work.kind == "service":
-        fields |= {"lines-0-quantity": "58", "asked": "45", "satisfied": "43"}
-    files = {"photo1": ("activity.jpg", work.illustrate("after"), "image/jpeg")}
-    with stage.app.app_context():
-        buyer = find_paying_bodies(project_queries.project(work.code).path)[-1].name
-    for row, (seller, title, percent) in enumerate(expenses):
-        number = make_number(f"{work.code}/{row}", day.year)
-        total = Money(work.approved.fen * percent // 100)
-        invoice = InvoiceContents(number, day, total, seller=seller, buyer=buyer, items=(title,))
-        files[f"receipts-{row}-scan"] = ("invoice.pdf", build_invoice_pdf(invoice), "application/pdf")
-    page = stage.by("worker1").submit(
-        f"/projects/{work.code}/purchase",
-        "/purchase",
-        files,
-        text=text,
-        **fields,
-    )
-    stage.step("X5", "社区自办，登记场次、反馈和票据", page)
-
-
-def _record_repair(stage: Stage, work: executing.Work, day: date, bought: str) -> None:
-    """Enter the photos before and after, and the handyman's receipt, in one form."""
-    files = {
-        moment: (f"{moment}.jpg", work.illustrate(moment), "image/jpeg") for moment in ("before", "after")
-    }
-    files["receipts-0-scan"] = ("receipt.jpg", draw_receipt(work.code), "image/jpeg")
-    fields = {
-        "text": _DONE,
-        "receipts-0-seller": "何师傅",
-        "receipts-0-title": bought,
-        "receipts-0-amount": work.approved.plain(),
-        "receipts-0-issued_on": day.isoformat(),
-        "declared": "y",
-    }
-    page = stage.by("worker1").submit(f"/projects/{work.code}/purchase", "/purchase", files, **fields)
-    stage.step("X5", "请师傅施工，登记前后照片和收据", page)

@@ -28,8 +28,7 @@ def play(stage: Stage) -> None:
     (code,) = batch.proposals
     work = small_purchase.settle(stage, code)
     banking.open_paying_account(stage)
-    banking.open_claimant_account(stage, code)
-    banking.hand_over(stage)
+    banking.bring_statement(stage)
     evaluating.evaluate(stage, [work], {code: LESSON}, caller="worker2")  # worker1 ran it and is recused
     stage.pass_days(3)
     batches.close_year(stage, batch.base)

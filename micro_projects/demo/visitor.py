@@ -136,7 +136,7 @@ class Visitor:
 
     def send(self, page: Page, action: str = "", files: Any = None, **fields: Value) -> Page:
         """Submit a form of `page` with `fields`, confirm any publication preview and return the resulting page."""
-        names = frozenset(fields) | frozenset(files or ())
+        names = frozenset(fields) | frozenset(dict(files or ()))
         form = page.form(action, names)
         reason = {"lead_reason": "已向经办人核实。"} if "lead_reason" in form.offered else {}  # zh only
         values = {**form.values, **reason, **fields}

@@ -11,6 +11,7 @@ from micro_projects.demo.simulation import (
     clerical_mishaps,
     departure_mishaps,
     handover_mishaps,
+    paper_mishaps,
     post_mishaps,
     procedure_mishaps,
     project_mishaps,
@@ -18,6 +19,7 @@ from micro_projects.demo.simulation import (
 from micro_projects.demo.simulation.world import Mishap
 
 MISHAPS_PER_YEAR = 12
+_TYPING = "project.enter_papers"
 _ANY_WORK = "(?!session.hold|supervision.recruit)"
 
 MISHAPS = (
@@ -32,12 +34,12 @@ MISHAPS = (
     Mishap("late_record", "session.enter_record", departure_mishaps.forget_record, 3),
     Mishap("reduced_funding", "session.enter_record", departure_mishaps.fund_fewer),
     Mishap("unticked_box", "notice.check_box .*-D2", departure_mishaps.forget_box),
-    Mishap("early_receipt", "project.purchase", departure_mishaps.buy_before_approval, 2),
-    Mishap("other_payer", "project.purchase", departure_mishaps.pay_for_worker, 2),
-    Mishap("night_repair", "notice.post .*-D", departure_mishaps.repair_at_night),
+    Mishap("early_receipt", _TYPING, paper_mishaps.buy_before_approval, 2),
+    Mishap("other_payer", _TYPING, paper_mishaps.pay_for_worker, 2),
+    Mishap("night_repair", "notice.post .*-D", paper_mishaps.repair_at_night),
     Mishap("leave", _ANY_WORK, procedure_mishaps.take_leave, 110),
     Mishap("resignation", _ANY_WORK, procedure_mishaps.resign_office, 110),
-    Mishap("reelection", "payment.release", handover_mishaps.reelect_council, 2),
+    Mishap("reelection", "payment.release|project.confirm_papers", handover_mishaps.reelect_council, 2),
     Mishap("vacant_seat", "session.convene|notice.post", procedure_mishaps.resign_seat, 10),
     Mishap(
         "objection_rejected", "notice.post", partial(procedure_mishaps.object_to_notice, upheld=False), 14
@@ -48,7 +50,7 @@ MISHAPS = (
     Mishap("budget_cut", "proposal.screen", procedure_mishaps.cut_budget),
     Mishap("year_end", r"(project|proposal)\.", procedure_mishaps.cross_year_end, moves_money=True),
     Mishap("supervisor_resigns", "project.(inspect|cosign)", project_mishaps.resign_as_supervisor, 4),
-    Mishap("paper_contractor", "project.(procure|record_award)", project_mishaps.hire_on_paper),
+    Mishap("paper_contractor", "project.procure", paper_mishaps.hire_on_paper),
     Mishap("late_contractor", "project.deliver", project_mishaps.deliver_late),
     Mishap("failed_inspection", "project.(inspect|verify) ", project_mishaps.fail_milestone, 2),
     Mishap("failed_acceptance", "project.cosign", project_mishaps.fail_acceptance, 3),
@@ -57,10 +59,10 @@ MISHAPS = (
     Mishap("unsent_payment", "payment.release", project_mishaps.withdraw_payment, 2),
     Mishap("contractor_leaves", "project.deliver", project_mishaps.abandon_site, 2),
     Mishap("burst_pipe", "notice.post .*-D", project_mishaps.burst_pipe, 3),
-    Mishap("receipt_above_approval", "project.purchase", project_mishaps.exceed_approval, 2),
+    Mishap("receipt_above_approval", _TYPING, paper_mishaps.exceed_approval, 2),
     Mishap("notice_typo", "notice.post", clerical_mishaps.correct_notice, 10),
-    Mishap("wrong_title", "project.(purchase|procure)", clerical_mishaps.correct_title, 3),
-    Mishap("wrong_receipt", "project.purchase", clerical_mishaps.mistype_receipt, 2),
+    Mishap("wrong_title", "project.(enter_papers|procure)", clerical_mishaps.correct_title, 3),
+    Mishap("wrong_receipt", _TYPING, partial(paper_mishaps.mistype_payment, "wrong_receipt"), 2),
     Mishap("wrong_contract", "project.contract", clerical_mishaps.mistype_contract),
     Mishap("wrong_attendance", "session.confirm_record", clerical_mishaps.correct_attendance, 3),
     Mishap("extra_zero", "proposal.screen", clerical_mishaps.type_extra_zero),
@@ -71,9 +73,9 @@ EVERY_YEAR = (
         "marked_comments", "notice.post .*-D1|cycle.summarise|session.convene", post_mishaps.write_comments
     ),
     Mishap("marked_speeches", "session.hold", post_mishaps.minute_speeches, 2),
-    Mishap("marked_activity", "project.purchase", post_mishaps.schedule_activity),
-    Mishap("marked_finding", "project.(purchase|deliver) ", post_mishaps.raise_finding, 2),
-    Mishap("wrong_scan", "project.purchase", clerical_mishaps.replace_receipt_scan),
+    Mishap("marked_activity", _TYPING, post_mishaps.schedule_activity),
+    Mishap("marked_finding", "project.(enter_papers|deliver) ", post_mishaps.raise_finding, 2),
+    Mishap("wrong_scan", _TYPING, partial(paper_mishaps.mistype_payment, "wrong_scan")),
 )
 """What the final sweep of the pages depends on. Proposals are marked when they are submitted."""
 

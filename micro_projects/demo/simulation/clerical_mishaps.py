@@ -43,14 +43,6 @@ def replace_posting_photo(world: World, player: Player, task: Task) -> str:
     return _submit_correction(world, player, page, {"new-photo": ANYTHING}, "wrong_photo", description)
 
 
-def replace_receipt_scan(world: World, player: Player, task: Task) -> str:
-    """Claim a receipt with the wrong scan, and replace it."""
-    take_task(world, player, task)
-    page = _open_correction(player, world.open_record(player, task.code), "receipt")
-    description = f"a receipt's scan in {task.code} is replaced"
-    return _submit_correction(world, player, page, {"new-file_id": ANYTHING}, "wrong_scan", description)
-
-
 def correct_title(world: World, player: Player, task: Task) -> str:
     """Change a title after the vote, when its text is fixed by a hash."""
     page = _open_correction(player, world.open_record(player, task.code), "title")
@@ -58,16 +50,6 @@ def correct_title(world: World, player: Player, task: Task) -> str:
     return _submit_correction(
         world, player, page, answers, "wrong_title", f"the title of {task.code} is corrected"
     )
-
-
-def mistype_receipt(world: World, player: Player, task: Task) -> str:
-    """Claim too little, and correct the amount."""
-    typed = world.choose_price(task, 70, 80)
-    true = world.choose_price(task, 85, 97)
-    take_task(world, player, task, {"receipts-0-amount": typed.plain()})
-    page = _open_correction(player, world.open_record(player, task.code), "receipt")
-    description = f"a receipt of {task.code} is corrected from {typed} to {true}"
-    return _submit_correction(world, player, page, {"new-amount": true.plain()}, "wrong_receipt", description)
 
 
 def mistype_contract(world: World, player: Player, task: Task) -> str:

@@ -1,4 +1,4 @@
-"""Mishaps that are recorded as departures from the plan, in a meeting or in spending."""
+"""Mishaps that are recorded as departures from a meeting's plan."""
 
 from __future__ import annotations
 
@@ -103,45 +103,3 @@ def _record_despite_box(world: World, player: Player, task: Task) -> str | None:
         return None
     take_task(world, player, task)
     return f"{task.code} votes before anybody looks in the objection box"
-
-
-def buy_before_approval(world: World, player: Player, task: Task) -> str | None:
-    """Claim a receipt from the day of the council's vote."""
-    vote_days = player.open(task.url).root.xpath("//*[@id='early-spending']//time/@datetime")
-    if not vote_days:
-        return None
-    take_task(
-        world, player, task, {"receipts-0-issued_on": vote_days[0], "early_reason": "商家的优惠当天截止。"}
-    )
-    return f"{task.code} has a receipt of {vote_days[0]}, before its approval"
-
-
-def pay_for_worker(world: World, player: Player, task: Task) -> str:
-    """Claim a purchase that the treasurer or the moderator paid for."""
-    payer = world.rng.choice([login for login in ("finance", "moderator") if login != player.login])
-    answers = {"payee": "other", "payer_name": NAMES[payer], "payer_reason": "经办人当天不在。"}
-    answers |= {"seller_bank": "示范银行", "seller_account": make_account_number(NAMES[payer])}
-    take_task(world, player, task, answers)
-    description = f"the {payer} is repaid for {task.code}"
-    return list_when_taken(world, f"project.settle {task.code}", "other_payer", description)
-
-
-def repair_at_night(world: World, player: Player, task: Task) -> str:
-    """Have a burst main mended on the night before its urgent order, and claim the receipt of that night."""
-
-    def order_late(world: World, _officer: Player, order: Task) -> str:
-        night = world.format_day(-1)
-        answers = {"urgent-repaired_on": night, "urgent-early_reason": "夜间爆管，当即抢修。"}
-        world.opinions[order.step, order.code] = answers
-        world.pending.insert(0, Mishap("night_repair", "project.purchase", partial(_claim_repair, night)))
-        return ""
-
-    world.pending.insert(0, Mishap("night_repair", "matter.approve_urgent", order_late))
-    return burst_pipe(world, player, task)
-
-
-def _claim_repair(night: str, world: World, player: Player, task: Task) -> str | None:
-    if BURST_PIPE.title not in task.text:
-        return None
-    take_task(world, player, task, {"receipts-0-issued_on": night})
-    return f"{task.code} was repaired on {night}, before its urgent order"

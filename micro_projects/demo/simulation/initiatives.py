@@ -18,7 +18,7 @@ NEIGHBOURS = RESIDENTS[3:-2]
 
 def begin_year(world: World) -> None:
     """Have the contractors register, and the moderator draft the plan or revise the wizard's."""
-    for contractor in map(world.get_player, () if world.scenario.on_paper else FIRMS):
+    for contractor in map(world.get_player, () if world.scenario.standalone else FIRMS):
         routines.register_firm(contractor, contractor.list_tasks()[0])
     moderator = world.get_player("moderator")
     page = moderator.open("/desk")

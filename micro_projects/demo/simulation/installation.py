@@ -37,8 +37,6 @@ NEWCOMER = "newcomer"
 _LOGINS = (*OFFICE_HOLDERS, "admin", "affairs", *MEMBERS, *RESIDENTS, *FIRMS, NEWCOMER)
 NAMES = dict(zip(_LOGINS, names(len(_LOGINS)), strict=True))
 HOUSEHOLDS = {login: f"1栋{number}" for number, login in enumerate(_LOGINS, 101)}
-HANDYMAN = ("何师傅", "0000-2000009")
-"""The name and phone number of a contractor who has no account."""
 DISTRICT = "QH"
 SUBDISTRICT = "FT"
 _AREA_NAMES = ("青禾区", "福田坊街道", "莲花社区")
@@ -59,11 +57,13 @@ def set_up(scenario: Scenario, password_hash: str, now: datetime) -> Installatio
     """Create the areas, people and accounts in the caller's transaction. A council admits its residents later."""
     place = (_create_council if scenario.standalone else _create_district)(password_hash, now)
     place.unused_features = "exchange mediation forums" + ("" if scenario.banking else " bank")
-    for login in () if scenario.standalone else RESIDENTS:
-        _enrol(place, login, password_hash, now)
-    for login in FIRMS:
-        top = place if scenario.standalone else place_queries.place(DISTRICT)
-        _appoint(top, login, "contractor", password_hash, now)
+    if scenario.standalone:
+        place.unused_features += " online_steps"
+    else:
+        for login in RESIDENTS:
+            _enrol(place, login, password_hash, now)
+        for login in FIRMS:
+            _appoint(place_queries.place(DISTRICT), login, "contractor", password_hash, now)
     public_names = load_public_names()
     if scenario.standalone:
         return Installation(place.code, "moderator", OFFICE_HOLDERS, public_names)

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from datetime import timedelta
+from random import Random
 
 from sqlalchemy import select
 
-from micro_projects.demo.simulation.initiatives import NEIGHBOURS
+from micro_projects.demo.simulation.catalogue import MISHAPS, choose_occasions
+from micro_projects.demo.simulation.papers import LAG
 from micro_projects.demo.simulation.player import Player, Task
 from micro_projects.demo.simulation.project_mishaps import hire_on_paper
 from micro_projects.demo.simulation.world import Mishap, World
@@ -14,54 +16,28 @@ from micro_projects.execution.contractors.models import Suspension
 from micro_projects.execution.funds.models import Posting
 from micro_projects.extensions import db
 
-_LAG = timedelta(days=7)
-_BUYING = "project.(procure|record_award)"
+_PAPER_MISHAPS = ("early_receipt", "other_payer", "night_repair", "receipt_above_approval", "wrong_receipt")
+_TYPED_LATE = "(matter.answer|finding.answer|session.enter_record) "
 
 
-def list_habits() -> list[Mishap]:
+def list_habits(rng: Random) -> list[Mishap]:
     """Return what this council does in place of a seed's mishaps."""
-    return [
-        Mishap("paper_contractor", _BUYING, _hire),
-        Mishap(
-            "typed_late", "(project.deliver|matter.answer|finding.answer|session.enter_record) ", _type_late
-        ),
-        Mishap("paper_finding", "project.deliver", _raise_finding),
-        Mishap("paper_repair", "project.reply_account", _report_defect),
-    ]
-
-
-def _hire(world: World, player: Player, task: Task) -> str:
-    world.pending.append(Mishap("paper_contractor", _BUYING, _hire))
-    return hire_on_paper(world, player, task)
+    mishaps = [mishap for mishap in MISHAPS if mishap.name in _PAPER_MISHAPS]
+    return [*choose_occasions(mishaps, rng), Mishap("typed_late", _TYPED_LATE, _type_late)]
 
 
 def _type_late(world: World, player: Player, task: Task) -> str | None:
-    """Let the work be done on its last day, or a meeting be held, and leave the typing for a week."""
+    """Let an answer be given on its last day, or a meeting be held, and leave the typing for a week."""
     key = task.step, task.code
     done_at = (
         world.now if task.step == "session.enter_record" else (task.time or world.now) - timedelta(days=1)
     )
-    if key in world.delays and (task.step != "project.deliver" or done_at + _LAG <= world.now):
+    if key in world.delays:
         return None
-    world.delays[key] = done_at + _LAG
-    world.opinions[key] = {"done_on|lines-0-delivered_on": done_at.date().isoformat()}
-    world.pending += [habit for habit in list_habits() if habit.name == "typed_late"]
+    world.delays[key] = done_at + LAG
+    world.opinions[key] = {"done_on": done_at.date().isoformat()}
+    world.pending.append(Mishap("typed_late", _TYPED_LATE, _type_late))
     return f"{task.step} {task.code} is typed a week after {done_at:%Y-%m-%d}"
-
-
-def _raise_finding(world: World, player: Player, task: Task) -> str:
-    auditor = world.get_player("auditor")
-    page = auditor.follow(world.open_record(auditor, task.code), "/oversight", "/findings/new/.*")
-    auditor.submit(page, answers={"office": "contractor"})
-    return f"the contractor of {task.code} must answer a finding"
-
-
-def _report_defect(world: World, player: Player, task: Task) -> str:
-    resident = world.get_player(NEIGHBOURS[0])
-    resident.submit(
-        resident.follow(world.open_record(resident, task.code), "/matters/new"), answers={"topic": "work"}
-    )
-    return f"a resident reports a defect of {task.code}"
 
 
 def list_harm() -> list[str]:

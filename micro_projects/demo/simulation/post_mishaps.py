@@ -108,7 +108,6 @@ def schedule_activity(world: World, player: Player, task: Task) -> str | None:
     }
     player.submit(player.open(url), answers=answers)
     world.delays[task.step, task.code] = world.now + timedelta(days=9)
-    world.opinions[task.step, task.code] = {"lines-1-quantity": "12"}
     _note_published(world, post, f"/projects/{task.code}")
     return ""
 

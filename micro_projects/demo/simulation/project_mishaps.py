@@ -155,33 +155,6 @@ def _request_repair(world: World, player: Player, task: Task) -> str | None:
     return list_when_taken(world, "matter.approve_urgent", "burst_pipe", description)
 
 
-def exceed_approval(world: World, player: Player, task: Task) -> str:
-    """Claim a receipt above the approved amount. The approver may cover the difference from the reserve."""
-    amount = world.choose_price(task, 102, 108)
-    take_task(world, player, task, {"receipts-0-amount": amount.plain()})
-    if world.rng.random() < 0.5:
-        world.opinions["project.accept", task.code] = {"cover_overrun": "y"}
-    description = f"{task.code} is settled with a receipt of {amount}"
-    return list_when_taken(world, f"project.settle {task.code}", "receipt_above_approval", description)
-
-
-def hire_on_paper(world: World, player: Player, task: Task) -> str:
-    """Record an award to a handyman without an account, so that staff must enter his papers."""
-    page = player.follow(world.open_record(player, task.code), "/external-award")
-    name, phone = HANDYMAN
-    bid = {
-        "bidder": name,
-        "phone": phone,
-        "kind": "individual",
-        "won": "y",
-        "amount": world.choose_price(task, 88, 99).plain(),
-    }
-    source = list(require_form(page).fields["source"].choices)[-1]  # a platform may have one bidder
-    answers = {f"bids-0-{key}": value for key, value in bid.items()}
-    player.submit(page, answers={**answers, "source": source, "reason|reference": ANYTHING})
-    return f"the contractor of {task.code} does not use the system"
-
-
 def resign_as_supervisor(world: World, player: Player, task: Task) -> str:
     """Step down instead of inspecting."""
     page = player.follow(world.open_record(player, task.code), "/oversight")

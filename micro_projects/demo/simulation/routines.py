@@ -8,8 +8,9 @@ from datetime import datetime, timedelta
 from functools import partial
 
 from micro_projects.demo.executing import FIRMS
+from micro_projects.demo.simulation import papers
 from micro_projects.demo.simulation.answers import ANYTHING, Answers, format_minute
-from micro_projects.demo.simulation.installation import CANDIDATE, HANDYMAN, NAMES
+from micro_projects.demo.simulation.installation import CANDIDATE, NAMES
 from micro_projects.demo.simulation.pages import Page
 from micro_projects.demo.simulation.player import Player, Task, require_form
 from micro_projects.demo.simulation.scenario import BUDGET, LARGE_IDEAS
@@ -29,6 +30,7 @@ _FORMS = {
     "objection.decide": "/decide",
     "objection.vote": "/vote",
     "payment.confirm_reversal": "/confirm",
+    "project.confirm_papers": "/papers/confirm",
     "project.open": "/open",
     "project.reply_account": "/agree",
     "project.settle": "/settle",
@@ -107,30 +109,13 @@ def _invite_quotations(world: World, task: Task) -> Answers:
     return {"opens_at": f"{world.format_day(14)}T09:00"}  # enough working days even across a holiday week
 
 
-def _invite_online(world: World, player: Player, task: Task, answers: Answers) -> Page:
-    """Invite sealed quotations, although a small council's task leads to the paper form."""
-    page = world.open_record(player, task.code)
-    path = ["/procure"] if page.find_link("/procure") else ["/procurement", "/reinvite"]
-    return player.submit(player.follow(page, *path), answers={**_invite_quotations(world, task), **answers})
-
-
 def _write_invoice(world: World, task: Task) -> Answers:
     return {"number": str(world.rng.randrange(10**7, 10**8)), "issued_on": world.format_day(), "tax": "0"}
-
-
-def _write_receipt(world: World, task: Task) -> Answers:
-    return {
-        r"(lines|receipts)-0-(title|delivered_on|quantity|issued_on|scan)": ANYTHING,
-        "receipts-0-seller": "街坊商店",
-        "receipts-0-number": str(world.rng.randrange(10**7, 10**8)),
-        "receipts-0-amount": world.choose_price(task, 85, 97).plain(),
-    }
 
 
 _WORKED_OUT: dict[str, Callable[[World, Task], Answers]] = {
     "project.procure": _invite_quotations,
     "project.reinvite": _invite_quotations,
-    "project.purchase": _write_receipt,
     "project.quote": lambda world, task: {"amount": world.choose_price(task, 88, 99).plain(), "days": "30"},
     "proposal.amend": lambda world, task: {"beneficiaries": f"约 {world.rng.randrange(50, 999)} 位居民"},
     "proposal.opinion": lambda world, task: {"items": f"人工和材料，项，1，{world.find_idea(task).estimate}"},
@@ -242,10 +227,7 @@ def make_account_number(payee: str) -> str:
 
 def _name_account(world: World, player: Player, task: Task, answers: Answers) -> Page:
     """Enter a payee's bank account, or call the payee back to hear its number."""
-    payees = [(firm[0], firm[3], login) for login, firm in FIRMS.items()] + [
-        (name, "0000-3000001", login) for login, name in NAMES.items()
-    ]
-    payees.append((*HANDYMAN, ""))
+    payees = [(firm[0], firm[3], login) for login, firm in FIRMS.items()]
     named = [payee for payee in payees if payee[0] in task.text] or [
         payee for payee in payees if payee[2] == player.login
     ]
@@ -280,7 +262,7 @@ def register_firm(player: Player, task: Task) -> Page:
 _ROUTINES: dict[str, Callable[[World, Player, Task, Answers], Page]] = {
     "cycle.plan": lambda world, player, task, answers: plan_year(world, player, player.open(task.url)),
     "project.contract": _sign_contract,
-    "project.record_award": _invite_online,
+    papers.STEP: papers.enter_papers,
     "project.deliver": _deliver,
     "bank.order": _order_payments,
     "bank.enter_account": _name_account,

@@ -121,7 +121,7 @@ def create_world(app: Flask, clock: ManualClock, seed: int, say: Say, *, on_pape
     scenario = choose_scenario(rng, starts_late=any(mishap.name == "year_end" for mishap in mishaps))
     if on_paper:
         scenario = replace(scenario, standalone=True, on_paper=True)
-        mishaps = paper_council.list_habits()
+        mishaps = paper_council.list_habits(rng)
     clock.move_to(scenario.start)
     with app.app_context(), begin_write() as now:
         installation = set_up(scenario, hash_password(PASSWORD), now)

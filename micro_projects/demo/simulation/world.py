@@ -30,6 +30,9 @@ from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.money import Money
 from micro_projects.web.formatting import ZONE
 
+Papers = dict[str, dict[str, str]]
+"""The fields of one paper of each kind."""
+
 
 @dataclass(slots=True)
 class Mishap:
@@ -67,6 +70,8 @@ class World:
     """Until when nobody takes a task, by step and code; an empty code means every record."""
     opinions: dict[tuple[str, str], Answers] = field(default_factory=dict)
     """Unusual answers that whoever takes a task will give, by step and code."""
+    papers: dict[str, Papers] = field(default_factory=dict)
+    """What has not been typed yet, by project code."""
     mishaps: list[str] = field(default_factory=list)
     refusals: list[str] = field(default_factory=list)
     money_findings: list[str] = field(default_factory=list)

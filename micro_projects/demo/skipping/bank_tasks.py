@@ -20,7 +20,7 @@ from micro_projects.web.formatting import ZONE
 
 
 def plan_transfers(community: Community) -> Iterator[Task]:
-    """Soon after a release and on Mondays, register the accounts that payments lack, and order the transfers."""
+    """Soon after a release and on Mondays, register the paying account if it is missing, and order the transfers."""
     last_release = db.session.scalar(select(func.max(PaymentRequest.released_at)))
     is_recent = last_release is not None and community.now - last_release < timedelta(days=1)
     if not is_recent and community.now.astimezone(ZONE).weekday() != MONDAY:
@@ -34,5 +34,3 @@ def plan_transfers(community: Community) -> Iterator[Task]:
             yield Task(code, partial(banking.open_paying_account, stage))
         elif name == "bank.order":
             yield Task(code, partial(banking.hand_over, stage))
-        elif name == "bank.enter_account" and list(map(community.get_login, step.people)) == ["worker1"]:
-            yield Task(code, partial(banking.open_claimant_account, stage, code))

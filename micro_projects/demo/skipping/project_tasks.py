@@ -19,6 +19,9 @@ from micro_projects.demo.stories import auditor
 from micro_projects.disclosure.corrections.queries import list_pending
 from micro_projects.execution.activities.queries import list_scheduled
 from micro_projects.execution.milestones.models import Milestone
+from micro_projects.execution.papers import queries as paper_queries
+from micro_projects.execution.papers.rules import STAGES
+from micro_projects.execution.services_and_goods.rules import may_purchase
 from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.procurement.models import Quotation
@@ -71,15 +74,11 @@ def _load_work(community: Community, project: Project) -> Work:
     serving = oversight_queries.serving(project.id) - community.visitor_ids
     work.supervisors = [community.get_login(person_id) for person_id in sorted(serving)]
     if award := award_queries.award(project.id):
-        work.contractor = (
-            community.get_login(award_queries.get_representative_id(award.contractor_id)) or executing.CLERK
-        )
+        work.contractor = community.get_login(award_queries.get_representative_id(award.contractor_id))
         work.contract = award.amount
         quotation = db.session.get(Quotation, award.quotation_id)
         if quotation and quotation.days:  # a much longer contract raises a lead
             work.days = max(quotation.days + 5, executing.USUAL_TERM)
-    elif project.purchase and (contract := project_queries.contract(project.id)):
-        work.contractor = community.get_login(contract.by_id)
     return work
 
 
@@ -136,7 +135,7 @@ def _count_missing_volunteers(community: Community, project: Project) -> int:
 def plan_procurement(community: Community) -> Iterator[Task]:
     """Take each project a step towards the start of work."""
     stage = community.stage
-    for project in community.list_rows(Project, Project.state.in_(("funded", "procuring", "contracted"))):
+    for project in _list_on_screen(community, "funded", "procuring", "contracted"):
         code = project.code
         work = _load_work(community, project)
         invitation = award_queries.procurement(project.id)
@@ -145,9 +144,6 @@ def plan_procurement(community: Community) -> Iterator[Task]:
         if contract := project_queries.contract(project.id):
             if community.wait_for(midnight(contract.starts_on, ZONE)):
                 yield community.plan_form(code, "worker1", f"/projects/{code}/start")
-        elif invitation is None and _can_buy_with_receipts(project):
-            if community.wait_for(project.state_since + MILESTONE_TIME):
-                yield Task(code, partial(small_purchase.record_purchase, stage, work))
         elif invitation is None or invitation.void_at:
             shares = Random(code).sample(range(86, 100), len(executing.FIRMS))  # repeated bids look rigged
             yield Task(code, partial(executing.collect_bids, stage, [work], [shares]))
@@ -160,15 +156,33 @@ def plan_procurement(community: Community) -> Iterator[Task]:
             yield Task(code, partial(executing.sign_contract, stage, work, project.id))
 
 
-def _can_buy_with_receipts(project: Project) -> bool:
-    rules = get_ruleset(project)
-    return project.simplified and rules.by_kind and (project.kind != "works" or rules.small_repairs)
+def _list_on_screen(community: Community, *states: str) -> list[Project]:
+    return [row for row in community.list_rows(Project, Project.state.in_(states)) if not _takes_papers(row)]
+
+
+def _takes_papers(project: Project) -> bool:
+    """Return whether a project is on paper already, or so small that it needs no contractor."""
+    if project.on_paper or project.state != "funded":
+        return project.on_paper
+    return may_purchase(project.paperwork, project.procedure_amount, get_ruleset(project))
+
+
+def plan_papers(community: Community) -> Iterator[Task]:
+    """Confirm the papers that a visitor entered, and then record those that each project on paper lacks."""
+    waiting = {paper.project_id for paper in paper_queries.list_papers(paper_queries.WAITING)}
+    for project in community.list_rows(Project, Project.state.in_(STAGES[:-1]) | Project.id.in_(waiting)):
+        if project.id in waiting:
+            yield Task(project.code, partial(small_purchase.confirm, community.stage, project.code))
+        elif _takes_papers(project) and not parties.holds(project):
+            work = _load_work(community, project)
+            if work.supervisors and community.wait_for(project.state_since + MILESTONE_TIME):
+                yield Task(project.code, partial(small_purchase.finish, community.stage, work))
 
 
 def plan_building(community: Community) -> Iterator[Task]:
     """Visit each site, and take its next milestone a step further."""
     stage = community.stage
-    for project in community.list_rows(Project, Project.state == "executing"):
+    for project in _list_on_screen(community, "executing"):
         code = project.code
         contract = project_queries.contract(project.id)
         milestones = project_queries.milestones(contract.id) if contract else []
@@ -205,7 +219,7 @@ def _is_too_early(community: Community, project: Project, milestone: Milestone) 
 def plan_acceptance(community: Community) -> Iterator[Task]:
     """Have finished work inspected, rectified and accepted."""
     stage = community.stage
-    for project in community.list_rows(Project, Project.state.in_(("acceptance", "rectifying"))):
+    for project in _list_on_screen(community, "acceptance", "rectifying"):
         code = project.code
         work = _load_work(community, project)
         acceptance = project_queries.acceptance(project.id)
@@ -224,22 +238,18 @@ def plan_acceptance(community: Community) -> Iterator[Task]:
             yield Task(code, partial(executing.inspect_items, stage, work, fault=False))
         else:
             yield Task(code, partial(executing.confirm_acceptance, stage, work))
-            if not project.purchase:
-                yield Task(code, partial(watching.report, stage, [work]))
+            yield Task(code, partial(watching.report, stage, [work]))
 
 
 def plan_payments(community: Community) -> Iterator[Task]:
     """Request, verify and release one payment of each project at a time, and then settle its account."""
-    for project in community.list_rows(Project, Project.state.in_(_UNDER_CONTRACT)):
+    for project in _list_on_screen(community, *_UNDER_CONTRACT):
         code = project.code
         payments = project_queries.payments(project.id)
         pending = next((payment for payment in payments if payment.state in ("requested", "verified")), None)
         if parties.holds(project):
             continue
-        if project.purchase:
-            if project.state == "settling":
-                yield community.plan_form(code, "finance", f"/projects/{code}/purchase/settle", "/settle")
-        elif pending:
+        if pending:
             login, action = (
                 ("worker2", "/verify") if pending.state == "requested" else ("finance", "/release")
             )

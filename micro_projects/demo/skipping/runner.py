@@ -73,6 +73,7 @@ PROGRESS: Sequence[Planner] = (
     project_tasks.plan_descriptions,
     project_tasks.plan_supervisors,
     project_tasks.plan_findings,
+    project_tasks.plan_papers,
     project_tasks.plan_payments,
     bank_tasks.plan_transfers,
     project_tasks.plan_acceptance,

@@ -1,0 +1,101 @@
+"""How staff record a project on paper: the work is done first, and its papers are typed late and in any order."""
+
+from __future__ import annotations
+
+from datetime import date, timedelta
+from functools import partial
+
+from micro_projects.demo.simulation.answers import ANYTHING, Answers
+from micro_projects.demo.simulation.installation import OFFICE_HOLDERS
+from micro_projects.demo.simulation.pages import Page
+from micro_projects.demo.simulation.player import Player, Task, require_form
+from micro_projects.demo.simulation.scenario import LARGE_IDEAS
+from micro_projects.demo.simulation.world import Papers, World
+from micro_projects.kernel.money import Money
+
+STEP = "project.enter_papers"
+LAG = timedelta(days=7)
+_SUPPLIER = "何记工程队"
+_WARRANTY_OVER = timedelta(days=200)
+
+
+def plan_papers(world: World, task: Task) -> Papers:
+    """Return the papers that are still to be typed. The first call decides what will be signed in the next weeks."""
+    if task.code not in world.papers:
+        price = world.choose_price(task, 85, 97)
+        is_large = world.find_idea(task) in LARGE_IDEAS
+        papers = _plan_contract(world, price) if is_large else {}
+        done, retention = (30, Money(price.fen * 3 // 100)) if is_large else (10, Money(0))
+        world.papers[task.code] = papers | {
+            "delivery": {"day": world.format_day(done)},
+            "acceptance": {"day": world.format_day(done + 2), "is_passed": "yes"},
+            "payment": {
+                "day": world.format_day(done + 5),
+                "party": _SUPPLIER if is_large else "街坊商店",
+                "amount": (price - retention).plain(),
+                "withheld": retention.plain() if retention else "",
+            },
+            "account": {"day": world.format_day(done + 6), "amount": price.plain()},
+        }
+    return world.papers[task.code]
+
+
+def _plan_contract(world: World, price: Money) -> Papers:
+    deal = {"party": _SUPPLIER, "amount": price.plain()}
+    comparison = {"day": world.format_day(), **deal}
+    for row, loser in enumerate(("南山建设", "北岭市政")):
+        comparison[f"lines-{row}-seller"] = loser
+        comparison[f"lines-{row}-amount"] = (price + Money.yuan(700 + 900 * row)).plain()
+    terms = {"until": world.format_day(31), "retention_share": "3", "warranty_months": "6"}
+    return {
+        "comparison": comparison,
+        "award_notice": {"day": world.format_day(1), "until": world.format_day(11)},
+        "contract": {"day": world.format_day(13), **deal, **terms, "daily_penalty_share": "0.05"},
+    }
+
+
+def count_days_to_typing(world: World, papers: Papers) -> int:
+    """Return the days until the last of the papers is a week old."""
+    return (date.fromisoformat(papers["account"]["day"]) + LAG - world.now.date()).days
+
+
+def enter_papers(world: World, player: Player, task: Task, answers: Answers) -> Page:
+    """Wait for the papers, type a random half, and type the rest with the final account a week later."""
+    papers = plan_papers(world, task)
+    page = player.open(task.url)
+    if (days := count_days_to_typing(world, papers)) > 0:
+        world.delays[task.step, task.code] = world.now + timedelta(days=days)
+        return page
+    kinds = list(papers)
+    if not page.root.xpath("//*[@id='recorded']"):
+        kinds = world.rng.sample([kind for kind in kinds if kind != "account"], len(kinds) // 2)
+        world.delays[task.step, task.code] = world.now + LAG
+    page = type_papers(player, page, {kind: papers[kind] for kind in kinds})
+    for paper in map(papers.pop, kinds):
+        if retention := paper.get("withheld"):
+            world.plans.append((world.now + _WARRANTY_OVER, partial(_release, task.url, retention)))
+    return page
+
+
+def type_papers(player: Player, page: Page, papers: Papers, reason: str = "") -> Page:
+    """Enter one paper of each of these kinds, with a new scan and every signer whom the page offers."""
+    form = require_form(page, "/papers")
+    answers: dict[str, str | list[str]] = {"button": "enter", "reason": reason}
+    for name, field in list(form.fields.items()):
+        kind, is_of_paper, short_name = name.partition("1-")
+        if is_of_paper and kind not in papers:
+            del form.fields[name]  # or the player would fill in whatever that kind requires
+        elif is_of_paper:
+            usual: Answers = {"scans": ANYTHING, "kept_scans": [], "signers": list(field.choices)}
+            if (answer := papers[kind].get(short_name, usual.get(short_name))) is not None:
+                answers[name] = answer
+    return player.send(form, answers)
+
+
+def _release(url: str, retention: str, world: World) -> None:
+    """Record that the retention was paid a week ago."""
+    login = next(
+        login for login in ("worker", *OFFICE_HOLDERS) if world.is_present(login) and login not in world.resigned
+    )
+    player = world.get_player(login)
+    type_papers(player, player.open(url), {"release": {"day": world.format_day(-LAG.days), "amount": retention}})
