@@ -1,6 +1,6 @@
 """The auditor's dashboard without its cache, in a district of 100 communities and 2,000 projects.
 
-Half are accepted contracts with two payments, and half are claims with three receipts.
+Half are accepted contracts with two payments, and half are reimbursements with three receipts.
 Target: 100 times the home page's CPU. A review page is measured both after the dashboard and on its own.
 """
 
@@ -9,7 +9,6 @@ from __future__ import annotations
 import statistics
 import time
 from dataclasses import replace
-from io import BytesIO
 from pathlib import Path
 from random import Random
 
@@ -19,20 +18,13 @@ from flask import Flask
 from founded import founded_application
 from pages import application, signed_in
 
+from builders.papers import line, paper, record
 from builders.projects import Works
 from machine import progress, table
-from micro_projects.community.files.actions import attach_file
-from micro_projects.community.files.exif import ExifData
-from micro_projects.community.files.uploads import prepare_photo
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.demo.founding import again
-from micro_projects.demo.invoices import draw_receipt
-from micro_projects.execution.purchases.actions import Purchase, record_purchase
-from micro_projects.execution.purchases.rules import Receipt
-from micro_projects.execution.services_and_goods.rules import DeliveredItem, Feedback
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.money import Money
-from micro_projects.web.transactions import begin_write
 from support.statements import record_statements
 
 WORKS = "加装扶手 更换路灯 修补路面 疏通排水 粉刷楼道 翻新凉亭 增设车棚 补种绿化 铺设地垫 改造坡道".split()
@@ -57,26 +49,16 @@ def fill_community(works: Works) -> str:
 
 
 def claim_activity(works: Works) -> None:
-    """Record four sessions and three receipts."""
-    project = works.project
-    worker = works.as_("worker1")
-    today = works.today()
-    photo, *scans = (prepare_photo(BytesIO(draw_receipt(f"{works.code}-{row}"))) for row in range(4))
-    with begin_write() as now:
-        receipts = [
-            Receipt(
-                f"第{row}商店",
-                "活动材料",
-                f"3{row}{works.code[-3:]}000",
-                today,
-                Money.yuan(1_234 + row),
-                attach_file(worker, scan, project.ref, project.place_id, project.path, "票据", now).id,
-            )
-            for row, scan in enumerate(scans)
-        ]
-        lines = [DeliveredItem(today, f"第{row}场", 20 + row) for row in range(4)]
-        purchase = Purchase("self_run", "已办完。", lines, [(photo, ExifData())], receipts, Feedback(20, 19))
-        record_purchase(worker, project, purchase, now)
+    """Record an activity on paper, with three receipts."""
+    receipts = [
+        line(f"第{row}商店", 1_234 + row, invoice_number=f"3{row}{works.code[-3:]}000", day=works.today())
+        for row in range(3)
+    ]
+    record(
+        works,
+        paper(works, "delivery", text="已办完。"),
+        paper(works, "reimbursement", yuan=3_705, party="林阿姨", text="活动材料", lines=receipts),
+    )
 
 
 def vary_copies(home: Path) -> None:
@@ -90,9 +72,9 @@ def vary_copies(home: Path) -> None:
         connection.executescript("""
             UPDATE project SET title = draw(200) || '栋' || title, location = '莲花路' || draw(200) || '号';
             UPDATE file SET sha256 = randomblob(32), perceptual_hash = draw_hashes() WHERE width IS NOT NULL;
-            UPDATE delivery_line SET delivered_on = date(delivered_on, draw(60) || ' days');
-            UPDATE purchase_receipt SET seller = '第' || draw(500) || '商店', amount = 50000 + draw(100000),
-                number = 10000000 + draw(80000000), issued_on = date(issued_on, draw(30) || ' days');
+            UPDATE paper SET day = date(day, draw(60) || ' days');
+            UPDATE paper_line SET name = '第' || draw(500) || '商店', amount = 50000 + draw(100000),
+                invoice_number = 10000000 + draw(80000000), day = date(day, draw(30) || ' days');
         """)
 
 
@@ -105,7 +87,7 @@ def measure_pages(app: Flask, code: str) -> str:
         "/audit/grid": signed_in(app, "auditor"),
         from_queue: signed_in(app, "auditor"),
         f"/audit/projects/{code}": signed_in(app, "auditor"),
-        f"/projects/{code}/payments/1": signed_in(app, "finance"),
+        f"/projects/{code}/papers": signed_in(app, "finance"),
     }
     times: dict[str, list[float]] = {url: [] for url in clients}
     queries = {}

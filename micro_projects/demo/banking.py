@@ -13,9 +13,6 @@ from micro_projects.demo.stage import Stage
 from micro_projects.execution.bank.rules import Movement
 from micro_projects.execution.bank.statements import ledger_queries
 from micro_projects.execution.bank.statements import queries as statement_queries
-from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.project import queries as project_queries
-from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.formatting import ZONE
 

@@ -6,11 +6,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime, time, timedelta
 from itertools import cycle
-from typing import Any
 
 from micro_projects.community.people.models import Account
 from micro_projects.demo import meeting, proposing
-from micro_projects.demo.pictures import illustrate, picture
+from micro_projects.demo.pictures import illustrate
 from micro_projects.demo.stage import Stage
 from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.contractors.models import Contractor
@@ -288,7 +287,8 @@ def pay(stage: Stage, claims: Sequence[tuple[Work, str, Money]], pause: timedelt
 
 def request_payment(stage: Stage, work: Work, what: str, amount: Money, invoice: str) -> None:
     """Demo step: request a payment as the contractor, with this invoice number."""
-    stage.by(work.contractor).submit(f"/projects/{work.code}/payments/new",
+    stage.by(work.contractor).submit(
+        f"/projects/{work.code}/payments/new",
         what=what,
         amount=amount.plain(),
         number=invoice,
@@ -417,7 +417,8 @@ def inspect_items(stage: Stage, work: Work, *, fault: bool) -> None:
 
 def rectify_item(stage: Stage, work: Work, item_url: str) -> None:
     """Demo step: rectify a failed acceptance item as the contractor."""
-    stage.by(work.contractor).submit(f"{item_url}/mend",
+    stage.by(work.contractor).submit(
+        f"{item_url}/mend",
         "/mend",
         files={"photo": ("mended.jpg", work.illustrate("after"), "image/jpeg")},
         text="已重新打磨并包上护角。",
@@ -442,10 +443,10 @@ def request_acceptance(stage: Stage, work: Work) -> None:
     """Demo step: request acceptance as the contractor, with before and after photos."""
     page = stage.by(work.contractor).get(f"/projects/{work.code}/acceptance/request")
     if "asked" in page.form("/request").offered:  # a service
-        stage.by(work.contractor).submit(page.path, text="约定的场次都已完成。", asked="20", satisfied="19"
-        )
+        stage.by(work.contractor).submit(page.path, text="约定的场次都已完成。", asked="20", satisfied="19")
         return
-    stage.by(work.contractor).submit(page.path,
+    stage.by(work.contractor).submit(
+        page.path,
         files={
             "before": ("before.jpg", work.illustrate("before"), "image/jpeg"),
             "after": ("after.jpg", work.illustrate("after"), "image/jpeg"),

@@ -96,8 +96,8 @@ def _record(
         signers = [str(_get_person_id(stage, login)) for login in logins]
         typed = {"day": day.isoformat(), "signers": signers, **values}
         fields |= {f"{kind}1-{name}": value for name, value in typed.items()}
-        scans = [("invoice.pdf", invoice) for invoice in invoices.get(kind, ())]
-        scans.append(("signed.jpg", draw_receipt(f"{work.code}/{kind}")))
+        scans = [("invoice.pdf", invoice, "application/pdf") for invoice in invoices.get(kind, ())]
+        scans.append(("signed.jpg", draw_receipt(f"{work.code}/{kind}"), "image/jpeg"))
         files += [(f"{kind}1-scans", scan) for scan in scans]
     page = stage.by("worker1").submit(f"/projects/{work.code}/papers", "/papers", files, **fields)
     stage.step("X5", "社区照签字的单据录入完工、验收、付款和决算", page)

@@ -1,5 +1,6 @@
 """The journey of `tour --simplified`, with each kind of form filled in and submitted in a real browser."""
 
+from collections import defaultdict
 from urllib.parse import urlsplit
 
 import pytest
@@ -32,7 +33,7 @@ class BrowserVisitor(Visitor):
     def send(self, page, action="", files=None, **fields):
         if page.url != self.tab.url:
             page = self.get(page.url)
-        wanted = page.form(action, frozenset(fields) | frozenset(files or ()))
+        wanted = page.form(action, frozenset(fields) | frozenset(dict(files or ())))
         form = self.tab.locator("form").nth(page.forms.index(wanted))
         button = form.locator("button[type=submit]:visible").first
         if "remember" in wanted.offered:
@@ -40,13 +41,16 @@ class BrowserVisitor(Visitor):
         for name, value in fields.items():
             control = form.locator(f'[name="{name}"]')
             if control.first.get_attribute("type") == "submit":
-                button = control.first
+                button = control.and_(form.locator(f'[value="{value}"]:not([hidden])')).last
             else:
                 fill(control, value)
-        for name, (filename, content, media_type) in (files or {}).items():
-            form.locator(f'[name="{name}"]').set_input_files(
-                {"name": filename, "mimeType": media_type, "buffer": content}
-            )
+        uploads = defaultdict(list)
+        for name, (filename, content, media_type) in (
+            files.items() if isinstance(files, dict) else files or ()
+        ):
+            uploads[name].append({"name": filename, "mimeType": media_type, "buffer": content})
+        for name, chosen in uploads.items():
+            form.locator(f'[name="{name}"]').set_input_files(chosen)
         if action == "/second":  # the page updates in place
             button.click()
             self.tab.locator("[data-seconded]").wait_for()
@@ -109,5 +113,5 @@ def test_ten_small_proposals_are_approved_and_the_tea_party_and_repair_are_settl
     assert result.ok, result
     assert result.days_to_approval <= 19
     assert 0 < result.staff_submissions_to_approval <= 18
-    assert 0 < result.staff_submissions_to_settlement <= 9
-    assert 0 < result.repair_submissions_to_settlement <= 12
+    assert 0 < result.staff_submissions_to_settlement <= 4
+    assert 0 < result.repair_submissions_to_settlement <= 4

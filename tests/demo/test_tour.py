@@ -46,8 +46,8 @@ def test_the_simplified_tour_meets_its_targets():
     assert (result["approved"], result["doctor_findings"], result["verify_findings"]) == (10, [], [])
     assert result["days_to_approval"] <= 19
     assert result["staff_submissions_to_approval"] <= 18
-    assert result["staff_submissions_to_settlement"] <= 9
-    assert 0 < result["repair_submissions_to_settlement"] <= 12
+    assert result["staff_submissions_to_settlement"] <= 4
+    assert 0 < result["repair_submissions_to_settlement"] <= 4
     assert result["tea_party_state"] == result["repair_state"] == "settled"
     assert (
         result["submissions"]["to_approval"]["officer /bulk/FT-LH-2026/approval"] == 2

@@ -2,6 +2,7 @@
 
 import csv
 import io
+import re
 
 import pytest
 from journeys.test_small_council_year import BATCH, BENCHES, STEPS, TEA, Year
@@ -29,16 +30,17 @@ def correct_vote(year, session):
     )
 
 
-def correct_claim(year, number, amount):
-    payment = f"/projects/{TEA}/payments/{number}"
-    year.submit("finance", f"{payment}/reverse", cause="amount", reason="数字录错。")
-    year.submit("officer", f"{payment}/reverse/confirm", "/confirm")
-    path = f"/projects/{TEA}/purchase/receipts"
-    assert path in year.staff["worker"].get("/desk").text
-    year.submit("worker", path, "/receipts", declared="y", **{"receipts-0-amount": amount})
-    payment = f"/projects/{TEA}/payments/{number + 1}"
-    year.submit("officer", payment, "/verify")
-    year.submit("finance", payment, "/release")
+def correct_claim(year, amount):
+    """Replace the reimbursement and the final account."""
+    worker = Visitor(year.staff["worker"].client)
+    for kind, label in (("reimbursement", "报销单"), ("account", "决算表")):
+        recorded = worker.get(f"/projects/{TEA}/papers").html.partition('id="recorded"')[2]
+        url = re.search(r'href="([^"]*correct=\d+)"', recorded.rpartition(f"<strong>{label}")[2])[1]
+        fields = {f"{kind}1-amount": amount} | (
+            {} if kind == "account" else {f"{kind}1-lines-0-amount": amount}
+        )
+        worker.submit(url, "/papers", reason="数字录错。", **fields)
+    year.confirm(TEA)
     year.wait(minutes=5)
 
 
@@ -143,10 +145,10 @@ def test_vote_claim_place_and_attendance_are_corrected_on_the_public_pages(app, 
         assert "赞成5票，反对1票" in reader.get(path).text
     assert "正在核查" not in reader.get(f"/projects/{STEPS}").text
 
-    for number, (amount, total) in enumerate((("1210", "2,010"), ("2150", "2,950")), 1):
-        correct_claim(year, number, amount)
+    for amount, total in (("2010", "2,010"), ("2950", "2,950")):
+        correct_claim(year, amount)
         assert f"支出¥{total}" in reader.get(f"/c/{PLACE}").text
-        assert f"已报销¥{total}" in reader.get(f"/projects/{TEA}/account").text
+        assert {row["code"]: row["paid_cny"] for row in read_rows(year, "projects")}[TEA] == f"{amount}.00"
 
     note_wrong_place(year)
     correct_attendance(year, session)

@@ -9,7 +9,7 @@ from io import BytesIO
 import pypdfium2
 import pytest
 from journeys.test_sham_procedure import find_link, list_kinds
-from journeys.test_small_council_year import BATCH, BENCHES, TEA, Year
+from journeys.test_small_council_year import BATCH, BENCHES, Year
 from PIL import ImageDraw
 from sqlalchemy import select
 
@@ -37,13 +37,6 @@ def list_told(app):
     with app.app_context():
         query = select(Person.public_name, Notification.url).join_from(Notification, Person)
         return sorted(map(tuple, db.session.execute(query.where(Notification.url.startswith("/audit")))))
-
-
-def post_form(browser, path, name, **fields):
-    """Post the page's form that has the field `name`, and return the code of the refusal."""
-    form = browser.get(path).form(names=frozenset({name}))
-    assert not "".join(form.values[name]).strip()
-    return read_refusal(browser.client.post(form.action, data=form.values | fields).text)
 
 
 class ScannedYear(Year):
@@ -115,23 +108,17 @@ class DoubtfulYear(Year):
         super().propose()
         del resident.submit
 
-    def claim(self, code, photos, receipts, **fields):
-        receipts = [(seller, title.replace("桌布", "香烟"), amount) for seller, title, amount in receipts]
-        super().claim(code, photos, receipts, **fields)
+    def claim(self, code, seller, bought, amount):
+        super().claim(code, seller, bought.replace("桌布", "香烟"), amount)
 
     def submit(self, role, path, end="", files=None, **fields):
         if end == "/paper" and self.stage != "open the year":
             fields["ended_at"] = f"{self.today}T19:02"
-        if end in ("/accept", "/settle") and TEA in path:
-            assert post_form(self.staff[role], path, "lead_reason", **fields) == "lead_reason_missing"
-            fields["lead_reason"] = f"{HOLDERS[role]}问过店家。"
-        elif end in ("/accept", "/settle"):
-            assert "lead_reason" not in self.staff[role].get(path).text
         return super().submit(role, path, end, files, **fields)
 
 
 @pytest.mark.each_database
-def test_leads_are_sent_once_explained_by_whoever_proceeds_and_closed_by_somebody_else(app, clock):
+def test_leads_are_sent_once_and_closed_by_somebody_else(app, clock):
     year = DoubtfulYear(app, clock)
     for play in (year.open, year.propose, year.decide):
         play()
@@ -147,8 +134,7 @@ def test_leads_are_sent_once_explained_by_whoever_proceeds_and_closed_by_somebod
 
     auditor = year.staff["auditor"]
     queue = auditor.get("/audit").text
-    assert "赵批问过店家。" in queue
-    assert "孙财问过店家。" in queue
+    assert "香烟" in queue
     assert re.search(r"2026年\d+月\d+日的会议通过了3个事项", queue)
     assert "data-own-lead" in queue
 

@@ -13,15 +13,18 @@ from datetime import timedelta
 import pytest
 from sqlalchemy import select
 
+from builders.papers import scan
 from builders.purchases import make_uploads
 from builders.sole_community import HOLDERS, PLACE, activate, issue_codes, join, run_wizard
+from micro_projects.community.people.models import Person
 from micro_projects.cycles.models import Phase
 from micro_projects.demo.invoices import draw_receipt
-from micro_projects.demo.pictures import illustrate
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import PostingReport
 from micro_projects.disclosure.printouts.pdf_generation import make_due
 from micro_projects.disclosure.signing.signer import sign_due
+from micro_projects.execution.papers.facts import load_standing
+from micro_projects.execution.papers.marks import load_marks
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -41,9 +44,9 @@ EFFORT = {
     "open the year": (8, 4),
     "batch to approval": (14, 9),
     "shared by the projects": (2, 0),
-    "tea party": (9, 16),
-    "step repair": (7, 6),
-    "benches": (7, 9),
+    "tea party": (4, 13),
+    "step repair": (2, 8),
+    "benches": (2, 8),
     "evaluation": (0, 0),
     "unspent money": (1, 2),
 }
@@ -60,11 +63,7 @@ class Year:
         self.app = app
         self.clock = clock
         names = list(dict.fromkeys(HOLDERS.values()))
-        browsers = {
-            names[0]: run_wizard(
-                app, members="\n".join(names), budget="8万", features="online_steps", **setup
-            )
-        }
+        browsers = {names[0]: run_wizard(app, members="\n".join(names), budget="8万", **setup)}
         browsers |= {name: activate(app, name) for name in names[1:]}
         self.staff = {role: browsers[name] for role, name in HOLDERS.items()}
         codes = issue_codes(self.staff["worker"], 6)
@@ -189,39 +188,32 @@ class Year:
         self.submit("officer", f"/bulk/{BATCH}/approval")
         self.wait(minutes=1)
 
-    def claim(self, code, photos, receipts, **fields):
-        files = {
-            name: (
-                "photo.jpg",
-                illustrate(IDEAS[int(code[-1]) - 1][0], "before" if name == "before" else "after"),
-            )
-            for name in photos
-        }
-        for row, receipt in enumerate(receipts):
-            files[f"receipts-{row}-scan"] = ("receipt.jpg", draw_receipt(f"{code}/{row}"))
-            values = zip(("seller", "title", "amount", "issued_on"), (*receipt, str(self.today)), strict=True)
-            fields |= {f"receipts-{row}-{name}": value for name, value in values}
-        self.submit(
-            "worker",
-            f"/projects/{code}/purchase",
-            "/purchase",
-            files,
-            text="已经办完。",
-            declared="y",
-            **fields,
-        )
+    def sign(self, days_ago=0, **fields):
+        """Return the fields of a paper that three members signed, among them the stand-in supervisor."""
+        names = [HOLDERS[role] for role in ("officer", "district", "moderator")]
+        with self.app.app_context():
+            signers = db.session.scalars(select(Person.id).where(Person.public_name.in_(names))).all()
+        return {"day": str(self.today - timedelta(days=days_ago)), "signers": signers, **fields}
 
-    def accept(self, code, **handover):
-        path = f"/projects/{code}/acceptance"
-        items = self.staff["district"].get(f"{path}/cosign").form("/cosign").choices
-        self.submit("district", f"{path}/cosign", "/cosign", **dict.fromkeys(items, "passed"))
-        rejection = self.staff["officer"].get(f"{path}/reject").text
-        assert (
-            ("须附照片" in rejection)
-            == ("选填" not in rejection.partition('for="photo"')[2][:50])
-            == (code != TEA)
+    def enter(self, code, **papers):
+        """Type one paper of each kind, with its scan."""
+        fields = {f"{kind}1-{name}": value for kind in papers for name, value in papers[kind].items()}
+        scans = {f"{kind}1-scans": ("scan.pdf", scan()) for kind in papers}
+        self.submit("worker", f"/projects/{code}/papers", "/papers", scans, **fields)
+
+    def confirm(self, code, role="finance"):
+        return self.submit(role, f"/projects/{code}/papers", "/papers/confirm")
+
+    def claim(self, code, seller, bought, amount):
+        """Record that the work was accepted, and the worker repaid for its receipt."""
+        receipt = {"lines-0-seller": seller, "lines-0-amount": amount}
+        self.enter(
+            code,
+            acceptance=self.sign(is_passed="yes"),
+            reimbursement=self.sign(party=HOLDERS["worker"], text=bought, **receipt),
+            account=self.sign(amount=amount),
         )
-        self.submit("officer", f"{path}/accept", "/accept", **handover)
+        self.confirm(code)
 
     def deliver(self):
         self.stage = "shared by the projects"
@@ -237,24 +229,16 @@ class Year:
         }
         self.submit("worker", f"/projects/{TEA}/activities/new", **plan)
         self.wait(days=6)
-        receipts = [("街坊茶点铺", "茶点", "2110"), ("青禾文具店", "桌布", "800")]
-        self.claim(TEA, ["photo1"], receipts, asked="30", satisfied="29", **{"lines-0-quantity": "42"})
-        self.accept(TEA)
+        self.claim(TEA, "街坊茶点铺", "茶点和桌布", "2910")
 
         self.stage = STAGES[STEPS]
-        self.claim(STEPS, ["before", "after"], [("何师傅", "人工和水泥", "3400")])
-        self.accept(STEPS, signed_by="周经理")
+        self.claim(STEPS, "何师傅", "人工和水泥", "3400")
 
         self.stage = STAGES[BENCHES]
-        line = {"lines-0-delivered_on": str(self.today), "lines-0-quantity": "4"}
-        self.claim(BENCHES, ["photo1"], [("青禾家具店", "长椅", "7800")], **line)
-        self.accept(BENCHES, maintainer="柳荫物业", signed_by="周经理")
+        self.claim(BENCHES, "青禾家具店", "长椅", "7800")
 
         self.stage = "shared by the projects"
         self.wait_until(self.post(f"{TEA}-E3"))
-        for code, stage in STAGES.items():
-            self.stage = stage
-            self.submit("finance", f"/projects/{code}/purchase/settle", "/settle")
 
     def evaluate(self):
         self.stage = "evaluation"
@@ -300,18 +284,17 @@ def test_year_takes_at_most_48_submissions_and_48_typed_fields(app, clock, tmp_p
     assert "记录齐全、按时3个，不合规0个，未核查0个" in reader.get(f"/reports/{PLACE}/2026/disclosures").text
     for tail, too_few in (("", "只有3人回答"), ("/evaluation", "仅3人回答")):
         text = reader.get(f"/projects/{TEA}{tail}").text
-        assert text.index("29人满意") < text.index(too_few)
+        assert too_few in text
     assert "邀请了全部" in reader.get(f"/projects/{STEPS}/evaluation").text
-    for tail in ("", "/acceptance", "/delivery", "/payments", "/payments/1", "/account", "/evaluation"):
+    for tail in ("", "/evaluation"):
         content = reader.get(f"/projects/{TEA}{tail}").text.partition("<main")[2].partition("</main")[0]
         assert re.findall(".{0,9}(?:承接单位|合同公开|请款|会签|节点|抽签).{0,9}", content) == [], tail
 
     with app.app_context():
         projects = [project_queries.project(code) for code in STAGES]
         assert {project.state for project in projects} == {"closed"}
-        assert Money.sum(project_queries.settlement(project.id).paid for project in projects) == Money.yuan(
-            14_110
-        )
+        assert not load_marks([project.id for project in projects])
+        assert Money.sum(load_standing(project.id).paid for project in projects) == Money.yuan(14_110)
         stamp_newest_migration(app.extensions["settings"].database_url)
         assert [finding for finding in examine(app) if finding.check != "holidays"] == []  # of the new year
         (tmp_path / "bundle.zip").write_bytes(b"".join(bundle.make(f"{PLACE}/2026")))

@@ -4,14 +4,12 @@ from __future__ import annotations
 
 from dataclasses import replace
 from datetime import datetime, timedelta
-from functools import partial
 from itertools import product
 
 from micro_projects.demo.simulation.answers import format_minute
-from micro_projects.demo.simulation.installation import CANDIDATE, NAMES
+from micro_projects.demo.simulation.installation import CANDIDATE
 from micro_projects.demo.simulation.player import Player, Task, require_form
-from micro_projects.demo.simulation.project_mishaps import BURST_PIPE, burst_pipe
-from micro_projects.demo.simulation.routines import list_when_taken, make_account_number, take_task
+from micro_projects.demo.simulation.routines import list_when_taken, take_task
 from micro_projects.demo.simulation.world import Mishap, World
 from micro_projects.web.formatting import ZONE
 

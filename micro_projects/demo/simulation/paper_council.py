@@ -10,7 +10,6 @@ from sqlalchemy import select
 from micro_projects.demo.simulation.catalogue import MISHAPS, choose_occasions
 from micro_projects.demo.simulation.papers import LAG
 from micro_projects.demo.simulation.player import Player, Task
-from micro_projects.demo.simulation.project_mishaps import hire_on_paper
 from micro_projects.demo.simulation.world import Mishap, World
 from micro_projects.execution.contractors.models import Suspension
 from micro_projects.execution.funds.models import Posting

@@ -95,7 +95,11 @@ def type_papers(player: Player, page: Page, papers: Papers, reason: str = "") ->
 def _release(url: str, retention: str, world: World) -> None:
     """Record that the retention was paid a week ago."""
     login = next(
-        login for login in ("worker", *OFFICE_HOLDERS) if world.is_present(login) and login not in world.resigned
+        login
+        for login in ("worker", *OFFICE_HOLDERS)
+        if world.is_present(login) and login not in world.resigned
     )
     player = world.get_player(login)
-    type_papers(player, player.open(url), {"release": {"day": world.format_day(-LAG.days), "amount": retention}})
+    type_papers(
+        player, player.open(url), {"release": {"day": world.format_day(-LAG.days), "amount": retention}}
+    )

@@ -8,7 +8,6 @@ from datetime import timedelta
 from micro_projects.demo.ideas import Idea
 from micro_projects.demo.simulation.answers import ANYTHING
 from micro_projects.demo.simulation.initiatives import NEIGHBOURS
-from micro_projects.demo.simulation.installation import HANDYMAN
 from micro_projects.demo.simulation.player import Player, Task, require_form
 from micro_projects.demo.simulation.routines import list_when_taken, take_task
 from micro_projects.demo.simulation.scenario import LARGE_IDEAS
