@@ -13,7 +13,6 @@ from datetime import timedelta
 import pytest
 from sqlalchemy import select
 
-from builders.papers import scan
 from builders.purchases import make_uploads
 from builders.sole_community import HOLDERS, PLACE, activate, issue_codes, join, run_wizard
 from micro_projects.community.people.models import Person
@@ -44,7 +43,7 @@ EFFORT = {
     "open the year": (8, 4),
     "batch to approval": (14, 9),
     "shared by the projects": (2, 0),
-    "tea party": (4, 13),
+    "tea party": (4, 12),
     "step repair": (2, 8),
     "benches": (2, 8),
     "evaluation": (0, 0),
@@ -198,7 +197,7 @@ class Year:
     def enter(self, code, **papers):
         """Type one paper of each kind, with its scan."""
         fields = {f"{kind}1-{name}": value for kind in papers for name, value in papers[kind].items()}
-        scans = {f"{kind}1-scans": ("scan.pdf", scan()) for kind in papers}
+        scans = {f"{kind}1-scans": ("scan.jpg", draw_receipt(f"{code}/{papers[kind]}")) for kind in papers}
         self.submit("worker", f"/projects/{code}/papers", "/papers", scans, **fields)
 
     def confirm(self, code, role="finance"):
