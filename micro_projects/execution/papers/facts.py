@@ -155,7 +155,8 @@ def _select_agreements() -> list[Select[*tuple[Any, ...]]]:
         amount=_to_money(case((is_in_force, Contract.amount), else_=paid.scalar_subquery())),
         party=Contractor.name,
         until=case((is_in_force, Contract.ends_on)),
-        rules=case((has_warranty, Cycle.pack_json)),
+        warranty_months=case((has_warranty, Contract.warranty_months)),
+        rules=case((has_warranty & Contract.warranty_months.is_(None), Cycle.pack_json)),
     )
     change = _select_row(
         Variation.project_id,

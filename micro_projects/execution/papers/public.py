@@ -15,7 +15,7 @@ from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.disclosure.masks.rules import REDACTED
 from micro_projects.disclosure.notices.page_queries import facts_of
 from micro_projects.execution.papers import facts, marks, rules
-from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.papers.models import LoggedMarks, Paper
 from micro_projects.execution.papers.rules import ProjectFact
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -125,7 +125,14 @@ def _build_entry(
 
 def list_inspections(project: Project) -> list[ProjectFact]:
     """Return the inspections, and the acceptances that a supervisor attended, newest first. Each is a visit."""
-    marked = marks.load_marks([project.id]) if project.on_paper else {}
+    if project.state in ("approved", "funded"):
+        return []
+    query = (
+        select(Paper.id, LoggedMarks.codes)
+        .join_from(Paper, LoggedMarks)
+        .where(Paper.project_id == project.id)
+    )
+    marked = {key: codes.split() for key, codes in db.session.execute(query)} if project.on_paper else {}
     known = reversed(rules.sort_facts(facts.load_facts([project.id])[project.id]))
     return [fact for fact in known if is_visit(fact, marked.get(fact.paper_id or 0, ()))]
 
