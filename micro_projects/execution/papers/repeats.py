@@ -189,7 +189,7 @@ def _build_claims(rows: Iterable[Any]) -> tuple[list[_Claim], set[_Claim]]:
 
 def _select_part(part: str, claim: Any, project: Any, **values: Any) -> Select[*tuple[Any, ...]]:
     """Select one part of claims. A paper goes by its id, and a request on screen by the negative of its own."""
-    types = {
+    types: dict[str, Any] = {
         **dict.fromkeys(("fen", "share"), BigInteger()),
         **dict.fromkeys(("number", "name"), String()),
         "replaces": Integer(),

@@ -83,8 +83,8 @@ def find_barred(papers: Sequence[Paper], person_ids: Collection[int], now: datet
 
 def list_involved(paper: Paper) -> set[int]:
     """Return who typed, confirmed, signed or was paid by a paper, with their households."""
-    people = (*paper.typists, *paper.signers)
-    ids = {paper.entered_by, paper.confirmed_by, paper.payee_id, *(row.person_id for row in people)}
+    ids = {paper.entered_by, paper.confirmed_by, paper.payee_id}
+    ids |= {typist.person_id for typist in paper.typists} | {signer.person_id for signer in paper.signers}
     return set().union(*_load_households(list(filter(None, ids))).values())
 
 

@@ -64,6 +64,7 @@ def find_examiners(works, row):
     return dispute_queries.find_examiners(Scope({row.place_id: works.project.path}, now()), row)
 
 
+@pytest.mark.each_database
 def test_only_claims_that_may_be_one_expense_are_repeats(approved):
     def claim(days_ago, yuan, *lines, **columns):
         day = approved.today() - timedelta(days_ago)
@@ -96,6 +97,7 @@ def test_the_confirmer_is_shown_that_a_paper_repeats_a_payment_on_screen(works):
     assert f"日期和金额与项目{works.project.code}的另一笔付款或票据相同" in page
 
 
+@pytest.mark.each_database
 def test_an_honest_ramp_raises_no_lead_and_the_review_shows_its_papers(approved, client):
     ramp = papers.ramp(approved)
     ramp[0].lines[2].amount = Money.yuan(93_700)

@@ -45,7 +45,7 @@ class OwnRecord:
         if not (self.dispute and self.dispute.answered_by):
             return ""
         ids = filter(None, (self.dispute.proposed_by, self.dispute.answered_by))
-        return _("、").join(db.session.get_one(Person, person_id).public_name for person_id in ids)
+        return str(_("、")).join(db.session.get_one(Person, person_id).public_name for person_id in ids)
 
     @property
     def text(self) -> str:
