@@ -102,8 +102,9 @@ def _list_suspended(deals: Sequence[Paper]) -> list[Paper]:
     query = select(Suspension.contractor_id, Suspension.begins_at, Suspension.ends_at).where(
         Suspension.contractor_id.in_({paper.contractor_id for paper in deals}), Suspension.state == "imposed"
     )
-    terms = defaultdict(list)
+    terms: dict[int | None, list[Period]] = defaultdict(list)
     for contractor_id, begins_at, ends_at in db.session.execute(query):
+        assert begins_at is not None
         terms[contractor_id].append(_to_period(begins_at, ends_at))
     return [
         paper
