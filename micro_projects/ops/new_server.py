@@ -36,8 +36,11 @@ _QUESTION = (
     "These are the backup's roles. Type the numbers of those that have ended since, with commas, or none",
 )
 _ENROL = (
-    "工作人员的旧密码已失效。请把激活码当面交给本人，在 {url} 设置新密码：",  # zh only
-    "Staff passwords have ended. Hand each person their code, to choose a new one at {url}:",
+    "只有下列人员的密码已失效。议事会成员、召集人、审计员、承接单位、刚卸任者等仍用备份中的密码。",  # zh only
+    "Only the passwords of the people below have ended. All others keep the backup's, including council members, "
+    "moderators, auditors, contractors and those whose roles have just ended.",
+    "请把激活码当面交给本人，在 {url} 设置新密码：",  # zh only
+    "Hand each person their code, to choose a new one at {url}:",
 )
 
 

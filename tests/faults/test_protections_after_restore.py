@@ -9,11 +9,13 @@ from io import BytesIO
 
 import pytest
 from click.testing import CliRunner
+from community.people.roll.test_batched_import import import_roll
 from sqlalchemy import inspect, select
 
 from builders.phones import admit_phone, open_with_cookie, read_cookie
 from builders.pictures import PDF
 from builders.proposals import TEXT, Story
+from builders.rolls import roll_lines
 from micro_projects.api.models import ApiToken
 from micro_projects.api.tokens import actions as token_actions
 from micro_projects.app import create_app
@@ -25,6 +27,9 @@ from micro_projects.community.people import actions, office_queries, protection_
 from micro_projects.community.people.activation import actions as activation_actions
 from micro_projects.community.people.data_retention import actions as retention_actions
 from micro_projects.community.people.models import Account, PersonKey, RoleHolding
+from micro_projects.community.people.requests import join_actions, join_queries
+from micro_projects.community.people.roll import resident_actions
+from micro_projects.community.people.roll.resident_actions import Details
 from micro_projects.community.people.sign_in import two_step_actions, two_step_rules
 from micro_projects.deliberation.moderation import review_actions, review_queries
 from micro_projects.deliberation.moderation.rules import PostKey
@@ -129,6 +134,70 @@ def test_changed_passwords_and_ended_sign_ins_stay_so(inside, founded, back_up, 
         assert not is_signed_in(sign_in(app, "finance"))
         assert is_signed_in(sign_in(app, "finance", NEW_PASSWORD))
         assert db.session.scalars(select(ApiToken.app)).all() == ["kept"]
+
+
+def move(founded, login, flat):
+    with begin_write() as now:
+        by, entry = founded.actor("worker1", now), queries.entry_of(find_id(login))
+        resident_actions.correct_resident(by, founded.place(), entry, Details(household=flat), now)
+
+
+def test_phones_stay_shared_or_left_and_a_lost_one_is_told_why(inside, founded, back_up, restored):
+    for number, flat in ((11, "91栋101"), (12, "91栋101"), (13, "92栋202"), (14, "92栋202")):
+        move(founded, f"resident{number}", flat)
+    left = read_cookie(admit_phone(inside, find_id("resident11"), find_id("resident12")))
+    alone = read_cookie(admit_phone(inside, find_id("resident13")))
+    back_up()
+    move(founded, "resident12", "93栋303")
+    admit_phone(inside, find_id("resident14"), cookie=alone)
+    newer = read_cookie(sign_in(inside, "resident15", remember="y"))
+    with restored() as app:
+        assert not is_signed_in(open_with_cookie(app, left))
+        assert open_with_cookie(app, alone).get("/desk").refusal == "shared_phone"
+        assert "从备份恢复" in open_with_cookie(app, newer).get("/sign-in").text
+
+
+@pytest.mark.each_database
+def test_application_stays_spent_and_its_phone_signed_in(inside, founded, back_up, restored):
+    def open_account(app, cookie):
+        browser = open_with_cookie(app, cookie, "applied")
+        browser.get("/account")
+        return browser
+
+    cookies = []
+    for login in ("resident11", "resident12"):
+        move(founded, login, "91栋101")
+        person_id = find_id(login)
+        name = queries.secret(person_id, "name")
+        browser = inside.test_client()
+        browser.get("/join?place=FT-LH")
+        browser.post("/join?place=FT-LH", data={"name": name, "household": "91栋101", "place": "FT-LH"})
+        cookies.append(read_cookie(browser, "applied"))
+        with begin_write() as now:
+            [match] = join_queries.match_waiting(founded.place(), now)
+            token, number = match.application.request.token, join_queries.get_check_number(match.application)
+            join_actions.confirm_one(
+                founded.actor("worker1", now), founded.place(), token, number, person_id, now
+            )
+    back_up()
+    leaving, staying = (open_account(inside, cookie) for cookie in cookies)
+    assert is_signed_in(leaving)
+    leaving.post("/sign-out", data={"anyway": "1"})
+    with restored() as app:
+        assert not is_signed_in(open_account(app, cookies[0]))
+        assert is_signed_in(open_with_cookie(app, read_cookie(staying)))
+
+
+def test_removals_and_moves_by_import_stay(founded, back_up, restored):
+    place = founded.place()
+    _gone, moved, *others = roll_lines(place.id)
+    back_up()
+    position = protection_record.read_position()
+    import_roll(place, [replace(moved, household="91栋101"), *others])
+    assert len(protection_record.read_entries(position)[0]) == 2
+    place_id, lines = place.id, roll_lines(place.id)
+    with restored():
+        assert roll_lines(place_id) == lines
 
 
 def test_second_factor_and_spent_recovery_code_stay(founded, back_up, restored, clock):
@@ -301,6 +370,7 @@ def test_new_server_asks_about_roles_and_staff_enrol_again_without_waiting(
     assert (done.exit_code, "'9999' is neither" in done.output) == (0, True), done.exception
     codes = {login: code for code, login in re.findall(r"(?m)^  (\w+-[\w-]+)  (\w+)", done.output)}
     assert ("finance" in codes, "worker1" in codes, "resident01" in codes) == (True, False, False)
+    assert ("Only the passwords of the people below" in done.output, "moderator" in codes) == (True, False)
     assert (home / "staff-slips.pdf").read_bytes().startswith(b"%PDF")
     assert CliRunner().invoke(cli, ["log", "succeed", "--lost-key"], env=env).exit_code == 0
     with open_site(there, clock) as app:

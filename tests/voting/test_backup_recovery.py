@@ -12,19 +12,27 @@ import pytest
 from click.testing import CliRunner
 from sqlalchemy import make_url, select
 from voting.ballots.test_households import by_letter
+from voting.test_thinning import count_voters, decide, place, remove
 
 from builders import outages
 from config import Settings
 from micro_projects.app import create_app
 from micro_projects.cli.main import cli
 from micro_projects.community.inbox.models import Notification
+from micro_projects.community.people import protection_record
+from micro_projects.community.people.models import RollEntry
+from micro_projects.community.people.roll import households, resident_actions
+from micro_projects.community.people.roll.models import PendingRemoval
+from micro_projects.community.people.roll.resident_actions import Details
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
-from micro_projects.ops import backup, migrations, open_boxes
+from micro_projects.ops import backup, doctor, migrations, open_boxes
 from micro_projects.server.scheduler import tick
 from micro_projects.voting import integrity
+from micro_projects.voting.codes import actions as code_actions
+from micro_projects.voting.codes import queries as code_queries
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import keys, queries
 from micro_projects.voting.trustees import actions as trustee_actions
@@ -128,6 +136,61 @@ def test_restore_keeps_the_live_box_with_its_marks(voting, back_up, monkeypatch)
         assert queries.sealed_count(again.round.id) == 19
         assert not [finding for check in integrity.CHECKS for finding in check()]
         assert not migrations.differences(db.session.connection())
+
+
+def read_roll():
+    db.session.rollback()
+    entries = select(RollEntry.id, RollEntry.household, RollEntry.removed_at, RollEntry.removed_reason)
+    return [set(db.session.execute(query)) for query in (entries, select(PendingRemoval.__table__))]
+
+
+@pytest.mark.each_database
+def test_removals_and_moves_stay_with_their_second_persons(story, back_up):
+    story.open_cycle(unit="household")
+    worker = story.actor("worker1")
+    with begin_write() as now:
+        for name, flat in (("甲一", "99栋101"), ("乙二", "98栋101")):
+            resident_actions.add_resident(worker, place(), Details(name, household=flat), now)
+    remove(story, "resident10")
+    restored = back_up(story)
+    decide(story, "worker2", confirm=False)
+    remove(story, "resident11", "去世")
+    decide(story, "worker2", confirm=True)
+    remove(story, "resident12")
+    with begin_write() as now:
+        [entry] = households.list_members(place().id, ["98栋101"])
+        resident_actions.correct_resident(worker, place(), entry, Details(household="99栋101"), now)
+    roll, voters = read_roll(), count_voters("household")
+    assert len(roll[1]) == 2
+    with restored():
+        assert (read_roll(), count_voters("household")) == (roll, voters)
+
+
+@pytest.mark.each_database
+def test_cancelled_letter_stays_so_and_no_vote_is_recorded(voting, back_up):
+    def issue(code):
+        with begin_write() as now:
+            codes = {papers.entry_of(voting, "resident21").id: code}
+            code_actions.issue(voting.actor("worker1"), voting.round, codes, now, again=True)
+
+    def list_findings(app):
+        sign_due(app)
+        return {str(finding) for finding in doctor.examine(app)}
+
+    issue("first")
+    restored, size = back_up(voting), voting.round.roll_size
+    findings = list_findings(voting.app)
+    issue("second")
+    remove(voting, "resident10")
+    decide(voting, "worker2", confirm=True)
+    position = protection_record.read_position()
+    by_letter(voting, "resident22", voting.codes[0])
+    voting.cast("resident02", voting.codes[1])
+    assert protection_record.read_position() == position
+    with restored() as again:
+        assert code_queries.find_letter_code("first").cancelled_at
+        assert again.round.roll_size == size
+        assert list_findings(again.app) <= findings
 
 
 def test_old_sqlite_database_is_found_where_the_manual_puts_it(tmp_path):

@@ -17,7 +17,7 @@ from datetime import date, datetime
 from typing import Any, NamedTuple
 
 from flask import current_app
-from sqlalchemy import event, inspect, select
+from sqlalchemy import ColumnElement, event, inspect, select
 from sqlalchemy.exc import DatabaseError
 from sqlalchemy.orm import ORMExecuteState, Session, SessionTransaction
 
@@ -89,6 +89,12 @@ def note_change(row: Any) -> None:
     """Have a row recorded that was changed without the ORM, as by a state transition."""
     for protection in _BY_MODEL[type(row)]:
         _note_row(db.session(), protection, row)
+
+
+def note_changes(model: type, condition: ColumnElement[bool]) -> None:
+    """Like `note_change`, for the rows that meet a condition."""
+    for protection in _BY_MODEL[model]:
+        _note_keys(db.session(), protection, db.session.execute(select(*protection.key).where(condition)))
 
 
 @contextmanager
@@ -176,7 +182,9 @@ def _has_changed(protection: Protection, row: Any) -> bool:
 
 @event.listens_for(db.session, "do_orm_execute")
 def _note_statement(execution: ORMExecuteState) -> None:
-    """Note the rows that an UPDATE or DELETE is about to change."""
+    """Note the rows that an UPDATE or DELETE is about to change, unless it has the option `unrecorded`."""
+    if execution.execution_options.get("unrecorded"):
+        return
     if (execution.is_update or execution.is_delete) and execution.bind_mapper:
         statement: Any = execution.statement
         for protection in _BY_MODEL.get(execution.bind_mapper.class_, ()):

@@ -2,9 +2,18 @@
 
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint, text
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy import (
+    CheckConstraint,
+    ForeignKey,
+    ForeignKeyConstraint,
+    Index,
+    UniqueConstraint,
+    select,
+    text,
+)
+from sqlalchemy.orm import Mapped, column_property, mapped_column
 
+from micro_projects.community.people.models import RollEntry
 from micro_projects.db.indexes import limit_column_statistics
 from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
 from micro_projects.extensions import Base
@@ -52,7 +61,14 @@ class VotingCode(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     round_id: Mapped[int] = mapped_column(index=True)
-    entry_id: Mapped[int]
+    entry_id: Mapped[int] = mapped_column()
+    person_id: Mapped[int] = column_property(
+        select(RollEntry.person_id)
+        .where(RollEntry.id == entry_id)
+        .correlate_except(RollEntry)
+        .scalar_subquery(),
+        deferred=True,
+    )
     run_id: Mapped[int] = mapped_column(ForeignKey("code_run.id"), index=True)
     mac: Mapped[bytes] = mapped_column(unique=True)
     cancelled_at: Mapped[datetime | None]

@@ -14,6 +14,7 @@ from micro_projects.community.people.activation.models import Activation
 from micro_projects.community.people.activation.password_page import NEXT
 from micro_projects.community.people.activation.views import TICKET
 from micro_projects.community.people.blueprint import bp
+from micro_projects.community.people.queries import vault
 from micro_projects.community.people.requests import applicant_phone, join_actions, join_queries
 from micro_projects.community.people.requests.actions import VISITOR
 from micro_projects.community.people.requests.join_models import JoinApplication
@@ -70,11 +71,12 @@ def _sign_in_confirmed_applicant() -> Response | None:
     if held is None:
         return None
     was_signed_in = current_user.is_authenticated
+    token = vault().index("application-sign-in", held.code).hex()  # the same for every copy and retry
     try:
         with begin_write(seconds=_PAGE_WAIT_SECONDS) as at:
-            account = join_actions.claim_account(VISITOR, held.application, at)
+            account = join_actions.claim_account(VISITOR, held.application, token, at)
         is_in = account is not None and resident_views.remember_resident(
-            account, at, shown_policy=held.policy
+            account, at, shown_policy=held.policy, claimed=token
         )
     except (
         Refused,

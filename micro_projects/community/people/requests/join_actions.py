@@ -26,6 +26,7 @@ from micro_projects.community.people.requests.join_models import JoinApplication
 from micro_projects.community.people.requests.sender_rules import Directory
 from micro_projects.community.people.roll.resident_actions import Details, add_resident
 from micro_projects.community.people.roll.restore_actions import restore_resident
+from micro_projects.community.people.sign_in import tokens
 from micro_projects.community.people.sign_in.resident_actions import open_without_password
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -257,19 +258,20 @@ def refuse_all(by: Actor, place: Place, now: datetime) -> None:
             request_actions.refuse(by, place, match.application.request, reason, now)
 
 
-def claim_account(by: Actor, application: JoinApplication, now: datetime) -> Account | None:
-    """Return the account that a confirmed application opens for its phone. It does so once, and not after the
-    account's sign-ins were ended.
+def claim_account(by: Actor, application: JoinApplication, token: str, now: datetime) -> Account | None:
+    """Return the account that a confirmed application opens for its phone. Its one sign-in, `token`, begins at the
+    first claim; a retry gets in only while that lasts.
     """
     permit(by, "people.sign_in", 0, "")
     confirmed_at = application.request.decided_at
     if application.epoch is None or confirmed_at is None or now > confirmed_at + join_rules.SIGN_IN_WITHIN:
         return None
-    application.signed_in_at = application.signed_in_at or now
     account = db.session.get_one(Account, application.person_id)
-    is_usable = account.epoch == application.epoch and account.closed_at is None
+    if application.signed_in_at is None:
+        application.signed_in_at = now
+        tokens.issue_token(account.person_id, application.epoch, token=token)
     is_in_time = now <= application.signed_in_at + join_rules.SIGN_IN_RETRY
-    return account if is_usable and is_in_time else None
+    return account if is_in_time and tokens.find_live([token]) else None
 
 
 def forget_phones(person_id: int) -> None:

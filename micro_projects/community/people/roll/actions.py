@@ -16,6 +16,7 @@ from micro_projects.community.people.deaths.actions import report_death
 from micro_projects.community.people.deaths.queries import list_remaining_terms, load_deceased
 from micro_projects.community.people.models import Account, RollEntry
 from micro_projects.community.people.own_records import notify_of_removal
+from micro_projects.community.people.protection_record import note_change
 from micro_projects.community.people.roll import blind_index, pending_removals
 from micro_projects.community.people.roll.models import PendingRemoval
 from micro_projects.community.people.roll.resident_rules import DIED, REASONS
@@ -75,6 +76,7 @@ def decide_removals(
     second_person.require_proven(by, now)
     for removal, entry in chosen:
         db.session.delete(removal)
+        note_change(entry)
         act = "people.confirm_removal" if confirm else "people.refuse_removal"
         audit_trail.write_audit_entry(by, act, None, now, entry=entry.id, place=place.id)
         has_died = not removal.is_move and DIED.fullmatch(entry.removed_reason or "")

@@ -75,7 +75,8 @@ def put(ready: PreparedIndex) -> None:
     """Replace roll entries' partial-search blind indexes with the prepared ones, and mark the entries as indexed."""
     forget(ready.ids)
     bulk.insert_rows(RollClue, "place_id mark entry_id", ready.rows)
-    db.session.execute(update(RollEntry).where(RollEntry.id.in_(ready.ids)).values(has_clues=True))
+    indexed = update(RollEntry).where(RollEntry.id.in_(ready.ids)).values(has_clues=True)
+    db.session.execute(indexed.execution_options(unrecorded=True))
 
 
 def forget(entry_ids: Sequence[int]) -> None:

@@ -17,6 +17,7 @@ from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people.activation import revocation
 from micro_projects.community.people.models import Person, PersonKey, PersonSecret, RollEntry
 from micro_projects.community.people.own_records import notify_of_removal
+from micro_projects.community.people.protection_record import note_changes
 from micro_projects.community.people.roll import (
     blind_index,
     change_detection,
@@ -131,7 +132,7 @@ def _activate_staged_entries(place_id: int, staging: StagedEntries, now: datetim
     )
     db.session.execute(
         waiting.values(added_at=now, removed_at=None, removed_reason=None),
-        execution_options={"synchronize_session": False},
+        execution_options={"synchronize_session": False, "unrecorded": True},
     )
 
 
@@ -247,6 +248,8 @@ def apply_corrections(by: Actor, place_id: int, mended: Sequence[EncryptedCorrec
     flats = [(correction.changed.was, correction.changed.now.line.household) for correction in mended]
     moves = {was.entry_id: flat for was, flat in flats if flat != was.household}
     pending_removals.hold_moves(by, place_id, moves)
+    for ids in _split_into_batches(list(moves)):
+        note_changes(RollEntry, RollEntry.id.in_(ids))
     db.session.flush()
     columns = ("household", "grid_id", "age_band", "sex")
     new_values: dict[str, Any] = {name: bindparam(f"new_{name}") for name in columns}

@@ -9,6 +9,7 @@ from sqlalchemy import Select, delete, func, select
 
 from micro_projects.community.people import hookspecs
 from micro_projects.community.people.models import RollEntry
+from micro_projects.community.people.protection_record import note_changes
 from micro_projects.community.people.roll.models import PendingRemoval
 from micro_projects.db.query_cache import get_alias
 from micro_projects.extensions import db
@@ -68,6 +69,7 @@ def release(person_id: int) -> None:
     """Let a person's removals take effect, since their death is confirmed or their data erased."""
     entries = select(RollEntry.id).where(RollEntry.person_id == person_id)
     db.session.execute(delete(PendingRemoval).where(PendingRemoval.entry_id.in_(entries)))
+    note_changes(RollEntry, RollEntry.person_id == person_id)
 
 
 def select_pending(place_ids: Sequence[int]) -> Select[PendingRemoval, RollEntry]:

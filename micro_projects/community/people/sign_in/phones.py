@@ -11,9 +11,9 @@ from dataclasses import dataclass
 from datetime import timedelta
 
 from flask import request
-from sqlalchemy import select, update
+from sqlalchemy import ColumnElement, func, select, update
 
-from micro_projects.community.people import queries
+from micro_projects.community.people import protection_record, queries
 from micro_projects.community.people.models import Account, RollEntry
 from micro_projects.community.people.roll.pending_removals import HAS_VOTE
 from micro_projects.community.people.sign_in.resident_rules import MOST_ON_PHONE, NO_PASSWORD
@@ -62,6 +62,11 @@ class Phone:
     def current(self) -> Member | None:
         """Who is signed in. Nobody takes over from a person whose sign-in has ended without a tap."""
         return self.last if self.last in self.members else None
+
+    def match_rows(self) -> ColumnElement[bool]:
+        """Match its sign-ins, including one that a copy of an application's cookie put on another phone first."""
+        row_ids = [member.row_id for member in self.members + self.former]
+        return (SignInToken.phone == self.key) | SignInToken.id.in_(row_ids)
 
 
 @dataclass(frozen=True, slots=True)
@@ -164,18 +169,29 @@ def has_room_for(person_id: int) -> bool:
     return fits_beside(list_staying(person_id, by_password=False), person_id)
 
 
-def keep_only(staying: list[Member]) -> list[str]:
+def keep_only(staying: list[Member], claimed: str = "") -> list[str]:
     """Delete everybody else's sign-ins on this phone, in the caller's transaction; return the remaining tokens."""
     phone = load_phone()
     if phone.key:
         is_leaving = SignInToken.id.not_in([member.row_id for member in staying])
-        end_tokens(SignInToken.phone == phone.key, is_leaving)
+        end_tokens(phone.match_rows(), is_leaving, SignInToken.token_hash != hash_token(claimed))
     return [member.token for member in sorted(staying, key=lambda row: row != phone.last) if member.token]
 
 
-def add_member(person_id: int, epoch: int) -> str:
-    """Return a new token for a person on this phone, in the caller's transaction."""
-    return issue_token(person_id, epoch, load_phone().key or secrets.token_bytes(32))
+def add_member(person_id: int, epoch: int, claimed: str = "") -> str:
+    """Put a person on this phone, in the caller's transaction, and return their token: a new one, or the one
+    `claimed` by their application, which stays on the first phone that it reached.
+    """
+    key = load_phone().key or secrets.token_bytes(32)
+    token = claimed or issue_token(person_id, epoch, key)
+    is_theirs = SignInToken.token_hash == hash_token(token)
+    if claimed:
+        db.session.execute(
+            update(SignInToken).where(is_theirs).values(phone=func.coalesce(SignInToken.phone, key))
+        )
+    elif load_phone().key:  # a restore must not leave a shared phone unlimited
+        protection_record.note_changes(SignInToken, is_theirs)
+    return token
 
 
 def make_current(member: Member) -> None:

@@ -42,7 +42,7 @@ bp.add_app_template_global(sessions.explain_lost_sign_in)
 bp.add_app_template_global(phones.list_people, "list_phone_people")
 
 
-def sign_in_resident(account: Account, now: datetime, *, shown_policy: str = "") -> None:
+def sign_in_resident(account: Account, now: datetime, *, shown_policy: str = "", claimed: str = "") -> None:
     """Sign a confirmed resident in, in a fresh session, beside the others on this phone. Call it outside a transaction.
 
     `shown_policy` is the version of the privacy notice that they accepted when applying. A new role holder's phone
@@ -50,17 +50,17 @@ def sign_in_resident(account: Account, now: datetime, *, shown_policy: str = "")
     """
     is_in_use = account.password_hash or ties([account.person_id], now)[account.person_id].roles
     require(account.closed_at is None and is_in_use, rules.NO_ACCOUNT)
-    two_step_views.start_session(account, remember_from=now, shown_policy=shown_policy)
+    two_step_views.start_session(account, remember_from=now, shown_policy=shown_policy, claimed=claimed)
 
 
-def remember_resident(account: Account, now: datetime, *, shown_policy: str = "") -> bool:
+def remember_resident(account: Account, now: datetime, *, shown_policy: str = "", claimed: str = "") -> bool:
     """Add a confirmed resident to this phone, and sign them in if nobody is; return whether there was room.
 
     Call it outside a transaction, and redirect afterwards.
     """
     if not current_user.is_authenticated:
         with suppress(Refused):
-            sign_in_resident(account, now, shown_policy=shown_policy)
+            sign_in_resident(account, now, shown_policy=shown_policy, claimed=claimed)
             return True
         return False
     epoch = account.epoch
@@ -70,7 +70,7 @@ def remember_resident(account: Account, now: datetime, *, shown_policy: str = ""
         actor = queries.signed_in(account.person_id, epoch, at)
         if not (actor and is_by_phone and phones.fits_beside(members, actor.id)):
             return False
-        tokens = [*phones.keep_only(members), phones.add_member(actor.id, epoch)]
+        tokens = [*phones.keep_only(members, claimed), phones.add_member(actor.id, epoch, claimed)]
         actions.record_sign_in(actor, at)
         hookspecs.settle_policy(actor, shown_policy, at)
     remembered_phone.store_tokens(tokens, at)

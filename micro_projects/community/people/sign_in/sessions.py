@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import UTC, datetime, timedelta
+from datetime import timedelta
 
 from flask import current_app, g, has_request_context, request, session
 from flask_login import UserMixin, current_user, login_user, logout_user
-from sqlalchemy import update
 from werkzeug.wrappers import Response
 
 from micro_projects.community.people import hookspecs, queries
 from micro_projects.community.people.activation.queries import ties
-from micro_projects.community.people.requests.join_models import JoinApplication
 from micro_projects.community.people.sign_in import phone_limits, phones, staff_limits, tokens
 from micro_projects.community.people.sign_in.resident_queries import was_recovered_after
 from micro_projects.community.people.sign_in.token_models import SignInToken
@@ -37,7 +35,6 @@ _PHONE_USER = "phone_user"
 """Session key for the id of the remembered person whose forms and receipt the session holds."""
 _RECHECKED_AFTER = timedelta(hours=1)
 """How long the session of a phone's only user lasts before it is checked whether others have joined them."""
-_LONG_AGO = datetime.fromtimestamp(0, UTC)
 
 
 class SignedIn(UserMixin):  # type: ignore[misc]
@@ -236,7 +233,7 @@ def sign_out(next_page: str) -> Response:
     is_ending = SignInToken.token_hash == tokens.hash_token(token)
     phone = phones.load_phone().key if current_user.is_authenticated and current_user.until else b""
     if phone:
-        is_ending |= SignInToken.phone == phone
+        is_ending |= phones.load_phone().match_rows()
         remembered_phone.forget_user()
     logout_user()
     response = clear_session_and_redirect(
@@ -244,13 +241,7 @@ def sign_out(next_page: str) -> Response:
     )  # first, so that the browser is left even if the write fails
     if token or phone:
         with write_transaction(db.session()):  # it needs no time, so a jump of the clock must not stop it
-            person_ids = tokens.end_tokens(is_ending)
-            # A copy of an application's cookie must not pass for a retry of its first visit.
-            db.session.execute(
-                update(JoinApplication)
-                .where(JoinApplication.person_id.in_(person_ids), JoinApplication.signed_in_at.is_not(None))
-                .values(signed_in_at=_LONG_AGO)
-            )
+            tokens.end_tokens(is_ending)
     return response
 
 

@@ -16,7 +16,7 @@ class SignInToken(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     token_hash: Mapped[bytes] = mapped_column(unique=True)
-    """SHA-256 of a random token that only the browser has."""
+    """SHA-256 of a secret token that only the browser has."""
     phone: Mapped[bytes | None] = mapped_column(index=True)
     """The same for everybody whom a phone remembers; None if the sign-in ends with the browser. It opens nothing."""
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)

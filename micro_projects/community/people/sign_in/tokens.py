@@ -25,9 +25,9 @@ def hash_token(token: str) -> bytes:
     return hashlib.sha256(token.encode()).digest()
 
 
-def issue_token(person_id: int, epoch: int, phone: bytes | None = None) -> str:
-    """Return a new token for a person: on a remembered `phone`, or else for one browser session."""
-    token = secrets.token_urlsafe(32)
+def issue_token(person_id: int, epoch: int, phone: bytes | None = None, *, token: str = "") -> str:
+    """Store and return a token, by default a random one: on a remembered `phone`, or else for one browser session."""
+    token = token or secrets.token_urlsafe(32)
     db.session.add(SignInToken(token_hash=hash_token(token), phone=phone, person_id=person_id, epoch=epoch))
     return token
 
@@ -44,9 +44,9 @@ def _select_live(hashes: Collection[bytes]) -> Select[bytes]:
     return select(SignInToken.token_hash).join(Account, IS_LIVE).where(SignInToken.token_hash.in_(hashes))
 
 
-def end_tokens(*conditions: ColumnElement[bool]) -> list[int]:
-    """End the sign-ins that meet all the conditions, and return whose they were."""
-    return list(db.session.scalars(delete(SignInToken).where(*conditions).returning(SignInToken.person_id)))
+def end_tokens(*conditions: ColumnElement[bool]) -> None:
+    """End the sign-ins that meet all the conditions."""
+    db.session.execute(delete(SignInToken).where(*conditions))
 
 
 def delete_sign_ins(person_id: int) -> None:

@@ -114,20 +114,22 @@ def start_session(
     *,
     remember_from: datetime | None = None,
     shown_policy: str | None = None,
+    claimed: str = "",
 ) -> SignedIn:
     """Audit the sign-in, start a fresh session and return its user.
 
     `two_steps` is the Unix time of code verification. `remember_from` is given for a resident whom staff confirmed;
-    anybody else is remembered if their sign-in form asked for it and they hold no role.
+    anybody else is remembered if their sign-in form asked for it and they hold no role. `claimed` is the token
+    of their application, which is used instead of a new one.
     """
     epoch = account.epoch  # a recovery while this waits for the lock must end this sign-in too
     with begin_write() as at:
         actor = queries.actor(account.person_id, at)
         assert actor is not None
         require(account.epoch == epoch, WRONG_SIGN_IN)
-        tokens, is_remembered = _settle_phone(actor, account, is_confirmed=remember_from is not None)
+        tokens, is_remembered = _settle_phone(actor, account, claimed, is_confirmed=remember_from is not None)
         sessions.end_browser_token()
-        token = "" if is_remembered else issue_token(actor.id, epoch)
+        token = "" if is_remembered else claimed or issue_token(actor.id, epoch)
         has_others = bool(phones.list_staying(actor.id, by_password=True))
         actions.record_sign_in(actor, at)
         is_policy_due = people_hookspecs.settle_policy(
@@ -154,7 +156,9 @@ def start_session(
     return signed_in
 
 
-def _settle_phone(actor: Actor, account: Account, *, is_confirmed: bool) -> tuple[list[str], bool]:
+def _settle_phone(
+    actor: Actor, account: Account, claimed: str, *, is_confirmed: bool
+) -> tuple[list[str], bool]:
     """Decide whom this phone remembers after a sign-in; return their tokens, and whether the first is the actor's.
 
     Raises `Refused` if somebody whom staff confirmed does not fit, or would get a role without a password.
@@ -172,8 +176,8 @@ def _settle_phone(actor: Actor, account: Account, *, is_confirmed: bool) -> tupl
             return [last.token], False  # the dead token lets this phone say why it needs the password
     is_wanted = is_confirmed or (_asks_to_be_remembered() and not actor.holdings)
     if is_wanted and fits and not is_counter:
-        tokens = phones.keep_only(staying)
-        return [phones.add_member(actor.id, account.epoch), *tokens], True
+        tokens = phones.keep_only(staying, claimed)
+        return [phones.add_member(actor.id, account.epoch, claimed), *tokens], True
     if staying and not actor.holdings:  # a password session does not take its user off the household's phone
         staying = list(phones.load_phone().members)
     return phones.keep_only(staying), False

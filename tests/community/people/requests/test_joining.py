@@ -196,8 +196,7 @@ def test_recovery_voids_a_confirmation_that_was_not_used_yet(app, staff):
 @pytest.mark.parametrize("signs_out", [False, True])
 def test_copied_application_cookie_is_useless_after_the_sign_in(app, staff, clock, signs_out):
     browser, line = apply(app, "刘芳", "6栋302")
-    copy = open_browser(app)
-    copy.client.cookies.set("applied", browser.client.cookies.get("applied"))
+    copy = copy_application(app, browser)
     confirm(staff, [line])
     assert is_signed_in(browser)
     if signs_out:
@@ -205,6 +204,39 @@ def test_copied_application_cookie_is_useless_after_the_sign_in(app, staff, cloc
     else:
         clock.forward(timedelta(minutes=3))
     assert not is_signed_in(copy)
+
+
+def copy_application(app, browser):
+    copy = open_browser(app)
+    copy.client.cookies.set("applied", browser.client.cookies.get("applied"))
+    return copy
+
+
+@pytest.mark.parametrize("is_copy_first", [False, True])
+@pytest.mark.parametrize("kind", ["own", "household", "counter"])
+def test_application_yields_one_sign_in_which_ends_for_every_copy(app, staff, kind, is_copy_first):
+    browser = admit(app, staff, "刘芳", "6栋302") if kind == "household" else open_browser(app)
+    if kind == "counter":
+        browser.client.cookies.set("shared", "1")
+    path, flat = ("/join/relative", {}) if kind == "household" else ("/join", {"household": "6栋302"})
+    line = read_chat_line(browser.submit(path, name="马强", **flat))
+    copy, late = copy_application(app, browser), copy_application(app, browser)
+    confirm(staff, [line])
+    for each in (copy, browser) if is_copy_first else (browser, copy):
+        each.get("/join/status")
+    assert is_signed_in(browser)
+    assert is_signed_in(copy)
+    token = re.search(r'name="csrf_token"[^>]*value="([^"]+)"', browser.get("/account").text)[1]
+    browser.client.post("/sign-out", data={"csrf_token": token, "anyway": "1"})
+    assert [is_signed_in(each) for each in (browser, copy, late)] == [False] * 3
+
+
+def test_household_phone_retries_after_a_lost_response(app, staff):
+    phone = admit(app, staff, "刘芳", "6栋302")
+    confirm(staff, [read_chat_line(phone.submit("/join/relative", name="马强"))])
+    lost = open_browser(app)
+    lost.client.cookies.update(phone.client.cookies)
+    assert all("换成马强" in each.get("/join/status").text for each in (lost, phone))
 
 
 def test_role_holder_is_confirmed_only_by_an_administrator_and_chooses_a_password(app, staff):
