@@ -33,6 +33,7 @@ PACKAGES = {
     "cycles": "cycles",
     "notices": "disclosure",
     "proposals": "proposals",
+    "ballot_box": "deliberation.ballot_box",
     "conduct": "deliberation.moderation",
     "deliberation": "deliberation.discussion",
     "viewpoints": "deliberation.viewpoints",

@@ -372,7 +372,8 @@ def test_each_transition_has_action_permitted_to_its_roles(app: Flask, kind: str
     assert set(ACTS[kind]) == {step.act for step in machine.steps}
     for step in machine.steps:
         acts = ACTS[kind][step.act].split()
-        for role in step.by:
+        # The system also stops a secret vote by itself, within the act by which a member who has voted leaves.
+        for role in step.by - {CLOCK} if (kind, step.act) == ("motion", "call_off") else step.by:
             assert any(_is_permitted(role, act) for act in acts), (
                 f"{role} has no act for {step.source} {step.act}"
             )
@@ -408,6 +409,9 @@ def test_each_transition_is_referenced_in_source() -> None:
             "access",
         )
     )
+    code += (
+        ROOT / "micro_projects/execution/imported/rules.py"
+    ).read_text()  # its action looks up the step there
     steps = {(kind, step.act) for kind, machine in MACHINES_BY_KIND.items() for step in machine.steps}
     built = tuple(re.findall(r'MACHINE, f"(\w+_)\{', code))  # a prefix followed by the target state
     unnamed = [(kind, act) for kind, act in steps if f'"{act}"' not in code and not act.startswith(built)]

@@ -19,7 +19,7 @@ from support.forked import Forked, run_cli
 
 TIMEOUT = 300
 """Timeout in seconds, generous enough for a busy host."""
-COMMAND = "from micro_projects.cli.main import attach; attach()()"
+COMMAND = "from micro_projects.cli.main import register_commands; register_commands()()"
 """Code for `python -c` that runs the CLI in a new process."""
 
 

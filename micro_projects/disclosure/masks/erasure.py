@@ -11,6 +11,7 @@ from sqlalchemy import ColumnElement, Select, String, cast, exists, select
 from micro_projects.community.audit_trail.models import DueWork
 from micro_projects.community.audit_trail.time_placeholders import NOW, Moment, any_of
 from micro_projects.community.people.data_retention.rules import KEPT
+from micro_projects.db.expressions import inline_literal
 from micro_projects.disclosure.masks import queries
 from micro_projects.disclosure.masks.entry_texts import load_texts
 from micro_projects.disclosure.masks.layers import load_layers
@@ -47,7 +48,11 @@ def _is_in_log(mask: Mask) -> bool:
 
 
 def _select_final() -> Select[Mask]:
-    return select(Mask).join(Redaction, Redaction.code == Mask.cause).where(Redaction.state == "destroyed")
+    return (
+        select(Mask)
+        .join(Redaction, Redaction.code == Mask.cause)
+        .where(Redaction.state == inline_literal("destroyed"))
+    )
 
 
 def _select_due(before: Moment) -> Select[Mask]:

@@ -291,6 +291,7 @@ def test_subdistrict_result_adoption_is_not_attributed_to_council(council: Counc
     story.to(story.freeze().opens_at)
     story.cast_many([[story.codes[0]]] * 16)
     round_ = story.close()
+    story.check()
     with begin_write() as now:
         stay = {council.member(n).id for n in range(1, 5)}
         for holder in people_queries.holders(round_.path, now, ("council_member",)):

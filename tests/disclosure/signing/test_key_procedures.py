@@ -605,7 +605,7 @@ def test_cosignature_request_body_is_size_limited(application: Flask) -> None:
     body = Endless()
     sent = {"wsgi.input": body, "CONTENT_LENGTH": str(12 * 1024 * 1024)}
     answer = application.test_client().post("/log/QH/cosignatures", environ_overrides=sent)
-    assert answer.status_code == 422
+    assert answer.status_code == 413
     assert body.taken < 64 * 1024
 
 
