@@ -73,5 +73,5 @@ def test_dossier_and_notices_say_only_what_was_entered(app, clock):
     assert "社区自己的场地" in tea
     assert "不涉及场地" not in tea
     review = year.staff["auditor"].get(f"/audit/projects/{BENCHES}").text
-    for fact in ("提案所列地点：3栋楼前", "审定人", "验收确认人"):
+    for fact in ("提案所列地点：3栋楼前", "审定人", "验收单", "报销单"):
         assert fact in review
