@@ -37,6 +37,7 @@ from micro_projects.execution.papers.rules import ProjectFact, Standing
 from micro_projects.execution.procurement.conflict_queries import bidders
 from micro_projects.execution.procurement.rules import Overseer, ties
 from micro_projects.execution.project.models import Project
+from micro_projects.execution.project.queries import open_variation
 from micro_projects.execution.project.rules import method
 from micro_projects.execution.services_and_goods.rules import may_purchase
 from micro_projects.extensions import db
@@ -224,6 +225,15 @@ def advise(project: Project) -> list[str]:
     setting, known = _load_settings([project.id])[project.id], facts.load_facts([project.id])[project.id]
     standing, today = rules.add_up(known), _to_day(context.now())
     advice = []
+    if variation := open_variation(project.id):
+        advice.append(_("第%(number)d号变更正在办理，进展见项目页。", number=variation.number))
+    elif setting.overspent and project.state != "terminated":
+        advice.append(
+            _(
+                "超支%(amount)s。单据无误的，请社区工作者或街道点击“提请议事会表决变更”，申请追加资金。",
+                amount=formatting.money(setting.overspent),
+            )
+        )
     if standing.final is None and project.state != "terminated":
         advice += [*_advise_award(known, standing, setting, today), *_advise_work(standing, setting)]
     if standing.retention and (ends_on := mark_rules.find_warranty_end(standing)):
@@ -277,7 +287,7 @@ def _advise_work(standing: Standing, setting: Setting) -> Iterator[str]:
     if standing.contracted:
         limit = formatting.money(setting.ruleset.share(setting.ruleset.variation, standing.contracted))
         yield _(
-            "改变项目内容，或增减金额累计超过%(amount)s的，须先经议事会表决：请在项目页点击“提请议事会表决变更”。",
+            "改变项目内容，或增减金额累计超过%(amount)s的，须先经议事会表决：请点击“提请议事会表决变更”。",
             amount=limit,
         )
     yield _("验收单须有居民监督员签字，验收合格后再决算。")

@@ -19,12 +19,13 @@ from micro_projects.execution.papers.display import describe_values
 from micro_projects.execution.papers.entry import Entry
 from micro_projects.execution.papers.forms import ReasonForm
 from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.procurement import rescope_actions
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.machine import STATES
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.refusal import N_, Refused, require, require_found
 from micro_projects.web import context
-from micro_projects.web.access import allow, permit
+from micro_projects.web.access import allow, may, permit
 from micro_projects.web.context import get_actor
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
@@ -168,6 +169,10 @@ def _render_page(entry: Entry, review: ReasonForm, refused: Refused | None, **va
         files=file_queries.by_ids(scan.file_id for paper in rows for scan in paper.scans),
         marks=marks.load_marks([project.id]),
         advice=marks.advise(project),
+        may_rescope=project.on_paper
+        and project.state in rescope_actions.list_states(project)
+        and may(by, "project.rescope", project.place_id, project.path)
+        and not project_queries.open_variation(project.id),
         MARKS=marks.MARKS,
         KINDS=rules.KINDS,
         describe_values=describe_values,

@@ -17,7 +17,10 @@ from micro_projects.web.access import permit
 
 def list_states(project: Project) -> tuple[str, ...]:
     """Return the states in which a change can be put to the council in this way."""
-    return tuple(FOLLOWS_PAPERS) if project.on_paper else ("procuring",)
+    if not project.on_paper:
+        return ("procuring",)
+    # Papers that are typed late can show overspending just before the evaluation begins, or after it.
+    return (*FOLLOWS_PAPERS, "evaluating", "closed", "closed_with_reservations")
 
 
 def rescope(by: Actor, project: Project, amount: Money, scope: bool, reason: str, now: datetime) -> Variation:

@@ -16,6 +16,7 @@ from micro_projects.disclosure.redactions.redacted_columns import or_blank
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.contractors import queries as contractor_queries
 from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.funds.queries import sum_overspent
 from micro_projects.execution.procurement import (
     actions,
     award_actions,
@@ -355,6 +356,8 @@ def rescope(code: str) -> ResponseReturnValue:
             cap=project.cap,
         )
         form.scope.description = _("只增减工程量、不追加资金的，也请勾选。")
+        if not form.is_submitted():
+            form.amount.data = sum_overspent([project.id]).get(project.id)
     elif not form.is_submitted():
         choice = load_award_choices({project.id: hook_queries.proposers(project)}, now()).get(project.id)
         form.amount.data = choice.shortfall if choice else None
