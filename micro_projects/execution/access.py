@@ -2,10 +2,10 @@
 
 from micro_projects.execution.papers.rules import STAGES
 from micro_projects.kernel.refusal import N_
-from micro_projects.web.access import ANYONE, SIGNED_IN, THE_CLOCK, on_roll_or, role
+from micro_projects.web.access import ANYONE, THE_CLOCK, on_roll_or, role
 
 PROVIDER = role("contractor", "worker", "officer")
-"""Staff qualify only for their own purchase or a provider that works on paper: see
+"""Staff qualify only for a provider that works on paper: see
 `parties.get_represented_contractor`.
 """
 OFFICE_HOLDER = role("worker", "officer", "finance", "moderator", "committee", "affairs", "district")
@@ -32,9 +32,6 @@ ACTS = {
     "project.take_attendance": on_roll_or("worker", "moderator", "officer", "contractor"),
     "project.remove_participant": role("worker", "moderator", "officer"),
     "project.join_activity": on_roll_or("worker"),
-    "project.purchase": role("worker"),
-    "project.claim_receipts": role("worker", "officer"),
-    "project.confirm_claim": SIGNED_IN,  # the payer may hold no role and be on no roll
     "project.procure": role("officer"),
     "project.quote": role("contractor"),
     "project.open_quotations": role("officer", "worker"),

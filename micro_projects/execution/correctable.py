@@ -1,4 +1,4 @@
-"""What can be corrected in a project: its texts, its contract or receipts, and its delivery."""
+"""What can be corrected in a project: its texts, its contract and its delivery."""
 
 from __future__ import annotations
 
@@ -8,7 +8,6 @@ from micro_projects.execution.contracts.correctable import list_contract_records
 from micro_projects.execution.milestones.correctable import list_delivery_records
 from micro_projects.execution.project.correctable import list_description_records
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.purchases.correctable import list_receipt_records
 from micro_projects.extensions import db
 from micro_projects.proposals.correctable import list_shared_records
 from micro_projects.proposals.proposal.models import Proposal
@@ -19,6 +18,6 @@ def list_project_records(subject: SubjectRow) -> list[Correctable]:
     project = db.session.get_one(Project, subject.id)
     proposal = db.session.get(Proposal, project.proposal_id or 0)
     proposals = [proposal] if proposal and proposal.is_public else []
-    papers = list_receipt_records(project) if project.purchase else list_contract_records(project)
+    papers = [] if project.purchase else list_contract_records(project)
     title, *notes = list_shared_records([project, *proposals], "projects.project")
     return [title, *list_description_records(project), *papers, *list_delivery_records(project), *notes]

@@ -131,7 +131,9 @@ def waits_for(subject_id: int, notice: Any) -> bool:
     waits for an award notice (E1) if the award was cancelled or its contractor is suspended.
     """
     project = queries.by_id(subject_id)
-    if notice.kind != "E7" and (project.state == "terminated" or (project.on_paper and notice.kind != "E6")):
+    if notice.kind != "E7" and (
+        project.state == "terminated" or (project.is_off_screen and notice.kind != "E6")
+    ):
         return False
     if notice.kind != "E1":
         return True
@@ -150,7 +152,7 @@ def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
     (variation) or E7 (contractor suspension).
     """
     project = queries.by_id(subject_id)
-    if project.on_paper and kind not in ("E6", "E7"):
+    if project.is_off_screen and kind not in ("E6", "E7"):
         return
     if kind == "E1" and project.state == "procuring" and procurement_queries.is_award_effective(project.id):
         if not award_actions.drop_if_suspended(CLOCK_ACTOR, project, now) and not project.urgent_start:
@@ -176,7 +178,7 @@ def objection_upheld(subject_id: int, notice: Any, outcome: str, by: Actor, now:
     contractor suspension (E7).
     """
     project = queries.by_id(subject_id)
-    opens_finding = project.on_paper and notice.kind not in ("E6", "E7")
+    opens_finding = project.is_off_screen and notice.kind not in ("E6", "E7")
     if outcome != "fact" or opens_finding:
         shut_gates([as_corrected(notice, project)], [project.id])
     if opens_finding:

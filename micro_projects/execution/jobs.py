@@ -13,6 +13,7 @@ from micro_projects.execution.activities.jobs import RATING_JOB
 from micro_projects.execution.milestones import actions as milestone_actions
 from micro_projects.execution.papers import notices as paper_notices
 from micro_projects.execution.papers.jobs import MARKS_JOB
+from micro_projects.execution.papers.leftovers import LEFTOVERS_JOB
 from micro_projects.execution.procurement import award_actions
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.procurement import sealing as procurement_sealing
@@ -143,6 +144,7 @@ def destroy_key(due: Due, now: datetime) -> None:
 JOBS = (
     RATING_JOB,
     MARKS_JOB,
+    LEFTOVERS_JOB,
     Job("procurement.key", keys_left, destroy_key),
     Job(
         "project.drop_award",

@@ -206,7 +206,6 @@ PROJECT_TOLD_BY = {
     "procure": "project.invite",
     "withdraw_invitation": "project.quotations_void",
     "contract": "money.contract",
-    "purchase": "money.contract",
     "start": "project.start",
     "suspend": "project.suspend",
     "resume": "project.resume",

@@ -40,7 +40,6 @@ from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.procurement import award_actions, rescope_actions, withdrawal_actions
 from micro_projects.execution.procurement import opening_actions as procurement_opening_actions
 from micro_projects.execution.project import actions, award_queries, parties, queries, refusals
-from micro_projects.execution.purchases.actions import accept_purchase
 from micro_projects.execution.sending import actions as sending_actions
 from micro_projects.execution.sending.rules import SendingDetails
 from micro_projects.execution.settlement import actions as settlement_actions
@@ -168,9 +167,7 @@ def pass_acceptance_items(w: Works, by: Actor, now: datetime, n: int) -> None:
 
 
 def accept(w: Works, by: Actor, now: datetime, n: int) -> None:
-    """Accept a contractor's work or a small purchase."""
-    action = accept_purchase if w.project.purchase else acceptance_actions.accept
-    action(by, w.project, w.hand_over(), now)
+    acceptance_actions.accept(by, w.project, w.hand_over(), now)
 
 
 def rectify_item(w: Works, by: Actor, now: datetime, n: int) -> None:

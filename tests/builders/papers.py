@@ -97,3 +97,14 @@ def ramp(works):
         paper(works, "payment", day(62), 64_780, withheld=2_820, payer="街道财务"),
         paper(works, "account", day(66), 94_000),
     ]
+
+
+def reimburse(works, yuan=5_800):
+    """Finish a small project that the worker paid for: its acceptance, reimbursement and final account."""
+    claim = {"payee_id": works.as_(TYPIST).id, "lines": [line("街坊茶点铺", yuan, day=works.today())]}
+    return record(
+        works,
+        paper(works, "acceptance"),
+        paper(works, "reimbursement", yuan=yuan, **claim),
+        paper(works, "account", yuan=yuan),
+    )

@@ -1,14 +1,13 @@
-"""Attempts at staff actions for a contractor: purchases, paper documents and imports. See `money_actions`."""
+"""Attempts at staff actions for a contractor: paper documents and imports. See `money_actions`."""
 
 from io import BytesIO
 
 from builders.bank_actions import NUMBERS
 from builders.ledgers import RUNNING, write_ledger
-from builders.money_actions import WHY, on_payment, pick
+from builders.money_actions import WHY, pick
 from builders.pictures import picture
 from builders.projects import credit
 from micro_projects.community.files.actions import attach_file
-from micro_projects.community.files.exif import ExifData
 from micro_projects.community.files.uploads import prepare_photo
 from micro_projects.community.places import queries as place_queries
 from micro_projects.execution.bank.accounts.actions import enter_project_account
@@ -23,14 +22,8 @@ from micro_projects.execution.imported.queries import list_waiting
 from micro_projects.execution.imported.review_actions import approve_import
 from micro_projects.execution.project import award_queries, parties
 from micro_projects.execution.providers import actions as provider_actions
-from micro_projects.execution.purchases import actions as purchase_actions
-from micro_projects.execution.purchases.payer_actions import confirm_claim
-from micro_projects.execution.purchases.rules import Receipt
-from micro_projects.execution.services_and_goods.rules import DeliveredItem
 from micro_projects.kernel.money import Money
 from micro_projects.tables import Choices
-
-SPENT = Money.yuan(5_800)
 
 
 def make_photo():
@@ -40,20 +33,6 @@ def make_photo():
 def attach_scan(works, by, now):
     project = works.project
     return attach_file(by, make_photo(), project.ref, project.place_id, project.path, "扫描件", now).id
-
-
-def make_receipts(works, by, now):
-    return [Receipt("街坊百货", "折叠凳", "00120034", works.today(), SPENT, attach_scan(works, by, now))]
-
-
-def record_purchase(works, by, now, n):
-    lines, photos = [DeliveredItem(works.today(), "折叠凳", 40)], [(make_photo(), ExifData())]
-    purchase = purchase_actions.Purchase("shop", WHY, lines, photos, make_receipts(works, by, now))
-    purchase_actions.record_purchase(by, works.project, purchase, now)
-
-
-def claim_receipts(works, by, now, n):
-    purchase_actions.claim_receipts(by, works.project, make_receipts(works, by, now), now)
 
 
 def invite_provider(works, by, now, n):
@@ -96,9 +75,6 @@ def review_import(works, by, now, n):
 
 
 ACTS = {
-    "project.purchase": (record_purchase,),
-    "project.claim_receipts": (claim_receipts,),
-    "project.confirm_claim": (on_payment(confirm_claim, None),),
     "project.invite_provider": (invite_provider,),
     "project.issue_provider_code": (issue_provider_code,),
     "project.set_on_paper": (set_on_paper,),

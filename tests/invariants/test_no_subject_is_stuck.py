@@ -185,7 +185,6 @@ ACTS: dict[str, dict[str, str]] = {
         "import_funded": "project.confirm_opening",
         "import_contracted": "project.confirm_opening",
         "import_executing": "project.confirm_opening",
-        "purchase": "project.purchase",
         "procure": "project.procure",
         "withdraw_invitation": "project.decide_withdrawal",
         "contract": "project.contract",

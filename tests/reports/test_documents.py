@@ -16,6 +16,7 @@ from openpyxl import load_workbook
 from pypdf import PdfReader
 
 from builders.corrections import CorrectionForms
+from builders.old_purchases import accept_purchase, release_claim, store_purchase
 from builders.project_pages import ProjectPages
 from builders.projects import Works
 from builders.visitors import Visits
@@ -247,19 +248,13 @@ def test_an_audit_report_counts_the_sampled_items_that_nobody_examined(works):
 @pytest.mark.parametrize("works", [Ruleset(procedure="simplified", by_kind=True)], indirect=True)
 def test_a_reimbursed_worker_is_no_contractor_and_the_archive_names_the_receipt(works):
     forms = CorrectionForms(works.born(Money.yuan(6_000), "service"))
-    forms.record_purchase()
-    forms.cosign()
-    assert "购买方未核对" in forms.open("officer", "/acceptance/accept").text
-    forms.submit("officer", "/acceptance/accept")
-    works.pass_days(14)
-    forms.submit("finance", "/purchase/settle")
+    store_purchase(works)
+    assert "购买方未核对" in forms.open("officer", "/payments/1").text
+    release_claim(accept_purchase(works))
     row = read_first_row(works, LEDGER)
-    assert (row["承接单位"], row["报销人"], row["结余退回"]) == (None, works.as_("worker1").name, 200)
+    assert (row["承接单位"], row["报销人"]) == (None, works.as_("worker1").name)
     assert read_table(works, "payments")[0]["payee_type"] == "reimbursed_staff"
-    texts = {
-        tail: forms.open("", tail).text
-        for tail in ("", "/payments", "/payments/1", "/account", "/acceptance")
-    }
+    texts = {tail: forms.open("", tail).text for tail in ("", "/payments", "/payments/1", "/acceptance")}
     texts["dossier"] = read_dossier(works)
     assert not [
         (name, found)

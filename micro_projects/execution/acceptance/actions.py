@@ -186,7 +186,7 @@ def accept(by: Actor, project: Project, hand_over: HandOver, now: datetime) -> A
     acceptance.signed_on = hand_over.signed_on
     acceptance.in_use_on = hand_over.in_use_on
     project.in_use_on = counts_from
-    if project.paperwork != "service" and not project.purchase:  # no contractor gives a warranty for those
+    if project.paperwork != "service":
         project.retention_until = rules.add_months(counts_from, get_warranty_months(project))
     apply_transition(project, MACHINE, "accept", by=by, at=now)
     task_actions.complete_task(project, "accept", now)
@@ -197,15 +197,13 @@ def accept(by: Actor, project: Project, hand_over: HandOver, now: datetime) -> A
 
 
 def _validate_for_project_kind(project: Project, acceptance: Acceptance, hand_over: HandOver) -> None:
-    """Raise `Refused` for goods without a custodian, unexplained poor feedback or an unverified purchase."""
+    """Raise `Refused` for goods without a custodian, or for unexplained poor feedback."""
     if project.paperwork == "goods":
         require(hand_over.maintainer.strip() and hand_over.signed_by.strip(), goods_rules.CUSTODIAN_NEEDED)
     if goods_rules.is_poorly_rated(
         acceptance.participants_asked, acceptance.participants_satisfied, get_ruleset(project)
     ):
         require(hand_over.reason.strip(), goods_rules.POOR_FEEDBACK)
-    if project.purchase:
-        require(queries.milestone(project.id, 1).state == "verified", refusals.ACCEPTANCE_EARLY, open=1)
 
 
 def _describe_acceptance(project: Project, acceptance: Acceptance) -> Sentence:
@@ -251,9 +249,7 @@ def _post_acceptance_notice(
             | ({"reason": mark_user_text(reasons[item.id])} if item.id in reasons else {})
             for item in items
         ],
-        "days_late": 0
-        if project.purchase
-        else settlement_queries.delay(parties.contract_in_force(project), now).days,
+        "days_late": settlement_queries.delay(parties.contract_in_force(project), now).days,
         **settlement_queries.build_completion_facts(parties.contract_in_force(project), now),
         **({"in_use_on": acceptance.in_use_on.isoformat()} if acceptance.in_use_on else {}),
         "maintainer": acceptance.maintainer,

@@ -32,11 +32,6 @@ from micro_projects.execution.project import page_queries, parties, queries, rea
 from micro_projects.execution.project.form_handling import attach_project_file, handle_project_form
 from micro_projects.execution.project.forms import Accept, RequestAcceptance
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.purchases.actions import accept_purchase
-from micro_projects.execution.purchases.early_spending import find_vote_time
-from micro_projects.execution.purchases.forms import CoverOverrun
-from micro_projects.execution.purchases.overrun_actions import find_obstacle
-from micro_projects.execution.purchases.queries import compute_overrun, find_claim
 from micro_projects.execution.services_and_goods.forms import (
     AcceptGoods,
     AcceptService,
@@ -48,7 +43,6 @@ from micro_projects.proposals.proposal.transitions import is_worker
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none, now
-from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import between
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
@@ -148,7 +142,7 @@ def cosign(code: str) -> ResponseReturnValue:
     )
     delivery = queries.milestone(project.id, 1)
     is_unchecked = delivery.state == "delivered" and any(item.state == "waiting" for item in items)
-    form.ask_to_confirm(delivery.done_at if is_unchecked and not project.purchase else None)
+    form.ask_to_confirm(delivery.done_at if is_unchecked else None)
     results = ticked(form)
     failed = [number for number, kind in results.items() if kind == "failed"]
     passed = {number: kind for number, kind in results.items() if kind != "failed"}
@@ -294,27 +288,16 @@ def accept(code: str) -> ResponseReturnValue:
         signed_on=today,
     )
     if not is_service and (contract := queries.contract(project.id)) is not None:
-        since = (find_vote_time(project) or project.born_at) if project.purchase else contract.at
-        between(form.signed_on, since, now())
-    claim = find_claim(project.id) if project.purchase else None
-    if claim:
-        record_version(claim.id)
-    consent = CoverOverrun()
-    overrun = compute_overrun(claim) if claim else None
+        between(form.signed_on, contract.at, now())
 
     def confirm_acceptance(at: datetime) -> None:
-        """Confirm the acceptance, and with it the receipts that the page showed."""
         if is_service:
             hand_over = HandOver("", "", today, None, form.reason.data or "")
         else:
             hand_over = HandOver(
                 form.maintainer.data, form.signed_by.data, form.signed_on.data, form.in_use_on.data
             )
-        if claim:
-            require_unchanged((find_claim(project.id) or claim).id)
-            accept_purchase(get_actor(), project, hand_over, at, cover_overrun=consent.cover_overrun.data)
-        else:
-            actions.accept(get_actor(), project, hand_over, at)
+        actions.accept(get_actor(), project, hand_over, at)
 
     return handle_project_form(
         project,
@@ -325,12 +308,6 @@ def accept(code: str) -> ResponseReturnValue:
         states=("acceptance",),
         template="execution/acceptance/accept.html",
         acceptance=queries.acceptance(project.id),
-        claim=claim,
-        consent=consent,
-        overrun=overrun,
-        overrun_obstacle=format_refusal_lines(
-            find_obstacle(project, claim, overrun) if claim and overrun else None
-        ),
         faults=acceptance_queries.count_reported_faults(project.id),
     )
 

@@ -14,10 +14,8 @@ from micro_projects.execution.activities import delivery_record, notifications, 
 from micro_projects.execution.activities.models import Activity
 from micro_projects.execution.activities.rules import Plan
 from micro_projects.execution.project import queries as project_queries
-from micro_projects.execution.project import task_actions
 from micro_projects.execution.project.disclosure_actions import to_date_argument
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.purchases.actions import set_planned_days
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
@@ -68,7 +66,7 @@ def schedule_activities(
     ]
     db.session.add_all(activities)
     db.session.flush()
-    _update_planned_days(project, now)
+    _update_planned_day(project)
     audit_trail.write_audit_entry(
         by, "project.schedule_activity", project.ref, now, number=activities[0].number, count=weeks
     )
@@ -111,7 +109,7 @@ def change_activity(
             logged, notifications.LOG_CHANGED, now, logged[0].reason, edited=True
         )
     if was_cancelled or any(row.starts_at != old.starts_at for row, old in earlier.items()):
-        _update_planned_days(project, now)
+        _update_planned_day(project)
     for row, old in earlier.items():
         _notify_of_change(row, old, plans[row], now, was_cancelled=was_cancelled)
 
@@ -169,7 +167,7 @@ def cancel_activity(
         mask_actions.reapply(Record.of(row))
         row.revision += 1
         audit_trail.write_audit_entry(by, "project.cancel_activity", project.ref, now, number=row.number)
-    _update_planned_days(project, now)
+    _update_planned_day(project)
     notifications.announce_activities(rows, notifications.LOG_CANCELLED, now, activity.reason)
     for row in rows:
         notifications.notify_participants(row, notifications.CANCELLED, now)
@@ -204,14 +202,9 @@ def _check_times(project: Project, plans: list[Plan], changing: Collection[Activ
         slips.warn(build_message(AFTER_CONTRACT, day=to_date_argument(contract.ends_on)))
 
 
-def _update_planned_days(project: Project, now: datetime) -> None:
+def _update_planned_day(project: Project) -> None:
     """Let a self-run service's schedule stand for its announced date, which then needs no form of its own."""
     if project.state != "funded":
         return
     db.session.flush()
-    if activities := queries.list_scheduled(project):
-        project.planned_on = activities[0].day
-        if task_actions.is_open(project, "purchase"):
-            set_planned_days(project, activities[0].day, activities[-1].day, now)
-    else:
-        project.planned_on = None
+    project.planned_on = next((activity.day for activity in queries.list_scheduled(project)), None)

@@ -37,7 +37,6 @@ from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import CONTRACT_READY, MAY_ASK_ADVANCE, url
 from micro_projects.execution.project.obstacle_queries import require_unblocked
 from micro_projects.execution.project.task_actions import end_of
-from micro_projects.execution.purchases.rules import METHODS
 from micro_projects.execution.services_and_goods.rules import explain_no_retention
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -60,12 +59,7 @@ SIGNED_BY_KIND = {
         "项目%(code)s“%(title)s”签订合同：%(firm)s供货，金额%(amount)s，%(starts)s至%(ends)s交付。%(retention)s"
     ),
 }
-PURCHASED = N_(
-    "项目%(code)s“%(title)s”：%(method)s，凭票报销，最多%(amount)s。金额在简易程序限额以内，报价、中选公示和质保金不适用。"
-)
 BELOW_AWARD = N_("合同金额比中选金额%(awarded)s少%(amount)s，差额将立即退回。请与已签署的合同核对。")
-STAFF_NAME = N_("社区工作者（凭票报销）")
-"""Stands for the buyer, whose name is published with the receipts, where it can be redacted on its own."""
 
 
 def open_signing_task(project: Project, now: datetime) -> None:
@@ -127,7 +121,20 @@ def contract(
         ended_at=None,
         ended_reason=None,
     )
-    store_contract(by, project, signed_contract, parts, "contract", now)
+    db.session.add(signed_contract)
+    db.session.flush()
+    add_milestones(project, signed_contract, parts, now)
+    apply_transition(
+        project,
+        MACHINE,
+        "contract",
+        by=by,
+        at=now,
+        contract=signed_contract.id,
+        fen=signed_contract.amount.fen,
+    )
+    task_actions.complete_task(project, "contract", now)
+    _post_and_disclose_contract(by, project, signed_contract, parts, now)
     if is_delivered_once(project):
         apply_transition(project, MACHINE, "start", by=by, at=now)
     else:
@@ -151,18 +158,6 @@ def apply_agreed_terms(project: Project, terms: Terms) -> Ruleset:
         retention_months=terms.warranty_months or ruleset.retention_months,
         defect_days=ruleset.defect_days if terms.defect_days is None else terms.defect_days,
     )
-
-
-def store_contract(
-    by: Actor, project: Project, signed: Contract, parts: Sequence[PlannedMilestone], step: str, now: datetime
-) -> None:
-    """Store a validated contract and its milestones, take the transition `step` and post it to the ledger."""
-    db.session.add(signed)
-    db.session.flush()
-    add_milestones(project, signed, parts, now)
-    apply_transition(project, MACHINE, step, by=by, at=now, contract=signed.id, fen=signed.amount.fen)
-    task_actions.complete_task(project, step, now)
-    _post_and_disclose_contract(by, project, signed, parts, now)
 
 
 def require_may_sign(award: Award, now: datetime) -> None:
@@ -241,8 +236,6 @@ def _describe_contract(
 ) -> Sentence:
     """Return the public summary of a contract with `count` milestones, worded for the project's kind."""
     params = {"code": project.code, "title": project.title, "amount": signed_contract.amount}
-    if project.purchase:
-        return build_message(PURCHASED, **params, method=build_message(METHODS[project.purchase]))
     if project.kind == "works":
         return build_message(
             SIGNED,
@@ -283,14 +276,13 @@ def build_contract_facts(
 ) -> dict[str, Any]:
     """Return a contract's terms and milestones as facts for the public log."""
     return {
-        **({"method": project.purchase} if project.purchase else {}),
         **({"retains_advance": True} if signed.retains_advance else {}),
         **({"warranty_months": signed.warranty_months} if signed.warranty_months else {}),
         "advance": signed.advance.fen,
         "amount": signed.amount.fen,
         "contractor": {
             "credit_code": firm.credit_code,
-            "name": STAFF_NAME if project.purchase else mark_name(firm),
+            "name": mark_name(firm),
         },
         "ends_on": signed.ends_on.isoformat(),
         "milestones": [

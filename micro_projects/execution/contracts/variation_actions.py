@@ -36,7 +36,6 @@ from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import NOT_POSSIBLE, NOT_VARIED, VARIED, url
 from micro_projects.execution.project.obstacle_queries import require_unblocked
 from micro_projects.execution.project.step_rules import require_other_person
-from micro_projects.execution.purchases.rules import NOT_FOR_PURCHASE
 from micro_projects.execution.settlement.queries import is_accepted
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -85,7 +84,6 @@ def propose_variation(
     nothing changes or a limit is exceeded.
     """
     permit(by, "project.propose_variation", project.place_id, project.path)
-    require(not project.purchase, NOT_FOR_PURCHASE)
     require(project.state in VARIABLE, refusals.NOT_RUNNING)
     if by.holds(frozenset({"worker", "officer"}), project.path):
         # Lateness is penalised, so only the contractor may shorten its own schedule.
@@ -147,7 +145,7 @@ def require_within(
     `milestone` is None for a variation before the contract, which is never a reduction. A variation that is already
     on public notice (`noticed`) has first claim on the reserve.
     """
-    if milestone is not None and amount > ZERO and not project.purchase:  # It would be paid uninspected.
+    if milestone is not None and amount > ZERO:  # It would be paid uninspected.
         require(milestone.state != "verified", refusals.VERIFIED_ALREADY, milestone=milestone.title)
     if amount > ZERO:
         total = project.approved + funds_queries.total(project.id, "supplement") + amount

@@ -39,7 +39,6 @@ from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import DELIVERED, INSPECTED, MAY_ASK, RETURNED, url
 from micro_projects.execution.project.step_rules import require_other_person
 from micro_projects.execution.providers.models import PaperDocument
-from micro_projects.execution.purchases.rules import NOT_FOR_PURCHASE
 from micro_projects.execution.services_and_goods.actions import record_lines
 from micro_projects.execution.services_and_goods.rules import DeliveredItem
 from micro_projects.execution.urgent import rules as urgent_rules
@@ -53,8 +52,6 @@ from micro_projects.web.i18n.messages import build_message
 
 SUBMITTED = N_("项目%(code)s“%(title)s”的节点“%(milestone)s”已经提交，等待查验。")
 DONE = N_("项目%(code)s“%(title)s”节点“%(milestone)s”已核实，累计完成%(percent)d%%。")
-_PURCHASE_SUBMITTED = N_("项目%(code)s“%(title)s”已登记完成情况，等待监督员查验。")
-_PURCHASE_DONE = N_("项目%(code)s“%(title)s”的完成情况已经核实。")
 NOT_PASSED = N_("项目%(code)s“%(title)s”节点“%(milestone)s”查验没有通过，理由：%(reason)s")
 
 
@@ -100,7 +97,7 @@ def deliver(
     contract = parties.require_contractor(by, project)
     require(project.state == "executing", refusals.NOT_RUNNING)
     was_authorised = urgent_rules.is_before_stop(milestone.due_on, project.stopped_at, ZONE)
-    require(project.purchase or was_authorised, urgent_rules.STOPPED)
+    require(was_authorised, urgent_rules.STOPPED)
     require(text.strip(), refusals.EVIDENCE_NEEDED)
     real_days.store_day(project, milestone, _find_real_day(contract, milestone, lines, done_on, now))
     milestone.delivered_at = now
@@ -113,12 +110,10 @@ def deliver(
     evidence_actions.hand_in(evidence)
     task_actions.complete_task(project, "deliver", now, milestone.id)
     message = build_message(SUBMITTED, code=project.code, title=project.title, milestone=milestone.title)
-    if project.purchase:
-        message = build_message(_PURCHASE_SUBMITTED, code=project.code, title=project.title)
     disclose(project, "milestone_submitted", message, now, _build_timing_facts(milestone, now))
     if project.paperwork != "works":
         record_lines(project, contract, evidence, lines, now)
-    if project.purchase or for_acceptance:  # inspected together with the acceptance checklist
+    if for_acceptance:  # inspected together with the acceptance checklist
         return evidence
     due = place_queries.due_after(now, get_ruleset(project).inspect_days)
     task_actions.open_task(
@@ -170,7 +165,6 @@ def inspect(
     If it is returned as `untrue` (false evidence), the contractor is also heard about a suspension.
     """
     permit(by, "project.inspect", project.place_id, project.path)
-    require(not project.purchase, NOT_FOR_PURCHASE)
     require(project.state not in rules.BEING_ACCEPTED, refusals.NOT_RUNNING)
     parties.require_supervisor(by, project)
     require_other_person(by, "inspect", milestone)
@@ -226,7 +220,6 @@ def verify(
     as `untrue` also opens a hearing on suspending the contractor.
     """
     permit(by, "project.verify", project.place_id, project.path)
-    require(not project.purchase, NOT_FOR_PURCHASE)
     require("worker" in by.roles_in(project.path) or _is_entered_by_staff(milestone), NOT_ALLOWED)
     require(passed or project.state not in rules.BEING_ACCEPTED, refusals.NOT_RUNNING)
     require_other_person(by, "verify", milestone)
@@ -263,8 +256,6 @@ def mark_verified(by: Actor, project: Project, milestone: Milestone, text: str, 
     message = build_message(
         DONE, code=project.code, title=project.title, milestone=milestone.title, percent=percent
     )
-    if project.purchase:
-        message = build_message(_PURCHASE_DONE, code=project.code, title=project.title)
     facts = {
         **_build_timing_facts(milestone, now),
         "percent": percent,

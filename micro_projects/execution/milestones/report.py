@@ -113,7 +113,7 @@ def _describe_overdue_tasks(month: MonthProgress) -> Iterator[Sentence]:
     """Yield a sentence for each of up to `MOST_LATE` overdue tasks, then one counting the rest."""
     for wait in month.late[:MOST_LATE]:
         task_name = build_message(rules.WAITS[wait.what], title=wait.title)
-        holder = build_message(rules.HOLDERS[rules.held_by(wait.what, wait.holder, month.project.purchase)])
+        holder = build_message(rules.HOLDERS[rules.held_by(wait.what, wait.holder)])
         yield build_message(LATE, what=task_name, holder=holder, due=wait.due_at)
     if len(month.late) > MOST_LATE:
         yield build_message(MORE_LATE, more=len(month.late) - MOST_LATE)

@@ -32,8 +32,6 @@ from micro_projects.execution.project.form_handling import (
 from micro_projects.execution.project.forms import Check, Confirm, Inspect, Reason, Vary
 from micro_projects.execution.project.machine import LAPSES, MILESTONE_STATES, VARIATION_STATES
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.purchases.actions import uses_receipts
-from micro_projects.execution.purchases.rules import NO_VARIATION
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow
@@ -67,7 +65,7 @@ def plan(code: str) -> ResponseReturnValue:
         percent_done=rules.progress([(item.weight, item.state) for item in milestones]),
         pauses=queries.pauses(project.id),
         variations=queries.variations(project.id),
-        tasks=[pages.describe_task(wait, at, project.purchase) for wait in tasks],
+        tasks=[pages.describe_task(wait, at) for wait in tasks],
         steps=pages.list_stages(page),
         milestone_states=MILESTONE_STATES,
         variation_states=VARIATION_STATES,
@@ -193,7 +191,6 @@ def _handle_check_form(code: str, number: int, step: str) -> ResponseReturnValue
 def vary(code: str) -> ResponseReturnValue:
     """Show and handle the form for proposing a variation."""
     project = queries.project(code)
-    require(not uses_receipts(project), NO_VARIATION)
     form = Vary()
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
     contract = queries.contract(project.id)

@@ -92,7 +92,7 @@ def list_optional_links(
         *_list_procurement_options(page, steps, variation, by),
         *_list_contract_options(page, variation, by, now),
     ):
-        if project.on_paper and option.permission in ON_SCREEN:
+        if project.is_off_screen and option.permission in ON_SCREEN:
             continue
         if option.applies and may(by, f"project.{option.permission}", project.place_id, project.path):
             links.setdefault(url_for(f"projects.{option.endpoint}", code=project.code), _(option.label))
@@ -116,18 +116,12 @@ def _list_procurement_options(
     has_quoted = project.state == "procuring" and procurement_queries.of_bidder(by, page.procurement)
     announce = N_("预告维修日期") if project.small_repair else N_("预告活动或到货日期")
     return [
-        Option(announce, "announce_date", "announce_date", "purchase" in steps),
-        Option(
-            N_("登记项目停止前已完成的工作"),
-            "record_purchase",
-            "purchase",
-            project.stopped_at and can_purchase(project),
-        ),
+        Option(announce, "announce_date", "announce_date", "enter_papers" in steps and can_purchase(project)),
         Option(
             N_("邀请报价"),
             "procure",
             "procure",
-            (steps & {"purchase", "record_award"} or ("enter_papers" in steps and project.state == "funded"))
+            (steps & {"record_award"} or ("enter_papers" in steps and project.state == "funded"))
             and not invitation,
         ),
         Option(N_("查看报价、确定中选单位"), "procurement", "award", is_choosing and invitation),
@@ -141,7 +135,7 @@ def _list_procurement_options(
             N_("登记系统外的采购结果"),
             "record_external_award",
             "award",
-            (is_choosing or steps & {"purchase", "procure"}) and not page.stands_aside,
+            (is_choosing or steps & {"procure"}) and not page.stands_aside,
         ),
         Option(N_("更换或撤回报价"), "quote", "quote", has_quoted and "open" in steps),
         Option(
@@ -167,11 +161,7 @@ def _list_contract_options(
         and page.contract
         and urgent_rules.is_before_stop(page.contract.starts_on, project.stopped_at, ZONE)
     )
-    may_vary = (
-        state in VARIABLE
-        and not (variation or project.purchase)
-        and (is_provider or by.holds(parties.CLERKS, project.path))
-    )
+    may_vary = state in VARIABLE and not variation and (is_provider or by.holds(parties.CLERKS, project.path))
     may_retract = (
         variation
         and variation.proposed_by == by.id
@@ -201,9 +191,7 @@ def _list_contract_options(
             "propose_termination",
             MACHINE.can(state, "terminate") and not is_ending,
         ),
-        Option(
-            N_("查看决算和违约金"), "account", "waive_penalty", state == "settling" and not project.purchase
-        ),
+        Option(N_("查看决算和违约金"), "account", "waive_penalty", state == "settling"),
         Option(
             N_("登记收回的预付款"),
             "record_reclaim",

@@ -82,10 +82,8 @@ class PeopleFinder:
 
     def find_barred(self, project: OpenProject, task: TaskRow) -> set[int | None]:
         """Return who may not do a task because of an interest or an earlier step."""
-        what = "release_payment" if is_reimbursing(project, task) else task.what
+        what = task.what
         barred = list_checked_people(what, task)
-        if what == "purchase":
-            return barred | project.get_related(*interest_queries.BARRED_FROM_PURCHASE)
         if STEPS[what].impartial:
             barred |= project.get_related(*interest_queries.RECUSED)
             if project.row.proposal_id is None and project.contract:  # imported, so no ties were recorded
@@ -156,11 +154,7 @@ class PeopleFinder:
         )
 
     def assign_provider(self, step: NextStep, project: OpenProject, contract: ContractRow) -> NextStep:
-        """Give a step to the contractor, to the workers who enter its papers, or to whoever made the purchase."""
-        if project.row.purchase:
-            # For a buyer who is away, a colleague enters the signed papers; the payee stays the same.
-            buyer = self.find_holders(project, WORKER | OFFICER) & {contract.person_id}
-            return replace(step, roles=WORKER, people=buyer or self.find_holders(project, WORKER))
+        """Give a step to the contractor, or to the workers who enter its papers."""
         roles = frozenset({"contractor"})
         people = self.find_holders(project, roles) & {contract.person_id}
         is_latest = contract is project.contracts[-1]
@@ -207,8 +201,3 @@ class PeopleFinder:
     @cached_property
     def _paying_bodies(self) -> dict[str, list[PayingBody]]:
         return load_paying_bodies(self.scope.paths.values())
-
-
-def is_reimbursing(project: OpenProject, task: TaskRow) -> bool:
-    """Return whether the task settles a small purchase and thereby releases its claim."""
-    return bool(task.what == "settle" and project.row.purchase and task.payment_state == "verified")

@@ -50,8 +50,6 @@ from micro_projects.execution.project.obstacle_queries import select_obstacles
 from micro_projects.execution.project.step_rules import OBSTACLES
 from micro_projects.execution.project.task_actions import OF_PAYMENTS
 from micro_projects.execution.purchases.models import PurchaseReceipt
-from micro_projects.execution.purchases.payee_queries import select_awaited_payer
-from micro_projects.execution.purchases.seller_queries import select_account_state
 from micro_projects.execution.settlement.models import RepairOrder, SettlementDraft, Termination
 from micro_projects.execution.settlement.queries import HAD_A_HAND
 from micro_projects.extensions import db
@@ -237,11 +235,7 @@ def _select_tasks(project_ids: Sequence[int]) -> Executable:
     def is_latest(model: Any, *kinds: str) -> ColumnElement[bool]:
         return and_(model.id == case((task.what.in_(kinds), select_latest(model))))
 
-    # A purchase's claim is verified with the acceptance and released with the settlement.
-    payment_id = case(
-        (task.what.in_((*OF_PAYMENTS, "request_again")), task.ref_id),
-        (task.what == "settle", select_latest(payment)),
-    )
+    payment_id = case((task.what.in_((*OF_PAYMENTS, "request_again")), task.ref_id))
     return (
         select(
             task.id,
@@ -260,8 +254,6 @@ def _select_tasks(project_ids: Sequence[int]) -> Executable:
         .add_columns(func.coalesce(payment.requested_by, Acceptance.requested_by).label("requested_by"))
         .add_columns(payment.verified_by, payment.released_by, payment.contract_id, payment.mending_id)
         .add_columns(payment.id.label("payment_id"), Termination.carried_at)
-        .add_columns(payment.direct_payee, select_account_state().label("seller_account"))
-        .add_columns(select_awaited_payer().label("awaited_payer"))
         .add_columns(payment.kind.label("payment_kind"), payment.state.label("payment_state"))
         .add_columns(
             func.coalesce(Reversal.proposed_by, Variation.proposed_by, Termination.proposed_by).label(

@@ -74,9 +74,6 @@ class TaskRow(Protocol):
     repairer_id: int | None
     payment_kind: str | None
     payment_state: str | None
-    direct_payee: str | None
-    seller_account: str | None
-    awaited_payer: int | None
     token: str | None
     method: str | None
 

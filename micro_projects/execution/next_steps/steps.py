@@ -19,7 +19,6 @@ from micro_projects.execution.next_steps.people import (
     SUPERVISOR_AWAY,
     WORKER,
     PeopleFinder,
-    is_reimbursing,
 )
 from micro_projects.execution.next_steps.queries import OpenProject, load_open_projects
 from micro_projects.execution.next_steps.rows import TaskRow
@@ -28,11 +27,10 @@ from micro_projects.execution.project import interest_queries, queries, rules
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.step_rules import FALLEN_VOTE, LABELS, OBSTACLES, STEPS
 from micro_projects.execution.project.task_actions import OF_PAYMENTS, WORK
-from micro_projects.execution.purchases.rules import PAYER_AWAITED, SELLER_UNVERIFIED
 from micro_projects.execution.settlement import rules as settlement_rules
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.next_steps import NextStep, Remedy
+from micro_projects.kernel.next_steps import NextStep
 from micro_projects.kernel.refusal import N_, NC_
 from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.web.formatting import ZONE
@@ -41,8 +39,6 @@ STOP = N_("议事会未予追认：提请终止，退回资金")
 UNDO = N_("重新表决未通过：提请终止；如仅涉及变更，也可撤销变更")
 WRONG_BUYER = N_("发票购买方有误：退回付款申请，重开发票")
 _UNEARNED_ADVANCE = N_("项目提前结束：退回预付款的付款申请")
-_SELLER_REFUSED = N_("收款账户未通过核实：退回报销单")
-_CONFIRM_CLAIM = N_("请垫付人确认报销单，或代录其签字的确认单")
 AWAIT_NOTICE = N_("待公示生效")
 NOT_STARTED = N_("尚未登记开始实施。")
 PAUSED = N_("项目暂停实施。")
@@ -65,9 +61,6 @@ _NUMBERED = ("deliver", "inspect", "verify", "rectify", "reinspect", *OF_PAYMENT
 _ROLES = frozenset({"moderator", "committee", "affairs", "admin"}) | rules.HOLDERS.keys()
 
 label_task("project.procure", NC_("task", "邀请报价"), Button.INVITE)
-label_task("project.purchase", NC_("task", "登记完成并报销"), Button.RECORD, detail="")
-label_task("project.claim_receipts", NC_("task", "更正报销票据"), Button.EDIT)
-label_task("project.confirm_claim", NC_("task", "确认报销单"), Button.CONFIRM)
 label_task("project.open", NC_("task", "开启报价"), Button.OPEN)
 label_task("project.award", NC_("task", "确定中选单位"), Button.DECIDE)
 label_task("project.contract", NC_("task", "签订合同"), Button.RECORD)
@@ -148,14 +141,6 @@ def _list_project_steps(finder: PeopleFinder, project: OpenProject) -> Iterator[
             yield from _assign_step(
                 finder, project, task, _build_task_step(project, task, claimable, finder.scope)
             )
-        if task.awaited_payer and (task.what == "release_payment" or is_reimbursing(project, task)):
-            # Nobody enters papers for a clerk who is at work.
-            people = finder.find_holders(project, WORKER | OFFICER) & {task.awaited_payer}
-            page = project.build_link("projects.confirm_claim")
-            people = people or finder.find_holders(project, WORKER)
-            yield NextStep(
-                "project.confirm_claim", project.record, _CONFIRM_CLAIM, page, roles=WORKER, people=people
-            )
         if task.what == "open":
             yield from procurement_steps.list_quote_steps(finder, project, task)
     if (row.not_ratified or row.vote_reversed) and not row.termination_open:
@@ -169,7 +154,7 @@ def _list_project_steps(finder: PeopleFinder, project: OpenProject) -> Iterator[
             people=finder.find_holders(project, OFFICER),
         )
     yield from list_description_steps(finder, project)
-    if row.on_paper:
+    if row.on_paper or row.purchase:
         return
     if row.notice_ends_at and row.state != "terminated":
         blocked = (OBSTACLES["objected"],) if row.objected else ()
@@ -187,10 +172,8 @@ def _find_reason_to_return(finder: PeopleFinder, project: OpenProject, task: Tas
     """Return why the task's payment can never be released; empty if it can."""
     if claim_steps.is_unearned_advance(project, task):
         return _UNEARNED_ADVANCE
-    if task.what != "release_payment" and not is_reimbursing(project, task):
+    if task.what != "release_payment":
         return ""
-    if task.direct_payee and not task.seller_account:
-        return _SELLER_REFUSED
     return WRONG_BUYER if finder.has_wrong_buyer(project, task) else ""
 
 
@@ -209,20 +192,14 @@ def _build_task_step(project: OpenProject, task: TaskRow, claimable: Money, scop
     row = project.row
     what = task.what
     label = LABELS[what]
-    endpoint = STEPS[what].endpoint
-    if what == "settle" and row.purchase:
-        label = N_("报销并决算")
-        endpoint = "projects.settle_purchase"
-    elif what in rules.ASKS and row.purchase:
-        endpoint = "projects.claim_receipts"
-    elif what == "start" and row.by_kind and row.kind != "works":
+    if what == "start" and row.by_kind and row.kind != "works":
         label = N_("登记开始实施")
     args = {"number": task.number} if what in _NUMBERED else {"token": task.token} if task.token else {}
     return NextStep(
         _NAMES.get(what, f"project.{what}"),
         project.record,
         label,
-        project.build_link(endpoint, **args),
+        project.build_link(STEPS[what].endpoint, **args),
         {"title": task.title, "task": task.id},
         due=task.due_at,
         missed=task.missed_at,
@@ -239,20 +216,18 @@ def _list_obstacles(project: OpenProject, task: TaskRow, now: datetime) -> Itera
         yield STILL_HEARING
     if what in WORK and row.state != "executing":
         yield PAUSED if row.state == "suspended" else NOT_STARTED
-    if (what == "purchase" or task.holder == "supervisor") and not project.get_related("supervisor"):
+    if task.holder == "supervisor" and not project.get_related("supervisor"):
         yield NO_SUPERVISOR
-    if what == "release_payment" or is_reimbursing(project, task):
+    if what == "release_payment":
         yield from (OBSTACLES[name] for name in FALLEN_VOTE if getattr(row, name))
         yield from [PAYMENT_HELD] if project.get_related("hold") else ()
-        yield from [SELLER_UNVERIFIED] if task.seller_account == "entered" else ()
-        yield from [PAYER_AWAITED] if task.awaited_payer else ()
     if (
         what in ("release_payment", "request_again")
         and task.payment_kind == "retention"
         and (project.get_related("defect") or row.state in rules.BEING_ACCEPTED)
     ):
         yield claim_steps.DEFECTS_OPEN
-    if what == "settle" and row.open_payments and not is_reimbursing(project, task):
+    if what == "settle" and row.open_payments:
         yield OBSTACLES["open_payments"]
     if what == "settle" and row.draft_state in ("disputed", "insisted"):
         yield DISPUTED
@@ -267,11 +242,7 @@ def _find_earliest_time(
     if task.what in ("settle", "terminate_officer"):
         times += [other.due_at for other in project.tasks if other.what in rules.ASKS]
     if task.what == "settle":
-        awaits_reply = (
-            task.payment_state in queries.VOID_PAYMENTS
-            if row.purchase
-            else row.draft_state in settlement_rules.SILENT
-        )
+        awaits_reply = row.draft_state in settlement_rules.SILENT
         times += [row.draft_due_at] if claimable or awaits_reply else []
     elif task.what == "terminate_officer" and claimable and task.carried_at:
         batch = scope.load_once(load_batches).get(row.cycle_id)
@@ -291,21 +262,16 @@ def _assign_step(
         return
     barred = finder.find_barred(project, task)
     permitted = get_roles(STEPS[task.what].permission)
-    if task.what == "verify_payment" and not project.row.purchase:
+    if task.what == "verify_payment":
         permitted -= OFFICER
     if (task.what, task.holder) == ("verify", "worker") and task.delivered_by not in finder.find_holders(
         project, WORKER
     ):
         permitted -= OFFICER
-    signs = (
-        task.what in OF_PAYMENTS
-        or is_reimbursing(project, task)
-        or (task.what == "accept" and project.row.purchase)
-    )
 
     def assign(roles: frozenset[str]) -> NextStep:
         assigned = replace(step, roles=roles, people=finder.find_holders(project, roles) - barred)
-        return finder.keep_signers(assigned) if signs else assigned
+        return finder.keep_signers(assigned) if task.what in OF_PAYMENTS else assigned
 
     own = assign(frozenset({task.holder}))
     if permitted != own.roles:
@@ -316,7 +282,7 @@ def _assign_step(
             own = assign(permitted) if others.people else own
         elif finder.scope.code:
             yield replace(others, people=others.people - own.people, optional=True)
-    yield own if own.people else _add_way_out(finder, project, task, own)
+    yield own if own.people else _add_way_out(task, own)
 
 
 def _assign_to_provider(
@@ -347,12 +313,8 @@ def _assign_to_provider(
         yield replace(step, roles=OFFICER, people=officers - step.people, optional=True)
 
 
-def _add_way_out(finder: PeopleFinder, project: OpenProject, task: TaskRow, step: NextStep) -> NextStep:
+def _add_way_out(task: TaskRow, step: NextStep) -> NextStep:
     """Say how a step that nobody can take goes on, where a substitute is not the answer."""
     if task.holder == "supervisor" and not step.blocked:
         return replace(step, blocked=(SUPERVISOR_AWAY,), not_before=task.due_at)
-    if task.what == "purchase" and finder.find_holders(project, WORKER):
-        what = N_("社区工作者均须回避，改为邀请报价")
-        page = project.build_link("projects.procure")
-        return replace(step, remedy=Remedy(what, page, OFFICER, finder.find_holders(project, OFFICER)))
     return step

@@ -13,8 +13,10 @@ from micro_projects.community.people.actions import require_independent_signer
 from micro_projects.execution.contracts import pause_actions, variation_actions
 from micro_projects.execution.papers import booking, facts, notices, publishing, queries, refusals, signers
 from micro_projects.execution.papers.actions import require_waiting
+from micro_projects.execution.papers.leftovers import OUTLIVING, draft_claim
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.rules import Standing
+from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.procurement.queries import find_open_withdrawal
 from micro_projects.execution.procurement.rules import WITHDRAWAL
 from micro_projects.execution.project import award_queries, parties
@@ -24,6 +26,7 @@ from micro_projects.execution.project.machine import FOLLOWS_PAPERS, LAPSES, MAC
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.notifications import PAYMENT_RETURNED, url
 from micro_projects.execution.project.rules import add_months
+from micro_projects.execution.purchases.payee_queries import get_payee
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
@@ -31,8 +34,6 @@ from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
 _MOVED = N_("按已登记的单据，项目%(code)s“%(title)s”的进展为：%(stage)s。")
-_OUTLIVING = ("answer_impression", "draw_evaluation", "evaluate", "terminate_council", "terminate_officer")
-"""The tasks that no paper replaces."""
 
 
 def confirm(by: Actor, project: Project, papers: Sequence[Paper], now: datetime) -> None:
@@ -69,6 +70,7 @@ def _take_over(by: Actor, project: Project, now: datetime) -> None:
     why = LAPSES["on_paper"]
     for claim in project_queries.payments(project.id):
         if claim.state in project_queries.OPEN_PAYMENTS:
+            _keep_as_draft(project, claim)
             claim.returned_reason = why
             apply_transition(claim, PAYMENT, "return", by=by, at=now, project=project.id)
             words = {"title": project.title, "number": claim.number, "reason": build_message(why)}
@@ -84,12 +86,21 @@ def _take_over(by: Actor, project: Project, now: datetime) -> None:
     if ending and parties.is_being_replaced(ending):
         ending.closed_at = now  # undecided: finance neither agreed nor refused
     pause_actions.close(project, by.id, why, now)
-    kept = (*_OUTLIVING, "hear_firm") if ending and not ending.closed_at else _OUTLIVING
+    kept = (*OUTLIVING, "hear_firm") if ending and not ending.closed_at else OUTLIVING
     open_tasks = update(ProjectTask).filter_by(project_id=project.id, met_at=None)
     db.session.execute(open_tasks.where(ProjectTask.what.not_in(kept)).values(met_at=now))
     project.on_paper = True
     db.session.flush()
     booking.take_over(by, project, now)
+
+
+def _keep_as_draft(project: Project, claim: PaymentRequest) -> None:
+    """Spare staff from typing again a claim that they entered for its supplier, unless they already have."""
+    is_typed = queries.list_papers(
+        Paper.project_id == project.id, Paper.kind == "payment", Paper.amount == claim.amount - claim.withheld
+    )
+    if not project.purchase and get_payee(claim).on_paper and not is_typed:
+        db.session.add(draft_claim(claim))
 
 
 def _follow_papers(by: Actor, project: Project, standing: Standing, now: datetime) -> None:

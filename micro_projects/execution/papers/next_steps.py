@@ -14,8 +14,8 @@ from micro_projects.execution.access import OFFICE_HOLDER
 from micro_projects.execution.next_steps.people import PeopleFinder
 from micro_projects.execution.next_steps.queries import build_record, is_in_scope, select_records
 from micro_projects.execution.papers import queries, signers
+from micro_projects.execution.papers.leftovers import HAS_PAPER_SUPPLIER, IS_PURCHASE, UNSETTLED
 from micro_projects.execution.papers.models import Paper
-from micro_projects.execution.project.machine import FOLLOWS_PAPERS
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
@@ -93,8 +93,10 @@ def _select_projects(place_ids: Sequence[int], code: str, *, by_code: bool) -> E
     unconfirmed = select(Paper.project_id).where(Paper.confirmed_at.is_(None))
     has_task = exists().where(ProjectTask.project_id == Project.id, ProjectTask.met_at.is_(None))
     # Where papers come first, a new project gets no task on screen.
-    awaits_papers = ((Project.state == "funded") & ~has_task) | (
-        Project.on_paper & Project.state.in_([state for state in FOLLOWS_PAPERS if state != "settled"])
+    awaits_papers = (
+        ((Project.state == "funded") & ~has_task)
+        | (Project.state.in_(UNSETTLED) & (Project.on_paper | IS_PURCHASE | HAS_PAPER_SUPPLIER))
+        | (IS_PURCHASE & ~Project.on_paper & Project.id.in_(unconfirmed))
     )
     return (
         select_records()

@@ -11,12 +11,10 @@ from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.facts.redactable_parts import mark_person_name
-from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.execution.budget_codes import actions as budget_code_actions
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contracts.models import Contract, Variation
+from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.funds import project_actions
-from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
 from micro_projects.execution.invoices import actions as invoice_actions
 from micro_projects.execution.invoices.rules import InvoiceDetails
@@ -38,7 +36,6 @@ from micro_projects.execution.project.notifications import (
     url,
 )
 from micro_projects.execution.project.step_rules import require_other_person
-from micro_projects.execution.purchases.payee_queries import build_payee_facts, get_payee
 from micro_projects.execution.purchases.rules import NOT_FOR_PURCHASE
 from micro_projects.execution.sending import actions as sending_actions
 from micro_projects.execution.sending import rules as sending_rules
@@ -53,8 +50,8 @@ from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.web.access import NOT_ALLOWED, permit
 from micro_projects.web.i18n.messages import build_message
 
-_LOWERED = N_("项目%(code)s“%(title)s”决算后，报销金额由%(old)s更正为%(new)s，差额退回出资方。")
-_RAISED = N_("项目%(code)s“%(title)s”决算后，报销金额由%(old)s更正为%(new)s，差额从预备金中补足。")
+VERIFIERS = frozenset({"worker"})
+"""The staff who verify payments, besides the project's supervisors."""
 PAID = N_("项目%(code)s“%(title)s”拨付%(amount)s（第%(number)d号请款），其中质保金%(withheld)s暂扣。")
 PAID_WHOLE = N_("项目%(code)s“%(title)s”拨付%(amount)s（第%(number)d号付款申请）。")
 RETENTION = N_("项目%(code)s“%(title)s”质保期满，退还质保金%(amount)s（第%(number)d号请款）。")
@@ -82,7 +79,6 @@ def request_payment(
     same company. Raises `Refused` if a condition is unmet or the invoice was used before.
     """
     permit(by, "project.request_payment", project.place_id, project.path)
-    require(not project.purchase, NOT_FOR_PURCHASE)
     contractor = parties.get_represented_contractor(by, project, mending or under)
     contract = _resolve_request_contract(project, contractor, under, mending)
     require(milestone is None or milestone.contract_id == contract.id, refusals.NO_SUCH_PART)
@@ -169,12 +165,9 @@ def forward_request(by: Actor, project: Project, request: PaymentRequest, now: d
         settlement_actions.close_claim_tasks(project, contract, now)
     for reversed_id in payment_queries.reversed_before(request):
         task_actions.complete_task(project, "request_again", now, reversed_id)
-    if project.purchase and project.state in rules.REPORTED:  # verified when the officer accepts
-        return
     due = place_queries.due_after(now, get_ruleset(project).verify_days)
     title = str(request.number)
-    holder = "officer" if project.purchase else "worker"
-    task_actions.open_task(project, "verify_payment", holder, now, due=due, ref_id=request.id, title=title)
+    task_actions.open_task(project, "verify_payment", "worker", now, due=due, ref_id=request.id, title=title)
     overdue_actions.recompute_deadlines(CLOCK_ACTOR, project, now)
 
 
@@ -189,15 +182,11 @@ def _compute_payment_deadline(project: Project, milestone: Milestone | None, now
     return due if due > now else place_queries.due_after(now, 2 * ruleset.verify_days)
 
 
-def get_verifying_roles(project: Project) -> frozenset[str]:
-    """Return the staff roles that verify payments. A worker's own reimbursement also goes to the officer."""
-    return frozenset({"worker", "officer"} if project.purchase else {"worker"})
-
-
 def verify_payment(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
     """Mark a payment request as verified by a project supervisor or community worker and pass it to finance."""
     permit(by, "project.verify_payment", project.place_id, project.path)
-    if by.holds(get_verifying_roles(project), project.path):
+    require(not project.purchase, NOT_FOR_PURCHASE)
+    if by.holds(VERIFIERS, project.path):
         parties.require_no_conflict_of_interest(by, project)
     else:
         require("supervisor" in by.roles, NOT_ALLOWED)
@@ -211,30 +200,12 @@ def verify_payment(by: Actor, project: Project, request: PaymentRequest, now: da
     request.verified_at = now
     apply_transition(request, PAYMENT, "verify", by=by, at=now, project=project.id)
     task_actions.complete_task(project, "verify_payment", now, request.id)
-    if project.purchase and claims.is_over(project) and payment_queries.had_wrong_amount(project.id):
-        _post_difference(by, project, request, now)
     due = max(request.due_at, place_queries.due_after(now, get_ruleset(project).verify_days))
     title = str(request.number)
-    if not project.purchase or claims.is_over(project):  # otherwise part of the task to settle
-        task_actions.open_task(
-            project, "release_payment", "finance", now, due=due, ref_id=request.id, title=title
-        )
+    task_actions.open_task(
+        project, "release_payment", "finance", now, due=due, ref_id=request.id, title=title
+    )
     overdue_actions.recompute_deadlines(CLOCK_ACTOR, project, now)
-
-
-def _post_difference(by: Actor, project: Project, claim: PaymentRequest, now: datetime) -> None:
-    """Bring what a settled purchase has reserved to its corrected claim, once a second person has verified that."""
-    reserved = funds_queries.balance(project.id, "contracted")
-    params = {"code": project.code, "title": project.title, "old": reserved, "new": claim.amount}
-    if claim.amount < reserved:
-        project_actions.give_back(
-            by, project.subject, reserved - claim.amount, build_message(_LOWERED, **params), now
-        )
-    elif claim.amount > reserved:
-        added = claim.amount - reserved
-        number = queries.next_number(Variation, project.id)
-        facts = {"council": False, "days": 0, "fen": added.fen, "number": number, "scope": False}
-        project_actions.vary(by, project.subject, added, build_message(_RAISED, **params), facts, now)
 
 
 def require_apart_from_payee(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
@@ -261,6 +232,7 @@ def release_payment(
     (invariants 8, 9). `sending` says how it was paid at once; without it the payment is still to be sent.
     """
     permit(by, "project.release_payment", project.place_id, project.path)
+    require(not project.purchase, NOT_FOR_PURCHASE)
     require(request.state in queries.OPEN_PAYMENTS, WRONG_STATE, state=request.state, act="release")
     require_other_person(by, "release_payment", request)
     parties.require_no_conflict_of_interest(by, project)
@@ -268,8 +240,6 @@ def release_payment(
     people_actions.require_independent_signer(by, now)
     conditions = payment_conditions.to_release(project, request, by, now)
     payment_conditions.refuse(refusals.PAYMENT_BLOCKED, conditions)
-    if project.purchase and project.state == "settling":
-        notice_actions.require_gate(project.ref, "E3", now)
     budget_code_actions.store_inherited_codes(by, project, request, now)
     request.released_by = by.id
     request.released_at = now
@@ -281,8 +251,9 @@ def release_payment(
         if request.withheld
         else build_message(PAYMENT_RELEASED, **params)
     )
-    recipient_id = get_payee(request).person_id if request.pays_other_payer else parties.payee(request)
-    inbox.send_notification([recipient_id], message, f"{url(project)}/payments/{request.number}", now)
+    inbox.send_notification(
+        [parties.payee(request)], message, f"{url(project)}/payments/{request.number}", now
+    )
     sending_actions.open_record(by, project, request, sending, now)
     _post_payment(by, project, request, sending, now)
     overdue_actions.recompute_deadlines(CLOCK_ACTOR, project, now)
@@ -302,7 +273,6 @@ def _post_payment(
         "hands": parties.pseudonymize_actors(project, handlers),
         **payment_rules.invoice_facts(request.invoice_issuer, request.invoice_number, request.used_before),
         **sending_rules.build_facts(sending),
-        **build_payee_facts(request),
         "kind": request.kind,
         "number": request.number,
         "released_by": mark_person_name(names.get(by.id, "")),
@@ -338,7 +308,7 @@ def return_payment(by: Actor, project: Project, request: PaymentRequest, reason:
     permit(by, "project.return_payment", project.place_id, project.path)
     if not by.holds(frozenset({"finance"}), project.path):
         require(request.state != "verified", refusals.WITH_FINANCE)
-        if not by.holds(get_verifying_roles(project), project.path):
+        if not by.holds(VERIFIERS, project.path):
             require("supervisor" in by.roles, NOT_ALLOWED)
             parties.require_supervisor(by, project)
     require(reason.strip(), refusals.REASON_NEEDED)
@@ -353,7 +323,4 @@ def return_payment(by: Actor, project: Project, request: PaymentRequest, reason:
     contract = db.session.get_one(Contract, request.contract_id)
     if payment_conditions.is_contract_over(project, contract) and request.kind not in KEPT:
         settlement_actions.open_claim_task(project, contract, claims.claim(project, contract, now), now)
-    elif project.purchase:
-        due = place_queries.due_after(now, get_ruleset(project).answer_days)
-        task_actions.open_task(project, "claim_receipts", "contractor", now, due=due)
     overdue_actions.recompute_deadlines(CLOCK_ACTOR, project, now)

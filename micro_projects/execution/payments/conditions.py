@@ -20,14 +20,6 @@ from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.payments.rules import Condition
 from micro_projects.execution.project import parties, queries
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.purchases import seller_queries
-from micro_projects.execution.purchases.queries import list_receipts
-from micro_projects.execution.purchases.rules import (
-    PAYER_AWAITED,
-    check_notice_cleared,
-    check_seller_account,
-    check_verified,
-)
 from micro_projects.execution.settlement import claims
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement.models import RepairOrder
@@ -89,9 +81,7 @@ def to_release(
     """
     handler_ids = (request.requested_by, request.verified_by)
     conditions = [payment_rules.checked(request.state)]
-    if project.purchase:
-        conditions = [check_verified(request.state), check_notice_cleared(project.state)]
-    elif request.milestone_id is not None:
+    if request.milestone_id is not None:
         milestone = db.session.get_one(Milestone, request.milestone_id)
         conditions.append(payment_rules.work_verified(milestone.title, milestone.state))
     if request.kind == "retention":
@@ -107,10 +97,6 @@ def to_release(
         plan = settlement_queries.plan(contract.id)
         conditions += _check_penalty_cover(project, contract, request.amount, now, plan.whole - plan.released)
         conditions += check_advance(request)
-    if request.direct_payee:
-        conditions.append(check_seller_account(seller_queries.find_account_state(request) == "confirmed"))
-    if request.awaits_payer:
-        conditions.append(Condition(False, PAYER_AWAITED))
     conditions += _check_buyers(project, request, buyer)
     assert project.cycle_id is not None
     freeze_documents = [
@@ -138,14 +124,9 @@ def check_advance(request: PaymentRequest) -> list[Condition]:
 def _check_buyers(
     project: Project, request: PaymentRequest, buyer: invoice_queries.Buyer | None
 ) -> list[Condition]:
-    """Return the condition that every invoice is made out to the paying body; none if no buyer is known."""
-    if project.purchase:
-        names = [receipt.buyer for receipt, _scan in list_receipts(request.id)]
-    else:
-        names = [(buyer or invoice_queries.read_buyer(invoice_queries.of_request(request))).name]
-    bodies = invoice_queries.find_paying_bodies(project.path) if any(names) else []
-    checks = [check_buyer(name, bodies) for name in names if name]
-    return (payment_rules.unmet(checks) or checks)[:1]
+    """Return the condition that the invoice is made out to the paying body; none if no buyer is known."""
+    name = (buyer or invoice_queries.read_buyer(invoice_queries.of_request(request))).name
+    return [check_buyer(name, invoice_queries.find_paying_bodies(project.path))] if name else []
 
 
 def compute_request_limit(project: Project, contract: Contract, now: datetime) -> Money:

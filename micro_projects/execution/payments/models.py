@@ -89,13 +89,6 @@ class PaymentRequest(HasState, Base):
         return is_reimbursement(self.direct_payee)
 
     @property
-    def awaits_payer(self) -> bool:
-        """Whether it is open and that person has yet to confirm it."""
-        return (
-            self.pays_other_payer and not self.payer_confirmed_at and self.state in ("requested", "verified")
-        )
-
-    @property
     def pays_seller(self) -> bool:
         """Whether it pays a seller directly."""
         return bool(self.direct_payee) and not self.pays_other_payer

@@ -95,13 +95,6 @@ def reversed_before(request: PaymentRequest) -> Sequence[int]:
     return db.session.scalars(query).all()
 
 
-def had_wrong_amount(project_id: int) -> bool:
-    """Return whether one of a project's payments was reversed for its amount."""
-    query = select(Reversal.id).join(PaymentRequest).where(PaymentRequest.project_id == project_id)
-    query = query.where(Reversal.cause == "amount", Reversal.confirmed.is_(True))
-    return db.session.scalar(query.limit(1)) is not None
-
-
 def reversal(request_id: int) -> Reversal | None:
     """Return a payment's latest reversal, or None."""
     return db.session.scalar(*_select_reversal(request_id))

@@ -43,7 +43,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.step_rules import require_other_person
 from micro_projects.execution.sending import queries as sending_queries
 from micro_projects.execution.sending import rules as sending_rules
-from micro_projects.execution.sending.forms import ReleaseForm, offer_only_transfer
+from micro_projects.execution.sending.forms import ReleaseForm
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement.models import RepairOrder
 from micro_projects.execution.warranty import queries as warranty_queries
@@ -109,12 +109,12 @@ def _render_payment(
     reversal = payment_queries.reversal(line.request.id) if line.request.released_at else None
     invoice = invoice_queries.of_request(line.request) if by else None
     buyer = invoice_queries.read_buyer(invoice) if invoice else None
-    can_release = line.request.state == "verified" and may(
-        by, "project.release_payment", project_page.project.place_id, project_page.project.path
+    can_release = (
+        line.request.state == "verified"
+        and not project_page.project.purchase
+        and may(by, "project.release_payment", project_page.project.place_id, project_page.project.path)
     )
     form = (form or ReleaseForm()) if can_release and not project_page.place.uses("bank") else None
-    if form and line.request.direct_payee:
-        offer_only_transfer(form.sent_via)
     return render_template(
         "execution/payments/payment.html",
         form=form,
@@ -178,15 +178,17 @@ def _get_button_flags(
     step = {"requested": "verify", "verified": "release"}.get(request.state)
     if by is None or step is None or not has_permission("return"):
         return {}
-    verifiers = actions.get_verifying_roles(project)
+    verifiers = actions.VERIFIERS
     is_staff = by.holds(verifiers | {"finance"}, project.path)
     if not is_staff and by.id not in parties.supervisors(project):
         return {}
     can_return = (step == "verify" or has_permission("release")) and (
         is_staff or not project_page.stands_aside
     )
-    if not has_permission(step) or (
-        step == "verify" and not by.holds(verifiers | {"supervisor"}, project.path)
+    if (
+        project.purchase
+        or not has_permission(step)
+        or (step == "verify" and not by.holds(verifiers | {"supervisor"}, project.path))
     ):
         return {"returns": can_return}
     try:
@@ -207,7 +209,7 @@ def _describe_release_conditions(
     """Return the conditions for releasing a payment request as display rows (`met`, `text`, `holder`); empty once
     the request is no longer open.
     """
-    if request.state not in queries.OPEN_PAYMENTS:
+    if project.purchase or request.state not in queries.OPEN_PAYMENTS:
         return []
     # The three-person rule is checked only for viewers who could release the payment.
     by = get_actor_or_none()
@@ -217,9 +219,7 @@ def _describe_release_conditions(
         {
             "met": condition.met,
             "text": payment_conditions.format_condition(condition),
-            "holder": _(rules.HOLDERS[rules.held_by("", condition.holder, project.purchase)])
-            if condition.holder
-            else "",
+            "holder": _(rules.HOLDERS[rules.held_by("", condition.holder)]) if condition.holder else "",
         }
         for condition in conditions
     ]
@@ -230,8 +230,6 @@ def _describe_release_conditions(
 def request_payment(code: str) -> ResponseReturnValue:
     """Show and handle the contractor's payment request form. For staff, `?contract=` or `?repair=` names the payee."""
     project = queries.project(code)
-    if project.purchase:
-        return redirect(url_for("projects.claim_receipts", code=code), 303)
     by = get_actor()
     signed = queries.contracts(project.id)
     under = next((row for row in signed if row.id == request.args.get("contract", type=int)), None)
@@ -440,7 +438,7 @@ def return_payment(code: str, number: int) -> ResponseReturnValue:
     project = queries.project(code)
     form = Reason()
     require(
-        get_actor().roles & {*actions.get_verifying_roles(project), "supervisor", "finance"},
+        get_actor().roles & {*actions.VERIFIERS, "supervisor", "finance"},
         NOT_ALLOWED,
     )
     payment_request = queries.payment(project.id, number)

@@ -74,7 +74,6 @@ def procure(
         cancel_coming_activities(project, "procuring", now)
     require_unblocked(project, "procure")
     task_actions.complete_task(project, "procure", now)
-    task_actions.complete_task(project, "purchase", now)
     attempt = get_next_attempt(award_queries.procurement(project.id))
     return _create_invitation(by, project, text, opens_at, attempt=attempt, now=now, documents=papers or {})
 

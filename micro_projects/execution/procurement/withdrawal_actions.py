@@ -20,7 +20,6 @@ from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import url
-from micro_projects.execution.purchases.rules import RECORD_DAYS
 from micro_projects.execution.services_and_goods.rules import may_purchase
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -111,8 +110,6 @@ def _open_next_task(by: Actor, project: Project, now: datetime) -> None:
     is_held = queries.is_award_notice_holding(project.id) or project_queries.open_variation(project.id)
     if is_small and not (is_held or project_queries.contracts(project.id)):
         apply_transition(project, MACHINE, "withdraw_invitation", by=by, at=now)
-        due = place_queries.due_after(now, RECORD_DAYS)
-        task_actions.open_task(project, "purchase", "worker", now, due=due)
     else:
         due = place_queries.due_after(now, ruleset.procure_days)
         task_actions.open_task(project, "award", "officer", now, due=due)

@@ -21,7 +21,6 @@ from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.obstacle_queries import require_unblocked
 from micro_projects.execution.project.queries import newest_contract
-from micro_projects.execution.purchases.rules import RECORD_DAYS
 from micro_projects.execution.services_and_goods import rules as goods_rules
 from micro_projects.execution.urgent import rules as urgent_rules
 from micro_projects.extensions import db
@@ -103,20 +102,14 @@ def create_project(
     db.session.flush()
     audit_trail.write_audit_entry(by, "project.bear", project.ref, now, proposal=proposal.id, cost=cost.fen)
     apply_transition(project, MACHINE, "fund", by=by, at=now)
-    if db.session.get_one(Place, project.place_id).uses("online_steps"):
-        _open_first_task(project, ruleset, now)
+    is_small = goods_rules.may_purchase(project.paperwork, project.procedure_amount, ruleset)
+    if db.session.get_one(Place, project.place_id).uses("online_steps") and not is_small:
+        due = place_queries.due_after(now, ruleset.procure_days)
+        task_actions.open_task(project, "procure", "officer", now, due=due)
     message = build_message(FUNDED, code=project.code, title=project.title, amount=cost)
     project_actions.commit(by, subject, cost, message, now, urgent=urgent)
     execution_hookspecs.project_funded.emit(project, by, now)
     return project
-
-
-def _open_first_task(project: Project, ruleset: Ruleset, now: datetime) -> None:
-    if goods_rules.may_purchase(project.paperwork, project.procedure_amount, ruleset):
-        what, holder, days = "purchase", "worker", RECORD_DAYS
-    else:
-        what, holder, days = "procure", "officer", ruleset.procure_days
-    task_actions.open_task(project, what, holder, now, due=place_queries.due_after(now, days))
 
 
 def start(by: Actor, project: Project, now: datetime) -> None:

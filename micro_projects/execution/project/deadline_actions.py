@@ -28,7 +28,7 @@ _ENDED_BY_SILENCE = ("hear_firm", "reply_account", "mend")
 _DAYS = {
     **task_actions.LIMITS,
     **dict.fromkeys(("inspect", "cosign", "reinspect"), "inspect_days"),
-    **dict.fromkeys(("procure", "purchase"), "procure_days"),
+    "procure": "procure_days",
     "award": "award_days",
     "contract": "contract_days",
     "accept": "accept_days",

@@ -22,6 +22,7 @@ from micro_projects.execution.project.step_rules import ON_SCREEN
 from micro_projects.execution.providers.actions import enter_paper
 from micro_projects.execution.providers.forms import PaperScan
 from micro_projects.execution.providers.rules import PAPERS
+from micro_projects.execution.purchases.rules import NOT_FOR_PURCHASE
 from micro_projects.execution.settlement.models import RepairOrder, Termination
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.state_machine import WRONG_STATE
@@ -40,11 +41,10 @@ _CONTRACTOR_ACTIONS = {
     "mend_item",
     "reply_account",
     "say_its_side",
-    "claim_receipts",
     "enter_account",
 }
 _SUPERVISOR_ACTIONS = {"inspect", "cosign"}
-_DESPITE_LEADS = ("projects.accept", "projects.settle_purchase")
+_DESPITE_LEADS = ("projects.accept",)
 """The pages that approve or pay, and so ask for a reason if they show a high lead."""
 
 
@@ -58,6 +58,8 @@ def require_project_permission(
     require(may(get_actor(), name, project.place_id, project.path), NOT_ALLOWED)
     act = name.removeprefix("project.")
     require(not (project.on_paper and act in ON_SCREEN), ON_PAPER)
+    # The bank may still return what was released.
+    require(not (project.purchase and act in ON_SCREEN - {"propose_reversal"}), NOT_FOR_PURCHASE)
     if act in _CONTRACTOR_ACTIONS:
         parties.require_contractor(get_actor(), project)
     elif act == "request_payment" and "contractor" not in get_actor().roles:

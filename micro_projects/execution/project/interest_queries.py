@@ -32,8 +32,6 @@ PROPOSERS = ("author", "author_household", "committee")
 """`committee` entered a proposal in the residents' committee's name."""
 INTERESTED = ("author", "committee", "provider", "buyer")
 RECUSED = (*PROPOSERS, "provider", "buyer", "buyer_household")
-BARRED_FROM_PURCHASE = tuple(reason for reason in RECUSED if reason != "committee")
-"""A claim checks nobody's work, so whoever only entered the committee's proposal may make it."""
 
 
 def find_people(project_id: int, reasons: Collection[str]) -> set[int]:

@@ -7,7 +7,7 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.state_machine import CLOCK, Machine, step
 
 PROVIDER = "contractor worker officer"
-"""Who takes a provider's steps: its representative, staff entering its papers, or staff who made the purchase."""
+"""Who takes a provider's steps: its representative, or staff entering its papers."""
 _STOPPABLE = ("funded", "procuring", "contracted", "executing", "suspended", "acceptance", "rectifying")
 _OBJECTABLE = ("accepted", "settling")
 """A timely written objection may turn up after the final account has been drafted."""
@@ -35,7 +35,6 @@ MACHINE = Machine(
         step("funded", "procure", "procuring", "officer", "X3"),
         step("procuring", "withdraw_invitation", "funded", "finance", "X3"),
         step("procuring", "contract", "contracted", "officer", "X4"),
-        step("funded", "purchase", "contracted", "worker", "X3"),
         step("contracted", "start", "executing", "officer worker", "X5"),
         step("executing", "suspend", "suspended", "officer", "X5"),
         step("suspended", "resume", "executing", "officer", "X5"),
@@ -68,6 +67,7 @@ MACHINE = Machine(
     finals=("closed", "closed_with_reservations", "terminated"),
     # Former transition: the entire acceptance was requested again after rectification.
     past=[
+        step("funded", "purchase", "contracted", "worker", "X3"),
         step("rectifying", "request_acceptance", "acceptance", "contractor", "X8"),
         # Former transition: an officer could replace a contractor without finance.
         step("executing", "replace", "procuring", "officer", "X3"),

@@ -65,6 +65,11 @@ class Project(IsSubject, HasState, Base):
         return self.asked or self.approved
 
     @property
+    def is_off_screen(self) -> bool:
+        """Whether only papers can take it further: it is on paper, or an earlier release recorded it as a purchase."""
+        return self.on_paper or bool(self.purchase)
+
+    @property
     def payee_label(self) -> str:
         """What to call the party that is paid: a reimbursed worker is no contractor."""
         return N_("报销人") if self.purchase else N_("承接单位")
@@ -134,7 +139,11 @@ def _add_screen_trigger(name: str, sqlite_if: str, columns: str = "state") -> No
 
 enforce_transitions("project", MACHINE)
 # Invariant 1: only a project on paper skips stages, and it never leaves that route.
-_ON_SCREEN = sorted({f"'{row.source}>{row.target}'" for row in MACHINE.steps if row not in PAPER_STEPS})
+_ON_SCREEN = sorted(
+    {f"'{row.source}>{row.target}'" for row in MACHINE.steps if row not in PAPER_STEPS}
+    | {"'funded>contracted'"}
+)
+"""The last is a former purchase, which `project_purchase` guards."""
 _add_screen_trigger(
     "project_on_screen",
     "OLD.on_paper OR (NEW.state <> OLD.state "

@@ -121,7 +121,7 @@ def disclose_overdue(by: Actor, project: Project, wait: ProjectTask, now: dateti
     wait.overdue_at = now
     db.session.flush()
     audit_trail.write_audit_entry(by, "project.overdue", project.ref, now, what=wait.what, holder=wait.holder)
-    held_by = rules.held_by(wait.what, wait.holder, project.purchase)
+    held_by = rules.held_by(wait.what, wait.holder)
     holder = build_message(rules.HOLDERS[held_by])
     recipients = {
         role_holder.person_id
@@ -137,8 +137,8 @@ def disclose_overdue(by: Actor, project: Project, wait: ProjectTask, now: dateti
     )
     task_actions.request_substitute(project, wait.what, wait.holder, now, wait.ref_id)
     task_label = build_message(rules.WAITS[wait.what], title=wait.title)
-    # Neither a repayment nor a staff purchase needs the contractor role.
-    if wait.holder == "contractor" and wait.what != "reclaim" and not project.purchase:
+    # A repayment does not need the contractor role.
+    if wait.holder == "contractor" and wait.what != "reclaim":
         _notify_of_expired_role(project, _get_assignee_ids(project, wait, now), now)
     if wait.holder == "supervisor":
         execution_hookspecs.supervisor_overdue.emit(project.id, wait.what, by, now)

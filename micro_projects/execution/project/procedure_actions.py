@@ -4,10 +4,8 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.execution.funds import queries as funds_queries
-from micro_projects.execution.project import task_actions
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -26,8 +24,4 @@ def apply_limit(by: Actor, project_id: int, now: datetime) -> None:
     cost = Money.sum(balances.get(kind, ZERO) for kind in _COST_ACCOUNTS)
     if cost.fen > cycle_queries.ruleset_for(project).simplified_limit:
         project.simplified = False
-        if task_actions.is_open(project, "purchase"):  # too large now to be bought against receipts
-            task_actions.complete_task(project, "purchase", now)
-            due = place_queries.due_after(now, cycle_queries.ruleset_for(project).procure_days)
-            task_actions.open_task(project, "procure", "officer", now, due=due)
         announce_change(by, project, project.author_id, cost, now)

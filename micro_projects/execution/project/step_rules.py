@@ -50,13 +50,6 @@ _PAYMENT = "projects.payment"
 _CLAIM = StepRule("project.request_payment", "projects.request_payment")
 STEPS = {
     "procure": StepRule("project.procure", "projects.procure", waits_for=NO_MANDATE),
-    "purchase": StepRule(
-        "project.purchase",
-        "projects.record_purchase",
-        impartial=True,
-        waits_for=("termination_open", *NO_MANDATE, "frozen"),
-    ),
-    "claim_receipts": StepRule("project.claim_receipts", "projects.claim_receipts"),
     "open": StepRule(
         "project.open_quotations", "projects.procurement", waits_for=("withdrawal_open", *NO_MANDATE)
     ),
@@ -172,16 +165,7 @@ def require_other_person(by: Actor, what: str, record: object) -> None:
 
 ON_SCREEN = frozenset(
     {
-        *(
-            "purchase",
-            "claim_receipts",
-            "confirm_claim",
-            "procure",
-            "quote",
-            "open_quotations",
-            "award",
-            "reinvite",
-        ),
+        *("procure", "quote", "open_quotations", "award", "reinvite"),
         *("request_withdrawal", "decide_withdrawal", "contract", "start", "suspend", "resume"),
         *(
             "propose_replacement",

@@ -49,7 +49,7 @@ WORK = ("deliver", "request_acceptance")
 PAYING = ("verify_payment", "release_payment")
 OF_PAYMENTS = (*PAYING, "confirm_reversal")
 """Tasks also closed to administrators and to anyone with a conflict with a replaced or repairing payee."""
-OF_OFFICES = ("purchase", "contract", "verify", "vary_officer", "replace_finance", "accept", *OF_PAYMENTS)
+OF_OFFICES = ("contract", "verify", "vary_officer", "replace_finance", "accept", *OF_PAYMENTS)
 
 
 def end_of(day: date) -> datetime:
@@ -133,8 +133,9 @@ def _notify_all_recused(project: Project, holder: str, now: datetime) -> None:
 
 def get_recused_ids(project: Project, what: str, ref_id: int, now: datetime) -> set[int | None]:
     """Return the ids of people recused from a task by an earlier step or a conflict of interest."""
-    reasons = interest_queries.BARRED_FROM_PURCHASE if what == "purchase" else interest_queries.RECUSED
-    recused = get_earlier_actor_ids(project, what, ref_id) | interest_queries.find_people(project.id, reasons)
+    recused = get_earlier_actor_ids(project, what, ref_id) | interest_queries.find_people(
+        project.id, interest_queries.RECUSED
+    )
     if what in OF_PAYMENTS:
         recused |= barred_from(project, db.session.get_one(PaymentRequest, ref_id), now)
     return recused

@@ -1,4 +1,1 @@
-"""Small purchases, repairs and self-run activities, reimbursed against receipts.
-
-Start with `actions.py`: it takes the usual project, milestone and payment transitions, several per form.
-"""
+"""Small projects that staff carry out themselves: announcing their day, and reading the claims of earlier releases."""

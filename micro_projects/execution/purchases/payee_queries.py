@@ -5,7 +5,6 @@ from __future__ import annotations
 from sqlalchemy import ScalarSelect, case, select
 
 from micro_projects.db.query_cache import get_alias
-from micro_projects.disclosure.facts.redactable_parts import mark_person_name
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.payments.models import PAYEE_CODE, PaymentRequest
 from micro_projects.execution.project import award_queries
@@ -27,24 +26,6 @@ def select_public_payee() -> ScalarSelect[str]:
     return query.where(payee.credit_code == PAYEE_CODE).correlate(PaymentRequest).scalar_subquery()
 
 
-def select_awaited_payer() -> ScalarSelect[int]:
-    """Select the person who paid for the outer `PaymentRequest` and has yet to confirm it, if there is one."""
-    payer = get_alias(Contractor, "payer")
-    query = select(payer.person_id).where(
-        payer.credit_code == PaymentRequest.direct_payee,
-        payer.kind == "staff",
-        PaymentRequest.payer_confirmed_at.is_(None),
-    )
-    return query.correlate(PaymentRequest).scalar_subquery()
-
-
 def get_payee(payment: PaymentRequest) -> Contractor:
     """Return the record of whoever receives a payment."""
     return award_queries.contractor(payment.direct_payee or payment.invoice_issuer)
-
-
-def build_payee_facts(payment: PaymentRequest) -> dict[str, object]:
-    """Return what the public log says about a payee other than the claimant."""
-    if payment.pays_other_payer:
-        return {"advanced_by": mark_person_name(get_payee(payment).name)}
-    return {"paid_to_seller": True} if payment.direct_payee else {}

@@ -4,34 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from sqlalchemy import ScalarSelect, func, select
+from sqlalchemy import select
 
 from micro_projects.community.audit_trail.models import SubjectRow
-from micro_projects.db.query_cache import get_alias
-from micro_projects.execution.bank.models import PayeeAccount
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.extensions import db
-
-
-def select_account_state() -> ScalarSelect[str]:
-    """Select whether the account of the outer `PaymentRequest`'s seller is ``confirmed``, ``entered`` or neither."""
-    seller = get_alias(Contractor, "seller")
-    is_verified = (PayeeAccount.state == "confirmed") & (
-        PayeeAccount.checked_by != PaymentRequest.requested_by
-    )
-    query = select(func.min(PayeeAccount.state)).where(  # "confirmed" sorts first
-        seller.credit_code == PaymentRequest.direct_payee,
-        PayeeAccount.contractor_id == seller.id,
-        is_verified | (PayeeAccount.state == "entered"),
-    )
-    return query.correlate(PaymentRequest).scalar_subquery()
-
-
-def find_account_state(claim: PaymentRequest) -> str | None:
-    """Return the state of the account of a claim's seller; None if finance refused it."""
-    query = select(select_account_state()).where(PaymentRequest.id == claim.id)
-    return db.session.scalar(query)
 
 
 def list_claims(seller: Contractor) -> Sequence[PaymentRequest]:
@@ -54,10 +32,3 @@ def locate_latest_claim(seller: Contractor) -> tuple[str, int]:
     )
     code, number = db.session.execute(query.order_by(PaymentRequest.id.desc()).limit(1)).one()
     return code, number
-
-
-def list_account_owners(number_index: bytes) -> list[tuple[Contractor, PayeeAccount]]:
-    """Return every payee for which this account number was ever entered, with that entry."""
-    query = select(Contractor, PayeeAccount).join(PayeeAccount, PayeeAccount.contractor_id == Contractor.id)
-    rows = db.session.execute(query.where(PayeeAccount.number_index == number_index))
-    return [(owner, account) for owner, account in rows]

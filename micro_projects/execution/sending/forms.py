@@ -9,7 +9,6 @@ from wtforms.fields import SelectChoice
 from wtforms.validators import Optional
 
 from micro_projects.execution.sending import rules
-from micro_projects.execution.settlement.forms import Settle
 from micro_projects.kernel.refusal import N_, Refusal, require_found
 from micro_projects.web.context import now
 from micro_projects.web.formatting import ZONE
@@ -22,11 +21,6 @@ NO_DAY = Refusal(
     422,
 )
 _METHODS = [SelectChoice(code, _l(label)) for code, label in rules.MANUAL_METHODS.items()]
-
-
-def offer_only_transfer(field: RadioField) -> None:
-    """Remove the ways of paying that would bypass a seller's verified account."""
-    field.choices = [choice for choice in field.choices if choice.value in ("transfer", "later")]
 
 
 class SendingForm(Form):
@@ -52,7 +46,3 @@ class ReleaseForm(Form):
         if request.form.get("sent_via") not in rules.MANUAL_METHODS:
             return None
         return rules.SendingDetails(self.sent_via.data, require_found(self.sent_on.data, NO_DAY))
-
-
-class ReimburseForm(Settle, ReleaseForm):
-    """The final account's note, and how the purchase was reimbursed."""

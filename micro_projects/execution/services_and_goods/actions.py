@@ -12,7 +12,6 @@ from micro_projects.execution.milestones.models import Evidence
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.purchases import early_spending
 from micro_projects.execution.services_and_goods import queries, rules
 from micro_projects.execution.services_and_goods.models import DeliveryLine
 from micro_projects.execution.services_and_goods.rules import DeliveredItem, Feedback
@@ -39,9 +38,8 @@ def record_lines(
     if project.is_imported:  # it began before it was entered here
         first = date.min
     for line in lines:
-        is_early = early_spending.allows_early(project, line.delivered_on, line.title)
         require(
-            (is_early or first <= line.delivered_on <= today) and line.quantity > 0,
+            first <= line.delivered_on <= today and line.quantity > 0,
             rules.WRONG_LINE,
             title=line.title,
         )

@@ -53,7 +53,6 @@ SETTLED_OWING_EVEN = N_(
     "没有结余。"
 )
 SETTLED_NO_RETENTION = N_("项目%(code)s“%(title)s”决算：已拨付%(paid)s，结余%(remainder)s退回。")
-TO_REIMBURSE = N_("项目%(code)s“%(title)s”验收公示期满，由财务报销并决算。")
 REMAINDER = N_("项目%(code)s“%(title)s”决算结余%(remainder)s退回。")
 PENALTY = N_("项目%(code)s“%(title)s”逾期%(days)d天完成，按合同扣违约金%(amount)s，转入年度资金。")
 
@@ -63,26 +62,10 @@ def begin_settling(by: Actor, project: Project, now: datetime) -> None:
     permit(by, "project.begin_settling", project.place_id, project.path)
     notice_actions.require_gate(project.ref, "E3", now)
     apply_transition(project, MACHINE, "begin_settling", by=by, at=now)
-    if project.purchase:
-        _await_reimbursement(project, now)
-    elif draft := settlement_queries.draft(project.id):
+    if draft := settlement_queries.draft(project.id):
         _resume_draft(project, draft, now)
     else:
         _create_and_publish_draft(project, now)
-
-
-def _await_reimbursement(project: Project, now: datetime) -> None:
-    """Pass a small purchase straight to finance, since no contractor reviews its account."""
-    ruleset = get_ruleset(project)
-    if settlement_queries.draft(project.id) is None:
-        _add_draft(project, parties.contract_in_force(project), now)
-    task_actions.open_task(
-        project, "settle", "finance", now, due=place_queries.due_after(now, ruleset.settle_days)
-    )
-    message = build_message(TO_REIMBURSE, code=project.code, title=project.title)
-    disclose(
-        project, "moved", message, now, {"became": project.state, "project": project.code, "was": "accepted"}
-    )
 
 
 def _resume_draft(project: Project, draft: SettlementDraft, now: datetime) -> None:
@@ -193,8 +176,7 @@ def settle(by: Actor, project: Project, text: str, now: datetime) -> Settlement:
     apply_transition(project, MACHINE, "settle", by=by, at=now)
     task_actions.complete_all_tasks(project, now)
     if draft.state in rules.SILENT:
-        step = "reimburse" if project.purchase else "stand"
-        apply_transition(draft, rules.DRAFT, step, by=by, at=now, project=project.id)
+        apply_transition(draft, rules.DRAFT, "stand", by=by, at=now, project=project.id)
     return _close_final_account(by, project, contract, late_penalty, reply=draft.state, text=text, now=now)
 
 
@@ -221,8 +203,6 @@ def conditions(project: Project, penalty: Money, draft: SettlementDraft, now: da
         Condition(open_count == 0, N_("付款申请均已办结。"), refusals.PAYMENTS_OPEN, {"open": open_count}),
         Condition(due <= ZERO, STAYS if unclaimed else PAID, refusals.WORK_UNPAID, {"amount": due}),
     ]
-    if project.purchase:
-        return base_conditions
     if draft.state in rules.SILENT:
         is_expired = now >= draft.due_at
         message = N_("期限内未登记承接单位的回复，决算草案维持不变。")

@@ -35,7 +35,6 @@ from micro_projects.execution.project.notifications import (
     PENALTY_WAIVED,
 )
 from micro_projects.execution.project.step_rules import require_other_person
-from micro_projects.execution.purchases.rules import NOT_FOR_PURCHASE
 from micro_projects.execution.settlement import claims, queries, rules
 from micro_projects.execution.settlement.models import PenaltyWaiver, SettlementDraft, SettlementPoint
 from micro_projects.extensions import db
@@ -209,7 +208,6 @@ def _reduce_penalty(
 def _require_contractor_draft(by: Actor, project: Project, step: str, now: datetime) -> SettlementDraft:
     """Return the draft account; raise `Refused` unless `by` is the contractor and can still take `step` in time."""
     permit(by, "project.reply_account", project.place_id, project.path)
-    require(not project.purchase, NOT_FOR_PURCHASE)
     parties.require_contractor(by, project)
     draft = require_found(queries.draft(project.id), rules.NO_DRAFT)
     rules.DRAFT.target(draft.state, step)

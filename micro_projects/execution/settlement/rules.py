@@ -90,7 +90,7 @@ DRAFT = Machine(
         step("drafted", "dispute", "disputed", PROVIDER, "X9"),
         # Silence is not agreement: finance records the lack of a response and settles by the draft.
         step("drafted", "stand", "unanswered", "finance", "X9"),
-        # A small purchase has no contractor to review the draft.
+        # Only earlier releases took this step, for a small purchase.
         step("drafted", "reimburse", "reimbursed", "finance", "X9"),
         step("disputed", "answer", "answered", "officer district", "X9"),
         step("answered", "agree", "agreed", PROVIDER, "X9"),

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from flask import redirect, render_template, request, url_for
+from flask import render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
@@ -46,8 +46,6 @@ def settle(code: str) -> ResponseReturnValue:
     """Show and handle the form with which finance closes a project's final account."""
     page = page_queries.load_project_page(code)
     form = settlement_forms.Settle()
-    if page.project.purchase:
-        return redirect(url_for("projects.settle_purchase", code=code), 303)
     account = account_of(page, now())
     draft = settlement_queries.draft(page.project.id)
     return handle_project_form(

@@ -28,7 +28,6 @@ STOP_WORK = N_(
 )
 _OBSOLETE_TASKS = (
     "procure",
-    "purchase",
     "award",
     "contract",
     "start",

@@ -11,16 +11,20 @@ from openpyxl import load_workbook
 
 from builders.corrections import CorrectionForms
 from builders.invoices import make_contents
+from builders.old_purchases import accept_purchase, correct_receipt, receipt, release_claim, store_purchase
 from builders.projects import Works
 from micro_projects.community.files.models import File
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.demo.invoices import build_invoice_pdf, draw_receipt
+from micro_projects.demo.pictures import picture
 from micro_projects.demo.visitor import Stuck
 from micro_projects.disclosure.corrections import actions as correction_actions
 from micro_projects.disclosure.corrections import queries as correction_queries
 from micro_projects.disclosure.corrections.records import Assessment, Edit
 from micro_projects.disclosure.open_data import export
 from micro_projects.execution.contracts.correctable import SignedContract
+from micro_projects.execution.invoices.identity import Identity
+from micro_projects.execution.invoices.use_queries import list_uses
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -63,60 +67,39 @@ def read_table(forms, name):
     return list(csv.DictReader(io.StringIO(forms.download(f"/open-data/FT-LH/2026/{name}.csv"))))
 
 
-def accept(forms, **fields):
-    forms.cosign()
-    forms.submit("officer", "/acceptance/accept", **fields)
-
-
 @pytest.mark.each_database
 def test_a_paid_invoice_stays_used_after_it_is_corrected_away(works, forms):
-    other = works.born(Money.yuan(6_000), "service", "resident02").code
     code = works.born(Money.yuan(6_000), "service").code
-    day = works.today()
-    invoice = make_contents(issued_on=day, total=Money.yuan(5_800), buyer="", buyer_code="")
-    typed = {
-        "receipts-0-seller": invoice.seller,
-        "receipts-0-number": invoice.number,
-        "receipts-0-issued_on": str(day),
-    }
-    forms.record_purchase(scan=build_invoice_pdf(invoice), **typed)
-    accept(forms)
-    works.pass_days(14)
-    forms.submit("finance", "/purchase/settle")
-    changes = {"seller": "白云超市", "number": "77001", "issued_on": str(works.today())}
-    forms.correct("worker1", code, "receipt", changes, {"new-file_id": ("scan", draw_receipt("other"))})
-    table = (invoice.seller, "白云超市", "已换为新文件", "不能再次使用")
-    pending = forms.read(f"/corrections/{code}", "officer").text
-    assert all(text in pending for text in (*table, "查看原文件", "查看新上传的文件"))
-    forms.confirm("officer", code)
+    invoice = make_contents(issued_on=works.today(), total=Money.yuan(5_800), buyer="", buyer_code="")
+    store_purchase(
+        works, receipt(seller=invoice.seller, number=invoice.number, scan=build_invoice_pdf(invoice))
+    )
+    release_claim(accept_purchase(works))
+    correct_receipt(works, "officer", draw_receipt("other"), seller="白云超市", number="77001")
     history = forms.read(f"/corrections/{code}")
-    assert all(text in history.text for text in table)
+    assert all(text in history.text for text in (invoice.seller, "白云超市", "已换为新文件"))
     assert "/files/" not in history.html
     assert forms.open("", "/dossier.pdf").file.startswith(b"%PDF")
-    works.code = other
-    for scan in (build_invoice_pdf(invoice), draw_receipt("retyped")):
-        with pytest.raises(Stuck, match=code):
-            forms.record_purchase(scan=scan, **typed)
+    (use,) = list_uses(Identity(invoice.number, invoice.seller, invoice.issued_on, invoice.total), None)
+    assert use.payment.project_id == works.project.id
 
 
 def test_leads_survive_corrections_and_an_unpaid_receipt_is_freed_with_one(works, forms):
     code = works.born(Money.yuan(6_000), "service").code
-    forms.record_purchase(**{"receipts-0-title": "购物卡"})
+    store_purchase(works, receipt(title="购物卡"))
     (before,) = list_leads(works, "barred_item")
-    forms.correct("worker1", code, "receipt", {"title": "购物"})
-    forms.correct("worker1", code, "receipt", {"amount": "5700", "number": "77001"})
-    forms.confirm("finance", code)
+    correct_receipt(works, title="购物")
+    correct_receipt(works, amount=Money.yuan(5_700), number="77001")
     (after,) = list_leads(works, "barred_item")
     assert (before.is_corrected, after.is_corrected, after.key) == (False, True, before.key)
-    forms.cosign()
     for page in (
-        forms.open("officer", "/acceptance/accept"),
+        forms.open("officer", "/payments/2"),
         forms.read("/audit/flags/barred_item", "auditor"),
     ):
         assert "购物卡" in page.text
         assert MARK in page.text
     works.born(Money.yuan(6_000), "service", "resident02")
-    forms.record_purchase()
+    store_purchase(works)
     repeated = {(lead.observation.code, lead.is_corrected) for lead in list_leads(works, "repeated_receipt")}
     assert repeated == {(code, True), (works.code, True)}
     photo = correction_queries.get_record(works.code, "photos").list_fields()[0]
@@ -209,8 +192,7 @@ def test_split_contracts_stay_flagged_after_one_is_corrected_below_the_limit(wor
 
 def test_a_corrected_quantity_reaches_the_notice_and_the_dossier(works, forms, tmp_path):
     code = works.born(Money.yuan(6_000), "goods").code
-    forms.record_purchase()
-    accept(forms, maintainer="莲花物业", signed_by="陈主任")
+    accept_purchase(store_purchase(works))
     (field,) = correction_queries.get_record(code, "quantities").list_fields()
     assert "合计由40更正为4" in forms.correct("worker1", code, "quantities", {field.name: "4"}).text
     assert_sql_rejected("delivery_line_no_update", "UPDATE delivery_line SET quantity = 4")
@@ -224,26 +206,15 @@ def test_a_corrected_quantity_reaches_the_notice_and_the_dossier(works, forms, t
 
 
 @pytest.mark.each_database
-def test_a_repairs_photo_is_previewed_and_two_people_replace_it_after_payment(works, forms, tmp_path):
+def test_a_repairs_photo_is_replaced_by_two_people_after_payment(works, forms, tmp_path):
     code = works.born(Money.yuan(3_000), "works").code
-    receipt = {"seller": "街坊五金店", "title": "修台阶", "amount": "2800", "issued_on": str(works.today())}
-    typed = {"text": "修好了。", "declared": "y"} | {
-        f"receipts-0-{name}": value for name, value in receipt.items()
-    }
-    files = draw_uploads("before", "after", "receipts-0-scan")
-    worker = forms.sign_in("worker1")
-    form = worker.get(f"/projects/{code}/purchase").form("/purchase")
-    preview = worker.client.post(f"/projects/{code}/purchase", data=form.values | typed, files=files)
-    assert preview.text.count("data:image/jpeg") == 2  # not the private scan
-    forms.submit("worker1", "/purchase", files, **typed)
-    accept(forms, maintainer="莲花物业", signed_by="陈主任")
-    works.pass_days(14)
-    forms.submit("finance", "/purchase/settle")
+    store_purchase(works, receipt(2_800), photos=("before", "after"))
+    release_claim(accept_purchase(works))
     acceptance = project_queries.acceptance(works.project.id)
     wrong = db.session.get_one(File, acceptance.after_file_id)
     name = f"new-photo:{wrong.id}"
     with pytest.raises(Stuck, match="完全相同"):
-        forms.correct("worker1", code, "photos", {}, {name: files["before"]})
+        forms.correct("worker1", code, "photos", {}, {name: ("photo", picture("before", 90))})
     forms.correct("worker1", code, "photos", {}, draw_uploads(name))
     assert_sql_rejected("acceptance_fixed", "UPDATE acceptance SET after_file_id = before_file_id")
     forms.confirm("officer", code)
@@ -257,12 +228,9 @@ def test_a_repairs_photo_is_previewed_and_two_people_replace_it_after_payment(wo
 
 
 def test_peers_are_compared_with_the_earlier_total_of_several_receipts(works, forms):
-    code = works.born(Money.yuan(6_000), "service").code
-    second = {"seller": "白云超市", "title": "桌布", "amount": "150", "issued_on": str(works.today())}
-    typed = {f"receipts-1-{name}": value for name, value in second.items()}
-    forms.record_purchase(more_files=draw_uploads("receipts-1-scan"), **typed)
-    forms.correct("worker1", code, "receipt", {"amount": "100"})
-    forms.confirm("finance", code)
+    works.born(Money.yuan(6_000), "service")
+    store_purchase(works, receipt(), receipt(150, "白云超市", "桌布", ""))
+    correct_receipt(works, amount=Money.yuan(100))
     records = peer_queries.load_records()
     ((_changed, earlier),) = records.earlier
     totals = [(work.amount, work.provider.name) for work in (*records.works, *earlier.works)]

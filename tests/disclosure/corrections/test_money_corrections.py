@@ -1,4 +1,4 @@
-"""Correcting contracts and receipts."""
+"""Correcting contracts."""
 
 from dataclasses import replace
 from datetime import timedelta
@@ -8,6 +8,7 @@ from flask import g
 from sqlalchemy import select
 
 from builders.corrections import CorrectionForms
+from builders.old_purchases import receipt, store_purchase
 from builders.projects import Works
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people.rules import NOT_YET_THEIRS, SET_BY_OTHERS
@@ -92,25 +93,9 @@ def test_the_final_account_of_a_corrected_contract_verifies(works, tmp_path):
     forms.assert_sound(tmp_path, works.code)
 
 
-def test_corrected_receipt_passes_the_checks_of_a_claim(works, tmp_path):
-    forms = CorrectionForms(works.born(Money.yuan(6_000), "service"))
-    forms.record_purchase(**{"receipts-0-amount": "580"})
-    with pytest.raises(Stuck, match="第1张票据的日期"):
-        forms.correct("worker1", works.code, "receipt", {"issued_on": "2025-12-31"})
-    forms.correct("worker1", works.code, "receipt", {"seller": "街坊茶点店"})
-    assert "街坊茶点店" not in forms.open("", "/delivery").text
-    forms.confirm("officer", works.code)
-    assert "街坊茶点店" in forms.open("", "/delivery").text
-    forms.correct("worker1", works.code, "receipt", {"amount": "5800"})
-    forms.confirm("finance", works.code)
-    claims = {(claim.state, claim.amount) for claim in project_queries.payments(works.project.id)}
-    assert claims == {("returned", Money.yuan(580)), ("requested", Money.yuan(5_800))}
-    forms.assert_sound(tmp_path)
-
-
-def test_correcting_a_receipt_does_not_publish_its_redacted_seller_again(works):
+def test_a_receipts_redacted_seller_stays_out_of_pages_and_of_its_draft(works):
     forms, seller = CorrectionForms(works.born(Money.yuan(6_000), "service")), "王秀英茶点店"
-    forms.record_purchase(**{"receipts-0-seller": seller})
+    store_purchase(works, receipt(seller=seller, title="十二盒绿豆糕"), pays_seller=True)
     with begin_write() as now:
         entry, log = (
             db.session.scalars(select(LogEntry).filter_by(kind="project.receipts")).one(),
@@ -123,8 +108,8 @@ def test_correcting_a_receipt_does_not_publish_its_redacted_seller_again(works):
             works.as_("officer"), entry, log, names, "personal", "含有姓名", now
         )
         redaction_actions.confirm(works.as_("district"), redaction, log, now)
-    forms.correct("worker1", works.code, "receipt", {"title": "十二盒绿豆糕"})
-    forms.confirm("officer", works.code)
+    works.pass_days(0.01)
+    assert seller not in forms.open("worker1", "/papers").text
     for text in (forms.open("", "/delivery").text, forms.download("/open-data/FT-LH/2026/receipts.csv")):
         assert "十二盒绿豆糕" in text
         assert seller not in text

@@ -9,6 +9,7 @@ import pytest
 from sqlalchemy.exc import DBAPIError
 
 from builders import papers
+from builders.old_purchases import store_purchase
 from builders.projects import SUPERVISOR, Works
 from builders.purchases import ProjectForms
 from micro_projects.community.people import queries as people_queries
@@ -18,6 +19,7 @@ from micro_projects.demo.visitor import Stuck
 from micro_projects.disclosure.masks import actions as mask_actions
 from micro_projects.disclosure.masks.rules import HIDDEN
 from micro_projects.execution.activities import actions, queries
+from micro_projects.execution.activities.delivery_record import suggest_feedback, suggest_lines
 from micro_projects.execution.activities.models import Participant
 from micro_projects.execution.activities.participation_actions import rate_activity, sign_up, take_attendance
 from micro_projects.execution.activities.rules import Plan
@@ -114,10 +116,9 @@ def test_self_run_activity_fills_its_record_from_ticks_and_ratings(works, forms)
         forms.sign_in(login).submit("/", rating)
     assert "3人评价，2人满意" in forms.open("", FIRST).text
 
-    values = forms.open("worker1", "/purchase").form("/purchase").values
-    expected = {"lines-0-quantity": "8", "lines-1-title": "", "asked": "3", "satisfied": "2"}
-    assert {name: values[name] for name in expected} == expected
-    forms.record_purchase(**expected)
+    assert [line["quantity"] for line in suggest_lines(works.project, works.now)] == [8]
+    assert suggest_feedback(works.project, works.now) == {"asked": 3, "satisfied": 2}
+    papers.reimburse(works)
     assert [event["STATUS"] for event in read_calendar(forms)] == ["CONFIRMED", "CANCELLED"]
     assert findings() == []
 
@@ -327,8 +328,8 @@ def test_activity_without_sign_up_needs_no_attendance(works, forms):
     works.clock.forward(timedelta(days=1, hours=1))
     assert LIST not in forms.sign_in("worker1").get("/desk").html
     assert "13800138000" not in forms.open("", FIRST).html
-    forms.record_purchase()
-    assert works.project.state == "acceptance"
+    papers.reimburse(works)
+    assert works.project.state == "settled"
 
 
 def test_query_counts_do_not_grow_with_activities_or_participants(works, forms):
@@ -400,7 +401,7 @@ def test_one_hiding_covers_a_series_and_one_review_restores_it(works, forms):
 def test_hiding_an_activity_covers_its_title_in_the_delivery_record(works, forms):
     activity = schedule(works, title="保健品免费讲座")
     works.clock.forward(timedelta(days=2))
-    forms.record_purchase(**{"lines-0-title": activity.title})
+    store_purchase(works, lines=[(activity.title, 40)])
     url = f"/words/activity.{activity.id}/hide"
     review = forms.sign_in("officer").submit(url, ground="advertising", reason="是广告。")
     assert "保健品" not in forms.open("", "/delivery").text

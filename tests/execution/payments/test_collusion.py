@@ -20,7 +20,6 @@ from builders.money_actions import SPOIL, WORDS
 from builders.money_actions import Attempt as Try
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people.rules import BY_SEATS, ROLES
-from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.demo.founding import Founded
 from micro_projects.execution import access as execution_access
 from micro_projects.execution.bank import access as bank_access
@@ -168,18 +167,3 @@ def test_colluding_group_cannot_pay_for_unverified_work(works: Bank, logins: Seq
     most = ZERO if logins == TWO else Money.yuan(4_000 + 3_000)
     assert held.get("paid", ZERO) + held.get("retention", ZERO) <= most
     assert (ring.paid > ZERO) is (logins == THREE)
-
-
-@pytest.mark.parametrize(("size", "paid"), [(2, ZERO), (3, staff_actions.SPENT)])
-def test_paying_small_purchase_requires_three_people(inside, clock, founded, size, paid):
-    works = Bank(inside, clock, founded)
-    works.begin(Ruleset(procedure="simplified", by_kind=True))
-    logins = ("worker1", *THREE[1:])[:size]
-    works.born().seat(logins[1])
-    detours = {*SPOIL, *bank_actions.ACTS, "project.procure", "project.propose_variation"}
-    ring = ColludingGroup(works, logins, ("finance", "officer", "worker"), but=detours)
-    for _ in range(2):
-        ring.goes_as_far_as_it_can()
-        works.pass_days(14)
-    assert works.project.purchase
-    assert ring.paid == paid

@@ -131,7 +131,7 @@ class ProjectMoneyMachine(RuleBasedStateMachine):
         """One of those whose office it is does it, or is refused and leaves no trace."""
         roles = set(TABLE[name].roles)
         if name in ("project.verify", "project.verify_payment"):
-            roles.remove("officer")  # who verifies only small purchases and what staff entered from paper
+            roles.remove("officer")  # who verifies only what staff entered from paper
         logins = [login for role in sorted(roles) for login in PEOPLE.get(role, ())]
         return self.does(name, logins[who % len(logins)], n, how)
 

@@ -4,6 +4,7 @@ from datetime import timedelta
 
 import pytest
 
+from builders import papers
 from builders.objections import Objecting, latest_notice
 from builders.projects import Works, credit
 from builders.purchases import ProjectForms
@@ -146,8 +147,8 @@ def test_withdrawn_invitation_is_no_attempt_and_its_prices_stay_sealed(works, pa
 def test_small_purchase_returns_to_receipts(works, pages):
     works.born(Money.yuan(6_000)).procuring()
     withdraw(works)
-    assert (works.project.state, pages.waits()) == ("funded", ["purchase"])
+    assert (works.project.state, pages.waits()) == ("funded", [])
     assert pages.offers("officer", "/procure")
-    ProjectForms(works).record_purchase()
-    assert works.project.state == "acceptance"
+    papers.reimburse(works)
+    assert works.project.state == "settled"
     assert findings() == []

@@ -4,11 +4,10 @@ from datetime import date
 
 import pytest
 
-from builders.projects import SUPERVISOR, Works, credit, link_to_bidder
+from builders.projects import SUPERVISOR, credit, link_to_bidder
 from builders.purchases import ProjectForms
 from micro_projects.community.next_steps import hookspecs as next_step_hookspecs
 from micro_projects.community.next_steps.collector import build_area_scope, collect_steps
-from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.project import queries
 from micro_projects.execution.settlement import queries as settlement_queries
@@ -16,10 +15,9 @@ from micro_projects.execution.settlement.rules import count_waiting_days
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.ops.stuck_records import check_stuck_records
-from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.transactions import begin_write
 from support import integrity_checks
-from support.terms import end_staff_role, takes_office
+from support.terms import takes_office
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -151,37 +149,6 @@ def test_award_form_offers_only_bidders_that_can_win(works, pages):
 def test_officer_is_asked_to_invite_again_if_no_quotation_fits(works):
     works.born().registered().procuring().quoted(contractor1=19_000)
     assert list_ready(works) == {"project.reinvite"}
-
-
-@pytest.mark.parametrize("by_committee", [True, False])
-def test_worker_claims_for_the_committees_proposal_but_not_for_their_own(
-    inside, clock, founded, by_committee
-):
-    works = Works(inside, clock, founded, overseen=True)
-    works.begin(Ruleset(procedure="simplified", by_kind=True))
-    works.born(Money.yuan(6_000), "service")
-    takes_office(founded, "resident01", "worker", "FT-LH")
-    with begin_write():
-        db.session.get_one(Proposal, works.project.proposal_id).by_committee = by_committee
-    assert (works.as_("resident01").id in load_steps(works)["project.purchase"].people) is by_committee
-    if by_committee:
-        ProjectForms(works).record_purchase("resident01")
-        assert list_ready(works) == {"project.cosign"}
-        assert integrity_checks.findings() == []
-
-
-def test_colleague_enters_the_signed_claim_of_a_buyer_who_has_left(inside, clock, founded):
-    works = Works(inside, clock, founded, overseen=True)
-    works.begin(Ruleset(procedure="simplified", by_kind=True))
-    forms = ProjectForms(works.born(Money.yuan(6_000), "service"))
-    forms.record_purchase()
-    forms.submit("officer", "/payments/1/return", reason="请再核对。")
-    assert load_steps(works)["project.claim_receipts"].people == {works.as_("worker1").id}
-    end_staff_role(founded, "worker1", "worker")
-    assert works.as_("worker2").id in load_steps(works)["project.claim_receipts"].people
-    forms.submit("worker2", "/purchase/receipts", ["paper"], declared="y")
-    first, second = (queries.payment(works.project.id, number) for number in (1, 2))
-    assert (second.invoice_issuer, second.requested_by) == (first.invoice_issuer, works.as_("worker2").id)
 
 
 def test_board_offers_what_a_late_contractor_may_claim(works, pages):

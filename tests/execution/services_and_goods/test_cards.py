@@ -2,8 +2,8 @@
 
 import pytest
 
+from builders.old_purchases import store_purchase
 from builders.projects import Works
-from builders.purchases import ProjectForms
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.execution.project.card_queries import select_cards
 from micro_projects.extensions import db
@@ -15,17 +15,13 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.mark.each_database
-@pytest.mark.parametrize(
-    "payee",
-    [{}, {"payee": "seller", "seller_bank": "青禾银行", "seller_account": "4000020109200077"}],
-    ids=["reimbursed", "direct"],
-)
-def test_a_purchase_names_the_shop_and_shows_its_photo(inside, clock, founded, client, payee):
+@pytest.mark.parametrize("pays_seller", [False, True])
+def test_a_purchase_names_the_shop_and_shows_its_photo(inside, clock, founded, client, pays_seller):
     works = Works(inside, clock, founded)
     works.begin(Ruleset(procedure="simplified", by_kind=True, streamlined=True))
     works.oversee()
     works.born(Money.yuan(6_000), "service")
-    ProjectForms(works).record_purchase(**payee)
+    store_purchase(works, pays_seller=pays_seller)
     card = db.session.execute(select_cards(works.project.place_id, works.now)).one()
     page = client.get("/c/FT-LH").text
     assert "收款方：街坊茶点铺" in page

@@ -7,6 +7,7 @@ from dataclasses import replace
 import pytest
 from sqlalchemy import select
 
+from builders.old_purchases import accept_purchase, receipt, release_claim, store_purchase
 from builders.projects import SUPERVISOR
 from builders.proposals import TEXT
 from micro_projects.community.people.encrypted_field_queries import secret
@@ -28,20 +29,16 @@ SHEET = {"lines-0-sign_in_sheet": ("sheet.jpg", picture("sheet", 90), "image/jpe
 
 def record_activity(forms, numbers, seller="街坊茶点铺", uploads=()):
     """Record two sessions, and receipts with these numbers for nearly all the money."""
-    code, today = forms.works.code, forms.works.today().isoformat()
-    fields = {"text": "已经办完。", "declared": "y", "asked": "30", "satisfied": "28"}
-    files = {"photo1": ("photo.jpg", picture(code, 90), "image/jpeg"), **dict(uploads)}
-    for row in range(2):
-        line = {"delivered_on": today, "title": f"{code}讲座{row}", "quantity": str(40 + row)}
-        fields |= {f"lines-{row}-{name}": value for name, value in line.items()}
-    for row, number in enumerate(numbers):
-        amount = str(5_800 // len(numbers) + number)
-        receipt = {"seller": seller, "title": "茶点", "amount": amount, "issued_on": today}
-        fields |= {f"receipts-{row}-{name}": value for name, value in receipt.items()}
-        fields[f"receipts-{row}-number"] = str(40_000_100 + number)
-        files[f"receipts-{row}-scan"] = ("scan.jpg", picture(f"scan{number}", 90 + number), "image/jpeg")
-    forms.sign_in("worker1").submit(f"/projects/{code}/purchase", "/purchase", files, **fields)
-    db.session.expire_all()
+    code = forms.works.code
+    receipts = [
+        receipt(
+            5_800 // len(numbers) + n, seller, number=str(40_000_100 + n), scan=picture(f"scan{n}", 90 + n)
+        )
+        for n in numbers
+    ]
+    lines = [(f"{code}讲座{row}", 40 + row) for row in range(2)]
+    sheet = picture("sheet", 90) if uploads else None
+    store_purchase(forms.works, *receipts, lines=lines, photos=[code], sheet=sheet)
 
 
 def read_receipts(forms):
@@ -62,17 +59,12 @@ def test_everyone_who_accepts_or_pays_sees_the_auditors_leads(works, forms):
         made = {"text_hash": text.hash(), "made_by": proposal.author_id, "made_at": now}
         db.session.add(ProposalVersion(proposal_id=proposal.id, number=1, **made, **text.columns()))
     record_activity(forms, (4, 5, 6), "<b>茶点铺", SHEET)
-    pages = [forms.open(SUPERVISOR, "/acceptance/cosign")]
-    forms.cosign()
-    pages += [forms.open("officer", "/acceptance/accept"), forms.open("finance", "/payments/1")]
+    pages = [forms.open(login, "/payments/1") for login in (SUPERVISOR, "officer", "finance")]
     for login in ("", "resident02", "worker1", "worker9"):
         assert "连号" not in forms.open(login, "/payments/1").text
-    forms.submit("officer", "/acceptance/accept")
-    works.pass_days(14)
-    pages.append(forms.open("finance", "/purchase/settle"))
     assert all(text.wish in page.text for page in pages)
     assert {row["status"] for row in read_receipts(forms)} == {"unpaid"}
-    forms.submit("finance", "/purchase/settle")
+    release_claim(accept_purchase(works))
     auditor = forms.sign_in("auditor")
     for page in (*pages, auditor.get(auditor.get("/audit").link("card=1"))):
         for lead in (

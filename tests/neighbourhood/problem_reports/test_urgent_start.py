@@ -5,7 +5,7 @@ from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
-from execution.services_and_goods.test_repairs import RULES, record_repair
+from execution.services_and_goods.test_repairs import RULES
 from neighbourhood.problem_reports.test_urgent import ratify
 from onboarding.test_standalone_council import CYCLE, Council
 from sqlalchemy.exc import IntegrityError
@@ -14,11 +14,9 @@ from builders import papers
 from builders.objections import Objecting, latest_notice
 from builders.projects import SUPERVISOR
 from builders.purchases import ProjectForms, make_uploads
-from builders.sole_community import PASSWORD, PLACE
+from builders.sole_community import PLACE
 from micro_projects.cycles.presets import PRESETS
 from micro_projects.cycles.ruleset.definition import Ruleset
-from micro_projects.demo.pictures import illustrate
-from micro_projects.demo.visitor import Stuck
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.project import queries as project_queries
@@ -102,26 +100,21 @@ def test_standalone_council_authorises_repair_the_same_day_and_pays_it(app, cloc
     supervisor.submit(f"{project}/supervise", "/supervise", declared="y")
     council.see_through(f"{CYCLE}-E8")
     council.wait(7)
-    names = ("before", "after")
-    files = make_uploads("receipts-0-scan") | {
-        name: ("pipe.jpg", illustrate("台阶", name), "image/jpeg") for name in names
+    day = str(reported_at.astimezone(ZONE).date())
+    fields = {
+        "acceptance1-day": day,
+        "acceptance1-is_passed": "yes",
+        "payment1-day": day,
+        "payment1-party": "何师傅",
+        "payment1-amount": "3300",
     }
-    receipt = {
-        "seller": "何师傅",
-        "title": "换管",
-        "amount": "3300",
-        "issued_on": str(reported_at.astimezone(ZONE).date()),
-    }
-    fields = {f"receipts-0-{name}": value for name, value in receipt.items()}
-    worker.submit(f"{project}/purchase", "/purchase", files, text="当天修好。", declared="y", **fields)
-    supervisor.submit("/sign-in", login="resident2", password=PASSWORD)  # a role ends a remembered sign-in
-    checklist = supervisor.get(f"{project}/acceptance/cosign")
-    supervisor.submit(checklist, "/cosign", **dict.fromkeys(checklist.form("/cosign").choices, "passed"))
-    officer.submit(f"{project}/acceptance/accept", "/accept", maintainer="物业服务处", signed_by="经理")
-    council.see_through(f"{code}-E3")
-    council.people["finance"].submit(f"{project}/purchase/settle", "/settle")
+    worker.submit(
+        f"{project}/papers", "/papers", make_uploads("acceptance1-scans", "payment1-scans"), **fields
+    )
+    review = council.people["finance"].get(f"{project}/papers")
+    council.people["finance"].send(review, "/confirm", paper=review.form("/confirm").choices["paper"])
     with app.app_context():
-        assert project_queries.settlement(project_queries.project(code).id).paid == Money.yuan(3_300)
+        assert funds_queries.balance(project_queries.project(code).id, "paid") == Money.yuan(3_300)
         assert not list_bundle_faults(app, PLACE, tmp_path)
         assert is_notice_compliant(PLACE, clock.now())
 
@@ -169,25 +162,17 @@ def test_contract_is_signed_at_once_and_objection_holds_payment_then_stops_work(
 
 
 @pytest.mark.founded
-@pytest.mark.parametrize("days_after_stop", [0, 1])
-def test_refused_ratification_pays_only_for_work_done_before_it(here, days_after_stop):
+@pytest.mark.parametrize("was_done", [True, False])
+def test_refused_ratification_pays_only_for_work_done_before_it(here, was_done):
     report, _ = approve_repair(here)
     here.pass_days(8)
     ratify(here, report, "lose")
-    here.pass_days(days_after_stop)
     forms = ProjectForms(here)
-    if days_after_stop:
-        with pytest.raises(Stuck, match="已叫停"):
-            record_repair(forms, before="before", after="after")
-        forms.submit("officer", "/terminate")
-        assert here.project.state == "terminated"
-        return
-    record_repair(forms, before="before", after="after")
-    forms.cosign()
-    forms.submit("officer", "/acceptance/accept", maintainer="物业服务处", signed_by="经理")
-    here.pass_days(14)
-    forms.submit("finance", "/purchase/settle")
-    assert project_queries.settlement(here.project.id).paid == Money.yuan(3_300)
+    if was_done:
+        papers.record(here, papers.paper(here, "payment", here.today(), 3_300))
+    forms.submit("officer", "/terminate")
+    assert here.project.state == "terminated"
+    assert funds_queries.balance(here.project.id, "paid") == Money.yuan(3_300 * was_done)
 
 
 @pytest.mark.founded

@@ -9,6 +9,7 @@ from builders.bank import NUMBERS, Bank, refused
 from builders.corrections import CorrectionForms
 from builders.invoices import make_contents
 from builders.money_checks import take_step
+from builders.old_purchases import accept_purchase, correct_receipt, receipt, release_claim, store_purchase
 from builders.projects import SUPERVISOR, Works, credit
 from micro_projects.community.next_steps.substitutes.actions import name_substitute
 from micro_projects.community.next_steps.substitutes.queries import Purpose
@@ -24,7 +25,6 @@ from micro_projects.execution.contractors.actions import register_contractor
 from micro_projects.execution.contracts import variation_actions
 from micro_projects.execution.debts import actions as debt_actions
 from micro_projects.execution.funds.top_ups import actions as top_up_actions
-from micro_projects.execution.invoices import use_queries
 from micro_projects.execution.milestones.models import Evidence
 from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.project import queries as project_queries
@@ -96,9 +96,7 @@ def test_urgent_cosmetic_jobs_from_one_shop_are_shown_before_payment(works, form
                 officer, report, "等不及", title, "goods", Money.yuan(19_900), now, title=title
             ).code
         works.seat(SUPERVISOR)
-        forms.record_purchase(
-            **{"receipts-0-number": f"{number}7700{number}", "receipts-0-amount": f"1980{number}"}
-        )
+        store_purchase(works, receipt(19_800 + number, number=f"{number}7700{number}"))
     page = forms.open("finance", "/payments/1").text
     for lead in (
         "未登记为险情",
@@ -171,22 +169,15 @@ def test_contracted_works_show_their_leads_and_exceptions(works, forms):
 
 
 @pytest.mark.each_database
-def test_an_invoice_that_release_1_2_0_accepted_twice_is_a_lead(works, forms, monkeypatch):
+def test_an_invoice_that_release_1_2_0_accepted_twice_is_a_lead(works, forms):
     second = works.born(Money.yuan(6_000), "service", "resident02").code
     first = works.born(Money.yuan(6_000), "service").code
     invoice = make_contents(issued_on=works.today(), total=Money.yuan(5_800), buyer="", buyer_code="")
-    typed = {f"receipts-0-{name}": str(getattr(invoice, name)) for name in ("seller", "number", "issued_on")}
-    forms.record_purchase(scan=build_invoice_pdf(invoice), **typed)
-    forms.cosign()
-    forms.submit("officer", "/acceptance/accept")
-    works.pass_days(14)
-    forms.submit("finance", "/purchase/settle")
-    changes = {"seller": "白云超市", "number": "77001", "issued_on": str(works.today())}
-    forms.correct("worker1", first, "receipt", changes, {"new-file_id": ("scan", draw_receipt("other"))})
-    forms.confirm("officer", first)
+    used = receipt(seller=invoice.seller, number=invoice.number, scan=build_invoice_pdf(invoice))
+    release_claim(accept_purchase(store_purchase(works, used)))
+    correct_receipt(works, "officer", draw_receipt("other"), seller="白云超市", number="77001")
     works.code = second
-    monkeypatch.setattr(use_queries, "list_earlier_versions", lambda *_conditions: [])  # as that release did
-    forms.record_purchase(scan=build_invoice_pdf(invoice), **typed)
+    store_purchase(works, used)
     assert "同一张票据用于两笔付款，合计¥11,600.00" in forms.open("finance", "/payments/1").text
     (row,) = list_exceptions(paths=["QH/"])
     assert (row.kind, row.code, row.agreed_by) == ("correction", first, works.as_("officer").name)

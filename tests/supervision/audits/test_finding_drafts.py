@@ -8,11 +8,10 @@ import pytest
 from docx import Document
 
 from builders.corrections import CorrectionForms
+from builders.old_purchases import receipt, store_purchase
 from builders.projects import SUPERVISOR, Works
-from builders.purchases import ProjectForms
 from builders.visitors import Visits
 from micro_projects.cycles.ruleset.definition import Ruleset
-from micro_projects.demo.invoices import draw_receipt
 from micro_projects.kernel.money import Money
 from micro_projects.neighbourhood.problem_reports import actions as report_actions
 from micro_projects.neighbourhood.problem_reports import urgent_actions
@@ -43,14 +42,7 @@ def claim(works, title, *receipts):
             officer, report, "等不及", title, "goods", Money.yuan(9_000), now, title=title
         ).code
     works.seat(SUPERVISOR)
-    fields = {}
-    scans = {}
-    for index, (item, yuan, number) in enumerate(receipts):
-        values = {"seller": "街坊商行", "title": item, "amount": str(yuan), "number": number}
-        values["issued_on"] = works.today().isoformat()
-        fields |= {f"receipts-{index}-{name}": value for name, value in values.items()}
-        scans[f"receipts-{index}-scan"] = ("scan", draw_receipt(number))
-    ProjectForms(works).record_purchase(more_files=scans, **fields)
+    store_purchase(works, *(receipt(yuan, "街坊商行", item, number) for item, yuan, number in receipts))
 
 
 def list_drafts(visits, code, flag):

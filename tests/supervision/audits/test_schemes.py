@@ -6,8 +6,8 @@ from html import unescape
 import pytest
 from sqlalchemy import func, select
 
+from builders.old_purchases import receipt, store_purchase
 from builders.projects import SUPERVISOR, Works
-from builders.purchases import ProjectForms
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.extensions import db
@@ -58,7 +58,7 @@ def test_one_form_concludes_a_scheme_but_not_a_lead_that_it_did_not_show(works, 
     assert client.post(url, data={"note": " ", "shown": shown}).status_code == 422
     assert client.post(url, data={"note": "已到现场", "shown": "other"}).refusal == "flag_changed"
     works.seat(SUPERVISOR)
-    ProjectForms(works).record_purchase(**{"receipts-0-title": "香烟"})
+    store_purchase(works, receipt(title="香烟"))
     assert client.post(url, data={"note": "已到现场", "shown": shown}).status_code == 303
     assert db.session.scalar(select(func.count(FlagExamination.id))) == len(shown.split()) == 9
     queue = client.get("/audit").text

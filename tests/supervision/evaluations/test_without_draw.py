@@ -2,7 +2,9 @@
 
 import pytest
 
+from builders import papers
 from builders.money_checks import assert_records_are_sound
+from builders.old_purchases import accept_purchase, store_purchase
 from builders.projects import Works
 from builders.purchases import ProjectForms
 from micro_projects.cycles.ruleset.definition import Ruleset
@@ -20,11 +22,11 @@ def test_large_roll_is_sampled_by_the_scheduler_both_times(inside, clock, founde
     forms = ProjectForms(works.born(Money.yuan(6_000), "service"))
     with begin_write():
         works.project.simplified = True  # the builder skips the screening that decides this
-    forms.record_purchase()
-    forms.cosign()
-    forms.submit("officer", "/acceptance/accept")
+    accept_purchase(store_purchase(works))
     works.pass_days(14)
-    forms.submit("finance", "/purchase/settle")
+    papers.record(
+        works, papers.paper(works, "payment", yuan=5_800), papers.paper(works, "account", yuan=5_800)
+    )
     assert queries.newest(works.project.id) is None
     works.pass_days(17)
     invited = {actor.id for actor in works.drawn()}

@@ -90,16 +90,6 @@ def enter_project_account(
     )[0]
 
 
-def enter_seller_account(by: Actor, seller: Contractor, details: AccountDetails, now: datetime) -> None:
-    """Record the account that a claim gives for its payee, unless it is known. The caller checks permission."""
-    details = replace(details, number=rules.digits(details.number))
-    live_accounts = queries.live_accounts(contractor=seller.id)
-    if _find_identical_account(live_accounts, seller.name, details) is None:
-        _store_payee_account(
-            by, seller.name, details, live_accounts, now, contractor_id=seller.id, pledge_id=None
-        )
-
-
 def enter_refund_account(
     by: Actor, project: SubjectRow, pledge: Pledge, details: AccountDetails, now: datetime
 ) -> PayeeAccount:

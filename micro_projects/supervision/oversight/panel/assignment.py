@@ -16,9 +16,7 @@ from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.hook_queries import list_recused_people
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.project.task_actions import end_of
 from micro_projects.execution.purchases.actions import can_purchase
-from micro_projects.execution.purchases.rules import RECORD_DAYS
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.supervision.oversight import queries as oversight_queries
@@ -185,7 +183,7 @@ def add_seat(project: Project, person_id: int, tier: str, now: datetime) -> Supe
 
 
 def record_vacancy(project: Project, now: datetime, *, has_prospect: bool = False) -> None:
-    """Publish, once, that a project has no supervisor. Its worker cannot claim meanwhile, so has no deadline.
+    """Publish, once, that a project has no supervisor.
 
     A project `has_prospect` if somebody will be seated when the call for volunteers ends.
     """
@@ -193,9 +191,6 @@ def record_vacancy(project: Project, now: datetime, *, has_prospect: bool = Fals
     is_vacant = not has_prospect and not oversight_queries.serving(project.id)
     if not is_vacant and call.vacant_since is None:
         return
-    for task in project_queries.list_open_tasks(project.id):
-        if task.what == "purchase" and task.overdue_at is None:
-            task.due_at = None if is_vacant else _compute_claim_deadline(project, now)
     if not is_vacant:
         call.vacant_since = None
     elif call.vacant_since is None:
@@ -203,9 +198,3 @@ def record_vacancy(project: Project, now: datetime, *, has_prospect: bool = Fals
         sentence = build_message(messages.VACANT, **build_message_params(project))
         notify_organisers(project, sentence, now)
         disclose_about(project, "supervision.vacancy", sentence, at=now, facts={"serving": 0})
-
-
-def _compute_claim_deadline(project: Project, now: datetime) -> datetime:
-    """Return a fresh deadline for recording a purchase, which allows for its announced day."""
-    start = max(now, end_of(project.planned_on)) if project.planned_on else now
-    return place_queries.due_after(start, RECORD_DAYS)

@@ -9,8 +9,8 @@ import pytest
 from sqlalchemy import select
 
 from builders.frauds import FraudScenario, Job
+from builders.old_purchases import receipt, store_purchase
 from builders.projects import Works
-from builders.purchases import ProjectForms
 from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.community.files import actions as file_actions
 from micro_projects.community.files import storage
@@ -181,7 +181,7 @@ def test_a_reimbursement_counts_by_its_receipts_and_its_photo_is_compared(inside
     codes = []
     for number in ("00120034", "00120099"):
         codes.append(works.born(Money.yuan(6_000), "service").code)
-        ProjectForms(works).record_purchase(**{"receipts-0-number": number})
+        store_purchase(works, receipt(number=number))
     assert {(w.amount, w.provider.name) for w in load_records().works} == {(5_800_00, "街坊茶点铺")}
     assert load_projects_and_contracts(["QH/"], {})[2] == []
     sign_in(client, "auditor")

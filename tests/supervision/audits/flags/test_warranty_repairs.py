@@ -5,6 +5,7 @@ from datetime import date
 
 import pytest
 
+from builders.old_purchases import receipt, store_purchase
 from builders.projects import SUPERVISOR, Works
 from builders.purchases import ProjectForms
 from micro_projects.community.places import queries as place_queries
@@ -76,7 +77,7 @@ def test_the_payer_and_the_auditor_see_the_warranty_behind_an_urgent_repair(insi
         ).code
     works.seat(SUPERVISOR)
     forms = ProjectForms(works)
-    forms.record_purchase(**{"receipts-0-seller": "青禾1号工程有限公司", "receipts-0-amount": "7850"})
+    store_purchase(works, receipt(7_850, "青禾1号工程有限公司"))
     sentence = f"“中心花园新建凉亭”由青禾1号工程有限公司免费保修至{last_day}"
     assert sentence in forms.open("finance", "/payments/1").text
     card = forms.sign_in("auditor").get("/audit").html.partition('<article class="case"')[2]

@@ -3,13 +3,14 @@
 import pytest
 from sqlalchemy import select, update
 
+from builders import papers
 from builders.corrections import CorrectionForms
 from builders.oversight import VOLUNTEERS, SupervisionScenario
 from micro_projects.community.people.actions import add_role_holding
 from micro_projects.community.people.models import Account
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.disclosure.log.models import LogEntry
-from micro_projects.execution.project import queries as project_queries
+from micro_projects.execution.papers.marks import load_marks
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money
@@ -57,7 +58,7 @@ def name_member(works, login, by="moderator"):
         naming_actions.name_stand_in(works.as_(by), works.project, works.person(login), now)
 
 
-def test_named_reviewer_supervises_a_project_to_payment(works, tmp_path):
+def test_named_reviewer_supervises_a_project_to_acceptance(works, tmp_path):
     forms = CorrectionForms(works)
     assert works.seated() == []
     assert FORM in forms.open("moderator", "/oversight").html
@@ -67,13 +68,9 @@ def test_named_reviewer_supervises_a_project_to_payment(works, tmp_path):
     assert FORM not in forms.open("moderator", "/oversight").html
     assert "当前无法指定" in forms.open("moderator", FORM).text
     works.pass_days(2)
-    forms.record_purchase()
-    items = forms.open(REVIEWER, "/acceptance/cosign").form("/cosign").choices
-    forms.submit(REVIEWER, "/acceptance/cosign", **dict.fromkeys(items, "passed"))
-    forms.submit("officer", "/acceptance/accept")
-    works.pass_days(14)
-    forms.submit("finance", "/purchase/settle")
-    assert project_queries.settlement(works.project.id).paid == Money.yuan(5_800)
+    acceptance = papers.paper(works, "acceptance", signers=[REVIEWER])
+    papers.record(works, acceptance)
+    assert "no_supervisor" not in load_marks([works.project.id]).get(acceptance.id, ())
     forms.assert_sound(tmp_path)
 
 

@@ -7,12 +7,11 @@ from datetime import timedelta
 import pytest
 from sqlalchemy import select, update
 
+from builders import papers
 from builders.oversight import VOLUNTEERS, SupervisionScenario
 from builders.purchases import ProjectForms
 from micro_projects.community.people.models import Account, RoleHolding, RollEntry
 from micro_projects.cycles.ruleset.definition import Ruleset
-from micro_projects.demo import small_purchase
-from micro_projects.demo.stage import Stage
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
@@ -25,7 +24,6 @@ from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import verify
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
-from support.founded import PASSWORD
 from support.task_lists import list_package_tasks
 
 pytestmark = pytest.mark.founded
@@ -169,9 +167,7 @@ def test_vacancy_blames_nobody_and_ends_with_a_late_volunteer(works, forms, no_s
     works.pass_days(5)
     works.pass_days(60)
     assert (count_entries()["supervision.vacancy"], count_entries()["supervision.overdue"]) == (1, 0)
-    assert [(task.due_at, task.overdue_at) for task in project_queries.list_open_tasks(works.project.id)] == [
-        (None, None)
-    ]
+    assert list(project_queries.list_open_tasks(works.project.id)) == []
     assert (list_tasks(works, "worker1"), list_tasks(works, FIRST)) == (
         ["oversight.project"],
         ["oversight.call"],
@@ -181,9 +177,6 @@ def test_vacancy_blames_nobody_and_ends_with_a_late_volunteer(works, forms, no_s
     volunteer(works, FIRST)
     works.pass_days(0.01)
     assert (works.seated(), list_tasks(works, "worker1")) == ([FIRST], [])
-    assert project_queries.list_open_tasks(works.project.id)[0].due_at > works.now
-    forms.record_purchase()
-    assert works.project.state == "acceptance"
 
 
 @pytest.mark.integration
@@ -193,7 +186,8 @@ def test_settlement_frees_a_member_who_was_at_the_limit(works, forms, no_stand_i
     volunteer(works, FIRST)
     works.pass_days(5)
     assert [list_supervisors(works, code) for code in codes] == [[FIRST], [FIRST], [FIRST], []]
-    small_purchase.settle(Stage(works.app, works.clock, forms.connect, PASSWORD, lambda line: None), codes[0])
+    works.code = codes[0]
+    papers.reimburse(works)
     works.pass_days(0.05)
     assert list_supervisors(works, codes[3]) == [FIRST]
 
@@ -215,7 +209,7 @@ def test_silent_supervisors_stay_until_somebody_can_take_over(works, forms, no_s
     fund(works)
     volunteer(works, FIRST, SECOND)
     works.pass_days(5)
-    forms.record_purchase()
+    works.registered().procuring().quoted().awarded().contracted().executing().delivered(1)
     works.pass_days(20)
     assert works.seated() == [FIRST, SECOND]
     volunteer(works, THIRD)
