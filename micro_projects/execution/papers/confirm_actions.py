@@ -10,6 +10,7 @@ from sqlalchemy import func, select, update
 from micro_projects.community.audit_trail.actions import apply_transition, write_audit_entry
 from micro_projects.community.inbox.actions import send_notification
 from micro_projects.community.people.actions import require_independent_signer
+from micro_projects.execution.activities.project_changes import cancel_coming_activities
 from micro_projects.execution.contracts import pause_actions, variation_actions
 from micro_projects.execution.papers import booking, facts, notices, publishing, queries, refusals, signers
 from micro_projects.execution.papers.actions import require_waiting
@@ -112,6 +113,8 @@ def _follow_papers(by: Actor, project: Project, standing: Standing, now: datetim
         project.retention_until = add_months(standing.in_use_on, standing.warranty_months)
     elif project.state != "terminated":
         project.retention_until = None
+    if standing.stage in ("accepted", "settled"):
+        cancel_coming_activities(project, "finished", now)
     was = project.state
     if was in FOLLOWS_PAPERS and was != standing.stage:
         apply_transition(project, MACHINE, f"paper_{standing.stage}", by=by, at=now)

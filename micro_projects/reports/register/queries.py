@@ -131,4 +131,4 @@ def _build_outstanding_column() -> ColumnElement[Money]:
 
 
 def _build_recovered_column() -> Label[Money]:
-    return type_coerce(func.nullif(select_for_finding(Finding.id), ZERO), MoneyType()).label("recovered")
+    return type_coerce(func.nullif(select_for_finding(Finding.id), 0), MoneyType()).label("recovered")

@@ -95,7 +95,7 @@ def test_the_final_account_of_a_corrected_contract_verifies(works, tmp_path):
 
 def test_a_receipts_redacted_seller_stays_out_of_pages_and_of_its_draft(works):
     forms, seller = CorrectionForms(works.born(Money.yuan(6_000), "service")), "王秀英茶点店"
-    store_purchase(works, receipt(seller=seller, title="十二盒绿豆糕"), pays_seller=True)
+    store_purchase(works, receipt(seller=seller), pays_seller=True)
     with begin_write() as now:
         entry, log = (
             db.session.scalars(select(LogEntry).filter_by(kind="project.receipts")).one(),
@@ -111,7 +111,7 @@ def test_a_receipts_redacted_seller_stays_out_of_pages_and_of_its_draft(works):
     works.pass_days(0.01)
     assert seller not in forms.open("worker1", "/papers").text
     for text in (forms.open("", "/delivery").text, forms.download("/open-data/FT-LH/2026/receipts.csv")):
-        assert "十二盒绿豆糕" in text
+        assert "00120034" in text
         assert seller not in text
 
 

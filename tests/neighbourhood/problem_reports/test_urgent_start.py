@@ -112,7 +112,7 @@ def test_standalone_council_authorises_repair_the_same_day_and_pays_it(app, cloc
         f"{project}/papers", "/papers", make_uploads("acceptance1-scans", "payment1-scans"), **fields
     )
     review = council.people["finance"].get(f"{project}/papers")
-    council.people["finance"].send(review, "/confirm", paper=review.form("/confirm").choices["paper"])
+    council.people["finance"].submit(review, "/confirm", paper=review.form("/confirm").choices["paper"])
     with app.app_context():
         assert funds_queries.balance(project_queries.project(code).id, "paid") == Money.yuan(3_300)
         assert not list_bundle_faults(app, PLACE, tmp_path)

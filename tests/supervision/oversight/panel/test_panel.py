@@ -206,7 +206,7 @@ def test_supervisor_who_resigns_or_acquires_an_interest_is_replaced(works, forms
 
 @pytest.mark.integration
 def test_silent_supervisors_stay_until_somebody_can_take_over(works, forms, no_stand_ins):
-    fund(works)
+    works.born(Money.yuan(20_000), "goods")
     volunteer(works, FIRST, SECOND)
     works.pass_days(5)
     works.registered().procuring().quoted().awarded().contracted().executing().delivered(1)
