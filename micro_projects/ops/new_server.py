@@ -22,7 +22,7 @@ from micro_projects.community.people.rules import ROLES
 from micro_projects.community.people.sign_in.resident_rules import NO_PASSWORD
 from micro_projects.community.people.sign_in.token_models import SignInToken
 from micro_projects.community.people.sign_in.tokens import end_tokens
-from micro_projects.community.people.sign_in.two_step_rules import OFFICES
+from micro_projects.community.people.sign_in.two_step_rules import STAFF_ROLES
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
@@ -36,9 +36,9 @@ _QUESTION = (
     "These are the backup's roles. Type the numbers of those that have ended since, with commas, or none",
 )
 _ENROL = (
-    "只有下列人员的密码已失效。议事会成员、召集人、审计员、承接单位、刚卸任者等仍用备份中的密码。",  # zh only
+    "只有下列人员的密码已失效。议事会成员、承接单位、刚卸任者等仍用备份中的密码。",  # zh only
     "Only the passwords of the people below have ended. All others keep the backup's, including council members, "
-    "moderators, auditors, contractors and those whose roles have just ended.",
+    "contractors and those whose roles have just ended.",
     "请把激活码当面交给本人，在 {url} 设置新密码：",  # zh only
     "Hand each person their code, to choose a new one at {url}:",
 )
@@ -91,7 +91,7 @@ def end_access(ended_role_ids: Collection[int], now: datetime) -> Sequence[int]:
     query = (
         select(Account, RoleHolding.place_id)
         .join(RoleHolding, RoleHolding.person_id == Account.person_id)
-        .where(RoleHolding.role.in_(OFFICES), RoleHolding.id.not_in(ended_role_ids))
+        .where(RoleHolding.role.in_(STAFF_ROLES), RoleHolding.id.not_in(ended_role_ids))
         .where(RoleHolding.until_on.is_(None) | (RoleHolding.until_on > today))
         .where(Account.password_hash.not_in(("", NO_PASSWORD)), Account.closed_at.is_(None))
     )

@@ -370,7 +370,7 @@ def test_new_server_asks_about_roles_and_staff_enrol_again_without_waiting(
     assert (done.exit_code, "'9999' is neither" in done.output) == (0, True), done.exception
     codes = {login: code for code, login in re.findall(r"(?m)^  (\w+-[\w-]+)  (\w+)", done.output)}
     assert ("finance" in codes, "worker1" in codes, "resident01" in codes) == (True, False, False)
-    assert ("Only the passwords of the people below" in done.output, "moderator" in codes) == (True, False)
+    assert ("Only the passwords of the people below" in done.output, "moderator" in codes) == (True, True)
     assert (home / "staff-slips.pdf").read_bytes().startswith(b"%PDF")
     assert CliRunner().invoke(cli, ["log", "succeed", "--lost-key"], env=env).exit_code == 0
     with open_site(there, clock) as app:

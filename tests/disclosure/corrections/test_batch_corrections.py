@@ -20,6 +20,7 @@ from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.deliberation.council.minutes.correctable import AttendanceList
 from micro_projects.deliberation.council.sessions.models import CouncilSession, Motion
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
+from micro_projects.demo.checking import confirm_voters
 from micro_projects.demo.visitor import Stuck
 from micro_projects.disclosure.corrections import queries as correction_queries
 from micro_projects.disclosure.log.models import LogEntry
@@ -575,6 +576,7 @@ def test_approval_waits_for_a_fallen_adoption_to_be_repeated(inside, clock, foun
             cast(voter, vote, Ballot((proposal.code,)), "", now)
     batch.go_to(vote.closes_at)
     batch.pass_days(7)
+    confirm_voters(inside, vote.code)
     batch.carry_all()
     batch.clear_notice(proposal, "D3")
     path = f"/rounds/{vote.code}"
