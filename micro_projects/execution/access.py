@@ -4,10 +4,6 @@ from micro_projects.execution.papers.rules import STAGES
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import ANYONE, THE_CLOCK, on_roll_or, role
 
-PROVIDER = role("contractor", "worker", "officer")
-"""Staff qualify only for a provider that works on paper: see
-`parties.get_represented_contractor`.
-"""
 OFFICE_HOLDER = role("worker", "officer", "finance", "moderator", "committee", "affairs", "district")
 """Not the auditor, who examines papers, nor the administrator, who gives out accounts."""
 
@@ -23,9 +19,7 @@ ACTS = {
     "project.confirm_speaker": role("finance"),
     "project.decline_speaker": role("officer", "finance"),
     "project.invite_provider": role("officer"),
-    "project.set_on_paper": role("officer"),
     "project.enter_paper": role("worker", "officer"),
-    "project.enter_account": role("worker", "officer"),
     "project.announce_date": role("worker", "moderator"),
     # `activities.organisers` narrows these to the project's own provider and host.
     "project.schedule_activity": role("worker", "moderator", "officer", "contractor"),
@@ -46,12 +40,12 @@ ACTS = {
     "project.resume": role("officer"),
     "project.propose_replacement": role("officer"),
     "project.replace": role("finance"),
-    "project.deliver": PROVIDER,
+    "project.deliver": role("contractor"),
     "project.inspect": role("supervisor"),
     "project.verify": role("worker", "officer"),  # an officer only for what staff entered from paper
     "project.propose_variation": role("contractor", "worker", "officer"),
     "project.decide_variation": role("officer"),
-    "project.request_payment": PROVIDER,
+    "project.request_payment": role("contractor"),
     "project.verify_payment": role("supervisor", "worker", "officer"),
     "project.release_payment": role("finance"),
     "project.return_payment": role("supervisor", "worker", "officer", "finance"),
@@ -59,14 +53,14 @@ ACTS = {
     "project.classify": role("finance"),
     "project.propose_reversal": role("finance"),
     "project.confirm_reversal": role("finance", "officer"),
-    "project.request_acceptance": PROVIDER,
+    "project.request_acceptance": role("contractor"),
     "project.cosign": role("supervisor"),
-    "project.mend_item": PROVIDER,
+    "project.mend_item": role("contractor"),
     "project.say_impression": on_roll_or("worker"),
     "project.answer_impression": role("worker", "officer"),
     "project.accept": role("officer"),
     "project.settle": role("finance"),
-    "project.reply_account": PROVIDER,
+    "project.reply_account": role("contractor"),
     "project.import": role("worker", "officer", "district", "finance", "admin"),
     "project.review_import": role("district"),
     "project.confirm_opening": role("officer", "finance"),
@@ -75,8 +69,8 @@ ACTS = {
     "project.waive_penalty": role("officer"),
     "project.order_mending": role("officer"),
     "project.propose_termination": role("worker", "officer", "moderator"),
-    "project.say_its_side": PROVIDER,
-    "project.answer_hearing": PROVIDER,
+    "project.say_its_side": role("contractor"),
+    "project.answer_hearing": role("contractor", "worker", "officer"),  # see `parties.is_clerk`
     "project.decide_hearing": role("officer"),
     "project.review_suspension": role("district"),
     "project.terminate": role("officer"),

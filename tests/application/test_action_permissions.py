@@ -23,7 +23,6 @@ WITHOUT = {
     "execution/debts/actions.py require_decider": "itself a guard: who decides a write-off",
     "deliberation/discussion/questions/actions.py may_answer": "a question, for showing the form",
     "deliberation/forums/participation_actions.py lineup_for": "a reading before `reply`, which asks",
-    "execution/milestones/actions.py goes_to_acceptance": "a question, for showing the form",
     "community/files/actions.py attach_file": "part of the act that a file belongs to",
     "disclosure/objections/actions.py standing_of": "a question, for showing the form",
     "disclosure/objections/decision_actions.py has_conflict": "a question, for showing the form",

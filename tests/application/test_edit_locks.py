@@ -37,7 +37,7 @@ EXEMPT = {
     """,
     "It edits several records at once, and checks the version of each.": "projects.papers",
     "It changes only what the user has just entered or asked for, and sends no old values back.": """
-        people.account people.mend_resident people.show_leave people.sign_in_post projects.set_on_paper
+        people.account people.mend_resident people.show_leave people.sign_in_post
         projects.take_attendance viewpoints.mark council.ask_secret voting.sheet voting.take
         viewpoints.answer viewpoints.counter_post
     """,

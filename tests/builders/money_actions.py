@@ -98,7 +98,7 @@ def request_payment(kind: str, *, invoiced: bool = True) -> Attempt:
     """Request a payment with a new invoice, or without one if it was already invoiced."""
 
     def request(w: Works, by: Actor, now: datetime, n: int) -> None:
-        contractor, project = parties.get_represented_contractor(by, w.project), w.project
+        contractor, project = parties.get_represented_contractor(by), w.project
         part = milestone(w, n) if kind == "milestone" else None
         mending = (
             pick(warranty_queries.repairs_of_contractor(project.id, contractor.id), n)

@@ -19,7 +19,7 @@ from micro_projects.execution.acceptance.queries import find_skip_reasons
 from micro_projects.execution.activities import delivery_record
 from micro_projects.execution.activities.project_changes import cancel_coming_activities
 from micro_projects.execution.milestones import actions as milestone_actions
-from micro_projects.execution.project import parties, queries, real_days, refusals, rules, task_actions
+from micro_projects.execution.project import parties, queries, refusals, rules, task_actions
 from micro_projects.execution.project.actions import get_ruleset, get_warranty_months
 from micro_projects.execution.project.disclosure_actions import (
     disclose,
@@ -93,17 +93,14 @@ def request_acceptance(
     before_file_id: int | None = None,
     after_file_id: int | None = None,
     feedback: Feedback | None = None,
-    with_delivery: bool = False,
 ) -> Acceptance:
     """Request acceptance as the contractor, create the checklist and notify the supervisors.
 
-    Returns the new acceptance. Raises `Refused` if a milestone is unverified or a variation is open, unless the
-    request comes `with_delivery`, as `goes_to_acceptance` allows.
+    Returns the new acceptance. Raises `Refused` if a milestone is unverified or a variation is open.
     """
     permit(by, "project.request_acceptance", project.place_id, project.path)
     contract = parties.require_contractor(by, project)
-    if not with_delivery:
-        require_unblocked(project, "request_acceptance")
+    require_unblocked(project, "request_acceptance")
     apply_transition(project, MACHINE, "request_acceptance", by=by, at=now)
     acceptance = Acceptance(
         because="", text=text, requested_by=by.id, before_file_id=before_file_id, after_file_id=after_file_id
@@ -115,9 +112,6 @@ def request_acceptance(
         acceptance.participants_asked, acceptance.participants_satisfied = feedback
     _create_checklist(project, acceptance, now)
     task_actions.complete_task(project, "request_acceptance", now)
-    if with_delivery:
-        delivery = queries.milestone(project.id, 1)
-        real_days.store_day(project, delivery, delivery.done_at)
     _ask_to_cosign(project, now)
     message = build_message(REQUESTED, code=project.code, title=project.title)
     disclose(project, "acceptance_requested", message, now, {"number": acceptance.number})

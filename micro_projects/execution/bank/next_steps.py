@@ -180,7 +180,7 @@ def _list_payee_steps(
             yield replace(
                 step, remedy=Remedy(PAY_OTHERWISE, page, finance, scope.find_people(finance, row.place_id))
             )
-        elif row.is_current:
+        elif row.is_current and not (row.on_paper or row.kind == "staff"):
             yield step
 
 
@@ -195,11 +195,6 @@ def _find_recused_by_seller(payees: Sequence[PayeeRow]) -> dict[int, set[int]]:
 
 
 def _assign_account_entry(assigner: Assigner, step: NextStep, row: PayeeRow) -> NextStep:
-    """Give the step to the payee or, for one that works on paper, to the staff who enter its documents."""
-    if row.is_current and (row.on_paper or row.kind == "staff"):
-        page = Link("projects.enter_payee_account", {"code": row.code})
-        step = assigner.assign(replace(step, page=page), "project.enter_account")
-        return step if row.on_paper else replace(step, people=step.people & {row.person_id} or step.people)
     step = assigner.assign(replace(step, what=ENTER, page=Link("bank.firm_account")), "bank.enter_account")
     return replace(step, people=frozenset() if row.on_paper else step.people & {row.person_id})
 

@@ -17,7 +17,7 @@ from micro_projects.execution.project import parties, refusals
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import url
 from micro_projects.execution.project.queries import by_id, newest_contract
-from micro_projects.execution.providers.actions import enter_paper
+from micro_projects.execution.providers.actions import enter_statement
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
@@ -67,7 +67,7 @@ def answer_hearing(by: Actor, hearing: Hearing, text: str, now: datetime) -> Non
     require(not (hearing.answer or hearing.decided_at), WRONG_STATE)
     require(text.strip(), refusals.REASON_NEEDED)
     if parties.is_clerk(by, project, contractor):
-        enter_paper(by, project, contractor, "hearing", None, now)
+        enter_statement(by, project, contractor, "hearing", now)
     hearing.answer = text
     write_audit_entry(by, "project.answer_hearing", project.ref, now, number=hearing.number)
 

@@ -20,7 +20,6 @@ from micro_projects.execution.contracts.template import PlannedMilestone, Terms
 from micro_projects.execution.funds import project_actions
 from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
-from micro_projects.execution.milestones.actions import is_delivered_once
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.procurement.models import Award
 from micro_projects.execution.project import (
@@ -135,10 +134,7 @@ def contract(
     )
     task_actions.complete_task(project, "contract", now)
     _post_and_disclose_contract(by, project, signed_contract, parts, now)
-    if is_delivered_once(project):
-        apply_transition(project, MACHINE, "start", by=by, at=now)
-    else:
-        task_actions.open_task(project, "start", "worker", now, due=end_of(terms.starts_on))
+    task_actions.open_task(project, "start", "worker", now, due=end_of(terms.starts_on))
     due = task_actions.get_report_deadline(project, terms.ends_on, "request_acceptance")
     task_actions.open_task(project, "request_acceptance", "contractor", now, due=due)
     if signed_contract.advance:

@@ -1,4 +1,1 @@
-"""Awards made elsewhere: by paper quotations, from a supplier list or on a procurement platform.
-
-Start with `actions.py`. The bids are stored as opened quotations, so the usual checks and later steps apply.
-"""
+"""Awards made elsewhere, as releases before 2.0 recorded them. Their bids are stored as opened quotations."""

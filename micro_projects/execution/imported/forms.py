@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from flask_babel import lazy_gettext as _l
 from flask_wtf.file import FileField
-from wtforms import DateField, HiddenField, IntegerField, RadioField, SelectField, StringField
+from wtforms import HiddenField, RadioField, StringField
 from wtforms.fields import SelectChoice
-from wtforms.validators import NumberRange, Optional
 
 from micro_projects.web.forms import (
     FileOrRows,
@@ -43,18 +42,6 @@ class OpeningForm(Form):
             SelectChoice("own", _l("此前另行安排的资金：不占用本年度资金")),
         ],
     )
-
-
-class ContractOpeningForm(OpeningForm):
-    """The confirmation for a project that already has a contract."""
-
-    contractor = SelectField(_l("承接单位"), [required(_l("请选择一项。"))], choices=[])
-    signed_on = DateField(_l("合同签订日期"), [required()])
-    ends_on = DateField(
-        _l("预计完成日期"), [required()], description=_l("如已完工，请填写预计交齐材料的日期。")
-    )
-    number = StringField(_l("合同编号"), [at_most(60), reject_personal_numbers])
-    retention = IntegerField(_l("后续每笔付款的质保金比例（百分比）"), [Optional(), NumberRange(0, 99)])
 
 
 class ReviewForm(OpeningForm):

@@ -1,27 +1,21 @@
-"""Confirm a running project's opening balances, after which it continues like any other."""
+"""Confirm a running project's opening balances, after which it continues: on paper if it has a contract."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass
-from datetime import date, datetime
-from typing import Any
+from datetime import datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people.actions import require_independent_signer
 from micro_projects.community.places import queries as place_queries
+from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.notices.actions import require_gate
 from micro_projects.execution import hookspecs as execution_hookspecs
-from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contracts.actions import add_milestones, build_contract_facts
-from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.contracts.template import PlannedMilestone
 from micro_projects.execution.funds import actions as funds_actions
 from micro_projects.execution.imported import rules
 from micro_projects.execution.imported.actions import describe_line, record_source
 from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.imported.review_queries import load_standing
-from micro_projects.execution.procurement.conflict_queries import require_untied
 from micro_projects.execution.project import task_actions
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
@@ -32,26 +26,12 @@ from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
-from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 
 OPENED = N_(
     "导入的项目%(code)s“%(title)s”在本系统接续办理，期初余额经两人确认：此前已付%(paid)s，未付%(unpaid)s。"
     "此前的步骤没有在本系统公示或核实。"
 )
-REMAINING_WORK = N_("完成合同约定的其余工作")
-EVIDENCE = N_("照片，以及合同要求的交付材料")
-
-
-@dataclass(frozen=True, slots=True)
-class OpeningTerms:
-    """What a ledger does not say about a running contract. `retention` is in basis points."""
-
-    contractor: Contractor
-    number: str
-    signed_on: date
-    ends_on: date
-    retention: int = 0
 
 
 def vouch_for_balances(by: Actor, row: ImportedProject, now: datetime) -> None:
@@ -67,9 +47,7 @@ def vouch_for_balances(by: Actor, row: ImportedProject, now: datetime) -> None:
     )
 
 
-def confirm_balances(
-    by: Actor, row: ImportedProject, terms: OpeningTerms | None, now: datetime, *, from_budget: bool
-) -> Project:
+def confirm_balances(by: Actor, row: ImportedProject, now: datetime, *, from_budget: bool) -> Project:
     """Create the project at its stage in an open cycle and post its opening balances.
 
     They are charged to the year's budget if `from_budget`; otherwise the project brings its own money, which the
@@ -83,10 +61,7 @@ def confirm_balances(
     row.confirmed_at = now
     row.project_id = project.id
     db.session.flush()
-    facts: dict[str, Any] = {"imported": [describe_line(row)]}
-    if row.contracted:
-        facts |= _continue_contract(by, project, row, require_found(terms, rules.NO_TERMS), now)
-    else:
+    if not project.on_paper and db.session.get_one(Place, row.place_id).uses("online_steps"):
         task_actions.open_task(
             project, "procure", "officer", now, due=place_queries.due_after(now, cycle.pack.procure_days)
         )
@@ -98,9 +73,8 @@ def confirm_balances(
         ("contracted", "paid", paid),
     )
     message = build_message(OPENED, code=project.code, title=project.title, paid=paid, unpaid=row.unpaid)
-    funds_actions.post(
-        by, "opening", project.subject, moves, message, now, facts=facts | {"became": project.state}
-    )
+    facts = {"imported": [describe_line(row)], "became": project.state}
+    funds_actions.post(by, "opening", project.subject, moves, message, now, facts=facts)
     execution_hookspecs.project_funded.emit(project, by, now)
     return project
 
@@ -143,6 +117,7 @@ def _create_project(row: ImportedProject, cycle: Cycle, now: datetime) -> Projec
         simplified=cycle.pack.is_small(approved),
         by_kind=cycle.pack.by_kind,
         small_repair=is_small_repair(row.kind, approved, cycle.pack),
+        on_paper=bool(row.contracted),
         born_at=now,
         state=MACHINE.start,
         state_since=now,
@@ -150,36 +125,3 @@ def _create_project(row: ImportedProject, cycle: Cycle, now: datetime) -> Projec
     db.session.add(project)
     db.session.flush()
     return project
-
-
-def _continue_contract(
-    by: Actor, project: Project, row: ImportedProject, terms: OpeningTerms, now: datetime
-) -> dict[str, Any]:
-    """Record the existing contract with one milestone for the unpaid rest, and return its public facts."""
-    require(terms.signed_on <= now.astimezone(ZONE).date() <= terms.ends_on, rules.WRONG_DATES)
-    require_untied(by.id, terms.contractor.id, now)
-    contract = Contract(
-        project_id=project.id,
-        contractor_id=terms.contractor.id,
-        number=terms.number or row.code,
-        amount=row.contracted,
-        advance=ZERO,
-        retention=terms.retention,
-        # The contractor never agreed to this cycle's penalty.
-        penalty=0,
-        penalty_most=0,
-        signed_on=terms.signed_on,
-        starts_on=terms.signed_on,
-        ends_on=terms.ends_on,
-        by_id=by.id,
-        at=now,
-    )
-    db.session.add(contract)
-    db.session.flush()
-    parts = [PlannedMilestone(REMAINING_WORK, EVIDENCE, 100, row.unpaid, terms.ends_on)]
-    due = task_actions.end_of(terms.ends_on)
-    add_milestones(project, contract, parts, now)
-    if row.stage == "contracted":
-        task_actions.open_task(project, "start", "worker", now, due=due)
-    task_actions.open_task(project, "request_acceptance", "contractor", now, due=due)
-    return build_contract_facts(project, contract, terms.contractor, parts)

@@ -9,8 +9,6 @@ from sqlalchemy import func, select
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.expressions import in_or_below
-from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contractors.rules import PAYEE_KINDS
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.imported import rules
 from micro_projects.execution.imported.models import ImportedProject
@@ -63,13 +61,6 @@ def list_waiting(paths: Sequence[str], limit: int) -> Sequence[ImportedProject]:
         row.withdrawn_at.is_(None),
     )
     return db.session.scalars(query.order_by(row.id).limit(limit)).all()
-
-
-def list_contractors() -> Sequence[Contractor]:
-    """Return the registered contractors by name."""
-    return db.session.scalars(
-        select(Contractor).where(Contractor.kind.not_in(PAYEE_KINDS)).order_by(Contractor.name)
-    ).all()
 
 
 def find_imported_contract(project_id: int) -> Contract | None:

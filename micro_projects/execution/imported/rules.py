@@ -83,10 +83,6 @@ NO_OPEN_CYCLE = Refusal(
 YEAR_CLOSED = Refusal(
     "import_year_closed", N_("该项目的支出已计入年度决算，不能撤回。"), N_("如金额有误，请登记发现事项。")
 )
-NO_TERMS = Refusal("opening_no_terms", N_("缺少承接单位或合同日期。"), N_("请按原合同填写。"), 422)
-WRONG_DATES = Refusal(
-    "opening_dates", N_("签订日期不能晚于今天，预计完成日期不能早于今天。"), N_("请核对后重新提交。"), 422
-)
 
 
 @dataclass(frozen=True, slots=True)

@@ -3,21 +3,17 @@
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Any
 
-from flask import render_template, request, url_for
+from flask import render_template, url_for
 from flask.typing import ResponseReturnValue
-from flask_babel import gettext as _
-from wtforms.fields import SelectChoice
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.imported import actions, opening_actions, queries, review_actions, rules
-from micro_projects.execution.imported.forms import ContractOpeningForm, OpeningForm, ReviewForm, WithdrawForm
+from micro_projects.execution.imported.forms import OpeningForm, ReviewForm, WithdrawForm
 from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.imported.review_queries import load_standing
-from micro_projects.execution.project import award_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow, may
@@ -54,22 +50,15 @@ def vouch_for_balances(code: str) -> ResponseReturnValue:
 def confirm_opening(code: str) -> ResponseReturnValue:
     """Confirm the opening balances and go to the continued project."""
     row = queries.get_by_code(code)
-    form = _build_opening_form(row, request.form)
+    form = OpeningForm(source=_get_source(row))
 
     def continue_project(at: datetime) -> str:
         """Continue the project and return its URL."""
         if row.spent:
             opening_actions.confirm_source(get_actor(), row, at, from_budget=form.source.data == "budget")
             return url_for("projects.show_imported", code=code)
-        terms = None
-        if row.contracted:
-            contractor = award_queries.contractor(form.contractor.data)
-            retention = 100 * (form.data.get("retention") or 0)
-            terms = opening_actions.OpeningTerms(
-                contractor, form.number.data, form.signed_on.data, form.ends_on.data, retention
-            )
         project = opening_actions.confirm_balances(
-            get_actor(), row, terms, at, from_budget=form.source.data == "budget"
+            get_actor(), row, at, from_budget=form.source.data == "budget"
         )
         return url_for("projects.project", code=project.code)
 
@@ -128,31 +117,6 @@ def _get_source(row: ImportedProject) -> str | None:
     return "own" if row.brings_money else "budget" if row.subject_id else None
 
 
-def _build_opening_form(row: ImportedProject, submitted: Any = None) -> OpeningForm:
-    """Return the confirmation form, with the contractor selected if the ledger's name is registered."""
-    if row.spent or not row.contracted:
-        return OpeningForm(submitted, source=_get_source(row))
-    contractors = queries.list_contractors()
-    matching_codes = [
-        contractor.credit_code
-        for contractor in contractors
-        if rules.fold_name(contractor.name) == rules.fold_name(row.contractor)
-    ]
-    form = ContractOpeningForm(
-        submitted, source=_get_source(row), contractor=matching_codes[0] if len(matching_codes) == 1 else ""
-    )
-    if row.kind == "service":  # no warranty period would ever release it
-        del form.retention
-    form.contractor.choices = [
-        SelectChoice("", _("请选择")),
-        *(
-            SelectChoice(contractor.credit_code, f"{contractor.name} {contractor.credit_code}")
-            for contractor in contractors
-        ),
-    ]
-    return form
-
-
 def _render_page(
     row: ImportedProject,
     refused: Refused | None = None,
@@ -178,9 +142,8 @@ def _render_page(
         open_cycle=standing.open_cycle,
         vouches=edits and turn == "vouching",
         review_form=(review or ReviewForm(None, source=_get_source(row))) if reviews else None,
-        opening_form=(opening or _build_opening_form(row)) if confirms else None,
+        opening_form=(opening or OpeningForm(None, source=_get_source(row))) if confirms else None,
         withdrawal_form=(withdrawal or WithdrawForm(None)) if edits else None,
-        may_invite=may(by, "project.invite_provider", row.place_id, row.path),
         kinds=KINDS,
         rules=rules,
         extra=format_refusal_lines(refused),

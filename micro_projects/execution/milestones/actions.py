@@ -55,28 +55,6 @@ DONE = N_("项目%(code)s“%(title)s”节点“%(milestone)s”已核实，累
 NOT_PASSED = N_("项目%(code)s“%(title)s”节点“%(milestone)s”查验没有通过，理由：%(reason)s")
 
 
-def is_delivered_once(project: Project) -> bool:
-    """Return whether a small council's contract has one delivery, which needs no start and goes to acceptance."""
-    if not (project.simplified and get_ruleset(project).small_council):
-        return False
-    contract = queries.contract(project.id)
-    return contract is not None and len(queries.milestones(contract.id)) == 1
-
-
-def goes_to_acceptance(by: Actor, project: Project) -> bool:
-    """Return whether a delivery by `by` also requests acceptance, where it is then inspected and verified.
-
-    It does not if the officer enters it, who could not accept it, or while the contract may still change or end.
-    """
-    termination = queries.termination(project.id)
-    return (
-        is_delivered_once(project)
-        and "officer" not in by.roles_in(project.path)
-        and not (project.stopped_at or queries.open_variation(project.id))
-        and (termination is None or termination.closed_at is not None)
-    )
-
-
 def deliver(
     by: Actor,
     project: Project,
@@ -85,12 +63,11 @@ def deliver(
     now: datetime,
     lines: Sequence[DeliveredItem] = (),
     *,
-    for_acceptance: bool = False,
     done_on: date | None = None,
 ) -> Evidence:
     """Submit a milestone with its uploaded files as the contractor, notify the supervisors and return the evidence.
 
-    `lines` are the sessions of a service or the delivered goods. With `for_acceptance`, the caller requests it next.
+    `lines` are the sessions of a service or the delivered goods.
     `done_on` is the real day: by default that of the last line, or else today.
     """
     permit(by, "project.deliver", project.place_id, project.path)
@@ -113,8 +90,6 @@ def deliver(
     disclose(project, "milestone_submitted", message, now, _build_timing_facts(milestone, now))
     if project.paperwork != "works":
         record_lines(project, contract, evidence, lines, now)
-    if for_acceptance:  # inspected together with the acceptance checklist
-        return evidence
     due = place_queries.due_after(now, get_ruleset(project).inspect_days)
     task_actions.open_task(
         project, "inspect", "supervisor", now, due=due, ref_id=milestone.id, title=milestone.title

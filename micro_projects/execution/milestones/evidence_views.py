@@ -8,7 +8,6 @@ from flask import redirect, render_template, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
-from micro_projects.execution.acceptance.actions import request_acceptance
 from micro_projects.execution.activities import delivery_record
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.milestones import actions, evidence_actions
@@ -16,7 +15,7 @@ from micro_projects.execution.milestones import queries as milestone_queries
 from micro_projects.execution.project import queries
 from micro_projects.execution.project.form_handling import handle_project_form, require_project_permission
 from micro_projects.execution.project.forms import DeliverMilestone, EvidenceForm
-from micro_projects.execution.services_and_goods.forms import MAX_ROWS, DeliverLines, DeliverService
+from micro_projects.execution.services_and_goods.forms import MAX_ROWS, DeliverLines
 from micro_projects.execution.services_and_goods.sign_in_sheets import attach_sheets, require_not_sheet
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow
@@ -36,15 +35,11 @@ def deliver(code: str, number: int) -> ResponseReturnValue:
     project = queries.project(code)
     require_project_permission(project, "project.deliver")
     held = delivery_record.suggest_lines(project, now())
-    is_final = actions.goes_to_acceptance(get_actor(), project)
     form: DeliverMilestone
     if project.paperwork == "works":
         form = DeliverMilestone(
             text=delivery_record.summarise_attendance(held), done_on=now().astimezone(ZONE).date()
         )
-    elif project.paperwork == "service" and is_final:
-        feedback = delivery_record.suggest_feedback(project, now())
-        form = DeliverService("service", lines=held[:MAX_ROWS], data=feedback)
     else:
         form = DeliverLines(project.paperwork, lines=held[:MAX_ROWS])
     milestone = queries.milestone(project.id, number)
@@ -54,15 +49,9 @@ def deliver(code: str, number: int) -> ResponseReturnValue:
         """Submit the milestone with its sessions or items."""
         attach_sheets(project, form, at)
         lines = form.read_lines() if isinstance(form, DeliverLines) else ()
-        by = get_actor()
-        text = form.text.data or ""
-        for_acceptance = is_final and actions.goes_to_acceptance(by, project)  # again, under the lock
         actions.deliver(
-            by, project, milestone, text, at, lines, for_acceptance=for_acceptance, done_on=form.done_on.data
+            get_actor(), project, milestone, form.text.data or "", at, lines, done_on=form.done_on.data
         )
-        if for_acceptance:
-            answers = form.read_feedback() if isinstance(form, DeliverService) else None
-            request_acceptance(by, project, text, at, feedback=answers, with_delivery=True)
 
     return handle_project_form(
         project,
@@ -75,7 +64,6 @@ def deliver(code: str, number: int) -> ResponseReturnValue:
         template="execution/milestones/deliver.html",
         files=project.paperwork == "service",
         milestone=milestone,
-        is_final=is_final,
         attached=attached,
         earlier_uses=milestone_queries.used_before(attached),
         upload_form=EvidenceForm(formdata=None),

@@ -110,7 +110,7 @@ def _list_procurement_options(
     page: ProjectPage, steps: set[str], variation: Variation | None, by: Actor
 ) -> list[Option]:
     project = page.project
-    is_choosing = steps & {"award", "reinvite", "record_award", "rescope"} and variation is None
+    is_choosing = steps & {"award", "reinvite", "rescope"} and variation is None
     invitation = page.procurement if project.state == "procuring" else None
     may_withdraw = invitation and not invitation.void_at and "decide_withdrawal" not in steps
     has_quoted = project.state == "procuring" and procurement_queries.of_bidder(by, page.procurement)
@@ -121,8 +121,7 @@ def _list_procurement_options(
             N_("邀请报价"),
             "procure",
             "procure",
-            (steps & {"record_award"} or ("enter_papers" in steps and project.state == "funded"))
-            and not invitation,
+            "enter_papers" in steps and project.state == "funded" and not invitation,
         ),
         Option(N_("查看报价、确定中选单位"), "procurement", "award", is_choosing and invitation),
         Option(
@@ -131,18 +130,12 @@ def _list_procurement_options(
             "request_withdrawal",
             may_withdraw,
         ),
-        Option(
-            N_("登记系统外的采购结果"),
-            "record_external_award",
-            "award",
-            (is_choosing or steps & {"procure"}) and not page.stands_aside,
-        ),
         Option(N_("更换或撤回报价"), "quote", "quote", has_quoted and "open" in steps),
         Option(
             N_("查看中选结果和全部报价，或提出异议"),
             "procurement",
             "quote",
-            has_quoted and "await_notice" in steps and not parties.acts_for(by, project, page.contractor),
+            has_quoted and "await_notice" in steps and not parties.represents(by, page.contractor),
         ),
     ]
 
@@ -154,7 +147,7 @@ def _list_contract_options(
     termination = page.termination
     state = page.project.state
     is_ending = termination is not None and termination.closed_at is None
-    is_provider = page.contract is not None and parties.acts_for(by, project, page.contractor)
+    is_provider = page.contract is not None and parties.represents(by, page.contractor)
     has_started = (
         state == "contracted"
         and project.stopped_at
@@ -170,9 +163,6 @@ def _list_contract_options(
     )
     is_owed = page.owed or (termination and termination.reclaim and termination.reclaimed_at is None)
     return [
-        Option(
-            N_("登记收款账户"), "enter_payee_account", "enter_account", is_provider and state != "procuring"
-        ),
         Option(N_("登记开始实施"), "start", "start", has_started),
         Option(N_("提出变更"), "vary", "propose_variation", may_vary),
         Option(

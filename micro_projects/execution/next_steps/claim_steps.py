@@ -151,4 +151,4 @@ def _list_repair_claims(finder: PeopleFinder, project: OpenProject) -> Iterator[
     for order_id, person_id, amount in finder.scope.load_once(_load_repairs)[project.row.id]:
         if amount and order_id not in unclaimed:
             step = NextStep("payment.request", project.record, CLAIM, page, {"amount": amount}, optional=True)
-            yield finder.assign_repairer(step, project, order_id, person_id)
+            yield finder.assign_repairer(step, project, person_id)

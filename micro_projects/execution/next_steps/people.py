@@ -34,7 +34,6 @@ from micro_projects.execution.procurement.rules import Overseer, ties
 from micro_projects.execution.project import interest_queries, queries
 from micro_projects.execution.project.step_rules import STEPS, list_checked_people
 from micro_projects.execution.project.task_actions import OF_PAYMENTS
-from micro_projects.execution.providers.queries import select_paper_provider_ids
 from micro_projects.execution.settlement.models import RepairOrder
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, Remedy
@@ -42,7 +41,7 @@ from micro_projects.kernel.refusal import N_
 
 NO_SUPERVISOR = N_("须先确定居民监督员。")
 SUPERVISOR_AWAY = N_("监督员目前无法办理，办理期限届满后将由他人接替。")
-REACH_PROVIDER = N_("更换经办人，或改由工作人员代录")
+REACH_PROVIDER = N_("更换经办人，或改按单据登记")
 OFFICER = frozenset({"officer"})
 WORKER = frozenset({"worker"})
 
@@ -55,17 +54,13 @@ class PeopleFinder:
         self._holders: dict[tuple[frozenset[str], int], frozenset[int]] = {}
 
     @cached_property
-    def bidders(self) -> dict[int, bool]:
-        """The representatives of providers that may quote, and whether each works on paper."""
+    def bidders(self) -> set[int]:
+        """The representatives of providers that may quote."""
         suspended = select_suspended(self.scope.now).correlate(None)
-        query = select(Contractor.person_id, Contractor.on_paper).where(
+        query = select(Contractor.person_id).where(
             Contractor.kind.not_in(PAYEE_KINDS), Contractor.person_id.not_in(suspended)
         )
-        return {row.person_id: row.on_paper for row in db.session.execute(query)}
-
-    @cached_property
-    def _paper_providers(self) -> set[int]:
-        return set(db.session.scalars(select_paper_provider_ids()))
+        return set(db.session.scalars(query))
 
     @cached_property
     def _barred_signers(self) -> dict[int, datetime | None]:
@@ -154,16 +149,9 @@ class PeopleFinder:
         )
 
     def assign_provider(self, step: NextStep, project: OpenProject, contract: ContractRow) -> NextStep:
-        """Give a step to the contractor, or to the workers who enter its papers."""
+        """Give a step to the contractor."""
         roles = frozenset({"contractor"})
         people = self.find_holders(project, roles) & {contract.person_id}
-        is_latest = contract is project.contracts[-1]
-        is_claim = step.page == project.build_link("projects.request_payment")
-        if contract.on_paper and is_claim and not is_latest:
-            step = replace(step, page=project.build_link("projects.request_payment", contract=contract.id))
-        if contract.on_paper and (is_latest or is_claim):
-            # An officer who entered the papers could not accept the work afterwards.
-            return replace(step, roles=roles | WORKER, people=people | self.find_holders(project, WORKER))
         if people:
             return replace(step, roles=roles, people=people)
         page = Link("projects.speaker", {"credit_code": contract.credit_code})
@@ -173,17 +161,11 @@ class PeopleFinder:
             remedy=Remedy(REACH_PROVIDER, page, OFFICER, self.find_holders(project, OFFICER)),
         )
 
-    def assign_repairer(
-        self, step: NextStep, project: OpenProject, order_id: int | None, person_id: int
-    ) -> NextStep:
-        """Give a claim to the repairing company or the workers who enter its papers. Unclaimed, the order lapses."""
-        roles = frozenset({"repairer"})
+    def assign_repairer(self, step: NextStep, project: OpenProject, person_id: int) -> NextStep:
+        """Give a claim to the repairing company. Unclaimed, the order lapses."""
         people = self.find_holders(project, frozenset({"contractor"})) & {person_id}
-        if person_id in self._paper_providers:
-            step = replace(step, page=project.build_link("projects.request_payment", repair=order_id))
-            roles |= WORKER
-            people |= self.find_holders(project, WORKER)
-        return replace(step, roles=roles, people=people, optional=step.optional or not people)
+        optional = step.optional or not people
+        return replace(step, roles=frozenset({"repairer"}), people=people, optional=optional)
 
     def has_wrong_buyer(self, project: OpenProject, task: TaskRow) -> bool:
         """Return whether an invoice of the task's payment is made out to somebody else than the paying body."""

@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from micro_projects.cycles.next_steps import load_batches
-from micro_projects.execution.next_steps.people import OFFICER, WORKER, PeopleFinder
+from micro_projects.execution.next_steps.people import WORKER, PeopleFinder
 from micro_projects.execution.next_steps.queries import OpenProject
 from micro_projects.execution.next_steps.rows import TaskRow
 from micro_projects.execution.procurement.award_options import AwardChoice
@@ -16,25 +15,21 @@ from micro_projects.kernel.refusal import N_, NC_
 from micro_projects.kernel.task_labels import Button, label_task
 
 QUOTE = N_("提交密封报价")
-ENTER_QUOTATION = N_("代录纸质报价")
 REINVITE = N_("无符合中选条件的报价：再次邀请")
-_RECORD_AWARD = N_("询价后，登记报价和中选单位")
 RESCOPE = N_("无符合中选条件的报价：调整内容或金额")
 
 label_task("project.quote", NC_("task", "提交密封报价"), Button.SUBMIT)
-label_task("project.enter_quotation", NC_("task", "代录纸质报价"), Button.ENTER)
 label_task("project.reinvite", NC_("task", "再次邀请报价"), Button.INVITE)
-label_task("project.record_award", NC_("task", "登记报价结果"), Button.RECORD)
 label_task("project.decide_withdrawal", NC_("task", "决定是否撤回"), Button.DECIDE)
 label_task("project.rescope", NC_("task", "调整项目内容"), Button.EDIT)
 
 
 def list_quote_steps(finder: PeopleFinder, project: OpenProject, task: TaskRow) -> Iterator[NextStep]:
-    """Yield the optional steps to quote, online and on paper, until the quotations are due."""
+    """Yield the optional step to quote, until the quotations are due."""
     if task.opens_at is None or task.opens_at <= finder.scope.now or project.row.not_ratified:
         return
     roles = frozenset({"contractor"})
-    invited = finder.bidders.keys() - project.get_related("bidder", *interest_queries.PROPOSERS)
+    invited = finder.bidders - project.get_related("bidder", *interest_queries.PROPOSERS)
     step = NextStep(
         "project.quote",
         project.record,
@@ -45,33 +40,6 @@ def list_quote_steps(finder: PeopleFinder, project: OpenProject, task: TaskRow) 
         optional=True,
     )
     yield replace(step, people=finder.find_holders(project, roles) & invited)
-    actors = finder.scope.actors
-    path = finder.scope.paths[project.record.place_id]
-    if task.method == "single" and any(
-        finder.bidders[key] and key in actors and actors[key].holds(roles, path) for key in invited
-    ):
-        clerks = WORKER | OFFICER
-        page = project.build_link("projects.enter_quotation")
-        yield replace(
-            step,
-            name="project.enter_quotation",
-            what=ENTER_QUOTATION,
-            page=page,
-            roles=clerks,
-            people=finder.find_holders(project, clerks),
-        )
-
-
-def prefer_paper_form(finder: PeopleFinder, step: NextStep, project: OpenProject) -> NextStep:
-    """Lead a small council to the form for paper quotations instead of an online invitation."""
-    if step.name not in ("project.procure", "project.reinvite"):
-        return step
-    batch = finder.scope.load_once(load_batches).get(project.row.cycle_id)
-    people = step.people - project.get_related(*interest_queries.RECUSED)
-    if not (batch and batch.ruleset.small_council and people):
-        return step
-    page = project.build_link("projects.record_external_award")
-    return replace(step, name="project.record_award", what=_RECORD_AWARD, page=page, people=people)
 
 
 def adapt_award_step(

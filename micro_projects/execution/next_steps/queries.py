@@ -337,7 +337,7 @@ def _select_contracts(project_ids: Sequence[int]) -> Executable:
     return (
         select(Contract.id, Contract.project_id, Contract.amount, Contract.advance, Contract.ended_at)
         .add_columns(Contract.starts_on, Contract.ends_on, Contract.penalty, Contract.penalty_most)
-        .add_columns(Contractor.person_id, Contractor.on_paper, Contractor.credit_code)
+        .add_columns(Contractor.person_id, Contractor.credit_code)
         .add_columns(*(column.label(name) for name, column in columns.items()))
         .join(Contractor, Contractor.id == Contract.contractor_id)
         .where(Contract.project_id.in_(project_ids))

@@ -85,7 +85,6 @@ class ContractRow(Protocol):
     project_id: int
     person_id: int
     credit_code: str
-    on_paper: bool
     ends_early: bool
     has_repair: bool
     has_returned_repair: bool

@@ -108,7 +108,7 @@ def list_steps(scope: Scope) -> list[NextStep]:
         for step in _list_project_steps(finder, project):
             if step.name == "project.award" and project.row.id in choices:
                 step = procurement_steps.adapt_award_step(finder, step, project, choices[project.row.id])
-            steps.append(procurement_steps.prefer_paper_form(finder, step, project))
+            steps.append(step)
     return steps
 
 
@@ -292,8 +292,7 @@ def _assign_to_provider(
     if task.what == "reply_account" and reply_due_at and reply_due_at <= finder.scope.now:
         return  # the draft stands
     if task.repairer_id:
-        order_id = task.ref_id if task.what == "mend" else task.mending_id
-        yield finder.assign_repairer(step, project, order_id, task.repairer_id)
+        yield finder.assign_repairer(step, project, task.repairer_id)
         return
     contract_id = task.ref_id if task.what == "ask_rest" else task.contract_id
     contract = next(
@@ -308,9 +307,6 @@ def _assign_to_provider(
         if task.what in ("hear_firm", "reply_account") and not step.people
         else step
     )
-    officers = finder.find_holders(project, OFFICER)
-    if finder.scope.code and contract.on_paper and (task.what != "request_acceptance" or len(officers) > 1):
-        yield replace(step, roles=OFFICER, people=officers - step.people, optional=True)
 
 
 def _add_way_out(task: TaskRow, step: NextStep) -> NextStep:

@@ -123,7 +123,7 @@ def _list_paper_steps(papers: Sequence[Paper]) -> Iterator[Step]:
 def _list_held(project: Project, lines: Sequence[LedgerLine]) -> list[tuple[date, Money]]:
     """Return the changes of the project's money that no paper caused. Only those since its first paper are dated."""
     first = select(Paper.confirmed_at).filter_by(project_id=project.id, number=1)
-    since = db.session.scalars(first).one()
+    since = db.session.scalar(first)
     return [
         (
             _to_day(line.at) if since and line.at > since else date.min,

@@ -165,7 +165,23 @@ def _select_agreements() -> list[Select[*tuple[Any, ...]]]:
         amount=Variation.amount,
         changes_scope=Variation.scope,
     )
+    imported = _select_row(
+        ImportedProject.project_id,
+        "contract",
+        at=ImportedProject.confirmed_at,
+        amount=ImportedProject.contracted,
+        party=ImportedProject.contractor,
+    )
+    # Earlier releases gave an imported contract a row, and its own paper may be entered for its terms.
+    has_row = exists().where(Contract.project_id == ImportedProject.project_id)
+    has_paper = exists().where(
+        Paper.project_id == ImportedProject.project_id,
+        Paper.kind == "contract",
+        Paper.amount == ImportedProject.contracted,
+        STANDS,
+    )
     return [
+        imported.where(ImportedProject.contracted > inline_literal(0), ~has_row, ~has_paper),
         award.join(Contractor, Contractor.id == Award.contractor_id)
         .join(Quotation, Quotation.id == Award.quotation_id)
         .outerjoin(ExternalAward, ExternalAward.procurement_id == Quotation.procurement_id)

@@ -79,7 +79,7 @@ def request_payment(
     same company. Raises `Refused` if a condition is unmet or the invoice was used before.
     """
     permit(by, "project.request_payment", project.place_id, project.path)
-    contractor = parties.get_represented_contractor(by, project, mending or under)
+    contractor = parties.get_represented_contractor(by)
     contract = _resolve_request_contract(project, contractor, under, mending)
     require(milestone is None or milestone.contract_id == contract.id, refusals.NO_SUCH_PART)
     require(amount > ZERO, NOTHING_TO_MOVE)

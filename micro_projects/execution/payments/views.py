@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from flask import redirect, render_template, request, url_for
+from flask import redirect, render_template, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
@@ -228,20 +228,11 @@ def _describe_release_conditions(
 @bp.route("/projects/<code>/payments/new", methods=["GET", "POST"])
 @allow("project.request_payment")
 def request_payment(code: str) -> ResponseReturnValue:
-    """Show and handle the contractor's payment request form. For staff, `?contract=` or `?repair=` names the payee."""
+    """Show and handle the contractor's payment request form."""
     project = queries.project(code)
     by = get_actor()
     signed = queries.contracts(project.id)
-    under = next((row for row in signed if row.id == request.args.get("contract", type=int)), None)
-    orders = (
-        {order.id: order for order, _firm in warranty_queries.repair_orders(project.id)}
-        if "repair" in request.args
-        else {}
-    )
-    order = orders.get(request.args.get("repair", 0, type=int))
-    contractor = parties.find_paper_provider(by, project, order or under) or award_queries.contractor_of(
-        by.id
-    )
+    contractor = award_queries.contractor_of(by.id)
     contracts = [contract for contract in signed if contractor and contract.contractor_id == contractor.id]
     repairs = warranty_queries.repairs_of_contractor(project.id, contractor.id) if contractor else []
     payable = [*_list_options_for_contracts(project, contracts), *_list_repair_options(project, repairs)]
@@ -310,10 +301,6 @@ def request_payment(code: str) -> ResponseReturnValue:
         lede=_("节点核实后方可申请付款。申请、核对、拨付须由三人分别办理。"),
         label=_("提交付款申请"),
         previewed=False,  # at most one fixed sentence is published, and two more people check the claim
-        under=order or under,
-        action_url=url_for(
-            "projects.request_payment", code=code, contract=under and under.id, repair=order and order.id
-        ),
         template="execution/payments/request_payment.html",
         holdback=_explain_holdback(project, contracts[-1]) if contracts and not payable else "",
         files=True,

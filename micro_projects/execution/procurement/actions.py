@@ -43,6 +43,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import INVITED, QUOTATIONS_LOST, QUOTE_AGAIN, url
 from micro_projects.execution.project.obstacle_queries import require_unblocked
 from micro_projects.execution.project.parties import get_represented_contractor
+from micro_projects.execution.providers.queries import has_unfinished_contract
 from micro_projects.execution.urgent import rules as urgent_rules
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -275,20 +276,13 @@ def require_can_quote(
     connected with the proposal's authors.
     """
     permit(by, "project.quote", project.place_id, project.path)
-    contractor = get_represented_contractor(by)
-    return contractor, validate_quotation(project, contractor, amount, days, now)
-
-
-def validate_quotation(
-    project: Project, firm: Contractor, amount: Money, days: int, now: datetime
-) -> Procurement:
-    """Return the open invitation, or raise `Refused` if this bidder cannot make this quotation."""
+    firm = get_represented_contractor(by)
     require(firm.kind not in PAYEE_KINDS, refusals.NO_CONTRACTOR)
     require(amount > ZERO, NOTHING_TO_MOVE)
     require(days > 0, refusals.NO_DAYS)
     require(firm.person_id not in hook_queries.proposers(project), refusals.OWN_PROPOSAL)
     require_not_suspended(firm, now)
-    return _require_open_invitation(project, now)
+    return firm, _require_open_invitation(project, now)
 
 
 def quote(
@@ -305,22 +299,9 @@ def quote(
     Not even the bidder can read it before the opening. `instead` is the receipt current when the form was previewed
     (empty if none), so that resubmitting a stale page cannot restore an old quotation.
     """
-    contractor, invitation = require_can_quote(by, project, amount, days, now)
-    return seal_quotation(by, project, invitation, contractor, amount, days, text, now, instead)
-
-
-def seal_quotation(
-    by: Actor,
-    project: Project,
-    invitation: Procurement,
-    firm: Contractor,
-    amount: Money,
-    days: int,
-    text: str,
-    now: datetime,
-    instead: str | None = None,
-) -> Quotation:
-    """Encrypt and store a validated quotation. The caller checks permissions."""
+    firm, invitation = require_can_quote(by, project, amount, days, now)
+    if firm.on_paper and not has_unfinished_contract(firm.id):
+        firm.on_paper = False  # it now takes its own steps
     quotation = award_queries.own_quotation(invitation.id, firm.id)
     require(instead in (None, quotation.receipt if quotation else ""), refusals.QUOTED_MEANWHILE)
     content = QuotationContent(

@@ -12,18 +12,15 @@ from flask.typing import ResponseReturnValue
 
 from micro_projects.community.files import actions as file_actions
 from micro_projects.community.files.uploads import StoredUpload
-from micro_projects.execution.contracts.models import Contract, Variation
+from micro_projects.execution.contracts.models import Variation
 from micro_projects.execution.papers.refusals import ON_PAPER
 from micro_projects.execution.payments.models import Reversal
 from micro_projects.execution.project import parties
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.step_rules import ON_SCREEN
-from micro_projects.execution.providers.actions import enter_paper
-from micro_projects.execution.providers.forms import PaperScan
-from micro_projects.execution.providers.rules import PAPERS
 from micro_projects.execution.purchases.rules import NOT_FOR_PURCHASE
-from micro_projects.execution.settlement.models import RepairOrder, Termination
+from micro_projects.execution.settlement.models import Termination
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.proposals import hookspecs as proposal_hookspecs
@@ -41,16 +38,13 @@ _CONTRACTOR_ACTIONS = {
     "mend_item",
     "reply_account",
     "say_its_side",
-    "enter_account",
 }
 _SUPERVISOR_ACTIONS = {"inspect", "cosign"}
 _DESPITE_LEADS = ("projects.accept",)
 """The pages that approve or pay, and so ask for a reason if they show a high lead."""
 
 
-def require_project_permission(
-    project: Project, name: str, under: Contract | RepairOrder | None = None
-) -> None:
+def require_project_permission(project: Project, name: str) -> None:
     """Raise `Refused` unless the current user has permission `name` in this project.
 
     Contractor and supervisor pages also require being this project's contractor or supervisor.
@@ -62,8 +56,6 @@ def require_project_permission(
     require(not (project.purchase and act in ON_SCREEN - {"propose_reversal"}), NOT_FOR_PURCHASE)
     if act in _CONTRACTOR_ACTIONS:
         parties.require_contractor(get_actor(), project)
-    elif act == "request_payment" and "contractor" not in get_actor().roles:
-        parties.get_represented_contractor(get_actor(), project, under)
     elif act in _SUPERVISOR_ACTIONS:
         parties.require_supervisor(get_actor(), project)
 
@@ -80,35 +72,21 @@ def handle_project_form(
     states: tuple[str, ...] = (),
     back: str = "",
     previewed: bool = True,
-    under: Contract | RepairOrder | None = None,
     **context: Any,
 ) -> ResponseReturnValue:
     """Render a project form, or on a valid POST run `do` in a write transaction and redirect (303).
 
     `name` is the required permission. Raises `Refused` at once unless the project can take transition `step` and is
     in one of `states`, where given. The redirect goes to `back`, by default the project page.
-
-    Staff who fill in a provider's form must attach its signed document, and the entry is published as theirs.
-    The provider is that of the contract or repair order `under`, by default the latest contract.
     """
     code = project.code
-    require_project_permission(project, name, under)
+    require_project_permission(project, name)
     require(not step or MACHINE.can(project.state, step), WRONG_STATE)
     require(not states or project.state in states, WRONG_STATE)
-    kind = name.removeprefix("project.")
-    provider = parties.find_paper_provider(get_actor(), project, under) if kind in PAPERS else None
-    if provider is not None:
-        scan = PaperScan()
-        scan.validate_on_submit()  # first, so that the upload survives an error in the main form
-        context |= {"paper_provider": provider, "paper_scan": scan, "files": True}
     asks_reason = request.endpoint in _DESPITE_LEADS
     save_reason = proposal_hookspecs.prepare_lead_reason([], [code] if asks_reason else [])
 
     def run_action(at: datetime) -> Any:
-        """Run the command, after recording the paper document if there must be one."""
-        if provider is not None:
-            file_id = attach_project_file(project, scan.paper.prepared, PAPERS[kind], at, public=False)
-            enter_paper(get_actor(), project, provider, kind, file_id, at)
         result = do(at)
         save_reason(at)
         return result

@@ -5,19 +5,16 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from micro_projects.community.people import queries as people_queries
-from micro_projects.community.people.leave import queries as leave_queries
 from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project import award_queries, hook_queries, queries, refusals
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.settlement.models import RepairOrder, Termination
-from micro_projects.extensions import db
+from micro_projects.execution.settlement.models import Termination
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web import context
-from micro_projects.web.access import NOT_ALLOWED
 
 CLERKS = frozenset({"worker", "officer"})
 
@@ -46,54 +43,28 @@ def require_no_conflict_of_interest(by: Actor, project: Project) -> None:
         )
 
 
-def takes_papers(project: Project, firm: Contractor) -> bool:
-    """Return whether staff may enter a payee's signed papers: it works on paper, or is a colleague who is away."""
-    return firm.on_paper or (
-        firm.kind == "staff"
-        and firm.person_id not in leave_queries.find_available_holders(project.path, CLERKS, context.now())
-    )
-
-
 def is_clerk(by: Actor, project: Project, firm: Contractor) -> bool:
-    """Return whether `by` is staff who may enter this provider's paper documents."""
-    return firm.person_id != by.person_id and by.holds(CLERKS, project.path) and takes_papers(project, firm)
+    """Return whether `by` is staff who may enter the answers of a provider that works on paper."""
+    return firm.person_id != by.person_id and by.holds(CLERKS, project.path) and firm.on_paper
 
 
 def acts_for(by: Actor | None, project: Project, firm: Contractor | None) -> bool:
-    """Return whether `by` represents the provider or may enter its paper documents."""
-    return (
-        by is not None
-        and firm is not None
-        and (firm.person_id == by.person_id or is_clerk(by, project, firm))
-    )
+    """Return whether `by` represents the provider or may enter its answers."""
+    return represents(by, firm) or (by is not None and firm is not None and is_clerk(by, project, firm))
 
 
-def find_paper_provider(
-    by: Actor, project: Project, under: Contract | RepairOrder | None = None
-) -> Contractor | None:
-    """Return the contractor of `under`, or else the latest, if `by` may enter its paper documents."""
-    contract = (under or queries.newest_contract(project.id)) if by.holds(CLERKS, project.path) else None
-    contractor = db.session.get(Contractor, contract.contractor_id) if contract else None
-    return contractor if contractor and is_clerk(by, project, contractor) else None
-
-
-def get_represented_contractor(
-    by: Actor, project: Project | None = None, under: Contract | RepairOrder | None = None
-) -> Contractor:
-    """Return the contractor that `by` represents. Raises `Refused` if they have not registered one.
-
-    In a `project`, staff stand for a provider that works on paper, or for themselves in a small purchase.
-    """
-    if project is not None and (contractor := find_paper_provider(by, project, under)):
-        return contractor
-    if project is not None and "contractor" not in by.roles_in(project.path):
-        return require_found(award_queries.contractor_of(by.id) if project.purchase else None, NOT_ALLOWED)
+def get_represented_contractor(by: Actor) -> Contractor:
+    """Return the contractor that `by` represents. Raises `Refused` if they have not registered one."""
     return require_found(award_queries.contractor_of(by.id), refusals.NO_CONTRACTOR)
+
+
+def represents(by: Actor | None, firm: Contractor | None) -> bool:
+    return by is not None and firm is not None and firm.person_id == by.person_id
 
 
 def require_contractor(by: Actor, project: Project) -> Contract:
     """Return the project's current contract; raise `Refused` unless `by` represents its contractor."""
-    contractor = get_represented_contractor(by, project)
+    contractor = get_represented_contractor(by)
     contract = queries.contract(project.id)
     require(contract is not None and contract.contractor_id == contractor.id, refusals.NOT_YOUR_CONTRACT)
     assert contract is not None

@@ -345,9 +345,6 @@ NOT_COSIGNED = Refusal(
     N_("监督员尚未签署验收单。"),
     N_("请等待监督员签署；如逾期，将转由下一位监督员办理并予以公开。"),
 )
-NOBODY_TO_ACCEPT = Refusal(
-    "nobody_to_accept", N_("验收须由您确认，验收申请不得由您代录。"), N_("请交由社区工作者代录。"), 403
-)
 ALREADY_COSIGNED = Refusal("already_cosigned", N_("验收单已签署。"), N_("请等待街道专员确认。"))
 # Settlement (X9)
 PAYMENTS_OPEN = Refusal(

@@ -1,4 +1,4 @@
-"""Providers that an officer invites, and the paper documents that staff enter on their behalf.
+"""Providers that an officer invites, and what staff entered for those that worked on paper before 2.0.
 
 Start with `actions.py`.
 """

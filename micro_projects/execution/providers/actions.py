@@ -1,4 +1,4 @@
-"""Commands to invite a provider and to enter its paper documents."""
+"""Commands to invite a provider and to enter the answers of one that has no account."""
 
 from __future__ import annotations
 
@@ -8,7 +8,6 @@ from datetime import datetime
 from sqlalchemy import select
 
 from micro_projects.community.audit_trail import actions as audit_trail
-from micro_projects.community.files.models import File
 from micro_projects.community.inbox import actions as inbox
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
@@ -21,30 +20,22 @@ from micro_projects.execution.contractors.log_names import name_in_summary
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contractors.representative_actions import WORKS_ELSEWHERE
 from micro_projects.execution.contractors.rules import Registration, is_credit_code
-from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.procurement.conflict_queries import require_untied
-from micro_projects.execution.project import parties, refusals
+from micro_projects.execution.project import refusals
 from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import url
 from micro_projects.execution.providers import queries, rules
-from micro_projects.execution.providers.models import PaperDocument
 from micro_projects.execution.providers.origin_queries import load_origins
 from micro_projects.extensions import db
-from micro_projects.kernel.actor import Actor, Holding
-from micro_projects.kernel.money import Money
+from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.payee_codes import LOCAL_PREFIX
 from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import NOT_ALLOWED, permit
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 
-ENTERED = N_("项目%(code)s“%(title)s”：%(firm)s的%(paper)s由工作人员照纸质材料代录。")
 _STATED = N_("项目%(code)s“%(title)s”：%(firm)s的%(paper)s由工作人员代录。")
-ON_PAPER = {
-    True: N_("即日起，工作人员可代录%(firm)s的纸质材料，每次代录都会通知您。"),
-    False: N_("工作人员不再代录%(firm)s的材料，请自行在网上办理。"),
-}
 
 
 def invite_provider(
@@ -54,10 +45,12 @@ def invite_provider(
     now: datetime,
     *,
     social: bool = False,
-    on_paper: bool = False,
     individual: bool = False,
 ) -> Contractor:
-    """Register a provider in the officer's area, represented by a new person named `contact`."""
+    """Register a provider in the officer's area, represented by a new person named `contact`.
+
+    An individual, or a social organisation that is only on file with the sub-district, gets a local code.
+    """
     offices = sorted(
         (holding for holding in by.holdings if holding.role == "officer"), key=lambda holding: holding.path
     )
@@ -65,25 +58,6 @@ def invite_provider(
     permit(by, "project.invite_provider", office.place_id, office.path)
     kind = "individual" if individual else "social" if social else "company"
     require(details.credit_code or kind != "company", rules.CODE_OR_KIND)
-    contractor = add_provider(by, office, details, contact, kind, now, on_paper=on_paper)
-    require_untied(by.id, contractor.id, now)
-    return contractor
-
-
-def add_provider(
-    by: Actor,
-    office: Holding,
-    details: Registration,
-    contact: str,
-    kind: str,
-    now: datetime,
-    *,
-    on_paper: bool,
-) -> Contractor:
-    """Add a provider to the register. The caller checks permissions and conflicts of interest.
-
-    An individual, or a social organisation that is only on file with the sub-district, gets a local code.
-    """
     require(kind != "individual" or not details.credit_code, rules.INDIVIDUAL_HAS_NO_CODE)
     if kind != "company" and not details.credit_code:
         digest = people_queries.vault().index("provider", f"{office.path}{details.name}").hex()
@@ -104,11 +78,12 @@ def add_provider(
         until_on=None,
         now=now,
     )
-    contractor = Contractor(person_id=person.id, registered_at=now, on_paper=on_paper, kind=kind)
+    contractor = Contractor(person_id=person.id, registered_at=now, kind=kind)
     contractor_actions.store_details(contractor, details, now)
     audit_trail.write_audit_entry(
         by, "project.invite_provider", None, now, contractor=contractor.id, place=office.place_id
     )
+    require_untied(by.id, contractor.id, now)
     return contractor
 
 
@@ -134,61 +109,18 @@ def issue_activation_code(by: Actor, firm: Contractor, now: datetime) -> str:
     return codes[firm.person_id]
 
 
-def set_on_paper(by: Actor, firm: Contractor, allowed: bool, now: datetime) -> None:
-    """Allow or stop the entry of a provider's paper documents by staff, and notify it."""
-    office = require_found(contractor_queries.office_for(by, firm), WORKS_ELSEWHERE)
-    permit(by, "project.set_on_paper", office.place_id, office.path)
-    require_untied(by.id, firm.id, now)
-    firm.on_paper = allowed
-    audit_trail.write_audit_entry(
-        by, "project.set_on_paper", None, now, contractor=firm.id, place=office.place_id, allowed=allowed
-    )
-    message = build_message(ON_PAPER[allowed], firm=firm.name)
-    inbox.send_notification([firm.person_id], message, f"/contractors/{firm.credit_code}", now, at_once=True)
-
-
-def enter_paper(
-    by: Actor, project: Project, firm: Contractor, kind: str, file_id: int | None, now: datetime
-) -> None:
-    """Publish who took an action for a provider and notify it. All but `rules.STATEMENTS` need their scan."""
+def enter_statement(by: Actor, project: Project, firm: Contractor, kind: str, now: datetime) -> None:
+    """Publish who entered one of `rules.STATEMENTS` for a provider, and notify it."""
     permit(by, "project.enter_paper", project.place_id, project.path)
-    require(parties.takes_papers(project, firm), NOT_ALLOWED)
-    if kind == "request_acceptance":
-        officers = {holder.person_id for holder in people_queries.holders(project.path, now, ("officer",))}
-        require(officers != {by.id}, refusals.NOBODY_TO_ACCEPT)
-    facts = {"clerk": mark_person_name(people_queries.names([by.id])[by.id])}
-    if kind in rules.PAPERS:
-        scan = db.session.get_one(File, require_found(file_id, rules.SCAN_NEEDED))
-        facts["document"] = scan.sha256.hex()
-        db.session.add(
-            PaperDocument(
-                project_id=project.id, contractor_id=firm.id, kind=kind, file_id=scan.id, by_id=by.id, at=now
-            )
-        )
+    require(firm.on_paper, NOT_ALLOWED)
     audit_trail.write_audit_entry(by, "project.enter_paper", project.ref, now, contractor=firm.id, kind=kind)
     message = build_message(
-        ENTERED if kind in rules.PAPERS else _STATED,
+        _STATED,
         code=project.code,
         title=project.title,
         firm=name_in_summary(firm),
-        paper=build_message((rules.PAPERS | rules.STATEMENTS)[kind]),
+        paper=build_message(rules.STATEMENTS[kind]),
     )
     inbox.send_notification([firm.person_id], message, f"{url(project)}/delivery", now)
-    disclose(project, "paper_entered", message, now, facts)
-
-
-def enter_quotation(
-    by: Actor,
-    project: Project,
-    firm: Contractor,
-    amount: Money,
-    days: int,
-    text: str,
-    file_id: int | None,
-    now: datetime,
-) -> None:
-    """Enter a paper quotation. Staff see its price, so this is refused where several bidders must compete."""
-    enter_paper(by, project, firm, "quote", file_id, now)
-    invitation = procurement_actions.validate_quotation(project, firm, amount, days, now)
-    require(invitation.method == "single", rules.MUST_BE_SEALED)
-    procurement_actions.seal_quotation(by, project, invitation, firm, amount, days, text, now)
+    clerk = mark_person_name(people_queries.names([by.id])[by.id])
+    disclose(project, "paper_entered", message, now, {"clerk": clerk})

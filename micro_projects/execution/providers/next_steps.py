@@ -20,12 +20,11 @@ from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.funds.step_people import Assigner
 from micro_projects.execution.providers.origin_queries import is_invitation
 from micro_projects.extensions import db
-from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord, Remedy
+from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
 from micro_projects.kernel.refusal import N_, NC_
 from micro_projects.kernel.task_labels import Button, label_task
 
 _PERMISSION = "project.issue_provider_code"
-_OFFICER = frozenset({"officer"})
 
 label_task("provider.hand_over_code", NC_("task", "向单位发放激活码"), Button.ISSUE, detail="")
 
@@ -51,7 +50,6 @@ def list_steps(scope: Scope) -> list[NextStep]:
                 page=page,
             ),
             N_("联系承接单位并发放激活码"),
-            remedy=Remedy(N_("允许代录纸质材料"), page, _OFFICER, scope.find_people(_OFFICER, row.place_id)),
         )
         steps.append(
             assigner.assign(step, _PERMISSION, excluding=[row.person_id, *just_reset], untied_from=row.id)

@@ -3,16 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime
 from typing import Any
 
 from sqlalchemy import Select, exists, select
 
 from micro_projects.community.files.models import File
-from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import Account, Person, RoleHolding
 from micro_projects.community.places.models import Place
 from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.project.machine import FOLLOWS_PAPERS
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.providers.models import PaperDocument
 from micro_projects.extensions import db
@@ -36,13 +36,12 @@ def has_paper(project_id: int, kind: str, by_id: int) -> bool:
     return db.session.scalar(query.limit(1)) is not None
 
 
-def list_paper_bidders(project: Project, now: datetime) -> Sequence[Contractor]:
-    """Return the providers of the project's area whose quotations staff may enter, by name."""
-    representatives = [
-        holder.person_id for holder in people_queries.holders(project.path, now, ("contractor",))
-    ]
-    query = select(Contractor).where(Contractor.on_paper, Contractor.person_id.in_(representatives))
-    return db.session.scalars(query.order_by(Contractor.name)).all()
+def has_unfinished_contract(contractor_id: int) -> bool:
+    """Return whether the provider has a running project that has yet to move to paper."""
+    query = select(Contract.id).filter_by(contractor_id=contractor_id, ended_at=None)
+    query = query.join(Project, Project.id == Contract.project_id)
+    is_running = Project.state.in_(FOLLOWS_PAPERS) & (Project.state != "settled")
+    return db.session.scalar(query.where(is_running, ~Project.on_paper).limit(1)) is not None
 
 
 def find_inviting_area(firm: Contractor) -> Place | None:

@@ -1,4 +1,4 @@
-"""The documents that staff may enter for a provider, and the related errors."""
+"""What staff enter for a provider, and the errors of inviting one."""
 
 from __future__ import annotations
 
@@ -16,20 +16,10 @@ PAPERS = {
     "say_its_side": N_("对终止合同的说明"),
     "enter_account": N_("收款账户证明"),
 }
-"""The name of the paper document behind each of a provider's actions."""
+"""The names of the documents that staff entered for a provider before 2.0."""
 STATEMENTS = {"repair": N_("维修答复"), "finding": N_("对发现事项的答复"), "hearing": N_("情况说明")}
-"""What a provider may also say by phone, so that there is no scan. Somebody else checks each, and none moves money."""
+"""What a provider may say by phone, so that there is no scan. Somebody else checks each, and none moves money."""
 
-SCAN_NEEDED = Refusal(
-    "paper_scan_needed", N_("代录须附对方签字或盖章的材料。"), N_("请上传照片或 PDF，再提交。"), 422
-)
-MUST_BE_SEALED = Refusal(
-    "quotation_must_be_sealed",
-    N_("多家单位参与时，报价须密封，不得代录。"),
-    N_(
-        "请管理员向该单位发放激活码，由其自行提交。如各单位均用纸质报价，请在开启时间之后，到项目页“登记系统外的采购结果”。"
-    ),
-)
 REGISTERED = Refusal(
     "provider_registered", N_("该单位已在名录中。"), N_("请在承接单位名录中查看，无需再次邀请。"), 422
 )

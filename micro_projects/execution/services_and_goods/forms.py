@@ -124,10 +124,6 @@ class RequestServiceAcceptance(Deliver, FeedbackFields):
     """A provider's request to accept a service."""
 
 
-class DeliverService(DeliverLines, FeedbackFields):
-    """A service's only delivery, which also requests its acceptance."""
-
-
 class AcceptService(Form):
     """The acceptance of a service, which has nothing to hand over."""
 

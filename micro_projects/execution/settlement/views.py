@@ -43,7 +43,7 @@ def account(code: str) -> ResponseReturnValue:
         draft=draft,
         points=points,
         may=lambda name: may(by, name, project.place_id, project.path),
-        is_contractor=parties.acts_for(by, project, page.contractor),
+        is_contractor=parties.represents(by, page.contractor),
         is_recused=lambda: draft and not reply_actions.filter_impartial_ids(project, draft, [get_actor().id]),
         too_late=project.state == "settling"
         and draft

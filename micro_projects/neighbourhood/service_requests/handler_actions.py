@@ -16,7 +16,7 @@ from micro_projects.deliberation.moderation import queries as moderation_queries
 from micro_projects.execution.project import award_queries
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.real_days import validate_day
-from micro_projects.execution.providers.actions import enter_paper
+from micro_projects.execution.providers.actions import enter_statement
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require, require_found
@@ -84,7 +84,7 @@ def _record_step(
 ) -> None:
     """Add a handler's step to the history. One taken for a contractor on paper is marked and published as such."""
     if provider := find_paper_provider(by, matter):
-        enter_paper(by, db.session.get_one(Project, matter.about_id), provider, "repair", None, now)
+        enter_statement(by, db.session.get_one(Project, matter.about_id), provider, "repair", now)
     add_history_entry(matter, act, by, now, text, file_id=file_id, helper=by if provider else None, day=day)
 
 

@@ -4,21 +4,17 @@ from __future__ import annotations
 
 import re
 from datetime import timedelta
-from io import BytesIO
 
 import pytest
 
 from builders import warranty
-from builders.project_pages import ProjectPages
 from builders.projects import SUPERVISOR, Works, credit
-from builders.purchases import make_uploads
 from builders.visitors import Visits
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.execution.contractors import performance_records, queries
 from micro_projects.execution.contractors.suspension_actions import suspend
 from micro_projects.execution.milestones.actions import deliver, inspect, verify
 from micro_projects.execution.project import queries as project_queries
-from micro_projects.execution.providers.actions import set_on_paper
 from micro_projects.extensions import db
 from micro_projects.ops.doctor import examine
 from micro_projects.supervision.oversight.findings.actions import raise_finding
@@ -32,9 +28,9 @@ REGISTER = f"/contractors/{credit(1)}"
 @cached_state
 def finish_on_paper(works: Works) -> None:
     warranty.finish_project(works)
-    with begin_write() as now:
+    with begin_write():  # as an earlier release left them
         for number in (1, 2):
-            set_on_paper(works.as_("officer"), warranty.get_contractor(works, number), True, now)
+            warranty.get_contractor(works, number).on_paper = True
 
 
 @pytest.fixture
@@ -167,21 +163,6 @@ def test_worker_enters_a_paper_suppliers_answer_to_a_finding(paper: Works) -> No
     visits.presses("worker1", page, "/answer", office="contractor", text="已重新刷漆")
     assert "代承接单位录入" in visits.sees("", page)
     assert "对发现事项的答复由工作人员代录" in read_log(paper)
-
-
-def test_worker_enters_the_claim_of_a_repairer_that_works_on_paper(paper: Works) -> None:
-    warranty.leave_defect_unrepaired(paper)
-    warranty.assign_repair(ProjectPages(paper), 2, 100)
-    claim = find_task(paper, "worker1", "/payments/new?repair=")
-    visits = visit(paper)
-    assert "您正在为" in visits.sees("worker1", claim)
-    typed = {"what": "mending:1", "amount": "100", "issuer": credit(2), "number": "00990001"}
-    assert "代录须附" in visits.sends("worker1", claim, 422, **typed)
-    visit(paper).sends(
-        "worker1", claim, **typed, paper=(BytesIO(make_uploads("paper")["paper"][1]), "photo.jpg")
-    )
-    db.session.rollback()
-    assert project_queries.payment(paper.project.id, 4).invoice_issuer == credit(2)
 
 
 def test_overdue_step_is_published_as_unrecorded_in_both_languages(works: Works) -> None:

@@ -1,18 +1,18 @@
 """Running projects continue from their opening balances, and the records stay verifiable."""
 
+import csv
 import io
 import re
-from datetime import timedelta
+from datetime import date, timedelta
 
 import pytest
 
 from builders import papers
 from builders.ledgers import RUNNING, import_rows
 from builders.objections import Objecting
-from builders.projects import SUPERVISOR, Works, credit
+from builders.projects import SUPERVISOR, Works
 from builders.purchases import ProjectForms
-from micro_projects.community.people import queries as people_queries
-from micro_projects.community.people.actions import end_role, keep_secret
+from micro_projects.community.people.actions import keep_secret
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.execution.budget_codes import queries as budget_code_queries
 from micro_projects.execution.contractors.actions import register_contractor
@@ -20,6 +20,7 @@ from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.imported.queries import get_by_code
 from micro_projects.execution.imported.review_queries import load_standing
 from micro_projects.execution.milestones import actions as milestone_actions
+from micro_projects.execution.papers.facts import load_standing as load_paper_standing
 from micro_projects.execution.project import queries
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money
@@ -34,7 +35,6 @@ from support.integrity_checks import findings
 from support.task_lists import find_task_lines
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
-DETAILS = {"name": "莲花曲艺社", "owner": "何社长", "address": "莲花路 9 号", "phone": "0000-3000009"}
 URL, CODE = "/imported-projects/FT-LH-2025-TZ001", "FT-LH-2026-TZ001"
 
 
@@ -54,12 +54,7 @@ def sign_in(works, login):
 
 
 def confirm(works, login="finance", **changes):
-    terms = {
-        "contractor": credit(1),
-        "signed_on": "2025-04-01",
-        "ends_on": str(works.today() + timedelta(days=60)),
-    }
-    return sign_in(works, login).post(f"{URL}/confirm", data=terms | {"source": "budget"} | changes)
+    return sign_in(works, login).post(f"{URL}/confirm", data={"source": "budget"} | changes)
 
 
 def clear_own_money(works):
@@ -90,24 +85,39 @@ def test_imported_project_runs_to_settlement_after_second_person_confirms(works,
     pool = funds_queries.balance(works.cycle_id, "pool")
     assert URL in sign_in(works, "finance").get("/desk").text
     assert confirm(works, "officer").status_code == 403
-    assert confirm(works, signed_on="2026-12-01").status_code == 422
     assert confirm(works, source="own").refusal == "import_needs_review"
     clear_own_money(works)
     assert confirm(works, source="budget").status_code == 422
-    assert confirm(works, retention="3", source="own").status_code == 303
+    assert confirm(works, source="own").status_code == 303
     assert confirm(works).status_code == 409
     assert (works.project.state, funds_queries.balance(works.cycle_id, "pool")) == ("executing", pool)
     assert CODE in sign_in(works, "resident05").get("/desk").text  # the call for supervisors
     assert_records_and_pages_valid(works, tmp_path)
 
     works.seat(SUPERVISOR)
-    works.verified(1)
-    with pytest.raises(Refused):
-        works.requested("milestone", 35_001, 1)
-    works.paid("milestone", 35_000, 1).accepted().settled()
+    works.pass_days(70)
+    assert not queries.list_overdue_tasks(works.project.id, works.now)
+    assert find_task_lines(works.as_("worker1"), works.now, "project.enter_papers")
+    standing = load_paper_standing(works.project.id)
+    assert (standing.contracted, standing.paid) == (Money.yuan(50_000), Money.yuan(15_000))
+    assert "青禾1号工程有限公司" in client.get(f"/projects/{CODE}").text
+    (row,) = csv.DictReader(io.StringIO(client.get("/open-data/FT-LH/2026/projects.csv").text))
+    assert (row["contract_cny"], row["paid_cny"]) == ("50000.00", "15000.00")
+    papers.record(
+        works,
+        papers.paper(works, "contract", date(2025, 4, 1), 50_000, retention_share=300, warranty_months=12),
+        papers.paper(works, "acceptance"),
+        papers.paper(works, "payment", yuan=33_950, withheld=1_050),
+        papers.paper(works, "account", yuan=50_000),
+    )
+    assert load_paper_standing(works.project.id).contracted == Money.yuan(50_000)
+    assert [grant.amount for grant in budget_code_queries.grants(works.project.path, ())] == [
+        Money(Ruleset().pool)
+    ]
     balances = funds_queries.balances(works.project.id)
     assert (balances["paid"], balances["retention"]) == (Money.yuan(48_950), Money.yuan(1_050))
     assert "50,000" in client.get(f"/library/{CODE}").text
+    works.pass_days(14)
     works.evaluating().answered(0, 12).pass_days(40)
     assert works.project.state == "closed_with_reservations"
     assert_records_and_pages_valid(works, tmp_path)
@@ -126,11 +136,11 @@ def test_imported_project_without_contract_is_procured_from_current_budget(works
     assert_records_and_pages_valid(works, tmp_path)
 
 
-def test_prepaid_imported_contract_needs_unconflicted_verifier(works, tmp_path):
-    import_rows(works.as_("worker1"), RUNNING.replace("15000", "50000").replace("实施中", "已签合同"))
+def test_imported_project_needs_unconflicted_verifier(works):
+    import_rows(works.as_("worker1"), "莲花社区,凉亭翻新,工程,18000,,,,2025.12.1,待采购")
     confirm(works)
     works.seat(SUPERVISOR)
-    works.executing().delivered(1).inspected(1)
+    works.procuring().quoted().awarded().contracted().executing().delivered(1).inspected(1)
     with begin_write() as now:
         keep_secret(works.as_("worker2").id, "phone", "13900139000")
         register_contractor(works.as_("contractor1"), works.firm(1, phone="13900139000"), now)
@@ -139,70 +149,16 @@ def test_prepaid_imported_contract_needs_unconflicted_verifier(works, tmp_path):
         milestone_actions.verify(works.as_("worker2"), works.project, milestone, True, "", now)
     with begin_write() as now:
         milestone_actions.verify(works.as_("worker1"), works.project, milestone, True, "", now)
-    assert works.accepted().settled().project.state == "settled"
-    assert_records_and_pages_valid(works, tmp_path)
 
 
-def test_imported_service_can_be_delivered_and_paid_on_paper(works, tmp_path):
-    forms = ProjectForms(works)
-    provider = forms.sign_in("officer").submit("/contractors/invite", **DETAILS, social="y", channel="paper")
-    import_rows(works.as_("officer"), RUNNING.replace("工程类", "服务类"))
-    clear_own_money(works)
-    confirm(works, contractor=provider.path.split("/")[2], source="own")
-    works.seat(SUPERVISOR)
-    session = {"lines-0-delivered_on": str(works.today()), "lines-0-title": "探访", "lines-0-quantity": "50"}
-    forms.submit("worker1", "/milestones/1/files", ["file"], alt="探访现场")
-    forms.submit("worker1", "/milestones/1/deliver", ["paper"], text="已探访。", **session)
-    works.inspected(1)
-    forms.submit("worker2", "/milestones/1/verify", passed="yes")
-    forms.submit("worker1", "/acceptance/request", ["paper"], text="已完成。", asked="40", satisfied="38")
-    forms.cosign()
-    forms.submit("officer", "/acceptance/accept")
-    forms.submit("worker1", "/payments/new", ["paper"], number="00990001")
-    forms.submit("worker2", "/payments/1", action="/verify")
-    forms.submit("finance", "/payments/1", action="/release")
-    assert funds_queries.balance(works.project.id, "paid") == Money.yuan(50_000)
-    assert [grant.amount for grant in budget_code_queries.grants(works.project.path, ())] == [
-        Money(Ruleset().pool)
-    ]
-    assert_records_and_pages_valid(works, tmp_path)
-
-
-def test_an_imported_contractor_can_be_replaced(works, tmp_path):
+def test_imported_contract_can_be_terminated_before_any_paper(works, tmp_path):
     import_rows(works.as_("officer"), RUNNING)
-    confirm(works, contractor=credit(1))
+    confirm(works)
     works.seat(SUPERVISOR)
-    works.replaced()
-    assert funds_queries.balance(works.project.id, "committed") == Money.yuan(35_000)
-    assert [task.what for task in queries.list_open_tasks(works.project.id)] == ["procure"]
-    assert_records_and_pages_valid(works, tmp_path)
-    ProjectForms(works).submit("officer", "/procure", text="其余工作，只向一家询价。")
-    assert queries.procurement(works.project.id).attempt == 1
-    assert_records_and_pages_valid(works, tmp_path)
-
-
-def test_officer_verifies_what_the_only_worker_entered_from_paper(works, tmp_path):
-    forms, place, clerk = ProjectForms(works), works.founded.place(), works.as_("worker1")
-    with begin_write() as now:
-        for holder in people_queries.holders(place.path, now, ["worker"]):
-            if holder.person_id != clerk.id:
-                end_role(works.as_("admin"), place, people_queries.holding(holder.id), works.today(), now)
-    provider = forms.sign_in("officer").submit("/contractors/invite", **DETAILS, social="y", channel="paper")
-    import_rows(works.as_("officer"), RUNNING.replace("工程类", "服务类"))
-    confirm(works, contractor=provider.path.split("/")[2])
-    works.seat(SUPERVISOR)
-    session = {"lines-0-delivered_on": str(works.today()), "lines-0-title": "探访", "lines-0-quantity": "50"}
-    forms.submit("worker1", "/milestones/1/files", ["file"], alt="探访现场")
-    forms.submit("worker1", "/milestones/1/deliver", ["paper"], text="已探访。", **session)
-    works.inspected(1)
-    assert find_task_lines(works.as_("moderator"), works.now, "project.verify") == []
-    forms.submit("officer", "/milestones/1/verify", passed="yes")
-    forms.submit("worker1", "/acceptance/request", ["paper"], text="已完成。", asked="40", satisfied="38")
-    forms.cosign()
-    forms.submit("officer", "/acceptance/accept")
-    forms.submit("worker1", "/payments/new", ["paper"], number="00990001")
-    forms.submit(SUPERVISOR, "/payments/1", action="/verify")
-    forms.submit("finance", "/payments/1", action="/release")
+    ProjectForms(works.terminating()).submit("officer", "/terminate")
+    assert works.project.state == "terminated"
+    balances = funds_queries.balances(works.project.id)
+    assert {kind: amount for kind, amount in balances.items() if amount} == {"paid": Money.yuan(15_000)}
     assert_records_and_pages_valid(works, tmp_path)
 
 

@@ -142,9 +142,7 @@ def test_two_people_cannot_pay_with_any_pair_of_roles(works: Bank, moment: Datab
     assert len(most) >= 15
     for pair in most:
         moment.again()
-        ring = ColludingGroup(
-            works, TWO, pair, but={*bank_actions.ACTS, *staff_actions.ACTS} - {"project.set_on_paper"}
-        )
+        ring = ColludingGroup(works, TWO, pair, but={*bank_actions.ACTS, *staff_actions.ACTS})
         ring.goes_as_far_as_it_can()
         assert ring.paid == ZERO, pair
 

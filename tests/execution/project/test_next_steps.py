@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from builders.projects import SUPERVISOR, credit, link_to_bidder
+from builders.projects import SUPERVISOR, link_to_bidder
 from builders.purchases import ProjectForms
 from micro_projects.community.next_steps import hookspecs as next_step_hookspecs
 from micro_projects.community.next_steps.collector import build_area_scope, collect_steps
@@ -73,14 +73,11 @@ def test_steps_lead_from_the_last_milestone_to_the_retention(works, pages):
     assert load_steps(works)["payment.request_retention"].facts["amount"] == Money.yuan(300)
 
 
-def test_nobody_is_late_while_nobody_may_verify_a_paper_milestone(works, pages):
+def test_nobody_is_late_while_nobody_may_verify_a_milestone(works, pages):
     forms = ProjectForms(works.to_execution().verified(1))
-    for login in ("worker2", "worker3"):
+    for login in ("worker1", "worker2", "worker3"):
         link_to_bidder(works, login)
-    forms.sign_in("officer").submit(f"/contractors/{credit(1)}/speaker", "/paper")
-    for login in ("officer", "officer2"):  # who could otherwise verify what a worker entered
-        link_to_bidder(works, login)
-    forms.submit("worker1", "/milestones/2/deliver", ["paper"], text="已完成")
+    works.delivered(2)
     assert "/milestones/2/inspect" in pages.opens(SUPERVISOR, "/milestones/2").html
     works.inspected(2).pass_days(66)
     assert load_steps(works)["project.verify"].is_stuck(works.now)

@@ -1,26 +1,30 @@
-"""Invited providers, their paper documents, and services under contract."""
+"""Invited providers, those that worked on paper, and services under contract."""
 
 import re
 
 import pytest
 
 from builders.bank import refused
-from builders.project_pages import ProjectPages
+from builders.papers import paper, record
 from builders.projects import SUPERVISOR, credit
-from builders.purchases import make_uploads
 from builders.sole_community import PASSWORD, open_browser
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.activation.queries import helped_by
 from micro_projects.demo.visitor import Stuck
 from micro_projects.execution.contractors.rules import check_sign
+from micro_projects.execution.external_awards.integrity import check_external_awards
+from micro_projects.execution.papers.facts import load_standing
 from micro_projects.execution.procurement import award_actions
+from micro_projects.execution.procurement.actions import quote
 from micro_projects.execution.project import award_queries, queries
 from micro_projects.execution.providers import actions as provider_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
+from micro_projects.onboarding import tasks as setup_tasks
 from micro_projects.web.transactions import begin_write
 from support.client import read_refusal
 from support.integrity_checks import findings
+from support.plain_sql import sql
 from support.task_lists import find_task_lines
 from support.terms import takes_office
 
@@ -87,71 +91,68 @@ def test_an_officer_tied_to_a_provider_gets_no_activation_code(works, forms):
     takes_office(works.founded, "resident40", "officer", "FT")
     with begin_write() as now:
         details = works.firm(9, holders=(people_queries.secret(works.as_("resident40").id, "name"),))
-        contractor = provider_actions.invite_provider(
-            works.as_("officer"), details, "何社长", now, on_paper=True
-        )
+        contractor = provider_actions.invite_provider(works.as_("officer"), details, "何社长", now)
     with refused("tied_to_firm"), begin_write() as now:
         provider_actions.issue_activation_code(works.as_("resident40"), contractor, now)
 
 
 @pytest.mark.integration
-def test_staff_act_for_a_provider_only_while_the_officer_allows_it(works, forms):
-    works.to_execution()
-    with pytest.raises(Stuck, match="403"):
-        forms.open("worker1", "/milestones/1/deliver")
-    forms.sign_in("officer").submit(f"/contractors/{credit(1)}/speaker", "/paper")
-    assert "/milestones/1/deliver" in forms.open("worker1").html
-    with pytest.raises(Stuck, match="403"):
-        forms.open("worker9", "/milestones/1/deliver")
-    with pytest.raises(Stuck, match="代录须附"):
-        forms.submit("worker1", "/milestones/1/deliver", text="已送到。")
-    assert (
-        "按纸质材料代录" in forms.submit("worker1", "/milestones/1/deliver", ["paper"], text="已送到。").text
-    )
-    assert "照纸质材料代录" in forms.sign_in("contractor1").get("/letters").text
-    with pytest.raises(Stuck, match="尚未登记到货情况"):
-        forms.submit("contractor1", "/milestones/2/deliver", text="已送到。")
-
-
-@pytest.mark.integration
-def test_staff_enter_the_claim_of_a_replaced_provider_that_works_on_paper(works, forms):
+def test_provider_that_worked_on_paper_finishes_on_papers_and_is_never_overdue(works, forms):
     works.to_execution().verified(1)
-    forms.sign_in("officer").submit(f"/contractors/{credit(1)}/speaker", "/paper")
-    works.replaced()
-    ProjectPages(works).next_firm("contractor2", 9_000)
-    (task,) = find_task_lines(works.as_("worker1"), works.now, "project.ask_rest")
-    successor = queries.contract(works.project.id)
+    with begin_write():
+        award_queries.contractor(credit(1)).on_paper = True
     with pytest.raises(Stuck, match="403"):
-        forms.open("worker1", f"/payments/new?contract={successor.id}")
-
-    worker = forms.sign_in("worker1")
-    claim = {"what": "milestone:1", "amount": "3000", "number": "00990001"}
-    with pytest.raises(Stuck, match="代录须附"):
-        worker.submit(task["url"], "/payments/new", **claim)
-    worker.submit(task["url"], "/payments/new", make_uploads("paper"), **claim)
-    db.session.rollback()
-    payment = queries.payment(works.project.id, 1)
-    assert (payment.invoice_issuer, payment.amount) == (credit(1), Money.yuan(3_000))
-    assert payment.contract_id != successor.id
+        forms.open("worker1", "/milestones/2/deliver")
+    works.pass_days(70)
+    assert not queries.list_overdue_tasks(works.project.id, works.now)
+    assert find_task_lines(works.as_("worker1"), works.now, "project.enter_papers")
+    record(
+        works,
+        paper(works, "acceptance"),
+        paper(works, "payment", yuan=16_000, party=works.firm(1).name),
+        paper(works, "account", yuan=16_000),
+    )
+    assert (works.project.state, load_standing(works.project.id).paid) == ("settled", Money.yuan(16_000))
     assert findings() == []
 
 
-def test_a_competing_quotation_cannot_be_entered_from_paper(works, forms):
-    works.born(Money.yuan(60_000)).procuring()
-    _, contractor = invite(forms.sign_in("officer"), social="y", channel="paper")
-    with pytest.raises(Stuck, match="须密封"):
-        forms.submit(
-            "worker1", "/paper-quote", ["paper"], provider=contractor.credit_code, amount="58000", days="9"
-        )
+def test_provider_that_worked_on_paper_takes_its_own_steps_once_it_quotes(works):
+    works.born().registered().procuring()
+    with begin_write():
+        award_queries.contractor(credit(1)).on_paper = True
+    works.quoted()
+    assert not award_queries.contractor(credit(1)).on_paper
+
+
+def test_administrator_is_reminded_only_of_providers_who_need_an_account(works, forms):
+    def count_waiting():
+        tasks = setup_tasks.items(works.as_("admin"), works.now)
+        return sum(int(task.facts["count"]) for task in tasks if task.what == setup_tasks.ACCOUNTS)
+
+    before = count_waiting()
+    _, contractor = invite(forms.sign_in("officer"), social="y")
+    assert count_waiting() == before + 1
+    with begin_write():
+        award_queries.contractor(contractor.credit_code).on_paper = True
+    assert count_waiting() == before
+
+
+def test_doctor_finds_an_award_made_elsewhere_without_its_scan(works):
+    works.born().procuring()
+    columns = "project_id, attempt, method, need, text, invited_by, invited_at, opens_at"
+    sql(
+        f"INSERT INTO procurement (number, public_key, source, {columns}) "
+        f"SELECT 2, 'x', 'platform', {columns} FROM procurement"
+    )
+    assert [finding.check for finding in check_external_awards()] == ["10 log"]
 
 
 @pytest.mark.integration
-def test_a_one_day_service_is_delivered_entirely_on_paper(works, forms):
-    works.born(Money.yuan(6_000), "service").procuring()
-    _, contractor = invite(forms.sign_in("officer"), social="y", channel="paper")
-    forms.submit(
-        "worker1", "/paper-quote", ["paper"], provider=contractor.credit_code, amount="6000", days="1"
-    )
+def test_a_one_day_service_is_delivered_and_paid_under_contract(works, forms):
+    works.born(Money.yuan(6_000), "service").registered().procuring()
+    contractor = award_queries.contractor(credit(1))
+    with begin_write() as now:
+        quote(works.as_("contractor1"), works.project, Money.yuan(6_000), 1, "", now)
     works.opened()
     with begin_write() as now:
         award_actions.award(works.as_("officer"), works.project, contractor.id, "报价合理", now)
@@ -164,7 +165,7 @@ def test_a_one_day_service_is_delivered_entirely_on_paper(works, forms):
     visit = forms.open(SUPERVISOR, "/visits/new").text
     assert "到场人数" in visit
     assert "围挡" not in visit
-    assert "提交节点" in forms.sign_in("worker1").get("/desk").text
+    assert "提交节点" in forms.sign_in("contractor1").get("/desk").text
 
     session = {
         "text": "演出一场。",
@@ -173,25 +174,23 @@ def test_a_one_day_service_is_delivered_entirely_on_paper(works, forms):
         "lines-0-quantity": "50",
     }
     with pytest.raises(Stuck, match="请添加至少一张照片"):
-        forms.submit("worker1", "/milestones/1/deliver", ["paper"], **session)
-    forms.submit("worker1", "/milestones/1/files", ["file"], alt="演出现场")
-    forms.submit("worker1", "/milestones/1/deliver", ["paper"], **session)
+        forms.submit("contractor1", "/milestones/1/deliver", **session)
+    forms.submit("contractor1", "/milestones/1/files", ["file"], alt="演出现场")
+    forms.submit("contractor1", "/milestones/1/deliver", **session)
     works.inspected(1)
     with pytest.raises(Stuck, match="403"):
-        forms.submit("worker1", "/milestones/1/verify", passed="yes")
+        forms.submit("contractor1", "/milestones/1/verify", passed="yes")
     forms.submit("worker2", "/milestones/1/verify", passed="yes")
-    forms.submit("worker1", "/acceptance/request", ["paper"], text="已完成。", asked="40", satisfied="38")
+    forms.submit("contractor1", "/acceptance/request", text="已完成。", asked="40", satisfied="38")
     forms.cosign()
     forms.submit("officer", "/acceptance/accept")
-    forms.submit("worker1", "/payee-account", ["paper"], bank="青禾银行", number="4000020109200001")
-    assert "LOCAL-" not in forms.open("worker1", "/payments/new").html
-    forms.submit("worker1", "/payments/new", ["paper"], number="00990001")
+    forms.submit("contractor1", "/payments/new", number="00990001")
     forms.submit("worker2", "/payments/1", action="/verify")
-    assert "按纸质材料代录" in forms.submit("finance", "/payments/1", action="/release").text
+    forms.submit("finance", "/payments/1", action="/release")
     works.pass_days(14)
-    forms.submit("worker1", "/account/agree", ["paper"])
+    forms.submit("contractor1", "/account/agree")
     forms.submit("finance", "/settle", text="无争议。")
     account = queries.settlement(works.project.id)
     assert (account.paid, account.retention, account.penalty) == (Money.yuan(6_000), ZERO, ZERO)
-    assert forms.open("", "/delivery").text.count(contractor.name) == 6
+    assert "粤曲" in forms.open("", "/delivery").text
     assert findings() == []

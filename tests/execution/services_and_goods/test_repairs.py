@@ -5,14 +5,17 @@ from dataclasses import replace
 import pytest
 
 from builders.projects import Works
+from micro_projects.community.people import queries as people_queries
 from micro_projects.cycles.presets import build_ruleset
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.disclosure.log.models import ContentPart
 from micro_projects.execution.contractors import queries as contractor_queries
+from micro_projects.execution.procurement.actions import quote
 from micro_projects.execution.project import queries
 from micro_projects.execution.services_and_goods.rules import adapt_rules, may_purchase
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 
@@ -51,11 +54,12 @@ def test_rules_without_small_repairs_keep_their_frozen_form():
 @pytest.mark.integration
 def test_handyman_without_credit_code_gets_one_milestone_without_advance_or_retention(works, forms):
     details = {"name": "何大力", "owner": "何大力", "address": "青禾村 8 号", "phone": "0000-7654321"}
-    forms.sign_in("officer").submit("/contractors/invite", individual="y", channel="paper", **details)
+    forms.sign_in("officer").submit("/contractors/invite", individual="y", **details)
     ((handyman, _),) = contractor_queries.listed("何大力", works.now, 0, 2)
     assert (handyman.kind, handyman.phone, handyman.address) == ("individual", "", "")
     works.procuring()
-    forms.submit("worker1", "/paper-quote", ["paper"], provider=handyman.credit_code, amount="3400", days="1")
+    with begin_write() as now:
+        quote(people_queries.actor(handyman.person_id, now), works.project, COST, 1, "", now)
     works.opened()
     forms.submit("officer", "/award", contractor=str(handyman.id), reason="就近维修。")
     works.pass_days(14)

@@ -19,6 +19,7 @@ from micro_projects.cycles.presets import PRESETS
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.execution.funds import queries as funds_queries
+from micro_projects.execution.project import award_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -122,18 +123,9 @@ def test_standalone_council_authorises_repair_the_same_day_and_pays_it(app, cloc
 @pytest.mark.founded
 def test_contract_is_signed_at_once_and_objection_holds_payment_then_stops_work(here, tmp_path):
     report, visits = approve_repair(here, 30_000)
-    here.registered(1)
-    bid = {"bids-0-bidder": here.firm(1).name, "bids-0-amount": "16000", "bids-0-won": "y"}
-    ProjectForms(here).submit(
-        "officer",
-        "/external-award",
-        ["scan"],
-        source="paper_quotations",
-        awarded_on=str(here.today()),
-        days="60",
-        reason="抢修",
-        **bid,
-    )
+    here.registered(1).procuring().quoted()
+    firm = award_queries.contractor_of(here.as_("contractor1").id)
+    ProjectForms(here).submit("officer", "/award", contractor=str(firm.id), reason="抢修")
     here.contracted(advance=0).executing().verified(1)
     with pytest.raises(Refused) as refused:
         here.paid("milestone", 3_000, 1)

@@ -67,8 +67,10 @@ def build_project_columns(history: ProjectHistory) -> Row:
             "signed_on": contract.day,
             "ends_on": contract.facts.get("until_on"),
         }
-    if contract or on_screen:
+    if contract or on_screen or history.contracted_before_fen:
         signed, varied = history.sum_contracts()
+        if all(paper.fen != history.contracted_before_fen for paper in papers.list_standing("contract")):
+            signed += history.contracted_before_fen
         row |= {
             "contract_cny": yuan(signed),
             "variations_cny": yuan(varied),

@@ -60,6 +60,7 @@ class ProjectHistory:
     on_paper: bool = field(default=False, kw_only=True)
     signed: int = field(default=0, kw_only=True)
     """The number of contracts signed, including those whose facts are redacted."""
+    contracted_before_fen: int = field(default=0, kw_only=True)
     paid_before_fen: int = field(default=0, kw_only=True)
     """What an imported project had paid before it came here."""
     owed_back_fen: int = field(default=0, kw_only=True)
@@ -205,6 +206,9 @@ def _apply_import(history: ProjectHistory, entry: Disclosure) -> None:
         history.kind = line["ledger_kind"]
         history.paid_before_fen = line.get("paid", 0)
         history.approved_fen = max(line["budget"], line.get("contracted", 0))
+        if "amount" not in entry.facts:
+            history.contracted_before_fen = line.get("contracted", 0)
+    history.on_paper |= bool(history.contracted_before_fen)
     if "amount" in entry.facts:
         _apply_contract(history, entry)
 

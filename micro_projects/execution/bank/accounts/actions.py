@@ -26,9 +26,8 @@ from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contractors.rules import PAYEE_KINDS
 from micro_projects.execution.funds.pledges.models import Pledge
 from micro_projects.execution.procurement.conflict_queries import require_untied
-from micro_projects.execution.project import award_queries, parties
+from micro_projects.execution.project import award_queries
 from micro_projects.execution.project.hook_queries import list_recused_people
-from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.refusals import HAS_INTEREST
 from micro_projects.execution.purchases import seller_queries
 from micro_projects.extensions import db
@@ -72,22 +71,6 @@ def enter_account(by: Actor, holder: str, details: AccountDetails, now: datetime
             at_once=True,
         )
     return account
-
-
-def enter_project_account(
-    by: Actor, project: Project, holder: str, details: AccountDetails, now: datetime
-) -> PayeeAccount:
-    """Record the account of a staff member to be reimbursed or of a provider on paper, pending verification."""
-    permit(by, "project.enter_account", project.place_id, project.path)
-    parties.require_contractor(by, project)
-    contractor = parties.get_represented_contractor(by, project)
-    require(
-        rules.same_name(holder, contractor.name), refusals.NOT_THE_FIRM, typed=holder, name=contractor.name
-    )
-    live_accounts = queries.live_accounts(contractor=contractor.id)
-    return _store_payee_account(
-        by, contractor.name, details, live_accounts, now, contractor_id=contractor.id, pledge_id=None
-    )[0]
 
 
 def enter_refund_account(

@@ -21,7 +21,7 @@ from micro_projects.execution.project.hook_queries import list_recused_people
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.parties import CLERKS
-from micro_projects.execution.providers.actions import enter_paper
+from micro_projects.execution.providers.actions import enter_statement
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.clock import midnight
@@ -264,7 +264,7 @@ def answer(
     file = attach_file(by, photo, about, finding.place_id, finding.path, alt, now) if photo else None
     provider = addressees.find_paper_provider(finding) if office == "contractor" and roles & CLERKS else None
     if provider:
-        enter_paper(by, db.session.get_one(Project, finding.about_id), provider, "finding", None, now)
+        enter_statement(by, db.session.get_one(Project, finding.about_id), provider, "finding", now)
     db.session.add(
         FindingAnswer(
             finding_id=finding.id,
