@@ -6,8 +6,7 @@ from micro_projects.execution.papers.rules import STAGES
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.state_machine import CLOCK, Machine, step
 
-PROVIDER = "contractor worker officer"
-"""Who takes a provider's steps: its representative, or staff entering its papers."""
+PROVIDER = "contractor"
 _STOPPABLE = ("funded", "procuring", "contracted", "executing", "suspended", "acceptance", "rectifying")
 _OBJECTABLE = ("accepted", "settling")
 """A timely written objection may turn up after the final account has been drafted."""

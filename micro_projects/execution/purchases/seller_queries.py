@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from sqlalchemy import select
 
 from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.execution.bank.models import PayeeAccount
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.extensions import db
@@ -32,3 +33,10 @@ def locate_latest_claim(seller: Contractor) -> tuple[str, int]:
     )
     code, number = db.session.execute(query.order_by(PaymentRequest.id.desc()).limit(1)).one()
     return code, number
+
+
+def list_account_owners(number_index: bytes) -> list[tuple[Contractor, PayeeAccount]]:
+    """Return every payee for which this account number was ever entered, with that entry."""
+    query = select(Contractor, PayeeAccount).join(PayeeAccount, PayeeAccount.contractor_id == Contractor.id)
+    rows = db.session.execute(query.where(PayeeAccount.number_index == number_index))
+    return [(owner, account) for owner, account in rows]
