@@ -39,7 +39,7 @@ EXEMPT = {
     "It changes only what the user has just entered or asked for, and sends no old values back.": """
         people.account people.mend_resident people.show_leave people.sign_in_post
         projects.take_attendance viewpoints.mark council.ask_secret voting.sheet voting.take
-        viewpoints.answer viewpoints.counter_post
+        viewpoints.answer viewpoints.counter_post oversight.lot
     """,
 }
 """Why a form that looks like an edit cannot undo a newer save, and the endpoints to which that applies."""

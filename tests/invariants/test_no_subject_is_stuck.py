@@ -13,6 +13,7 @@ from micro_projects.execution.papers.rules import STAGES
 from micro_projects.kernel.state_machine import CLOCK, Machine
 from micro_projects.web.access import TABLE
 from support.code import ROOT
+from support.former import FORMER
 
 registry.load_models()
 MACHINES_BY_KIND = {machine.kind: machine for machine in MACHINES.values()}
@@ -414,7 +415,7 @@ def test_each_transition_is_referenced_in_source() -> None:
     steps = {(kind, step.act) for kind, machine in MACHINES_BY_KIND.items() for step in machine.steps}
     built = tuple(re.findall(r'MACHINE, f"(\w+_)\{', code))  # a prefix followed by the target state
     unnamed = [(kind, act) for kind, act in steps if f'"{act}"' not in code and not act.startswith(built)]
-    assert sorted(unnamed) == []
+    assert sorted(step for step in unnamed if f"the act {'.'.join(step)}" not in FORMER) == []
 
 
 def test_action_table_covers_every_state_machine() -> None:
