@@ -365,6 +365,15 @@ def _find_reachable_states(state: str, onward: dict[str, set[str]]) -> set[str]:
     return found
 
 
+ONCE_BY_STAFF = {
+    ("check_item", "answer"),
+    ("milestone", "deliver"),
+    ("project", "request_acceptance"),
+    *(("settlement_draft", act) for act in ("agree", "dispute", "insist")),
+}
+"""A contractor's steps that still name the staff who took them for it in earlier releases."""
+
+
 @pytest.mark.integration
 @pytest.mark.parametrize("kind", sorted(MACHINES_BY_KIND))
 def test_each_transition_has_action_permitted_to_its_roles(app: Flask, kind: str) -> None:
@@ -373,7 +382,8 @@ def test_each_transition_has_action_permitted_to_its_roles(app: Flask, kind: str
     for step in machine.steps:
         acts = ACTS[kind][step.act].split()
         # The system also stops a secret vote by itself, within the act by which a member who has voted leaves.
-        for role in step.by - {CLOCK} if (kind, step.act) == ("motion", "call_off") else step.by:
+        roles = step.by - {CLOCK} if (kind, step.act) == ("motion", "call_off") else step.by
+        for role in {"contractor"} if (kind, step.act) in ONCE_BY_STAFF else roles:
             assert any(_is_permitted(role, act) for act in acts), (
                 f"{role} has no act for {step.source} {step.act}"
             )

@@ -6,7 +6,8 @@ from micro_projects.execution.papers.rules import STAGES
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.state_machine import CLOCK, Machine, step
 
-PROVIDER = "contractor"
+PROVIDER = "contractor worker officer"
+"""Staff took a provider's steps before 2.0, and `doctor` checks those audit entries against these roles."""
 _STOPPABLE = ("funded", "procuring", "contracted", "executing", "suspended", "acceptance", "rectifying")
 _OBJECTABLE = ("accepted", "settling")
 """A timely written objection may turn up after the final account has been drafted."""
