@@ -268,13 +268,13 @@ class Year:
         assert "财务已登记退回财政¥65,890" in reader.get(f"/c/{PLACE}/2026/money/statement").text
 
 
-def test_year_takes_at_most_48_submissions_and_48_typed_fields(app, clock, tmp_path):
+def test_year_takes_at_most_33_submissions_and_48_typed_fields(app, clock, tmp_path):
     year = Year(app, clock)
     for play in (year.open, year.propose, year.decide, year.deliver, year.evaluate, year.return_unspent):
         play()
     counts = {stage: (count, year.typed[stage]) for stage, count in year.submissions.items()}
     assert counts == EFFORT
-    assert year.submissions.total() <= 48
+    assert year.submissions.total() <= 33
     assert year.typed.total() <= 48
 
     assert "均未发现疑点" in year.staff["auditor"].get("/audit").text
