@@ -55,6 +55,7 @@ RESHAPED = {
     "statement": "agree disagree passed",
     "evaluation_replaceable": "*",
     "phone_sign_in": "id",
+    "place": "unused_features",
 }
 """Columns whose content a migration stores in another form. Other tests follow it there."""
 COUNCIL_PAGES = ("/c/SQ-LHXQ/2025", "/log/SQ-LHXQ")

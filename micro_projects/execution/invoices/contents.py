@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import re
 from dataclasses import dataclass, fields
 from datetime import date
 from fractions import Fraction
@@ -50,12 +49,6 @@ class InvoiceContents:
     def full_number(self) -> str:
         """The number with its invoice code, which together are unique."""
         return self.code + self.number
-
-    def summarize_items(self, max_length: int) -> str:
-        """Return the items' names without their tax categories, in one line."""
-        names = dict.fromkeys(re.sub(r"^\*[^*]*\*", "", item) or item for item in self.items)
-        line = "、".join(names)  # zh only
-        return line if len(line) <= max_length else line[: max_length - 1] + "…"
 
     def to_json(self) -> str:
         """Return the fields as JSON, with amounts in yuan."""

@@ -69,11 +69,6 @@ def invoice_of(firm: Contractor, contract: Contract, kind: str, issuer: str, typ
     return Invoice(number, False)
 
 
-def normalize_number(typed: str) -> str:
-    """Return an invoice or receipt number in the form in which it is stored and compared."""
-    return _strip_labels(rules.invoice_number(typed))
-
-
 def _require_single_number(text: str) -> None:
     """Raise `Refused` if the text holds several invoice numbers; one has 20 digits, or 8 after its code."""
     runs = [len(run) for run in re.findall("[0-9]+", normalize("NFKC", text))]
