@@ -6,12 +6,12 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import func, select
+from sqlalchemy import case, func, select
 
 from micro_projects.community.files.models import File
 from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.activities.queries import Listing, list_for_person
-from micro_projects.execution.project.card_queries import select_evidence_photo
+from micro_projects.execution.project.card_queries import UNFINISHED, select_evidence_photo
 from micro_projects.execution.project.ending import get_resident_status
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -69,7 +69,7 @@ def _list_proposals(author_id: int) -> list[OwnProposal]:
         select(
             Proposal,
             func.coalesce(result_photo, select_evidence_photo(), photo_queries.first(Proposal.id)),
-            Project.state,
+            case((UNFINISHED, "unfinished"), else_=Project.state),
             STOPPED,
         )
         .outerjoin_from(Proposal, Project, Project.proposal_id == Proposal.id)

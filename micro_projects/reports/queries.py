@@ -140,9 +140,9 @@ def _follow_facts(row: ProjectRow, facts: Sequence[paper_rules.ProjectFact], at:
     has_ended = row.state != "settled" and row.stage in ("finished", "terminated")
     return replace(
         row,
-        state=row.state if has_ended else standing.stage,
+        state=row.state if has_ended else "terminated" if standing.is_stopped else standing.stage,
         completed_on=standing.accepted_on,
-        contractor=standing.party,
+        contractor="、".join(standing.parties),  # zh only
         claimant="、".join(sorted(set(repaid))),  # zh only
         contracted=standing.contracted or None,
         changes=standing.changes,

@@ -106,7 +106,7 @@ def _keep_as_draft(project: Project, claim: PaymentRequest) -> None:
 
 def _follow_papers(by: Actor, project: Project, standing: Standing, now: datetime) -> None:
     """Give the project the stage and dates of its facts. An evaluation or termination stands."""
-    in_use_on = standing.in_use_on or standing.days.get("account")
+    in_use_on = None if standing.is_stopped else standing.in_use_on or standing.days.get("account")
     if in_use_on or project.state in FOLLOWS_PAPERS:
         project.in_use_on = in_use_on
     if standing.in_use_on and standing.warranty_months:

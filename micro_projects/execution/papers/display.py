@@ -22,6 +22,7 @@ def describe_values(paper: Paper, names: Mapping[int, str]) -> Iterator[tuple[st
     values["lines"] = [_describe_line(line) for line in list_typed_lines(paper)]
     values["is_passed"] = {True: _("合格"), False: _("不合格"), None: None}[paper.is_passed]
     values["changes_scope"] = _("是") if paper.changes_scope else None
+    values["is_partial"] = _("是") if paper.is_partial else None
     values["finding_id"] = paper.finding_id and db.session.get_one(SubjectRow, paper.finding_id).code
     for name in ("day", *layout.needed, *layout.usual, *layout.folded):
         if (value := values.get(name)) not in (None, []):

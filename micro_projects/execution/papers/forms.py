@@ -49,7 +49,7 @@ _SHARES = ("retention_share", "daily_penalty_share")
 _PREFILLED = ("party", "payer", "amount")
 _COLUMNS = (
     *("day", "party", "amount", "withheld", "penalty", "payer", "document_number", "text", "changes_scope"),
-    *("until", "in_use_on", "maintainer", "warranty_months", "repair_days", "finding_id"),
+    *("until", "in_use_on", "maintainer", "warranty_months", "repair_days", "finding_id", "is_partial"),
 )
 """The fields that are stored as they are."""
 _NAME_SEPARATOR = re.compile(r"[、,，;；/]|(?<=[^\x00-\xff]{2})\s+")  # zh only
@@ -138,6 +138,7 @@ class PaperForm(_Part):
         _l("结果"), [Optional()], choices=[SelectChoice("yes", _l("合格")), SelectChoice("no", _l("不合格"))]
     )
     changes_scope = BooleanField(_l("改变了议定的实施内容"))
+    is_partial = BooleanField(_l("只完成或交付了一部分"))
     until = DateField(_l("截止日期"), [Optional()])
     in_use_on = DateField(_l("启用日期"), [Optional()], description=_l("与验收日期不同时才填。"))
     maintainer = _build_text_field(_l("管养单位"))

@@ -8,7 +8,14 @@ from datetime import date
 from typing import NamedTuple
 
 from micro_projects.cycles.ruleset.definition import Ruleset
-from micro_projects.execution.papers.rules import SPENDING, ProjectFact, Standing, add_up, sort_facts
+from micro_projects.execution.papers.rules import (
+    SPENDING,
+    ProjectFact,
+    Standing,
+    add_up,
+    is_same_party,
+    sort_facts,
+)
 from micro_projects.execution.project.rules import add_months, needs_council_approval
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_
@@ -29,6 +36,8 @@ MARKS = {
     "no_contract": N_("此前没有合同记录"),
     "over_advance": N_("付款超过预付比例，此前没有完工或验收记录"),
     "few_signers": N_("签字的人少于三位"),
+    "unknown_signers": N_("签字人中没有本站登记的人员，无法通知核实"),
+    "short_receipts": N_("票据合计少于报销金额"),
     "during_hold": N_("当时付款已被暂停，或资金已被冻结"),
     "repeated": N_("与另一笔付款的票据、原件或日期和金额相同"),
     "disputed": N_("经向签字人或收款人核实，记录有误"),
@@ -39,6 +48,8 @@ MARKS = {
 }
 SIGNERS = 3
 """How many people sign a payment (invariant 9)."""
+PETTY = Money.yuan(5_000)
+"""Up to this, a project or a supplier's payments need no contract under any batch's rules."""
 _PAYING = (*SPENDING, "release")
 
 
@@ -54,6 +65,9 @@ class Contents:
     """What a paper says beyond its fact."""
 
     signers: int = 0
+    has_only_outsiders: bool = False
+    receipts: Money | None = None
+    """The total of its receipts, if any was typed."""
     has_supervisor: bool = False
     bidders: int = 0
     is_dearer: bool = False
@@ -150,14 +164,17 @@ def _check_paper(
         yield "no_supervisor", not paper.has_supervisor
     if fact.kind in _PAYING:
         yield "few_signers", paper.signers < SIGNERS
+        yield "unknown_signers", paper.has_only_outsiders
         yield "during_hold", setting.is_during("hold", fact.day)
     if fact.kind in SPENDING and "delivery" not in standing.days and not standing.accepted_on:
         yield "over_advance", standing.paid + standing.retention > compute_advance(standing, setting)
+    if fact.kind == "reimbursement":
+        yield "short_receipts", paper.receipts is not None and paper.receipts < fact.amount
     if fact.kind == "release":
         yield "early_release", fact.day < (find_warranty_end(standing) or date.min)
         yield "open_defect", setting.is_during("defect", fact.day)
     if fact.kind == "account":
-        yield "no_acceptance", standing.accepted_on is None
+        yield "no_acceptance", standing.accepted_on is None and not fact.is_partial
 
 
 def _check_order(
@@ -167,8 +184,11 @@ def _check_order(
     checks = {}
     if fact.kind == "contract":
         checks["no_comparison"] = setting.quotations > 1 and "comparison" not in standing.days
-    if fact.kind in SPENDING:
-        checks["no_contract"] = not setting.is_small and "contract" not in standing.days
+    if fact.kind == "payment" and not setting.is_small and "contract" not in standing.days:
+        same = (one for one in facts if one.kind == "payment" and is_same_party(one.party, fact.party))
+        checks["no_contract"] = max(fact.amount, Money.sum(one.amount for one in same)) > PETTY
+    if fact.kind == "ending":
+        checks["no_contract"] = not any(is_same_party(deal.party, fact.party) for deal in standing.deals)
     if fact.kind in (SPENDING if setting.is_urgent else ("contract",)):
         ends_on = find_notice_end(facts, setting, fact.day)
         checks["no_award_notice"] = not setting.is_small and fact.day < (ends_on or date.max)

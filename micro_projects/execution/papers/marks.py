@@ -26,12 +26,13 @@ from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.execution import hookspecs
 from micro_projects.execution.contractors.models import Contractor, Suspension
 from micro_projects.execution.funds.freezes.models import MoneyFreeze
-from micro_projects.execution.funds.queries import sum_overspent
+from micro_projects.execution.funds.queries import sum_overspent, total
 from micro_projects.execution.papers import facts, mark_rules, rules
 from micro_projects.execution.papers.disputes import list_upheld
 from micro_projects.execution.papers.mark_rules import MARKS as MARKS
 from micro_projects.execution.papers.mark_rules import Contents, Period, Setting
 from micro_projects.execution.papers.models import Paper, PaperLine
+from micro_projects.execution.papers.queries import list_papers
 from micro_projects.execution.papers.repeats import find_repeats
 from micro_projects.execution.papers.rules import ProjectFact, Standing
 from micro_projects.execution.procurement.conflict_queries import bidders
@@ -42,6 +43,7 @@ from micro_projects.execution.project.rules import method
 from micro_projects.execution.services_and_goods.rules import may_purchase
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
+from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web import context, formatting
 from micro_projects.web.formatting import ZONE
 
@@ -54,13 +56,40 @@ def load_marks(project_ids: Collection[int]) -> dict[int, list[str]]:
         return {}
     ids = list({paper.project_id for paper in papers})
     settings, known = _load_settings(ids), facts.load_facts(ids)
-    supervisors = set(hookspecs.list_past_supervisors(ids))
+    contents = _load_contents(papers, settings)
+    marks: dict[int, list[str]] = {}
+    for project_id, setting in settings.items():
+        marks |= mark_rules.compute_marks(known[project_id], contents, setting)
+    return marks
+
+
+def foresee_marks(project: Project, waiting: Sequence[Paper]) -> tuple[dict[int, list[str]], Standing, Money]:
+    """Return the marks and standing if these papers were confirmed too, and the money approved so far.
+
+    Only booking knows whether a reserve covers an excess, so `over_money` here means beyond that money.
+    """
+    withdrawn = {paper.withdraws_id for paper in waiting} - {None}
+    added = [paper for paper in waiting if not paper.withdraws_id]
+    kept = list_papers(Paper.project_id == project.id, facts.STANDS, Paper.id.not_in(withdrawn))
+    known = [fact for fact in facts.load_facts([project.id])[project.id] if fact.paper_id not in withdrawn]
+    known += map(facts.to_fact, added)
+    settings, standing = _load_settings([project.id]), rules.add_up(known)
+    money = project.approved + total(project.id, "supplement")
+    settings[project.id].overspent = max(standing.cost - money, ZERO)
+    contents = _load_contents([*kept, *added], settings)
+    return mark_rules.compute_marks(known, contents, settings[project.id]), standing, money
+
+
+def _load_contents(papers: Sequence[Paper], settings: dict[int, Setting]) -> dict[int, Contents]:
+    supervisors = set(hookspecs.list_past_supervisors(list(settings)))
     found = defaultdict(set)
     for paper_id, code in _find_in_other_records(papers, settings):
         found[paper_id].add(code)
-    contents = {
+    return {
         paper.id: Contents(
             signers=len({signer.person_id or fold_name(signer.name) for signer in paper.signers}),
+            has_only_outsiders=bool(paper.signers) and not any(one.person_id for one in paper.signers),
+            receipts=Money.sum(line.share or line.amount for line in paper.lines) if paper.lines else None,
             has_supervisor=any((paper.project_id, one.person_id) in supervisors for one in paper.signers),
             bidders=len({fold_name(paper.party), *(fold_name(line.name) for line in paper.lines)}),
             is_dearer=not paper.text.strip() and any(_is_cheaper_rival(line, paper) for line in paper.lines),
@@ -68,10 +97,6 @@ def load_marks(project_ids: Collection[int]) -> dict[int, list[str]]:
         )
         for paper in papers
     }
-    marks: dict[int, list[str]] = {}
-    for project_id, setting in settings.items():
-        marks |= mark_rules.compute_marks(known[project_id], contents, setting)
-    return marks
 
 
 def _is_cheaper_rival(line: PaperLine, paper: Paper) -> bool:
@@ -132,7 +157,7 @@ def _list_tied(deals: Sequence[Paper]) -> list[Paper]:
     if firms := db.session.scalars(select(Contractor).where(Contractor.id.in_(firm_ids))).all():
         hashes = matching.marks_of(set(filter(None, set().union(*people.values()))))
         overseers = [Overseer(person_id, "", found) for person_id, found in hashes.items()]
-        since = min(filter(None, (paper.confirmed_at for paper in deals)))
+        since = min(filter(None, (paper.confirmed_at or paper.entered_at for paper in deals)))
         linked = {(tie.firm, tie.person) for tie in ties(bidders(firms, since), overseers)}
     return [
         paper
@@ -164,6 +189,7 @@ def _load_settings(project_ids: Sequence[int]) -> dict[int, Setting]:
     for project, frozen_rules in db.session.execute(query):
         ruleset = Ruleset.thawed(frozen_rules.encode())
         is_small = may_purchase(project.paperwork, project.procedure_amount, ruleset)
+        is_small |= project.procedure_amount <= mark_rules.PETTY
         is_single = is_small or method(project.procedure_amount, ruleset.quotations_from) == "single"
         settings[project.id] = Setting(
             ruleset.for_procedure(project.simplified),
@@ -234,6 +260,10 @@ def advise(project: Project) -> list[str]:
                 amount=formatting.money(setting.overspent),
             )
         )
+    if sum(not deal.has_ended for deal in standing.deals) > 1 and standing.paid < standing.contracted:
+        advice.append(_("现有多份合同同时计入。其中有中途退出或被更换的，请录入“合同提前终止”。"))
+    if standing.final is not None and not (standing.done_on or standing.is_stopped):
+        advice.append(_("项目做完了的，请补录完工或验收单据；中途停止的，请更正决算表并勾选“没有做完”。"))
     if standing.final is None and project.state != "terminated":
         advice += [*_advise_award(known, standing, setting, today), *_advise_work(standing, setting)]
     if standing.retention and (ends_on := mark_rules.find_warranty_end(standing)):
@@ -257,6 +287,8 @@ def _advise_award(
     if setting.is_small:
         if not standing.days:
             yield _("本项目金额较小，可以直接购买或自办，无需比价、中选公示和合同。")
+        return
+    if standing.days.keys() & {*rules.SPENDING, "comparison", "contract"} == {"reimbursement"}:
         return
     if not has_contract and "comparison" not in standing.days:
         if setting.quotations > 1:

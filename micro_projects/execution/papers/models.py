@@ -2,7 +2,7 @@
 
 from datetime import date, datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
+from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint, false
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from micro_projects.db.triggers import add_check_trigger
@@ -51,6 +51,8 @@ class Paper(Base):
     is_passed: Mapped[bool | None]
     """The result of an inspection or acceptance."""
     changes_scope: Mapped[bool] = mapped_column(default=False)
+    is_partial: Mapped[bool] = mapped_column(default=False, server_default=false())
+    """Only a part was delivered or, in a final account, the project stopped unfinished."""
     until: Mapped[date | None]
     """The last day of a posted notice, or the agreed day of completion."""
     in_use_on: Mapped[date | None]

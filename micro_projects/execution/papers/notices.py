@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 from typing import NamedTuple
 
 from micro_projects.disclosure.facts.redactable_parts import mark_person_name, mark_user_text
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.notices.actions import post_notice, shut_gates
 from micro_projects.execution.funds import queries as funds_queries
-from micro_projects.execution.papers import facts, queries, rules
+from micro_projects.execution.papers import facts, marks, queries, rules
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.publishing import to_log_facts
 from micro_projects.execution.papers.rules import Standing
@@ -21,7 +21,7 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 _SOURCES = {"comparison": "E1", "acceptance": "E3", "account": "E4"}
 _TEXTS = {
@@ -29,6 +29,9 @@ _TEXTS = {
     "E3": N_("项目%(code)s“%(title)s”于%(day)s验收合格。"),
     "E4": N_("项目%(code)s“%(title)s”于%(day)s决算，决算金额%(amount)s。"),
 }
+_STOPPED = N_("项目%(code)s“%(title)s”中途停止，没有做完，于%(day)s决算，决算金额%(amount)s。")
+_UNSUPERVISED = N_("%(notice)s验收单没有居民监督员签字。")
+_MARKED = N_("%(notice)s发布时有%(count)d份单据不符合规则，详见项目页。")
 _PROGRESS = N_(
     "项目%(code)s“%(title)s”：按已登记的单据，截至%(day)s的进展为“%(stage)s”，已付%(paid)s。"
     "最近一次录入单据是在%(entered)s，此后的情况尚未登记。"
@@ -40,6 +43,7 @@ class Source(NamedTuple):
 
     paper: Paper
     sums: tuple[Money, ...] = ()
+    done_on: date | None = None
 
 
 def load_sources(project: Project) -> dict[str, Source]:
@@ -47,8 +51,10 @@ def load_sources(project: Project) -> dict[str, Source]:
     sources = {}
     for paper in queries.list_papers(Paper.project_id == project.id, Paper.kind.in_(_SOURCES), facts.STANDS):
         if paper.kind == "account" and paper.day:
-            then = rules.add_up(facts.load_facts([project.id])[project.id], paper.day)
-            sources["E4"] = Source(paper, (then.contracted + then.changes, then.paid, then.retention))
+            known = facts.load_facts([project.id])[project.id]
+            then = rules.add_up(known, paper.day)
+            sums = (then.contracted + then.changes, then.paid, then.retention)
+            sources["E4"] = Source(paper, sums, rules.add_up(known).done_on)
         elif paper.kind == "comparison" or paper.is_passed:
             sources[_SOURCES[paper.kind]] = Source(paper)
     return sources
@@ -79,18 +85,26 @@ def post_notices(
         paper = new.paper
         assert paper.day is not None
         words = {"code": project.code, "title": project.title, "day": to_date_argument(paper.day)}
+        message = build_message(_STOPPED if paper.is_partial else _TEXTS[kind], **words, amount=paper.amount)
         post_notice(
             by,
             kind,
             project.subject,
             [project.ref],
-            build_message(_TEXTS[kind], **words, amount=paper.amount),
+            message if kind == "E1" else _add_marks(message, project, sources.get("E3")),
             now,
             facts=to_log_facts({"paper_number": paper.number, **_list_facts(project, paper, standing)}),
             supersedes=untrue,
             reason_code="fact" if untrue else None,
             simplified=project.simplified and kind != "E4",
         )
+
+
+def _add_marks(message: Sentence, project: Project, accepted: Source | None) -> Sentence:
+    marked = marks.load_marks([project.id])
+    if accepted and "no_supervisor" in marked.get(accepted.paper.id, ()):
+        message = build_message(_UNSUPERVISED, notice=message)
+    return build_message(_MARKED, notice=message, count=len(marked)) if marked else message
 
 
 def _is_withdrawn(paper: Paper) -> bool:
@@ -112,7 +126,8 @@ def _list_facts(project: Project, paper: Paper, standing: Standing) -> dict[str,
     supplements = funds_queries.total(project.id, "supplement")
     return {
         **days,
-        "contracted": standing.contracted + standing.changes,
+        "contracted": standing.contracted + standing.changes if standing.contracted else None,
+        "done_on": standing.done_on,
         "owed": standing.cost - standing.paid - standing.retention,
         "paid": standing.paid.fen,
         "penalty": paper.penalty,

@@ -38,6 +38,8 @@ _CLEARED = N_("项目%(code)s的第%(number)d号单据（%(paper)s）不再有�
 _WILL_BE_MARKED = N_("%(paper)s将被公开标注：%(mark)s")
 _SIGNED = N_("项目“%(title)s”登记了有您签字的单据：%(paper)s。%(party)s如您没有签过，或内容不符，请反映。")
 _REIMBURSED = N_("项目“%(title)s”登记了付给您的款项：%(paper)s。如您没有收到，或金额不符，请反映。")
+_SUSPECT = N_("项目%(code)s的第%(number)d号单据（%(paper)s）需要核查：%(mark)s。")
+_FOR_AUDITORS = ("repeated", "short_receipts")
 _PARTY = N_("承接单位或收款人：%(name)s。")
 
 
@@ -104,6 +106,7 @@ def _list_contents(paper: Paper, names: Mapping[int, str]) -> dict[str, object]:
         "documents": [files[scan.file_id].sha256.hex() for scan in paper.scans],
         "finding": paper.finding_id and db.session.get_one(SubjectRow, paper.finding_id).code,
         "in_use_on": paper.in_use_on,
+        "is_partial": paper.is_partial or None,
         "maintainer": mark_user_text(paper.maintainer),
         "paid_by": mark_user_text(paper.payer),
         "paper_lines": [to_log_facts(line) for line in lines],
@@ -145,11 +148,22 @@ def disclose_marks(project: Project, now: datetime) -> None:
         described = describe_paper(paper)
         for code in sorted(set(codes) - set(logged.codes.split())):
             slips.warn(build_message(_WILL_BE_MARKED, paper=described, mark=build_message(marks.MARKS[code])))
+            if code in _FOR_AUDITORS:
+                _tell_auditors(project, paper, code, now)
         logged.codes = " ".join(codes)
         db.session.add(logged)
         text = _MARKED if codes else _CLEARED
         message = build_message(text, code=project.code, number=paper.number, paper=described)
         disclose(project, "paper_marks", message, now, {"number": paper.number, "paper_marks": codes})
+
+
+def _tell_auditors(project: Project, paper: Paper, code: str, now: datetime) -> None:
+    """Tell the auditors of a mark or, where there is none, the supervisory committee and the district."""
+    holders = people_queries.holders(project.path, now, ("auditor",))
+    holders = holders or people_queries.holders(project.path, now, ("affairs", "district"))
+    words = {"code": project.code, "number": paper.number, "paper": describe_paper(paper)}
+    message = build_message(_SUSPECT, **words, mark=build_message(marks.MARKS[code]))
+    send_notification({holder.person_id for holder in holders}, message, url(project), now)
 
 
 def notify_signers(project: Project, papers: Sequence[Paper], now: datetime) -> None:

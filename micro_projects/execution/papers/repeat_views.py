@@ -1,11 +1,22 @@
-"""What the confirmer is told about papers that may repeat another claim."""
+"""What the confirmer is told about papers before they count."""
 
 from __future__ import annotations
 
+from collections.abc import Collection
+from datetime import timedelta
+
 from flask_babel import gettext as _
+from sqlalchemy import select
 
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.papers import facts, queries, repeats
+from micro_projects.execution.papers import facts, marks, queries, repeats, rules
+from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.project.models import Project
+from micro_projects.execution.project.queries import project as get_project
+from micro_projects.extensions import db
+from micro_projects.web import formatting
+
+_NEAR = timedelta(days=7)
 
 
 @bp.app_template_global()
@@ -15,3 +26,47 @@ def describe_repeats(project_id: int) -> dict[int, dict[str, str]]:
         paper_id: {_(repeats.HINTS[row.reason], code=row.code): row.code for row in rows}
         for paper_id, rows in repeats.find_repeats([project_id], facts.STANDS | queries.WAITING).items()
     }
+
+
+@bp.app_template_global()
+def describe_consequences(project: Project, waiting: Collection[Paper]) -> dict[int, list[str]]:
+    """Return, by paper id, the warnings about what confirming these papers would show, also on earlier ones."""
+    coming, standing, money = marks.foresee_marks(project, list(waiting))
+    present = marks.load_marks([project.id])
+    sums = {"cost": formatting.money(standing.cost), "money": formatting.money(money)}
+    warnings = {
+        paper_id: [
+            _("确认后项目费用共%(cost)s，超出已批准的%(money)s，请核对金额。", **sums)
+            if code == "over_money"
+            else _("确认后将公开标注：%(mark)s", mark=_(marks.MARKS[code]))
+            for code in codes
+            if code not in present.get(paper_id, ())
+            and (code != "over_money" or any(paper.id == paper_id for paper in waiting))
+        ]
+        for paper_id, codes in coming.items()
+    }
+    paying = [paper for paper in waiting if paper.kind in rules.SPENDING and not paper.withdraws_id]
+    query = select(Paper).where(Paper.kind.in_(rules.SPENDING), Paper.withdraws_id.is_(None))
+    query = query.where(Paper.amount.in_([paper.amount for paper in paying]), facts.STANDS | queries.WAITING)
+    alike = db.session.scalars(query).all() if paying else ()
+    for paper in paying:
+        if any(_is_near(paper, other) for other in alike):
+            warnings.setdefault(paper.id, []).append(
+                _("前后七天内另有一笔付款的收款人和金额相同，请核对是否重复。")
+            )
+    return warnings
+
+
+def _is_near(paper: Paper, other: Paper) -> bool:
+    assert paper.day is not None and other.day is not None
+    return (
+        other.id not in (paper.id, paper.replaces_id)
+        and other.amount == paper.amount
+        and abs(other.day - paper.day) <= _NEAR
+        and rules.is_same_party(paper.party, other.party)
+    )
+
+
+@bp.app_template_global()
+def is_on_paper(code: str) -> bool:
+    return get_project(code).on_paper

@@ -14,6 +14,7 @@ KINDS = {
     "award_notice": N_("中选公示"),
     "contract": N_("合同"),
     "change": N_("变更签证"),
+    "ending": N_("合同提前终止"),
     "delivery": N_("完工或送货单"),
     "inspection": N_("现场查看记录"),
     "acceptance": N_("验收单"),
@@ -49,11 +50,29 @@ class ProjectFact:
     party: str = ""
     is_passed: bool | None = None
     changes_scope: bool = False
+    is_partial: bool = False
     until: date | None = None
     in_use_on: date | None = None
     warranty_months: int | None = None
     paper_id: int | None = None
     """None unless it is a paper."""
+
+
+def is_same_party(one: str, other: str) -> bool:
+    """Return whether two names agree. A voucher often shortens the name in the contract."""
+    short, long = sorted(("".join(name.casefold().split()) for name in (one, other)), key=len)
+    return bool(short) and short in long
+
+
+@dataclass(slots=True)
+class Deal:
+    """One contract, with the changes and payments that belong to it."""
+
+    party: str
+    signed: Money
+    changes: Money = ZERO
+    spent: Money = ZERO
+    has_ended: bool = False
 
 
 @dataclass(slots=True)
@@ -62,8 +81,12 @@ class Standing:
 
     stage: str = "funded"
     party: str = ""
-    contracted: Money = ZERO
-    changes: Money = ZERO
+    deals: list[Deal] = field(default_factory=list)
+    loose: list[ProjectFact] = field(default_factory=list, compare=False)
+    """Changes, payments and refunds that belong to no contract so far."""
+    is_partly_delivered: bool = False
+    is_stopped: bool = False
+    """Whether the final account says that the project stopped unfinished."""
     paid: Money = ZERO
     retention: Money = ZERO
     final: Money | None = None
@@ -74,6 +97,28 @@ class Standing:
     warranty_months: int | None = None
     days: dict[str, date] = field(default_factory=dict)
     """The latest day of each kind of fact."""
+
+    @property
+    def contracted(self) -> Money:
+        """The contracts as signed. One that ended early counts at what was paid under it."""
+        return Money.sum(deal.spent if deal.has_ended else deal.signed for deal in self.deals)
+
+    @property
+    def changes(self) -> Money:
+        loose = Money.sum(fact.amount for fact in self.loose if fact.kind == "change")
+        return loose + Money.sum(deal.changes for deal in self.deals if not deal.has_ended)
+
+    @property
+    def parties(self) -> list[str]:
+        """Everybody who had a contract or, failing that, the chosen or paid supplier."""
+        return list(dict.fromkeys(filter(None, [deal.party for deal in self.deals] or [self.party])))
+
+    @property
+    def done_on(self) -> date | None:
+        """The day of the full delivery, or else of the passed acceptance. None if nothing shows completion."""
+        if self.is_stopped or ("acceptance" in self.days and not self.accepted_on):
+            return None
+        return (None if self.is_partly_delivered else self.days.get("delivery")) or self.accepted_on
 
     @property
     def cost(self) -> Money:
@@ -92,18 +137,41 @@ class Standing:
         if fact.kind in ("contract", "change"):
             self.due_on = fact.until or self.due_on
         if fact.kind == "contract":
-            self.contracted += fact.amount
             self.warranty_months = fact.warranty_months
-        elif fact.kind == "change":
-            self.changes += fact.amount
+            self.deals.append(Deal(fact.party, fact.amount))
+            earlier, self.loose = self.loose, []
+            for other in earlier:
+                self._assign(other)
+        elif fact.kind in ("change", "ending", "payment", "refund"):
+            self._assign(fact)
+        elif fact.kind == "delivery":
+            self.is_partly_delivered = fact.is_partial
         elif fact.kind == "account":
-            self.final = fact.amount
+            self.final, self.is_stopped = fact.amount, fact.is_partial
         elif fact.kind == "acceptance":
             self.accepted_on = fact.day if fact.is_passed else None
             self.in_use_on = (fact.in_use_on or fact.day) if fact.is_passed else None
             if self.final is None:
                 self.stage = "accepted" if fact.is_passed else "rectifying"
         self.stage = max(self.stage, _REACHED.get(fact.kind, self.stage), key=STAGES.index)
+
+    def _assign(self, fact: ProjectFact) -> None:
+        """Count a fact under the latest contract of its party. A change that names none alters the latest in force."""
+        deals = [deal for deal in self.deals if is_same_party(deal.party, fact.party)]
+        if fact.kind == "change" and not deals:
+            deals = [deal for deal in self.deals if not deal.has_ended]
+        if fact.kind == "ending":  # a new contract of the same day already counts, so take the oldest
+            if deal := next((deal for deal in deals if not deal.has_ended), None):
+                deal.has_ended = True
+            if all(deal.has_ended for deal in self.deals):
+                self.due_on = None
+        elif not deals:
+            self.loose.append(fact)
+        elif fact.kind == "change":
+            deals[-1].changes += fact.amount
+        else:
+            spent = fact.amount + fact.withheld if fact.kind == "payment" else -fact.amount
+            deals[-1].spent = max(deals[-1].spent + spent, ZERO)
 
 
 def sort_facts(facts: Iterable[ProjectFact]) -> list[ProjectFact]:
@@ -115,6 +183,7 @@ def sort_facts(facts: Iterable[ProjectFact]) -> list[ProjectFact]:
             fact.day,
             kinds.index(fact.kind),
             bool(fact.is_passed),
+            not fact.is_partial,
             fact.amount,
             fact.withheld,
             fact.party,

@@ -35,7 +35,7 @@ from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.milestones.models import EvidenceFile, Milestone
-from micro_projects.execution.papers.facts import PUBLIC_PARTY, select_latest
+from micro_projects.execution.papers.facts import PUBLIC_PARTY, STANDS, select_latest
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project, ProjectTask
@@ -46,8 +46,23 @@ from micro_projects.web.converters import parse_integer
 
 FINISHED = ("accepted", "settling", "settled", "evaluating", "closed", "closed_with_reservations")
 """States in which the work is done, whatever paperwork remains."""
+_PAPERS = select(Paper.id).where(Paper.project_id == Project.id, STANDS).correlate(Project)
+_ACCEPTANCES = _PAPERS.where(Paper.kind == "acceptance")
+_ON_SCREEN = aliased(Acceptance)
+_COMPLETED = or_(
+    _ACCEPTANCES.where(Paper.is_passed).exists(),
+    _PAPERS.where(Paper.kind == "delivery", ~Paper.is_partial).exists() & ~_ACCEPTANCES.exists(),
+    exists()
+    .where(_ON_SCREEN.project_id == Project.id, _ON_SCREEN.confirmed_at.is_not(None))
+    .correlate(Project),
+)
+UNFINISHED = Project.on_paper & Project.state.in_(FINISHED) & (Project.in_use_on.is_(None) | ~_COMPLETED)
+"""The SQL condition that a project on paper stopped unfinished, or was settled with no record of completion."""
 STAGE = case(
-    (Project.state.in_(FINISHED), "finished"), (Project.state == "terminated", "terminated"), else_="running"
+    (UNFINISHED, "unfinished"),
+    (Project.state.in_(FINISHED), "finished"),
+    (Project.state == "terminated", "terminated"),
+    else_="running",
 )
 _ON_PAPER = {
     "contractor": func.coalesce(
@@ -59,10 +74,18 @@ _ON_PAPER = {
         select_latest(Paper.until, "contract", "change"), case((Project.purchase == "", Contract.ends_on))
     ),
 }
-_CONTRACTOR = case((Project.on_paper, _ON_PAPER["contractor"]), else_=Contractor.name).label("contractor")
+_FIRMS = select(func.count(Paper.party.distinct())).where(
+    Paper.project_id == Project.id, Paper.kind == "contract", STANDS
+)
+# A card shows one sum, which must not stand under the name of one of several firms.
+_CONTRACTOR = case(
+    (Project.on_paper & (_FIRMS.correlate(Project).scalar_subquery() > 1), ""),
+    (Project.on_paper, _ON_PAPER["contractor"]),
+    else_=Contractor.name,
+).label("contractor")
 _ENDS_ON = case((Project.on_paper, _ON_PAPER["ends_on"]), else_=Contract.ends_on).label("ends_on")
 _PURCHASE = case((Project.on_paper, ""), else_=Project.purchase).label("purchase")
-_DONE_ON_PAPER = (Project.on_paper, case((Project.state.in_(FINISHED), 100), else_=0))
+_DONE_ON_PAPER = (Project.on_paper, case((Project.state.in_(FINISHED) & ~UNFINISHED, 100), else_=0))
 _ONLY_IMPORTED = (ImportedProject.project_id.is_(None), ImportedProject.withdrawn_at.is_(None))
 
 

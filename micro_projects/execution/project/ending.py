@@ -26,6 +26,8 @@ _FINISHED_SENTENCES = {
 
 def get_resident_status(state: str) -> tuple[str, str]:
     """Return a project's untranslated label and tone for its author, to whom the closing paperwork is no stage."""
+    if state == "unfinished":
+        return N_("已决算，没有完成的记录"), "ended"
     if state == "closed_with_reservations":
         return N_("已办完，有保留意见"), "held"
     return (N_("已办成"), "done") if state in FINISHED else (STATES[state], TONES[state])
@@ -35,14 +37,15 @@ def describe_delivery(proposal: Proposal, now: datetime) -> Delivery:
     """Return what became of a proposal that has a project."""
     page = page_queries.load_project_page(proposal.code, brief=True)
     project = page.project
-    label, tone = get_resident_status(project.state)
-    is_finished = project.state in FINISHED and not project.stopped_at
+    is_unfinished = bool(page.standing and page.standing.final is not None and not page.standing.done_on)
+    label, tone = get_resident_status("unfinished" if is_unfinished else project.state)
+    is_finished = project.state in FINISHED and not (project.stopped_at or is_unfinished)
     evaluation = page.evaluation
     return Delivery(
         label=label,
         tone=tone,
         outlook=outlook.describe_outlook(page, now),
-        is_stopped=project.state == "terminated" or project.stopped_at is not None,
+        is_stopped=project.state == "terminated" or project.stopped_at is not None or project.is_unfinished,
         takes_ratings=bool(evaluation and not evaluation.closed_at and now < evaluation.closes_at),
         ending=_build_ending(page, proposal) if is_finished else None,
     )

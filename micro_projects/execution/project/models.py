@@ -70,6 +70,11 @@ class Project(IsSubject, HasState, Base):
         return self.on_paper or bool(self.purchase)
 
     @property
+    def is_unfinished(self) -> bool:
+        """Whether its final account on paper says that it stopped unfinished. Nobody then evaluates it."""
+        return self.on_paper and self.state == "settled" and self.in_use_on is None
+
+    @property
     def payee_label(self) -> str:
         """What to call the party that is paid: a reimbursed worker is no contractor."""
         return N_("报销人") if self.purchase else N_("承接单位")

@@ -8,7 +8,7 @@ from flask_babel import gettext as _
 from flask_babel import pgettext
 from sqlalchemy import select
 
-from micro_projects.execution.papers.rules import Standing
+from micro_projects.execution.papers.rules import Deal, Standing
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.card_queries import FINISHED
 from micro_projects.execution.project.evaluation_models import Evaluation
@@ -99,6 +99,10 @@ def _describe_papers(standing: Standing) -> str:
     days = {kind: day(on, weekday=False) for kind, on in standing.days.items()}
     if standing.stage == "rectifying":
         return str(_("验收发现问题，待整改后复验"))
+    if standing.is_partly_delivered:
+        return str(_("截至%(day)s只交付了一部分", day=days["delivery"]))
+    if standing.deals and all(deal.has_ended for deal in standing.deals):
+        return str(_("合同已提前终止"))
     if "delivery" in days:
         return str(_("最近一次完工或交付是在%(day)s", day=days["delivery"]))
     if "contract" in days and standing.due_on:
@@ -125,6 +129,8 @@ def _describe_delivery(page: ProjectPage, percent_done: int, today: date) -> str
 
 
 def _describe_finished(page: ProjectPage) -> str:
+    if page.standing and page.standing.is_stopped:
+        return str(_("项目中途停止，没有做完"))
     if page.result and page.result.yes is not None:
         return str(
             _(
@@ -143,6 +149,8 @@ def _describe_finished(page: ProjectPage) -> str:
         )
     if page.standing and not page.standing.accepted_on:
         return str(_("已决算，没有验收合格的记录"))
+    if page.standing and page.standing.is_partly_delivered:
+        return str(_("验收合格，但记录中只交付了一部分"))
     return str(_("服务已完成") if page.project.kind == "service" else _("已完成并交付使用"))
 
 
@@ -199,15 +207,22 @@ def describe_cost(page: ProjectPage) -> str:
 def _describe_cost_on_paper(page: ProjectPage, standing: Standing) -> str:
     if page.project.state == "terminated":
         return str(_("项目已终止，支出%(sum)s。", sum=format_yuan(page.cost)))
-    if standing.contracted:
-        amount = _format_contract_amount(standing.contracted, standing.changes)
-        return str(_("由%(firm)s承接，合同金额%(amount)s。", firm=standing.party, amount=amount))
+    if standing.deals:
+        return " ".join(map(_describe_deal, standing.deals))
     approved = format_yuan(page.project.approved)
     if standing.paid:
         return str(
             _("立项金额%(amount)s，已支付%(paid)s。", amount=approved, paid=format_yuan(standing.paid))
         )
     return str(_("立项金额%(amount)s。", amount=approved))
+
+
+def _describe_deal(deal: Deal) -> str:
+    amount = _format_contract_amount(deal.signed, deal.changes)
+    if deal.has_ended:
+        words = {"firm": deal.party, "amount": amount, "paid": format_yuan(deal.spent)}
+        return str(_("与%(firm)s的合同金额%(amount)s，已提前终止，按已付的%(paid)s计。", **words))
+    return str(_("由%(firm)s承接，合同金额%(amount)s。", firm=deal.party, amount=amount))
 
 
 def _format_contract_amount(signed: Money, variations: Money) -> str:

@@ -41,7 +41,7 @@ CHAPTERS = {
 }
 CHAPTER_OF_PAPER = {
     **dict.fromkeys(("comparison", "award_notice"), "procurement"),
-    **dict.fromkeys(("contract", "change"), "contract"),
+    **dict.fromkeys(("contract", "change", "ending"), "contract"),
     **dict.fromkeys(("delivery", "inspection"), "progress"),
     **dict.fromkeys(("payment", "reimbursement", "release", "refund"), "payments"),
     "acceptance": "acceptance",

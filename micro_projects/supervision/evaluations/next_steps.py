@@ -150,7 +150,7 @@ def _select_projects(place_ids: Sequence[int], code: str, person_id: int, *, by_
         ProjectTask.what == "draw_evaluation",
         ProjectTask.met_at.is_(None),
     )
-    is_open = (Project.state == "settled") | Evaluation.id.is_not(None)
+    is_open = ((Project.state == "settled") & Project.in_use_on.is_not(None)) | Evaluation.id.is_not(None)
     return (
         select_records()
         .add_columns(

@@ -52,8 +52,9 @@ def enter(project_id: int, now: datetime) -> None:
         if project.on_paper:
             past.started_on, past.in_use_on = started_on, project.in_use_on or past.in_use_on
         return
+    if project.in_use_on is None:  # unfinished work is no guide to prices
+        return
     measure = queries.measured(project.proposal_id or 0)
-    assert project.in_use_on is not None
     db.session.add(
         PastProject(
             project_id=project.id,

@@ -81,4 +81,17 @@ def test_a_mark_names_the_rule_in_any_order_of_entry(changed, setting, expected)
 def test_a_small_activity_needs_no_comparison_notice_or_contract():
     papers = {"accepted": fact("acceptance", 5, is_passed=True), "paid": fact("reimbursement", 9, 2_900)}
     assert mark(papers, is_small=True, quotations=1) == {}
-    assert mark(papers, replace(SIGNED, signers=2)) == {"paid": ["no_contract", "few_signers"]}
+    assert mark(papers, replace(SIGNED, signers=2)) == {"paid": ["few_signers"]}
+
+
+def test_only_larger_payments_to_one_supplier_need_a_contract():
+    papers = {"done": fact("delivery", 5), "first": fact("payment", 9, 5_000, party="宏达")}
+    assert mark(papers | {"repaid": fact("reimbursement", 9, 8_000)}) == {}
+    assert mark(papers | {"second": fact("payment", 10, 1, party="宏达")})["second"] == ["no_contract"]
+
+
+def test_short_receipts_and_unknown_signers_are_marked():
+    papers = {"done": fact("delivery", 5), "paid": fact("reimbursement", 9, 1_500)}
+    assert mark(papers, replace(SIGNED, receipts=Money.yuan(1_500))) == {}
+    doubtful = replace(SIGNED, receipts=Money.yuan(500), has_only_outsiders=True)
+    assert mark(papers, doubtful) == {"paid": ["unknown_signers", "short_receipts"]}

@@ -36,6 +36,11 @@ class PaperRecord:
     def fen(self) -> int:
         return int(self.facts["fen"])
 
+    def is_with(self, name: str) -> bool:
+        """Return whether its party has this name, or a longer or shorter form of it."""
+        short, long = sorted((name, str(self.facts.get("counterparty") or "")), key=len)
+        return bool(short) and short in long
+
 
 @dataclass(slots=True)
 class Register:
@@ -56,6 +61,22 @@ class Register:
 
     def sum_standing(self, *kinds: str) -> int:
         return sum(paper.fen for paper in self.list_standing(*kinds))
+
+    def sum_contracts(self) -> tuple[int, int]:
+        """Return the amount signed and its changes, in fen. A contract that ended early counts at what was paid."""
+        signed, varied = self.sum_standing("contract"), self.sum_standing("change")
+        for ending in self.list_standing("ending"):
+            name = str(ending.facts.get("counterparty") or "")
+            earlier = [paper for paper in self.list_standing("contract") if paper.day <= ending.day]
+            if contract := next((paper for paper in earlier if paper.is_with(name)), None):
+                paid = (paper for paper in self.list_standing("payment") if paper.is_with(name))
+                back = (paper.fen for paper in self.list_standing("refund") if paper.is_with(name))
+                signed += sum(paper.fen + paper.facts.get("withheld_fen", 0) for paper in paid)
+                signed -= contract.fen + sum(back)
+                for change in self.list_standing("change"):
+                    is_its = not change.facts.get("counterparty") and change.day <= ending.day
+                    varied -= change.fen * (change.is_with(name) or (is_its and contract is earlier[-1]))
+        return signed, varied
 
     def find_due_day(self) -> str | None:
         """Return the last agreed day of completion, if any was agreed."""

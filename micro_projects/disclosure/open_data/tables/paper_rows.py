@@ -67,6 +67,8 @@ def build_project_columns(history: ProjectHistory) -> Row:
             "signed_on": contract.day,
             "ends_on": contract.facts.get("until_on"),
         }
+        if len({paper.facts.get("counterparty") for paper in papers.list_standing("contract")}) > 1:
+            row |= {"contractor_name": None, "contractor_credit_code": None}  # the sums are not one firm's
     if contract or on_screen or history.contracted_before_fen:
         signed, varied = history.sum_contracts()
         if all(paper.fen != history.contracted_before_fen for paper in papers.list_standing("contract")):

@@ -122,7 +122,7 @@ class ProjectHistory:
 
     def sum_contracts(self) -> tuple[int, int]:
         """Return the amount signed and its changes, on screen and on paper, in fen."""
-        signed, varied = self.papers.sum_standing("contract"), self.papers.sum_standing("change")
+        signed, varied = self.papers.sum_contracts()
         if self.contract is None or self.is_replaced:
             return signed, varied
         return signed + self.contract.signed_fen, varied + self.contract.fen - self.contract.signed_fen
