@@ -30,7 +30,7 @@ _UNSEEN_PAGES = ("projects.payment", "projects.request_payment")
 def describe_outlook(page: ProjectPage, now: datetime, steps: Iterable[NextStep] = ()) -> list[str]:
     """Return a sentence on what comes next and, if known, one on when. Nothing once the project is over."""
     project = page.project
-    if project.state not in _COMING or project.stopped_at:
+    if project.state not in _COMING or project.stopped_at or project.is_unfinished:
         return []
     noticeable = (step for step in steps if step.get_form(now).endpoint not in _UNSEEN_PAGES)
     when = _describe_planned_date(page, now) or describe_next_date(noticeable, now)

@@ -127,6 +127,7 @@ def _select_to_begin(now: datetime) -> Executable:
             EvaluationDraw.asks_at <= now,
             RandomDraw.drawn_at.is_not(None),
             Project.state.in_(ASKED_OF),
+            Project.in_use_on.is_not(None),
             Project.id.in_(waiting),  # filter before scanning all finished projects
             ~_has_begun(),
         )

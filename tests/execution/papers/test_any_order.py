@@ -65,7 +65,8 @@ def tell(works, approved_on, story, random):
         "stage": (project.state, project.in_use_on, project.retention_until),
         "figures": standing,
         "balances": {kind: amount for kind, amount in balances.items() if amount},
-        "marks": [sorted(marked.get(paper.id, ())) for paper in rows],
+        # Each telling repeats the payments of the one before.
+        "marks": [sorted(set(marked.get(paper.id, ())) - {"repeated"}) for paper in rows],
     }
 
 
