@@ -50,7 +50,7 @@ _PAPERS = select(Paper.id).where(Paper.project_id == Project.id, STANDS).correla
 _ACCEPTANCES = _PAPERS.where(Paper.kind == "acceptance")
 _ON_SCREEN = aliased(Acceptance)
 _COMPLETED = or_(
-    _ACCEPTANCES.where(Paper.is_passed).exists(),
+    _ACCEPTANCES.where(Paper.is_passed.is_(True)).exists(),
     _PAPERS.where(Paper.kind == "delivery", ~Paper.is_partial).exists() & ~_ACCEPTANCES.exists(),
     exists()
     .where(_ON_SCREEN.project_id == Project.id, _ON_SCREEN.confirmed_at.is_not(None))

@@ -106,6 +106,7 @@ def to_begin(now: datetime) -> Sequence[tuple[EvaluationDraw, datetime]]:
     candidates = [  # an upheld objection may have moved the in-use date
         (draw, max(compute_opening_time(in_use_on, pack_json, draw.number), at or now))
         for draw, at, in_use_on, pack_json in db.session.execute(*_select_to_begin(now))
+        if in_use_on  # a corrected final account can say that the project stopped
     ]
     return [(draw, since) for draw, since in candidates if since <= now]
 
@@ -127,7 +128,6 @@ def _select_to_begin(now: datetime) -> Executable:
             EvaluationDraw.asks_at <= now,
             RandomDraw.drawn_at.is_not(None),
             Project.state.in_(ASKED_OF),
-            Project.in_use_on.is_not(None),
             Project.id.in_(waiting),  # filter before scanning all finished projects
             ~_has_begun(),
         )
