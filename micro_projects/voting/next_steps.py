@@ -19,9 +19,9 @@ from micro_projects.community.next_steps.assignment import (
     offer_to_viewer,
 )
 from micro_projects.community.next_steps.scope import Scope, get_roles
-from micro_projects.community.people import second_person
 from micro_projects.community.people.roll.households import list_alike_flats
 from micro_projects.community.people.roll.pending_removals import select_pending
+from micro_projects.community.people.rules import SECOND_PERSON_ROLES
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.cycles.hookspecs import AwaitedMotion
 from micro_projects.cycles.next_steps import OpenBatch
@@ -59,7 +59,7 @@ def list_steps(scope: Scope) -> list[NextStep]:
         steps += [step for row in scope.load_once(load_rounds) for step in _iter_round_steps(scope, row)]
     if scope.viewer is not None and scope.is_for({"worker"}):
         steps += _iter_flat_checks(scope)
-    if scope.viewer is not None and scope.is_for(second_person.ROLES):
+    if scope.viewer is not None and scope.is_for(SECOND_PERSON_ROLES):
         steps += _iter_removal_checks(scope)
     if scope.viewer is None or scope.reader:
         steps += _iter_proposal_waits(scope)

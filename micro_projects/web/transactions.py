@@ -7,12 +7,13 @@ from contextlib import AbstractContextManager, contextmanager
 from datetime import datetime, timedelta
 
 from flask import Flask, current_app, has_request_context, request
+from sqlalchemy.exc import OperationalError
 
 from micro_projects.db.transactions import LOCK_SECONDS, write_transaction
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import read_unmoved_time
 from micro_projects.kernel.clock_jump import ClockJumpDetector
-from micro_projects.kernel.refusal import N_, Refusal, require
+from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.web import sole_community
 from micro_projects.web.context import now
 from micro_projects.web.idempotency import PAGE, WORDS, require_new
@@ -24,6 +25,8 @@ CLOCK_LEAPT = Refusal(
     503,
 )
 
+WRITE_FAILURES = (Refused, OperationalError, OSError)
+"""What a write raises while writes are paused, the database is locked or the disk is full."""
 ACTED = "micro_projects.acted"
 """WSGI environ key that is set once the request has committed a write."""
 

@@ -10,6 +10,7 @@ from typing import TypedDict, Unpack
 from micro_projects.community.next_steps.scope import Scope
 from micro_projects.community.people import second_person
 from micro_projects.community.people.leave.duty_roster import DutyRoster, load_roster
+from micro_projects.community.people.rules import LOCAL_SECOND_PERSON_ROLES, SECOND_PERSON_ROLES
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.calendar_rules import Calendar
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord, Remedy
@@ -71,8 +72,8 @@ def assign_confirmation(
 ) -> NextStep:
     """Return one step to confirm several records, one per recorder id: for colleagues, or else the district."""
     barred = second_person.find_barred(recorder_ids, list(scope.actors), scope.now) | set(excluding)
-    is_local = scope.find_people(second_person.LOCAL_ROLES, record.place_id, excluding=barred)
-    roles = second_person.LOCAL_ROLES if is_local else second_person.ROLES
+    is_local = scope.find_people(LOCAL_SECOND_PERSON_ROLES, record.place_id, excluding=barred)
+    roles = LOCAL_SECOND_PERSON_ROLES if is_local else SECOND_PERSON_ROLES
     facts = {"count": len(recorder_ids)}
     return assign_step(
         scope, record, roles, name, what, page, excluding=barred, facts=facts, due=due, optional=True

@@ -1,8 +1,8 @@
 """Permissions for accounts, roles and the roll."""
 
-from micro_projects.community.people import second_person
 from micro_projects.community.people.appointments.rules import CONFIRMERS
 from micro_projects.community.people.leave import rules as leave_rules
+from micro_projects.community.people.rules import SECOND_PERSON_ROLES
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import ANYONE, SIGNED_IN, THE_CLOCK, role
 
@@ -45,7 +45,7 @@ ACTS = {
     "people.roll": role("worker", "admin"),
     "people.import_roll": role("worker", "admin"),
     "people.remove_from_roll": role("worker", "admin"),
-    "people.confirm_removal": role(*second_person.ROLES),
+    "people.confirm_removal": role(*SECOND_PERSON_ROLES),
     "people.add_resident": role("worker", "admin"),
     "people.mend_resident": role("worker", "admin"),
 }

@@ -211,3 +211,8 @@ def is_strong_password(password: str) -> bool:
 def typed_login(typed: str) -> str:
     """Return a login in stored form: trimmed, half-width and lower case."""
     return normalize("NFKC", typed).strip().lower()
+
+
+LOCAL_SECOND_PERSON_ROLES = ("worker", "moderator", "affairs")
+SECOND_PERSON_ROLES = (*LOCAL_SECOND_PERSON_ROLES, "district")
+"""Who may confirm a colleague's removals from the roll, or the ratings that they entered."""

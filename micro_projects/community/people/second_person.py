@@ -10,8 +10,6 @@ from micro_projects.community.people.household_queries import with_households
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refusal, require
 
-LOCAL_ROLES = ("worker", "moderator", "affairs")
-ROLES = (*LOCAL_ROLES, "district")
 NOTHING_CHOSEN = Refusal(
     "nothing_to_confirm",
     N_("没有勾选可由您确认的记录。"),

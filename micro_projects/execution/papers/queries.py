@@ -13,7 +13,7 @@ from micro_projects.execution.papers import facts, refusals, rules
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.rules import ProjectFact
 from micro_projects.extensions import db
-from micro_projects.kernel.money import ZERO
+from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import require_found
 from micro_projects.web.optimistic_lock import hash_version
 
@@ -88,3 +88,9 @@ def is_overdrawn(project_id: int, papers: Sequence[Paper]) -> bool:
 def _to_fact(paper: Paper) -> ProjectFact:
     assert paper.day is not None
     return ProjectFact(paper.kind, paper.day, amount=paper.amount, withheld=paper.withheld)
+
+
+def list_payments_of(amounts: Collection[Money]) -> Sequence[Paper]:
+    """Return every project's payments of these amounts that count or await confirmation."""
+    query = select(Paper).where(Paper.kind.in_(rules.SPENDING), Paper.withdraws_id.is_(None))
+    return db.session.scalars(query.where(Paper.amount.in_(amounts), facts.STANDS | WAITING)).all()

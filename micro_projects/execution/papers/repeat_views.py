@@ -6,14 +6,12 @@ from collections.abc import Collection
 from datetime import timedelta
 
 from flask_babel import gettext as _
-from sqlalchemy import select
 
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.papers import facts, marks, queries, repeats, rules
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.queries import project as get_project
-from micro_projects.extensions import db
 from micro_projects.web import formatting
 
 _NEAR = timedelta(days=7)
@@ -46,9 +44,7 @@ def describe_consequences(project: Project, waiting: Collection[Paper]) -> dict[
         for paper_id, codes in coming.items()
     }
     paying = [paper for paper in waiting if paper.kind in rules.SPENDING and not paper.withdraws_id]
-    query = select(Paper).where(Paper.kind.in_(rules.SPENDING), Paper.withdraws_id.is_(None))
-    query = query.where(Paper.amount.in_([paper.amount for paper in paying]), facts.STANDS | queries.WAITING)
-    alike = db.session.scalars(query).all() if paying else ()
+    alike = queries.list_payments_of([paper.amount for paper in paying]) if paying else ()
     for paper in paying:
         if any(_is_near(paper, other) for other in alike):
             warnings.setdefault(paper.id, []).append(

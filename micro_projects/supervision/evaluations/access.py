@@ -1,6 +1,6 @@
 """Permissions for evaluations. An answer entered by staff records who entered it, and the resident is notified."""
 
-from micro_projects.community.people import second_person
+from micro_projects.community.people.rules import SECOND_PERSON_ROLES
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import ANYONE, ON_ROLL, THE_CLOCK, role
 
@@ -8,7 +8,7 @@ ACTS = {
     "evaluation.read": ANYONE,
     "evaluation.answer": ON_ROLL,
     "evaluation.record": role("worker", "affairs"),
-    "evaluation.confirm": role(*second_person.ROLES),
+    "evaluation.confirm": role(*SECOND_PERSON_ROLES),
     "evaluation.draw": THE_CLOCK,
     "evaluation.await_number": THE_CLOCK,
     "evaluation.begin": THE_CLOCK,

@@ -15,8 +15,8 @@ from sqlalchemy import (
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.next_steps.assignment import assign_confirmation
 from micro_projects.community.next_steps.scope import Scope
-from micro_projects.community.people import second_person
 from micro_projects.community.people.models import RollEntry
+from micro_projects.community.people.rules import SECOND_PERSON_ROLES
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.db.query_cache import built_once
@@ -70,7 +70,7 @@ def list_steps(scope: Scope) -> list[NextStep]:
     }
     unconfirmed = {row.evaluation_id: row.id for row in rows if row.has_unconfirmed}
     typist_ids = defaultdict(list)
-    if unconfirmed and scope.is_for(second_person.ROLES):
+    if unconfirmed and scope.is_for(SECOND_PERSON_ROLES):
         for mark, _entry in db.session.execute(select_unconfirmed(list(unconfirmed))):
             typist_ids[unconfirmed[mark.evaluation_id]].append(mark.by_id)
     relations = load_relations([*lagging, *typist_ids])

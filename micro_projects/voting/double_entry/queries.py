@@ -260,3 +260,7 @@ def _select_differing_entries(round_ids: Sequence[int], digits: str | None) -> E
         .order_by(first.serial)
     )
     return query if digits is None else query.where(first.serial == digits)
+
+
+def is_entered_twice(round_id: int) -> bool:
+    return bool(db.session.scalar(select(match_entered_twice(round_id))))

@@ -7,13 +7,11 @@ from typing import Any
 
 from flask import redirect, request, url_for
 from flask.typing import ResponseReturnValue
-from sqlalchemy import select
 
-from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refused
 from micro_projects.voting.blueprint import bp
 from micro_projects.voting.codes import printing as code_printing
-from micro_projects.voting.double_entry.queries import match_entered_twice
+from micro_projects.voting.double_entry.queries import is_entered_twice
 from micro_projects.voting.paper import actions, numbers, printing, queries, rules, run_actions, sheet_queries
 from micro_projects.voting.paper.forms import OrderForm, ReturnSheetsForm, SpoiledForm, StackForm
 from micro_projects.voting.paper.models import PaperRun
@@ -51,7 +49,7 @@ def _render_overview(round_: Round, form: OrderForm, refused: Refused | None) ->
         may_enter=has_permission("paper.enter", round_),
         may_finish=has_permission("paper.finish", round_),
         finish=queries.finish(round_.id),
-        is_entered=round_.state == "entering" and db.session.scalar(select(match_entered_twice(round_.id))),
+        is_entered=round_.state == "entering" and is_entered_twice(round_.id),
     )
 
 

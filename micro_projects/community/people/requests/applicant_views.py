@@ -5,7 +5,6 @@ from __future__ import annotations
 from flask import current_app, redirect, render_template, request, session, url_for
 from flask.typing import ResponseReturnValue
 from flask_login import current_user
-from sqlalchemy.exc import OperationalError
 from werkzeug.wrappers import Response
 
 from micro_projects.community.people import hookspecs as people_hookspecs
@@ -23,12 +22,11 @@ from micro_projects.community.people.requests.queries import decrypt_form_data
 from micro_projects.community.people.sign_in import phones, resident_views, sessions
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import Refused
 from micro_projects.web import remembered_phone
 from micro_projects.web.access import allow
 from micro_projects.web.context import now
 from micro_projects.web.security import same_site
-from micro_projects.web.transactions import begin_write
+from micro_projects.web.transactions import WRITE_FAILURES, begin_write
 
 _RETURNING = ("people.show_application", "people.join", "people.register", "front.home")
 """The pages that an applicant reopens to see whether they are confirmed."""
@@ -78,11 +76,7 @@ def _sign_in_confirmed_applicant() -> Response | None:
         is_in = account is not None and resident_views.remember_resident(
             account, at, shown_policy=held.policy, claimed=token
         )
-    except (
-        Refused,
-        OperationalError,
-        OSError,
-    ) as error:  # writes fail: show the page, and try again on the next
+    except WRITE_FAILURES as error:  # show the page, and try again on the next
         current_app.logger.warning("a confirmed applicant could not be signed in: %s", type(error).__name__)
         return None
     applicant_phone.drop_application(held)
