@@ -39,8 +39,10 @@ ALLOWED_PATCHES = {
     # real motions: the journeys and the council's test_end_to_end.py, test_recusals.py, test_subdistrict_decisions.py
     "builders/council.py": {"hook.functions"},
     "deliberation/council/test_referred_items.py": {"collect_awaited_motions.functions"},
-    # stores a double payment as release 1.2.0 could, which the application now refuses
-    "supervision/audits/test_exceptions.py": {"use_queries.list_earlier_versions"},
+    # these leave the signed log as earlier releases did, which editing its rows afterwards would break:
+    # a correction without a recount, and a masked copy without its entry
+    "disclosure/corrections/test_batch_corrections.py": {"AttendanceList._list_counts"},
+    "disclosure/redactions/test_masked_downloads.py": {"db.session.info[shown_parts.REFRESHED]"},
     # compares one site's policy in both wordings, though a real installation never changes its kind
     "community/site/test_privacy_notice.py": {"sole_community.get"},
     # observes which proposal a skip would follow; the file's other tests run real skips

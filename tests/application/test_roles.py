@@ -83,6 +83,7 @@ MORE = {
     "projects.project": 27,  # with its cycle, supervisors, next steps and, for staff, payments
     "api_v1.get_project_progress": 22,  # built from that page
     "oversight.project": 14,  # with the inspections, on screen or on paper
+    "oversight.finding": 13,  # with the money recovered, on screen or on paper
     "projects.milestone": 17,
     "projects.procurement": 20,  # staff are offered only the steps that are ready
     "funds.money": 15,  # with what was sent

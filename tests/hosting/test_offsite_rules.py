@@ -3,6 +3,7 @@
 import dataclasses
 import io
 import re
+import sys
 
 import pytest
 
@@ -91,7 +92,7 @@ def test_changed_sftp_host_key_is_forgotten_only_after_a_yes(
         return warning if call.startswith("ssh ") else "Fatal: unable to start the sftp session"
 
     server.refuses = refuse
-    monkeypatch.setattr("sys.stdin", io.StringIO(typed))
+    monkeypatch.setattr(sys, "stdin", io.StringIO(typed))
     with pytest.raises(StepError) as error:
         run_restic(server, Sheet("sftp://nas.invalid:2222/copies", "me", "secret", "words"), "init")
     assert (error.value.code, forget in server.calls) == (code, is_forgotten)

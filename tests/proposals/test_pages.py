@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+import fcntl
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
-from datetime import datetime, timedelta
+from datetime import timedelta
 
 import pytest
 import sqlalchemy as sa
@@ -16,10 +15,8 @@ from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.demo.founding import Founded
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.proposals import author_views
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
 from support.statements import PROPOSAL, record_statements
@@ -174,18 +171,19 @@ def test_draft_that_is_submitted_while_a_request_waits_leads_it_to_the_receipt(
     client.get(url)
     other = story.app.test_client()
     sign_in(other, "resident01")
+    submitted = []
 
-    @contextmanager
-    def after_the_other() -> Iterator[datetime]:
+    def lock_after_the_other(*arguments):
         patch.undo()
         with ThreadPoolExecutor() as pool:
             assert pool.submit(other.post, url).result().status_code == 303
-        with begin_write() as at:
-            yield at
+        submitted.append(url)
+        return fcntl.flock(*arguments)
 
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(author_views, "begin_write", after_the_other)
+        patch.setattr(fcntl, "flock", lock_after_the_other)
         assert client.post(url).location == "/proposals/FT-LH-2026-001/receipt"
+    assert submitted == [url]
 
 
 def test_proposal_list_filters_searches_and_paginates(story: Story, client: Client) -> None:

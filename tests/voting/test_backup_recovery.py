@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import sqlite3
 from collections.abc import Callable, Iterator
-from contextlib import AbstractContextManager, contextmanager
+from contextlib import AbstractContextManager, closing, contextmanager
 from dataclasses import replace
 from datetime import timedelta
 from pathlib import Path
@@ -46,22 +47,24 @@ from support.voting import VotingScenario
 pytestmark = pytest.mark.integration
 
 DAY = timedelta(days=1)
-BackUp = Callable[[VotingScenario], Callable[[], AbstractContextManager[VotingScenario]]]
+BackUp = Callable[[VotingScenario], Callable[..., AbstractContextManager[VotingScenario]]]
 
 
 @pytest.fixture
 def back_up(settings: Settings, databases: Databases, database_kind: str, tmp_path: Path) -> BackUp:
     """Makes one now; what it gives restores that, beside the same keys, and has the pages served again."""
 
-    def make(story: VotingScenario) -> Callable[[], AbstractContextManager[VotingScenario]]:
+    def make(story: VotingScenario) -> Callable[..., AbstractContextManager[VotingScenario]]:
         ballot.stamp_newest_migration(settings.database_url)
         outages.record_heartbeat(served=True)
         backup.back_up(story.app, tmp_path / "copy")
 
         @contextmanager
-        def restored() -> Iterator[VotingScenario]:
+        def restored(url: str = "") -> Iterator[VotingScenario]:
             db.session.rollback()
-            app = create_app(replace(settings, database_url=databases.bare(database_kind)), story.clock)
+            app = create_app(
+                replace(settings, database_url=url or databases.bare(database_kind)), story.clock
+            )
             with app.app_context():
                 try:
                     backup.restore(app, tmp_path / "copy")
@@ -114,17 +117,39 @@ def test_backup_holds_no_open_box_so_a_restore_without_it_repeats_the_vote(votin
     assert "the vote must be repeated" in capsys.readouterr().err
 
 
+@pytest.fixture
+def set_aside(settings, databases, database_kind, tmp_path):
+    """Puts a copy of the live database where the manual does, and returns the URL of an empty one."""
+    copies = []
+
+    def copy():
+        db.session.close()
+        db.engine.dispose()
+        if database_kind == "sqlite":
+            for folder in ("restored", "old"):
+                (tmp_path / folder).mkdir()
+            with closing(sqlite3.connect(db.engine.url.database)) as live:
+                live.execute("VACUUM INTO ?", [str(tmp_path / "old" / "x.sqlite3")])
+            return f"sqlite:///{tmp_path}/restored/x.sqlite3"
+        url = databases.bare(database_kind)
+        copies.append(f"{make_url(url).database}_old")  # "-old" is tried first, and cannot be read
+        databases.keep_as(settings.database_url, copies[-1])
+        return url
+
+    yield copy
+    for name in copies:
+        databases.forget(name)
+
+
 @pytest.mark.each_database
-def test_restore_keeps_the_live_box_with_its_marks(voting, back_up, monkeypatch):
+def test_restore_keeps_the_live_box_with_its_marks(voting, back_up, set_aside):
     a, b, _ = voting.codes
     voting.cast_many([[a]] * 3)
     restored = back_up(voting)
     voting.cast_many([[b]] * 14, first=4)
     papers.handed_in(voting, ["resident20"])
     by_letter(voting, "resident21", a)
-    live = db.engine.url
-    monkeypatch.setattr(open_boxes, "_list_old_databases", lambda url: [live.set(database="/none/x"), live])
-    with restored() as again:
+    with restored(set_aside()) as again:
         assert queries.turnout(again.round.id) == {"web": 17, "paper": 1, "letter_code": 1}
         assert (automatic_void_ground(again), "备份" in notification_texts(again, "resident02")) == (
             None,

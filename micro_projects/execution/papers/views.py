@@ -49,7 +49,7 @@ def papers(code: str) -> ResponseReturnValue:
         sources = [paper for paper in queries.list_unconfirmed(project.id, chosen) if not paper.corrects_id]
     entry = Entry(project, sources, is_posted=request.method == "POST")
     form = entry.form
-    if wrong and request.method == "GET" and (withdrawal := queries.find_withdrawal(wrong.id)):
+    if wrong and request.method != "POST" and (withdrawal := queries.find_withdrawal(wrong.id)):
         form.reason.data = withdrawal.text
     render = partial(_render_page, entry, ReasonForm(formdata=None), wrong=wrong, is_editing=bool(sources))
     if request.method == "POST" and form.button.data not in ("enter", "draft", "withdraw"):

@@ -113,7 +113,8 @@ def test_cells_match_data_dictionary_types(files: Files, read: Read) -> None:
                     wrong.append(f"{table.name}.{column.name} ({column.type}): {cell!r}")
     assert not wrong
     empty = {t for t in TABLES if not read(t)}
-    assert empty <= {"objections", "findings", "receipts"}, (
+    # for papers, see execution/papers/test_ledger_readers
+    assert empty <= {"objections", "findings", "receipts", "papers"}, (
         "the played year has something of nearly everything"
     )
 

@@ -1,10 +1,14 @@
 """Papers in the ledger's pages, open data, the bank, `doctor` and `verify`."""
 
+import csv
 import io
 import json
+import re
 from datetime import timedelta
 
 import pytest
+from disclosure.open_data.test_files import FORMS
+from sqlalchemy.orm.attributes import set_committed_value
 
 from builders import papers
 from builders.bank import Bank, Entry, csv_of
@@ -12,13 +16,16 @@ from builders.money_checks import assert_records_are_sound
 from builders.papers import FIRM, paper, record, withdraw
 from builders.visitors import Visits
 from micro_projects.disclosure.open_data import export
+from micro_projects.disclosure.open_data.tables.dictionary import TABLES
 from micro_projects.execution.bank.statements import ledger_queries
 from micro_projects.execution.bank.vouchers import queries as voucher_queries
 from micro_projects.execution.funds.statement.closing_queries import closings
-from micro_projects.execution.papers import booking, publishing
+from micro_projects.execution.papers import publishing
+from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run
+from micro_projects.web.transactions import begin_write
 from support import published_schemas
 from support.integrity_checks import findings
 
@@ -59,6 +66,9 @@ def test_open_data_gives_real_days_and_forgets_withdrawn_papers(approved, tmp_pa
     ]
     assert sum(bool(row["withdrawn_at"]) for row in read_rows(files, "papers")) == 1
     assert sum(bool(row["marks"]) for row in read_rows(files, "papers")) == project["marked_papers"]
+    forms = {column.name: FORMS[column.type] for column in TABLES["papers"].columns}
+    for row in csv.DictReader(io.StringIO(files["papers.csv"].decode("utf-8-sig"))):
+        assert not [name for name, cell in row.items() if cell and not re.fullmatch(forms[name], cell)]
     (contract,) = json.loads(files["ocds-records.json"])["records"][0]["compiledRelease"]["contracts"]
     assert contract["value"]["amount"] == 94_000
     assert sum(each["value"]["amount"] for each in contract["implementation"]["transactions"]) == 91_180
@@ -85,12 +95,15 @@ def test_a_signed_month_points_to_what_was_booked_later(approved, client):
     assert (voucher.on, voucher.paid) == (day, Money.yuan(126_400))
 
 
-def test_doctor_and_verify_find_a_payment_that_was_not_booked_or_had_one_hand(
-    approved, monkeypatch, tmp_path
-):
-    monkeypatch.setattr(booking, "book", lambda *args: None)
-    monkeypatch.setattr(publishing, "pseudonymize_actors", lambda _, hands: dict.fromkeys(hands, "0" * 16))
-    record(approved, paper(approved, "payment", yuan=500))
+def test_doctor_and_verify_find_a_payment_that_was_not_booked_or_had_one_hand(approved, tmp_path):
+    record(approved, paper(approved, "delivery"))
+    (forged,) = papers.enter(approved, paper(approved, "payment", yuan=500))
+    with begin_write() as now:  # as a tampered program would: nothing is booked, and the log names one person
+        checker = approved.as_("finance")
+        forged.number, forged.confirmed_by, forged.confirmed_at = 2, checker.id, now
+        db.session.flush()
+        set_committed_value(forged, "confirmed_by", forged.entered_by)
+        publishing.disclose_papers(approved.project, [forged], now)
     assert [finding for finding in findings() if "facts add up to 50000" in finding]
     path, output = tmp_path / "year.zip", io.StringIO()
     path.write_bytes(b"".join(bundle.make("FT-LH/2026")))

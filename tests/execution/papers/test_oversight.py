@@ -13,7 +13,7 @@ from micro_projects.community.inbox.disputes import queries as dispute_queries
 from micro_projects.community.inbox.disputes.models import OwnDispute
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.next_steps.scope import Scope
-from micro_projects.community.people.queries import holders
+from micro_projects.community.people.queries import account, holders
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution.funds import queries as funds
 from micro_projects.execution.papers.marks import load_marks
@@ -160,8 +160,9 @@ def test_two_members_decide_when_every_examiner_had_a_hand_in_the_paper(approved
     assert db.session.scalar(select(LogEntry.kind).filter_by(kind="project.paper_examined"))
 
 
-def test_a_signer_who_cannot_sign_in_is_asked_about_the_largest_paper(approved, monkeypatch):
-    monkeypatch.setattr("micro_projects.execution.papers.publishing.logins", lambda ids: {})
+def test_a_signer_who_cannot_sign_in_is_asked_about_the_largest_paper(approved):
+    with begin_write():
+        account("officer").password_hash = ""
     signed = [paper(approved, "payment", yuan=yuan, signers=("officer",)) for yuan in (100, 900, 300)]
     record(approved, *signed)
     record(approved, paper(approved, "payment", yuan=50, signers=("officer",)))

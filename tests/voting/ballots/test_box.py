@@ -1,6 +1,7 @@
 """No single copy shows which ballot in the box came when (invariant 6)."""
 
 import random
+import secrets
 import sqlite3
 from collections import Counter
 from contextlib import closing
@@ -42,7 +43,7 @@ def test_box_keeps_every_ballot_and_is_emptied_by_whole_parts(voting):
 
 
 def test_every_order_is_equally_likely(voting, monkeypatch):
-    monkeypatch.setattr(actions.secrets, "randbelow", random.Random(1).randrange)
+    monkeypatch.setattr(secrets, "randbelow", random.Random(1).randrange)
     box_id, orders = voting.cycle.id, Counter()
     with begin_write():
         for _ in range(300):
@@ -79,7 +80,7 @@ def test_log_that_a_reader_held_is_emptied_afterwards(voting, monkeypatch):
 def test_postgresql_dump_order_does_not_depend_on_where_ballots_went(voting, monkeypatch):
     orders = []
     for box_id, choose in ((voting.round.id, lambda end: 0), (voting.cycle.id, lambda end: end // 2)):
-        monkeypatch.setattr(actions.secrets, "randbelow", choose)
+        monkeypatch.setattr(secrets, "randbelow", choose)
         fill(box_id, 4 * SLOTS, at_once=32)
         query = text("SELECT part, xmin::text FROM ballot_box WHERE subject_id = :id ORDER BY ctid")
         rows = db.session.execute(query, {"id": box_id}).all()

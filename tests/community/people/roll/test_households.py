@@ -7,14 +7,15 @@ from io import BytesIO
 import pytest
 from click.testing import CliRunner
 
-from builders import counter
+from builders import counter, cycles
 from builders.visitors import Visits
 from micro_projects.community.people import commands, queries
 from micro_projects.community.people.activation import queries as activation_queries
-from micro_projects.community.people.roll import blind_index, pending_removals
+from micro_projects.community.people.roll import blind_index
 from micro_projects.community.people.roll.flat_queries import find_namesakes
 from micro_projects.community.people.roll.household_rules import door_order
 from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.demo.visitor import Page
 from micro_projects.voting.rounds import enrolment
 
@@ -260,9 +261,9 @@ def test_namesakes_are_found_before_and_after_indexing(visits, founded):
     assert find_namesakes(founded.community, ["赵 甲", "赵乙"]) == found
 
 
-def test_import_that_merges_flats_takes_no_ballot_until_it_is_confirmed(visits, founded, monkeypatch):
+def test_import_that_merges_flats_takes_no_ballot_until_it_is_confirmed(visits, founded, clock):
     import_households(visits, "户号", "9-101", "9-102", "9-103")
-    monkeypatch.setattr(pending_removals.hookspecs, "list_voting_units", lambda _place_id: {"household"})
+    cycles.opened(founded, clock.now(), Ruleset(resolve_by="residents", unit="household"))
     import_households(visits, "户号", "9-101", "9-101", "9-104")
     assert count_voting_households(founded.community) == 3
     visits.presses("affairs", "/c/FT-LH/roll/removals", "/removals", decision="confirm")
