@@ -7,6 +7,8 @@ from typing import get_type_hints
 import pytest
 
 from micro_projects.execution.invoices.identity import Identity
+from micro_projects.execution.papers.marks import MARKS
+from micro_projects.execution.papers.repeats import REASONS
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits.exceptions.rows import ExceptionRecord
 from micro_projects.supervision.audits.flags import (
@@ -14,6 +16,7 @@ from micro_projects.supervision.audits.flags import (
     import_queries,
     limit_rules,
     money_rules,
+    paper_leads,
     queries,
     role_queries,
     rows,
@@ -37,6 +40,8 @@ from micro_projects.supervision.audits.flags.earlier_rules import Undone
 from micro_projects.supervision.audits.flags.peers.catalogue import RULES as PEER_RULES
 from micro_projects.supervision.audits.flags.peers.rows import Lead, Party
 from micro_projects.supervision.audits.flags.spending.catalogue import RULES as SPENDING_RULES
+from micro_projects.supervision.audits.flags.spending.catalogue import SpendingLead
+from micro_projects.supervision.audits.flags.spending.rows import Observation
 
 AT = datetime(2026, 6, 1, 16, tzinfo=UTC)
 COPIED = "本报价含灯杆基础、线缆敷设及两年免费维修服务。"
@@ -227,6 +232,10 @@ FIXED_ROWS = {
 
 
 def make_row(check):
+    if check.code == "marked_papers":
+        return paper_leads.MarksLead("X", Observation("A", "", {"marks": [(1, list(MARKS))]}))
+    if check.code == "repeated_paper":
+        return SpendingLead("X", Observation("A", REASONS["invoice"], {"code": "B", "number": 1}, ("B",)))
     if check in PEER_RULES:
         figure = "45" if check.code == "photo_origin" else "6/8 (75%)"
         return Lead(("A",), figure, "3% (n=9)", parties=(Party("bidder", 1, "X"),) * 2, topic="web")
