@@ -61,8 +61,8 @@ MORE = {
     **dict.fromkeys(("bank.order", "bank.new_order"), 48),
     "audits.show_flag": 28,
     "front.desk": 85,
-    "front.show_board": 90,
-    "front.cycle": 74,  # includes the public board and its cards
+    "front.show_board": 91,
+    "front.cycle": 75,  # includes the public board and its cards
     "letters.inbox": 85,  # begins with the task list
     "notices.notice": 15,  # with the progress of its batch or project
     "council.sessions": 13,  # with the members
@@ -84,6 +84,7 @@ MORE = {
     "api_v1.get_project_progress": 22,  # built from that page
     "oversight.project": 14,  # with the inspections, on screen or on paper
     "oversight.finding": 13,  # with the money recovered, on screen or on paper
+    "projects.papers": 20,  # with the signers to choose from, the marks and what the rules need next
     "projects.milestone": 17,
     "projects.procurement": 20,  # staff are offered only the steps that are ready
     "funds.money": 15,  # with what was sent

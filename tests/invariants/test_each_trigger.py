@@ -116,10 +116,18 @@ EXPLICIT_CASES: dict[str, TriggerCase] = {
         },
         "UPDATE payment_request SET state = 'released'",
     ),
+    "payment_request_payer": (
+        {"contractor": "kind = 'staff' AND person_id = 1", "payment_request": ""},
+        "UPDATE payment_request SET direct_payee = (SELECT credit_code FROM contractor), verified_by = 1",
+    ),
+    "payment_request_seller": ({"payment_request": ""}, "UPDATE payment_request SET direct_payee = 'other'"),
     "paying_account_fixed": ({"paying_account": ""}, "UPDATE paying_account SET holder = 'other'"),
     "phone_entry_own": ({}, "phone_entry"),
     "correction_fixed": ({"correction": ""}, "UPDATE correction SET requested_by = requested_by + 1"),
     "posting_corrected": ({}, "posting act = 'correct'"),
+    "posting_cover": ({"ledger_account": "kind = 'contributed'"}, "posting act = 'cover' AND credit_id = 1"),
+    "posting_on_paper": ({}, "posting act = 'paper' AND subject_id = 2 AND happened_at IS NOT NULL"),
+    "posting_paper": ({"paper": "confirmed_at IS NULL"}, "posting act = 'paper' AND voucher_id = 1"),
     "posting_opening": ({}, "posting act = 'opening'"),
     "posting_urgent_held": (
         {
