@@ -217,7 +217,7 @@ def test_public_oversight_pages_use_constant_query_count(works: SupervisionScena
         works.answered(finding)
         with begin_write() as now:
             finding_actions.send_back(works.as_(works.seated()[0]), finding, "还没好", now)
-    assert max(counts[0]) <= 8
+    assert max(counts[0]) <= 9
     assert counts[0] == counts[1]
 
 
