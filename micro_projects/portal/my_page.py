@@ -69,7 +69,10 @@ def _list_proposals(author_id: int) -> list[OwnProposal]:
         select(
             Proposal,
             func.coalesce(result_photo, select_evidence_photo(), photo_queries.first(Proposal.id)),
-            case((UNFINISHED, "unfinished"), else_=Project.state),
+            case(
+                (UNFINISHED, case((Project.in_use_on.is_(None), "stopped"), else_="unfinished")),
+                else_=Project.state,
+            ),
             STOPPED,
         )
         .outerjoin_from(Proposal, Project, Project.proposal_id == Proposal.id)

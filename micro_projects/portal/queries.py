@@ -340,7 +340,8 @@ def _select_community_counts(cycle_id: int, place_id: int) -> CompoundSelect[Any
     service_requests = select(literal(".matters"), func.count(ServiceRequest.id)).join(
         SubjectRow, SubjectRow.id == ServiceRequest.id
     )
-    running = Project.state.not_in(PROJECT.finals)
+    is_settled_on_paper = Project.on_paper & Project.state.in_(("settled", "evaluating"))
+    running = Project.state.not_in(PROJECT.finals) & ~is_settled_on_paper
     newest = func.max(Cycle.ordinal)
 
     def select_years(name: str, aggregate: ColumnElement[int]) -> Select[str, int]:

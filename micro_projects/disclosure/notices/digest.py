@@ -24,9 +24,11 @@ _KEY_FACTS = {
     "D3": ("differences",),
     "E1": ("withdrawn_awards", "reason", "method", "quotations", "independent", "winner_written_off"),
     "E2": ("month", "paid", "late", "last_entered_on"),
-    "E3": ("reason", "done_on", "entered_on", "days_late"),
+    "E3": ("reason", "accepted_on", "done_on", "entered_on", "days_late"),
     "E4": (
         "contracted",
+        "contracted_as_signed",
+        "contracted_as_changed",
         "supplements",
         "penalty",
         "retention",
@@ -209,6 +211,8 @@ def _summarize_facts(kind: str, facts: _Facts) -> str:
             headline = _("已核实的进度为%(share)s", share=f"{percent}%")
         case "E3", {"checks": list()} | {"paper_number": int()}:
             headline = _("项目已通过验收")
+        case "E4", {"is_stopped": True, "paid": int(fen)}:
+            headline = _("已停止，未完成；已拨付%(amount)s", amount=Money(fen))
         case "E4", {"paid": int(fen)}:
             headline = _("决算完成，已拨付%(amount)s", amount=Money(fen))
         case "E5", {"answers": int()}:

@@ -28,7 +28,7 @@ KINDS = (
             "counterparty": Fact(N_("承接单位或收款人")),
             "daily_penalty_share": Fact(N_("每日违约金比例"), "percent"),
             "document_number": Fact(N_("单据编号")),
-            "is_partial": Fact(N_("只完成了一部分"), "flag"),
+            "is_partial": Fact(N_("未全部完成"), "flag"),
             "paid_by": Fact(N_("付款单位")),
             "paper_lines": Fact(N_("报价或票据"), order=("name", "fen", "issued_on", "receipt_number")),
             "repair_days": Fact(N_("修复时限（天）"), "count"),

@@ -49,7 +49,7 @@ MARKS = {
 SIGNERS = 3
 """How many people sign a payment (invariant 9)."""
 PETTY = Money.yuan(5_000)
-"""Up to this, a project or a supplier's payments need no contract under any batch's rules."""
+"""Under any batch's rules, payments of up to this need no contract, and a project no acceptance."""
 _PAYING = (*SPENDING, "release")
 
 
@@ -89,11 +89,17 @@ class Setting:
     is_urgent: bool = False
     """Whether its payments wait for the notices, instead of its contract."""
     is_imported: bool = False
+    is_terminated: bool = False
     overspent: Money = ZERO
     votes: list[date] = field(default_factory=list)
     """The days on which the council agreed to a change."""
     periods: dict[str, list[Period]] = field(default_factory=dict)
     """By `award_notice`, `objection`, `hold` and `defect`."""
+
+    @property
+    def needs_acceptance(self) -> bool:
+        """Whether a record of delivery is too little to settle on."""
+        return self.approved > PETTY
 
     def is_during(self, what: str, day: date) -> bool:
         # A paper has no hour, so one of the day on which a hold began gets the benefit of the doubt.
@@ -156,7 +162,7 @@ def compute_marks(
 def _check_paper(
     fact: ProjectFact, paper: Contents, standing: Standing, setting: Setting
 ) -> Iterator[tuple[str, bool]]:
-    yield "before_approval", fact.day < setting.approved_on
+    yield "before_approval", fact.kind != "note" and fact.day < setting.approved_on
     if fact.kind == "comparison":
         yield "few_quotations", paper.bidders < setting.quotations
         yield "dearer_winner", paper.is_dearer
@@ -173,8 +179,8 @@ def _check_paper(
     if fact.kind == "release":
         yield "early_release", fact.day < (find_warranty_end(standing) or date.min)
         yield "open_defect", setting.is_during("defect", fact.day)
-    if fact.kind == "account":
-        yield "no_acceptance", standing.accepted_on is None and not fact.is_partial
+    if fact.kind == "account" and not (fact.is_partial or setting.is_terminated):
+        yield "no_acceptance", not (standing.accepted_on if setting.needs_acceptance else standing.done_on)
 
 
 def _check_order(
@@ -187,8 +193,9 @@ def _check_order(
     if fact.kind == "payment" and not setting.is_small and "contract" not in standing.days:
         same = (one for one in facts if one.kind == "payment" and is_same_party(one.party, fact.party))
         checks["no_contract"] = max(fact.amount, Money.sum(one.amount for one in same)) > PETTY
-    if fact.kind == "ending":
-        checks["no_contract"] = not any(is_same_party(deal.party, fact.party) for deal in standing.deals)
+    if fact.kind == "ending" and standing.deals:  # a mistyped name would leave the contract counting
+        dealt = (one.party for one in facts if one.kind in ("contract", "payment"))
+        checks["no_contract"] = not any(is_same_party(party, fact.party) for party in dealt)
     if fact.kind in (SPENDING if setting.is_urgent else ("contract",)):
         ends_on = find_notice_end(facts, setting, fact.day)
         checks["no_award_notice"] = not setting.is_small and fact.day < (ends_on or date.max)

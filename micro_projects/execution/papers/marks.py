@@ -199,6 +199,7 @@ def _load_settings(project_ids: Sequence[int]) -> dict[int, Setting]:
             is_small=is_small,
             is_urgent=project.urgent_start,
             is_imported=project.is_imported,
+            is_terminated=project.state == "terminated",
         )
     others = (part for parts in hookspecs.select_project_periods.emit(project_ids) for part in parts)
     for project_id, what, since, until in db.session.execute(
@@ -263,7 +264,7 @@ def advise(project: Project) -> list[str]:
     if sum(not deal.has_ended for deal in standing.deals) > 1 and standing.paid < standing.contracted:
         advice.append(_("现有多份合同同时计入。其中有中途退出或被更换的，请录入“合同提前终止”。"))
     if standing.final is not None and not (standing.done_on or standing.is_stopped):
-        advice.append(_("项目做完了的，请补录完工或验收单据；中途停止的，请更正决算表并勾选“没有做完”。"))
+        advice.append(_("项目做完了的，请补录完工或验收单据；已停止的，请更正决算表并勾选“未完成”。"))
     if standing.final is None and project.state != "terminated":
         advice += [*_advise_award(known, standing, setting, today), *_advise_work(standing, setting)]
     if standing.retention and (ends_on := mark_rules.find_warranty_end(standing)):
@@ -322,4 +323,7 @@ def _advise_work(standing: Standing, setting: Setting) -> Iterator[str]:
             "改变项目内容，或增减金额累计超过%(amount)s的，须先经议事会表决：请点击“提请议事会表决变更”。",
             amount=limit,
         )
-    yield _("验收单须有居民监督员签字，验收合格后再决算。")
+    if setting.needs_acceptance:
+        yield _("决算前须验收合格，验收单须有居民监督员签字；只有完工或送货单的，决算表将被标注。")
+    else:
+        yield _("本项目有完工或送货单即可决算；如另有验收单，须有居民监督员签字。")

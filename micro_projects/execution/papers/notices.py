@@ -29,7 +29,7 @@ _TEXTS = {
     "E3": N_("项目%(code)s“%(title)s”于%(day)s验收合格。"),
     "E4": N_("项目%(code)s“%(title)s”于%(day)s决算，决算金额%(amount)s。"),
 }
-_STOPPED = N_("项目%(code)s“%(title)s”中途停止，没有做完，于%(day)s决算，决算金额%(amount)s。")
+_STOPPED = N_("项目%(code)s“%(title)s”已停止，未完成，于%(day)s决算，决算金额%(amount)s。")
 _UNSUPERVISED = N_("%(notice)s验收单没有居民监督员签字。")
 _MARKED = N_("%(notice)s发布时有%(count)d份单据不符合规则，详见项目页。")
 _PROGRESS = N_(
@@ -43,7 +43,7 @@ class Source(NamedTuple):
 
     paper: Paper
     sums: tuple[Money, ...] = ()
-    done_on: date | None = None
+    days: tuple[date | None, ...] = ()
 
 
 def load_sources(project: Project) -> dict[str, Source]:
@@ -54,7 +54,7 @@ def load_sources(project: Project) -> dict[str, Source]:
             known = facts.load_facts([project.id])[project.id]
             then = rules.add_up(known, paper.day)
             sums = (then.contracted + then.changes, then.paid, then.retention)
-            sources["E4"] = Source(paper, sums, rules.add_up(known).done_on)
+            sources["E4"] = Source(paper, sums, tuple(_list_days(rules.add_up(known)).values()))
         elif paper.kind == "comparison" or paper.is_passed:
             sources[_SOURCES[paper.kind]] = Source(paper)
     return sources
@@ -120,14 +120,16 @@ def _list_facts(project: Project, paper: Paper, standing: Standing) -> dict[str,
             "reason": mark_user_text(paper.text),
         }
     assert paper.entered_at is not None
-    days = {"done_on": paper.day, "entered_on": paper.entered_at.astimezone(ZONE).date()}
+    entered_on = paper.entered_at.astimezone(ZONE).date()
     if paper.kind == "acceptance":
-        return {**days, "in_use_on": paper.in_use_on, "maintainer": mark_user_text(paper.maintainer)}
+        days = {"accepted_on": paper.day, "entered_on": entered_on, "in_use_on": paper.in_use_on}
+        return {**days, "maintainer": mark_user_text(paper.maintainer)}
     supplements = funds_queries.total(project.id, "supplement")
     return {
-        **days,
-        "contracted": standing.contracted + standing.changes if standing.contracted else None,
-        "done_on": standing.done_on,
+        **_list_days(standing),
+        **_list_contract_sums(standing),
+        "entered_on": entered_on,
+        "is_stopped": standing.is_stopped or None,
         "owed": standing.cost - standing.paid - standing.retention,
         "paid": standing.paid.fen,
         "penalty": paper.penalty,
@@ -136,6 +138,22 @@ def _list_facts(project: Project, paper: Paper, standing: Standing) -> dict[str,
         "supplements": supplements,
         "text": mark_user_text(paper.text),
     }
+
+
+def _list_days(standing: Standing) -> dict[str, date | None]:
+    """Only a delivery gives the day of completion. Failing that, the acceptance's day goes under its own name."""
+    accepted_on = None if standing.delivered_on else standing.done_on
+    return {"accepted_on": accepted_on, "done_on": standing.delivered_on}
+
+
+def _list_contract_sums(standing: Standing) -> dict[str, object]:
+    signed, changed = (
+        Money.sum(deal.signed for deal in standing.deals),
+        standing.contracted + standing.changes,
+    )
+    if signed and signed != changed:
+        return {"contracted_as_changed": changed.fen, "contracted_as_signed": signed}
+    return {"contracted": signed}
 
 
 def disclose_progress(by: Actor, project: Project, start: datetime, end: datetime, now: datetime) -> None:

@@ -15,7 +15,7 @@ from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.disclosure.masks.rules import REDACTED
 from micro_projects.disclosure.notices.page_queries import facts_of
 from micro_projects.execution.papers import facts, marks, rules
-from micro_projects.execution.papers.models import LoggedMarks, Paper
+from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.rules import ProjectFact
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -29,6 +29,7 @@ class Withdrawal:
 
     reason: str
     day: date
+    number: int | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,7 +68,9 @@ def list_entries(project_id: int, known: Sequence[ProjectFact]) -> list[Entry]:
     published, marked = _load_published(project_id), marks.load_marks([project_id])
     withdrawals = {
         paper.withdraws_id: Withdrawal(
-            _show(published[paper.number].get("reason")), paper.confirmed_at.astimezone(ZONE).date()
+            _show(published[paper.number].get("reason")),
+            paper.confirmed_at.astimezone(ZONE).date(),
+            paper.number,
         )
         for paper in papers
         if paper.withdraws_id and paper.confirmed_at
@@ -123,18 +126,13 @@ def _build_entry(
     )
 
 
-def list_inspections(project: Project) -> list[ProjectFact]:
-    """Return the inspections, and the acceptances that a supervisor attended, newest first. Each is a visit."""
+def list_inspections(project: Project) -> list[Entry]:
+    """Return the inspections and acceptances, passed or not, newest first."""
     if project.state in ("approved", "funded"):
         return []
-    query = (
-        select(Paper.id, LoggedMarks.codes)
-        .join_from(Paper, LoggedMarks)
-        .where(Paper.project_id == project.id)
-    )
-    marked = {key: codes.split() for key, codes in db.session.execute(query)} if project.on_paper else {}
-    known = reversed(rules.sort_facts(facts.load_facts([project.id])[project.id]))
-    return [fact for fact in known if is_visit(fact, marked.get(fact.paper_id or 0, ()))]
+    known = rules.sort_facts(facts.load_facts([project.id])[project.id])
+    entries = list_entries(project.id, known) if project.on_paper else list(map(Entry, known))
+    return [entry for entry in reversed(entries) if not entry.withdrawal and is_visit(entry.fact, ())]
 
 
 def is_visit(fact: ProjectFact, codes: Sequence[str]) -> bool:

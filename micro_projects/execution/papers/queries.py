@@ -6,9 +6,10 @@ from collections.abc import Collection, Sequence
 from datetime import date
 
 from sqlalchemy import ColumnElement, select
-from sqlalchemy.orm import selectinload
+from sqlalchemy.orm import aliased, selectinload
 
 from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.execution.funds.models import Posting
 from micro_projects.execution.papers import facts, refusals, rules
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.rules import ProjectFact
@@ -49,6 +50,20 @@ def get_by_number(project_id: int, number: int) -> Paper:
 def find_withdrawal(paper_id: int) -> Paper | None:
     """Return the withdrawal of a paper, confirmed or not."""
     return db.session.scalar(select(Paper).filter_by(withdraws_id=paper_id))
+
+
+def list_mirrors(postings: Collection[tuple[str, int]]) -> list[tuple[int, int | None]]:
+    """Of postings given as (project code, number), return the number of each mirror and of its withdrawn paper."""
+    wrong = aliased(Paper)
+    query = (
+        select(Posting.number, wrong.number)
+        .join_from(Posting, SubjectRow, SubjectRow.id == Posting.subject_id)
+        .join(Paper, Paper.id == Posting.voucher_id)
+        .join(wrong, wrong.id == Paper.withdraws_id)
+        .where(SubjectRow.kind == "project", SubjectRow.code.in_({code for code, _number in postings}))
+        .where(Posting.act == "paper", Posting.number.in_([number for _code, number in postings]))
+    )
+    return [(posting, paper) for posting, paper in db.session.execute(query)]
 
 
 def find_replacement(paper_id: int) -> Paper | None:

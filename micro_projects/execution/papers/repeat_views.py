@@ -1,4 +1,4 @@
-"""What the confirmer is told about papers before they count."""
+"""What other templates say about papers, chiefly to the confirmer before they count."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from datetime import timedelta
 from flask_babel import gettext as _
 
 from micro_projects.execution.blueprint import bp
+from micro_projects.execution.funds.queries import LedgerLine
 from micro_projects.execution.papers import facts, marks, queries, repeats, rules
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.project.models import Project
@@ -61,6 +62,16 @@ def _is_near(paper: Paper, other: Paper) -> bool:
         and abs(other.day - paper.day) <= _NEAR
         and rules.is_same_party(paper.party, other.party)
     )
+
+
+@bp.app_template_global()
+def describe_withdrawals(lines: Collection[LedgerLine]) -> dict[int, str]:
+    """Return, by posting number, the label of each of a batch's lines that mirrors a withdrawn paper."""
+    keys = [(line.subject_code, line.number) for line in lines if line.act == "paper"]
+    return {
+        posting: _("撤回登记有误的第%(number)d号单据（冲销，无实际收付）", number=paper)
+        for posting, paper in (queries.list_mirrors(keys) if keys else ())
+    }
 
 
 @bp.app_template_global()

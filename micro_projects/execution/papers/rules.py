@@ -23,6 +23,7 @@ KINDS = {
     "release": N_("退还质保金"),
     "refund": N_("退款凭证"),
     "account": N_("决算表"),
+    "note": N_("其他记录"),
 }
 """Facts of one day count in this order."""
 SPENDING = ("payment", "reimbursement")
@@ -121,6 +122,11 @@ class Standing:
         return (None if self.is_partly_delivered else self.days.get("delivery")) or self.accepted_on
 
     @property
+    def delivered_on(self) -> date | None:
+        """The day of completion, if a delivery gives it and not only an acceptance."""
+        return self.days.get("delivery") if self.done_on and not self.is_partly_delivered else None
+
+    @property
     def cost(self) -> Money:
         """What the project has spent or is bound to spend."""
         agreed = self.contracted + self.changes if self.final is None else self.final
@@ -128,6 +134,8 @@ class Standing:
 
     def add(self, fact: ProjectFact) -> None:
         """Count the next fact, in the order of `sort_facts`."""
+        if fact.kind == "note":
+            return
         for gives, receives, amount in list_moves(fact):
             self.paid += amount * ((receives == "paid") - (gives == "paid"))
             self.retention += amount * ((receives == "retention") - (gives == "retention"))

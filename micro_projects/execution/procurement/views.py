@@ -355,6 +355,10 @@ def rescope(code: str) -> ResponseReturnValue:
             "议事会表决同意后再签变更单据。追加的资金经街道确认、公示后到位，总额不得超过%(cap)s。",
             cap=project.cap,
         )
+        form.reason.description = _(
+            "内容将公开。会已经开过的，请在单据页把那次会的决议录为“其他记录”，并照实录入变更签证；"
+            "本站没有那次表决，变更签证会带标注。还需追加资金的，仍请在此提交，由议事会再表决。"
+        )
         form.scope.description = _("只增减工程量、不追加资金的，也请勾选。")
         if not form.is_submitted():
             form.amount.data = sum_overspent([project.id]).get(project.id)

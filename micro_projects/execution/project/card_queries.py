@@ -152,6 +152,7 @@ def select_cards(place_id: int, now: datetime) -> Select[*tuple[Any, ...]]:
             Project.kind,
             Project.state,
             STAGE.label("stage"),
+            Project.in_use_on,
             Project.approved,
             _CONTRACTOR,
             _PURCHASE,

@@ -26,6 +26,8 @@ _FINISHED_SENTENCES = {
 
 def get_resident_status(state: str) -> tuple[str, str]:
     """Return a project's untranslated label and tone for its author, to whom the closing paperwork is no stage."""
+    if state == "stopped":
+        return N_("已停止，未完成"), "ended"
     if state == "unfinished":
         return N_("已决算，没有完成的记录"), "ended"
     if state == "closed_with_reservations":
@@ -38,7 +40,8 @@ def describe_delivery(proposal: Proposal, now: datetime) -> Delivery:
     page = page_queries.load_project_page(proposal.code, brief=True)
     project = page.project
     is_unfinished = bool(page.standing and page.standing.final is not None and not page.standing.done_on)
-    label, tone = get_resident_status("unfinished" if is_unfinished else project.state)
+    state = "unfinished" if is_unfinished else project.state
+    label, tone = get_resident_status("stopped" if project.is_unfinished else state)
     is_finished = project.state in FINISHED and not (project.stopped_at or is_unfinished)
     evaluation = page.evaluation
     return Delivery(

@@ -130,7 +130,7 @@ def _describe_delivery(page: ProjectPage, percent_done: int, today: date) -> str
 
 def _describe_finished(page: ProjectPage) -> str:
     if page.standing and page.standing.is_stopped:
-        return str(_("项目中途停止，没有做完"))
+        return str(_("已停止，未完成"))
     if page.result and page.result.yes is not None:
         return str(
             _(

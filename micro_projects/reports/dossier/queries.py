@@ -18,6 +18,7 @@ from micro_projects.disclosure.log.models import ContentPart, LogEntry, Notice, 
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.papers.facts import STANDS
+from micro_projects.execution.papers.mark_rules import PETTY
 from micro_projects.execution.papers.models import Paper, PaperScan
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.actions import get_ruleset
@@ -98,7 +99,8 @@ def _list_optional_chapters(project: Project) -> tuple[str, ...]:
     if not project.on_paper:
         return ()
     is_small = may_purchase(project.paperwork, project.procedure_amount, get_ruleset(project))
-    return ("procurement", "contract", "progress") if is_small else ("progress",)
+    optional = ("procurement", "contract", "progress") if is_small else ("progress",)
+    return (*optional, "acceptance") if project.is_unfinished or project.approved <= PETTY else optional
 
 
 def _list_subject_ids(project: Project) -> list[int]:

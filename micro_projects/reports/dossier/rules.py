@@ -46,6 +46,7 @@ CHAPTER_OF_PAPER = {
     **dict.fromkeys(("payment", "reimbursement", "release", "refund"), "payments"),
     "acceptance": "acceptance",
     "account": "settlement",
+    "note": "other",
 }
 BEFORE_APPROVAL = ("minutes", "D1", "D2", "D3")
 """The chapters that an urgent project skips."""

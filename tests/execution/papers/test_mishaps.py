@@ -10,8 +10,10 @@ from builders.paper_pages import PaperPages
 from builders.papers import line, paper, record
 from builders.visitors import Visits
 from micro_projects.community.inbox.models import Notification
+from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.execution.papers.facts import load_standing
+from micro_projects.execution.papers.marks import advise, load_marks
 from micro_projects.execution.project.card_queries import select_cards
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -68,9 +70,9 @@ def test_an_abandoned_class_is_not_called_completed(approved):
         paper(approved, "account", ago(approved, 10), 800, is_partial=True),
     )
     assert (get_card(approved).stage, approved.project.in_use_on) == ("unfinished", None)
-    assert "项目中途停止，没有做完" in read(approved, f"/projects/{approved.project.code}")
+    assert "已停止，未完成" in read(approved, f"/projects/{approved.project.code}")
     notice = read_notice(approved, "E4")
-    assert "没有做完" in notice
+    assert "已停止，未完成" in notice
     assert "合同金额" not in notice
     assert "实际完成日期" not in notice
     approved.pass_days(40)
@@ -102,3 +104,67 @@ def test_the_confirmer_is_warned_and_the_auditor_told(approved):
     before = count_messages()
     papers.confirm(approved)
     assert count_messages() == before + 1
+
+
+def test_an_other_record_is_shown_and_changes_nothing(approved):
+    pages = PaperPages(approved)
+    pages.type(pages.open(), note1={"day": ago(approved, 80), "text": "因雨改期"})
+    papers.confirm(approved)
+    assert (approved.project.state, load_standing(approved.project.id).days) == ("funded", {})
+    assert not load_marks([approved.project.id])
+    assert "因雨改期" in read(approved, f"/projects/{approved.code}")
+    assert "其他记录" in read(approved, f"/projects/{approved.code}/dossier")
+
+
+def test_days_and_sums_go_under_their_own_names(approved):
+    wrong = paper(approved, "payment", ago(approved, 12), 28_900)
+    record(
+        approved,
+        paper(approved, "contract", ago(approved, 50), 28_000),
+        paper(approved, "change", ago(approved, 40), 1_800),
+        paper(approved, "inspection", ago(approved, 35), is_passed=False, text="垫层太薄"),
+        paper(approved, "delivery", ago(approved, 30)),
+        paper(
+            approved, "acceptance", ago(approved, 25), is_passed=False, text="地砖松动", signers=["worker1"]
+        ),
+        paper(approved, "acceptance", ago(approved, 20)),
+        wrong,
+    )
+    papers.withdraw(approved, wrong, paper(approved, "payment", ago(approved, 12), 29_800))
+    record(approved, paper(approved, "account", ago(approved, 10), 29_800))
+    accepted, settled = read_notice(approved, "E3"), read_notice(approved, "E4")
+    assert "验收日期" in accepted
+    assert ago(approved, 20).isoformat() not in accepted
+    assert "实际完成日期" not in accepted
+    assert all(
+        words in settled for words in ("签订时的合同金额", "¥28,000", "变更后合同金额", "实际完成日期")
+    )
+    url = f"/projects/{approved.code}"
+    assert "撤回记录的序号" in read(approved, url)
+    assert all(words in read(approved, f"{url}/oversight") for words in ("垫层太薄", "验收：地砖松动"))
+    postings = read(approved, f"{url}/postings")
+    assert postings.count("撤回登记有误的第7号单据") == 1
+    assert "入账）" in postings
+
+
+def test_a_cancelled_project_is_stopped_everywhere_and_unmarked(approved):
+    record(
+        approved,
+        paper(approved, "payment", ago(approved, 30), 500),
+        paper(approved, "ending", ago(approved, 20), party=papers.FIRM),
+        paper(approved, "refund", ago(approved, 10), 500),
+        paper(approved, "account", ago(approved, 10), is_partial=True),
+    )
+    assert not load_marks([approved.project.id])
+    home = f"/c/{place_queries.by_id(approved.project.place_id).code}"
+    for url in (f"{home}/notices", f"{home}/projects", f"/projects/{approved.code}"):
+        assert "已停止，未完成" in read(approved, url)
+    assert "个项目在办" not in read(approved, home)
+
+
+def test_a_petty_activity_is_settled_on_its_delivery(works):
+    works.born(Money.yuan(3_000), "service")
+    with works.app.test_request_context():
+        assert any("即可决算" in advice for advice in advise(works.project))
+    record(works, paper(works, "delivery"), paper(works, "account"))
+    assert not load_marks([works.project.id])

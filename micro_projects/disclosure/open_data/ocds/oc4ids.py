@@ -144,7 +144,7 @@ def _build_completion(data: Dataset, history: ProjectHistory) -> Json | None:
     if history.acceptance is None:
         return None
     entry = history.acceptance
-    ended_at = midnight(entry.facts["done_on"]) if "paper_number" in entry.facts else instant(entry.at)
+    ended_at = midnight(entry.facts["accepted_on"]) if "paper_number" in entry.facts else instant(entry.at)
     completion: Json = {"endDate": ended_at, "finalScope": entry.text}
     if history.settlement is not None:
         completion |= {
