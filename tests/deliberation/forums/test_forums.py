@@ -378,8 +378,9 @@ def test_forum_pages_work(hall: ForumScenario) -> None:
         return browsers[login]
 
     def get(login: str, path: str, status: int = 200) -> str:
+        browser = browser_for(login)  # signing in is not counted
         with record_statements() as seen:
-            answer = browser_for(login).get(path)
+            answer = browser.get(path)
         assert answer.status_code == status, (path, answer.status_code)
         assert len(seen) <= (SIGNED_IN if login else SIGNED_OUT), (path, seen)
         return str(answer.get_data(as_text=True)) if answer.mimetype == "text/html" else ""
