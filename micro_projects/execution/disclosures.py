@@ -421,6 +421,10 @@ CODES = termination_disclosures.CODES | {
 """Labels for the codes in log facts, by fact key (see `kernel.disclosure.Codes`)."""
 
 FACTS = {
+    "accepted_on": Fact(N_("验收日期")),
+    "contracted_as_changed": Fact(N_("变更后合同金额"), "money"),
+    "contracted_as_signed": Fact(N_("签订时的合同金额"), "money"),
+    "is_stopped": Fact(N_("已停止，未完成"), "flag"),
     "contracted": Fact(N_("合同金额"), "money"),
     "entered_on": Fact(N_("录入日期")),
     "holder": Fact(N_("办理方")),

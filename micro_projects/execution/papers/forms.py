@@ -138,7 +138,7 @@ class PaperForm(_Part):
         _l("结果"), [Optional()], choices=[SelectChoice("yes", _l("合格")), SelectChoice("no", _l("不合格"))]
     )
     changes_scope = BooleanField(_l("改变了议定的实施内容"))
-    is_partial = BooleanField(_l("只完成或交付了一部分"))
+    is_partial = BooleanField(_l("这一批之后仍有未完成或未交付的"))
     until = DateField(_l("截止日期"), [Optional()])
     in_use_on = DateField(_l("启用日期"), [Optional()], description=_l("与验收日期不同时才填。"))
     maintainer = _build_text_field(_l("管养单位"))

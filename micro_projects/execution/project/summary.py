@@ -151,6 +151,8 @@ def _describe_finished(page: ProjectPage) -> str:
         return str(_("已决算，没有验收合格的记录"))
     if page.standing and page.standing.is_partly_delivered:
         return str(_("验收合格，但记录中只交付了一部分"))
+    if page.standing:  # the papers need not say whether it is in use
+        return str(_("已完成"))
     return str(_("服务已完成") if page.project.kind == "service" else _("已完成并交付使用"))
 
 

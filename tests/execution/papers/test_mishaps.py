@@ -168,3 +168,10 @@ def test_a_petty_activity_is_settled_on_its_delivery(works):
         assert any("即可决算" in advice for advice in advise(works.project))
     record(works, paper(works, "delivery"), paper(works, "account"))
     assert not load_marks([works.project.id])
+
+
+def test_an_award_notice_from_a_paper_promises_no_pause(approved):
+    record(approved, paper(approved, "comparison", ago(approved, 3), 9_000, lines=[line(papers.FIRM, 9_000)]))
+    notice = read_notice(approved, "E1")
+    assert "异议不会暂停项目" in notice
+    assert "暂缓办理" not in notice
