@@ -134,7 +134,7 @@ def test_legacy_signed_minutes_survive_name_correction(stood: Council) -> None:
     db.session.rollback()
     if db.engine.dialect.name == "sqlite":  # it recreates the table, which these later triggers name
         with db.engine.begin() as connection:
-            query = "SELECT name FROM sqlite_master WHERE name LIKE 'masked_%' AND instr(sql, 'minutes_suggestion')"
+            query = "SELECT name FROM sqlite_master WHERE name LIKE '%masked_%' AND instr(sql, 'minutes_suggestion')"
             for trigger in connection.exec_driver_sql(query).scalars().all():
                 connection.exec_driver_sql(f"DROP TRIGGER {trigger}")
     downgrade_alone("0033")

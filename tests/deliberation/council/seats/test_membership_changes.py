@@ -135,6 +135,10 @@ def test_vote_is_removed_when_term_ends_during_voting(council: Council, form: st
     council.call(form=form)
     council.vote(yes=range(1, 6))
     run_action(member_actions.resign, council.member(3), council.founded.place(), today(council))
+    if form == "secret":  # nobody can tell which ballot to take out, so the vote starts again
+        assert council.motion().state != "voting"
+        council.call(form=form)
+        council.vote(yes=[1, 2, 4, 5])
     council.vote(yes=range(6, 17))
     assert council.declare() == "carried"
     assert (council.motion().ayes, council.motion().entitled) == (15, 15)
