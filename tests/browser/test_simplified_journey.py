@@ -41,7 +41,7 @@ class BrowserVisitor(Visitor):
         for name, value in fields.items():
             control = form.locator(f'[name="{name}"]')
             if control.first.get_attribute("type") == "submit":
-                button = control.and_(form.locator(f'[value="{value}"]:not([hidden])')).last
+                button = control.and_(form.locator(f'[value="{value}"]:visible')).last
             else:
                 fill(control, value)
         uploads = defaultdict(list)
