@@ -4,6 +4,7 @@ import re
 from datetime import datetime
 
 import pytest
+from flask_babel import get_translations
 
 from micro_projects.community.messaging import rules, sending, short_texts
 from micro_projects.community.messaging.models import Dispatch
@@ -39,6 +40,12 @@ def test_every_notification_has_a_short_text():
     codes_and_clauses = {CODE, PHONE_CODE, HELD, NEWER}
     missing = find_notifications().keys() - short_texts.load_catalogue().keys()
     assert missing == codes_and_clauses, "Add them to community/messaging/short_texts.toml"
+
+
+def test_notifications_that_are_no_longer_sent_keep_their_english(app):
+    with app.test_request_context(headers={"Cookie": "lang=en"}):
+        translate = get_translations().gettext
+        assert [msgid for msgid in short_texts.load_catalogue() if translate(msgid) == msgid] == []
 
 
 def test_every_kind_fits_every_channel(inside):
