@@ -47,6 +47,7 @@ def test_review_and_draft_give_the_votes_dates_meeting_and_sample(year):
     assert "20名投票人中抽查5人" in report
     assert "未在系统中抽样" not in report
 
+    year.check()
     council = Council(year.app, year.clock, year.founded)
     hold_on_paper(council)
     enter(council, {"ended_at": format_time(council, 11)})
