@@ -168,7 +168,7 @@ def test_new_role_holders_phone_keeps_the_five_ways_of_taking_part_and_no_other(
             assert phone_limits.NEW_ROLE.admits(endpoint), endpoint
         for endpoint in (
             *("oversight.report_form", "notices.vote", "voting.give_back", "founding.issue_handover_slips"),
-            *("projects.confirm_claim", "api.authorize", "delivery.choose", "council.observe"),
+            *("projects.confirm_papers", "api.authorize", "delivery.choose", "council.observe"),
         ):
             assert endpoint in inside.view_functions
             assert not phone_limits.NEW_ROLE.admits(endpoint), endpoint
