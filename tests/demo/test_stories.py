@@ -111,7 +111,9 @@ def play_resident(visitor: Newcomer) -> str:
         (page.url, word) for word in re.findall("(?i)warranty|retention", visitor.main.inner_text())
     }
     page.goto(own_url)
-    expect(page.locator("#ending img")).to_be_visible()
+    expect(page.locator("#ending")).to_contain_text("Your project is complete")
+    expect(page.locator("#ending")).to_contain_text(re.compile(r"Actual cost\s*¥\d"))
+    expect(page.locator("#ending img")).to_have_count(0)  # the scans of papers are private
     expect(visitor.strip.get_by_role("button")).to_have_count(0)
     return own_url.rpartition("/")[2]
 
