@@ -102,7 +102,7 @@ def test_area_and_period_select_leads_in_the_same_number_of_queries(town, client
     with record_statements() as full:
         assert client.get(f"{period}&after=1").status_code == 200
     with record_statements() as empty:
-        assert client.get("/audit?place=FT-XM&after=1").status_code == 200
+        assert client.get(f"/audit?place=FT-XM&since={today}&until={today}&after=1").status_code == 200
     assert len(full) == len(empty)
     assert not find_links(client, f"/audit?since={tomorrow}")
     assert not find_links(client, "/audit?until=2025-12-31")
