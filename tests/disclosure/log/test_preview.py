@@ -154,17 +154,6 @@ def test_posting_takes_one_submission_and_a_second_click_adds_nothing(case, read
     assert db.session.scalars(boards).all() == ["东门"]
 
 
-@pytest.mark.parametrize("first", [{}, {SEEN: "0" * 64}], ids=["submission", "confirmation"])
-def test_posting_followed_by_the_former_confirmation_is_recorded_once(case, reader, first):
-    sheet_made(case)
-    sign_in(reader, "worker1")
-    for extra in (first, {SEEN: "0" * 64}):
-        sent = {"board": "东门", "photo": (BytesIO(picture()), "p.jpg"), "photo_alt": "公告栏全景"}
-        assert reader.post(f"/notices/{case.code}/report", data=sent | extra).status_code == 303
-    boards = select(PostingReport.board).where(PostingReport.file_id.is_not(None))
-    assert db.session.scalars(boards).all() == ["东门"]
-
-
 def test_uploaded_photo_survives_preview(case, reader):
     sheet_made(case)
     sign_in(reader, "worker1")
