@@ -77,9 +77,10 @@ def list_amounts_not_in_bank(bank: Bank) -> list[int]:
     return [movement.amount.fen // 100 for movement in comparison(bank.cycle).not_in_bank]
 
 
-def test_reclaim_is_only_flow_between_two_external_accounts() -> None:
+def test_only_reclaim_and_redating_flow_between_two_external_accounts() -> None:
     through = {flow for flow in FLOWS if OUTSIDE.issuperset(flow[1:]) and flow[0] != "strike"}
-    assert through == {("reclaim", "paid", "contributed")}
+    redating = {("redate", "grant", "paid"), ("redate", "paid", "grant")}  # cancels out: no bank line
+    assert through == {("reclaim", "paid", "contributed"), *redating}
 
 
 @pytest.mark.each_database
