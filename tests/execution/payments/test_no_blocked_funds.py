@@ -20,6 +20,7 @@ from builders.project_pages import ProjectPages
 from builders.projects import Works, credit
 from micro_projects.community.inbox.models import Notification
 from micro_projects.execution import integrity
+from micro_projects.execution.contractors.performance_records import records
 from micro_projects.execution.contracts import pause_actions
 from micro_projects.execution.funds import integrity as funds_integrity
 from micro_projects.execution.funds import queries as funds_queries
@@ -27,6 +28,7 @@ from micro_projects.execution.milestones import actions as milestone_actions
 from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.payments import reversal_actions
 from micro_projects.execution.procurement import actions as procurement_actions
+from micro_projects.execution.procurement.pages import describe_track_record
 from micro_projects.execution.project import hook_queries, queries
 from micro_projects.execution.termination import replacement_actions, termination_actions
 from micro_projects.extensions import db
@@ -164,8 +166,8 @@ def test_replaced_contractors_unclaimed_pay_does_not_block_settlement(works: Wor
     people, base = People(client), f"/projects/{works.code}"
     page = people.get(f"{base}/account")
     assert (
-        "决算时已拨付¥11,500.00，暂扣质保金¥300.00，另为承接单位保留尚未申请付款的¥4,200.00。没有结余。"
-        in "".join(page.split())
+        "决算时已拨付¥11,500.00，暂扣质保金¥300.00，另为承接单位保留尚未申请付款的¥4,200.00。"
+        "结余¥2,000.00已退回。" in "".join(page.split())  # ¥18,000 approved, ¥16,000 first contracted
     )
     assert read_account_amount(page, "应付原承接单位青禾2号工程有限公司（按已核实工作量）") == "¥4,200.00"
     assert read_account_amount(page, "应付各承接单位合计") == "¥16,000.00"
@@ -226,8 +228,11 @@ def test_procurement_page_shows_contractor_was_replaced(works: Works, client: Cl
     page_text = people.get(page)
     assert "签约后被更换" in page_text
     assert "异议成立" not in page_text
-    assert "1个中途更换承接单位" in page_text
-    assert "100%按时" not in page_text
+    assert "首次承接" in page_text  # as its record stood when the quotations were opened
+    firm = queries.contracts(works.project.id)[0].contractor_id
+    record = describe_track_record(records([firm])[firm])
+    assert "1个中途更换承接单位" in record
+    assert "100%" not in record
     with begin_write() as now:
         rest = ("余下工作", now + timedelta(days=1), now)
         procurement_actions.reinvite(works.as_("officer"), works.project, *rest)

@@ -208,7 +208,7 @@ def test_milestone_weight_and_title_are_immutable(works: Works) -> None:
 
 def test_invalid_project_transitions_are_rejected(works: Works) -> None:
     works.born().registered().procuring().quoted()
-    assert_sql_rejected("project_steps", "UPDATE project SET state = 'settled'")
+    assert_sql_rejected("project_on_screen", "UPDATE project SET state = 'settled'")
     assert_sql_rejected("project_e1|project_weights", "UPDATE project SET state = 'contracted'")
     assert_sql_rejected("project_resolved", "UPDATE project SET approved = approved + 1")
     assert_sql_rejected("project_no_delete", "DELETE FROM project")
