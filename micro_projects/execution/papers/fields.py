@@ -20,6 +20,7 @@ class Layout(NamedTuple):
 
 _PAID_ON, _PAYEE = N_("实际付款日期"), N_("收款方")
 LAYOUTS = {
+    "application": Layout(N_("签字盖章后存档；不改变金额和进度"), (), ("text",), (), {"day": N_("申报日期")}),
     "comparison": Layout(
         N_("几家报价，选了哪家"),
         ("party", "amount"),

@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.execution.papers.rules import (
+    FILED_ONLY,
     SPENDING,
     ProjectFact,
     Standing,
@@ -162,7 +163,7 @@ def compute_marks(
 def _check_paper(
     fact: ProjectFact, paper: Contents, standing: Standing, setting: Setting
 ) -> Iterator[tuple[str, bool]]:
-    yield "before_approval", fact.kind != "note" and fact.day < setting.approved_on
+    yield "before_approval", fact.kind not in FILED_ONLY and fact.day < setting.approved_on
     if fact.kind == "comparison":
         yield "few_quotations", paper.bidders < setting.quotations
         yield "dearer_winner", paper.is_dearer

@@ -10,6 +10,7 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_
 
 KINDS = {
+    "application": N_("项目申报表"),
     "comparison": N_("比价记录"),
     "award_notice": N_("中选公示"),
     "contract": N_("合同"),
@@ -27,6 +28,8 @@ KINDS = {
 }
 """Facts of one day count in this order."""
 SPENDING = ("payment", "reimbursement")
+FILED_ONLY = ("application", "note")
+"""These change no money and no stage, and may precede approval."""
 STAGES = ("funded", "procuring", "contracted", "executing", "rectifying", "accepted", "settled")
 """The states that facts can show, in the usual order."""
 _REACHED = {
@@ -134,7 +137,7 @@ class Standing:
 
     def add(self, fact: ProjectFact) -> None:
         """Count the next fact, in the order of `sort_facts`."""
-        if fact.kind == "note":
+        if fact.kind in FILED_ONLY:
             return
         for gives, receives, amount in list_moves(fact):
             self.paid += amount * ((receives == "paid") - (gives == "paid"))

@@ -40,6 +40,7 @@ CHAPTERS = {
     "other": Chapter(N_("监督、异议和其他记录"), ""),
 }
 CHAPTER_OF_PAPER = {
+    "application": "approval",
     **dict.fromkeys(("comparison", "award_notice"), "procurement"),
     **dict.fromkeys(("contract", "change", "ending"), "contract"),
     **dict.fromkeys(("delivery", "inspection"), "progress"),
