@@ -1,0 +1,34 @@
+"""Printed sheets, and the scanned pages that have not found their paper yet."""
+
+from sqlalchemy import ForeignKey
+from sqlalchemy.orm import Mapped, mapped_column
+
+from micro_projects.extensions import Base
+
+
+class PrintedSheet(Base):
+    """One version of a draft, as it was printed. It outlives the draft, so a late scan still finds its project."""
+
+    __tablename__ = "printed_sheet"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    code: Mapped[str] = mapped_column(unique=True)
+    paper_id: Mapped[int | None] = mapped_column(ForeignKey("paper.id", ondelete="SET NULL"), index=True)
+    project_id: Mapped[int] = mapped_column(ForeignKey("project.id"))
+    kind: Mapped[str]
+    version: Mapped[str]
+    """See `sheets.hash_printed_values`."""
+
+
+class ScannedPage(Base):
+    """An uploaded page. It waits in its community's pile until its paper is entered."""
+
+    __tablename__ = "scanned_page"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    place_id: Mapped[int] = mapped_column(ForeignKey("place.id"), index=True)
+    file_id: Mapped[int] = mapped_column(ForeignKey("file.id"), unique=True)
+    sheet_id: Mapped[int | None] = mapped_column(ForeignKey("printed_sheet.id"))
+    """The sheet that its code names."""
+    follows_id: Mapped[int | None] = mapped_column(ForeignKey("printed_sheet.id"))
+    """For a page without a code, the last sheet before it in the same upload."""
