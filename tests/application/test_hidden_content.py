@@ -65,12 +65,13 @@ def read_columns(choose):
     return cells
 
 
-def test_every_user_written_column_is_masked_and_restored(app, founded):
+@pytest.mark.parametrize("is_reversed", [False, True])
+def test_every_user_written_column_is_masked_and_restored(app, founded, is_reversed):
     with app.app_context():
         before, problems = read_columns(list_columns), findings()
         models = {mapper.local_table.name: mapper.class_ for mapper in Base.registry.mappers}
         with begin_write() as now:
-            tables = filter(list_written_columns, models)
+            tables = sorted(filter(list_written_columns, models), reverse=is_reversed)
             rows = [row for table in tables for row in db.session.scalars(select(models[table]).limit(1))]
             for row in rows:
                 mask_actions.hide("all", row, getattr(row, "place_id", founded.community), now)
@@ -83,7 +84,7 @@ def test_every_user_written_column_is_masked_and_restored(app, founded):
         with begin_write():
             mask_actions.lift("all")
         after = read_columns(list_columns)
-        assert [cell for cell in before if after[cell] != before[cell]] == []
+        assert {cell: (text, after[cell]) for cell, text in before.items() if after[cell] != text} == {}
 
 
 def test_user_with_every_role_sees_hidden_or_confidential_content_on_no_page(app, founded):

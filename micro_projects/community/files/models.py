@@ -52,7 +52,7 @@ class File(Base):
     """A photo's description or a document's title."""
     public: Mapped[bool]
     uploaded_at: Mapped[datetime]
-    sealed_alt: Mapped[str | None]
+    sealed_alt: Mapped[CopiedText | None]
     """The original `alt` of a redacted file; "" once destroyed, None if not redacted."""
     perceptual_hash: Mapped[str | None]
     """See `decoder.hash_picture`. Empty for a blank, lost or destroyed photo; None if not computed."""

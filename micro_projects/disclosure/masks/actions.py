@@ -10,6 +10,7 @@ from sqlalchemy import select
 
 from micro_projects.community.files import actions as file_actions
 from micro_projects.community.files.models import File
+from micro_projects.community.files.rules import WITHHELD_ALT
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.masks import (
     copies,
@@ -26,10 +27,10 @@ from micro_projects.disclosure.masks.models import Mask
 from micro_projects.disclosure.masks.sources import Sources
 from micro_projects.extensions import Base, db
 
-_TITLE_KEYS = ("title", "name", "about_title", "text_zh")
+_TITLE_KEYS = ("title", "name", "about_title", "text_zh", "alt", "sealed_alt")
 _INDEXED = (*copies.TITLED, "variation")
 """The search index has their text; a variation's is in the summary of its notice."""
-_NEVER_FILLED = ("proposal", "proposal_version", "merge_offer", "file")
+_NEVER_FILLED = ("proposal", "proposal_version", "merge_offer")
 """A placeholder in these is hashed, or stands for something else."""
 
 
@@ -178,6 +179,8 @@ def _fill_later_copies(mask: Mask) -> None:
     current = queries.read_current(queries.get_record(mask))
 
     def fill(key: str, text: str) -> str:
+        if (key, text) == ("alt", WITHHELD_ALT):  # stands for the sealed photo, not for a title
+            return text
         original = current.get("title" if key in _TITLE_KEYS else key)
         return text.replace(mask.placeholder, original, 1) if original else text
 
