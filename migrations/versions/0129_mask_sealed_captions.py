@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from micro_projects.ops.migration_triggers import TriggerFile
 
-revision = "0128"
-down_revision = "0127"
+revision = "0129"
+down_revision = "0128"
 branch_labels = None
 depends_on = None
 
