@@ -30,6 +30,11 @@ def is_wanted(scope: Scope) -> bool:
     return scope.is_for(_INVOLVED)
 
 
+def _load_new_signers(scope: Scope) -> dict[int, datetime]:
+    """Return until when each person whose password was set by somebody else may not sign."""
+    return {person_id: until for person_id, until in load_barred_signers(scope.now).items() if until}
+
+
 class Assigner:
     """Applies the actions' rules on ties and independent signers to many steps, in a constant number of queries."""
 
@@ -59,9 +64,9 @@ class Assigner:
             tied[contractor.id] |= {contractor.person_id, *(tie.person for tie in ties([bidder], staff))}
         return tied
 
-    @cached_property
+    @property
     def _new_signers(self) -> dict[int, datetime]:
-        return {person_id: until for person_id, until in load_barred_signers(self.scope.now).items() if until}
+        return self.scope.load_once(_load_new_signers)
 
     def assign(
         self,
