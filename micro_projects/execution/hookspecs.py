@@ -76,6 +76,11 @@ def select_defect_count(
 
 
 @Hook
+def select_posted_photo(project_id: SQLColumnExpression[int], shows: str | None, /) -> ScalarSelect[str]:
+    """Return a subquery for the token of the newest visible photo of `before`, `progress`, `after` or (None) any."""
+
+
+@Hook
 def count_contractor_defects(contractor_id: int, /) -> tuple[int, int, int]:
     """Return the counts of warranty defects for a contractor's record: reported, repaired in time, late."""
 

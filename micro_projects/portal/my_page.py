@@ -8,10 +8,8 @@ from typing import NamedTuple
 
 from sqlalchemy import case, func, select
 
-from micro_projects.community.files.models import File
-from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.activities.queries import Listing, list_for_person
-from micro_projects.execution.project.card_queries import UNFINISHED, select_evidence_photo
+from micro_projects.execution.project.card_queries import UNFINISHED, select_photo
 from micro_projects.execution.project.ending import get_resident_status
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -57,18 +55,10 @@ def load_own_records(actor: Actor, now: datetime) -> OwnRecords:
 
 
 def _list_proposals(author_id: int) -> list[OwnProposal]:
-    result_photo = (
-        select(File.token)
-        .join(Acceptance, Acceptance.after_file_id == File.id)
-        .where(Acceptance.project_id == Project.id)
-        .order_by(Acceptance.id.desc())
-        .limit(1)
-        .scalar_subquery()
-    )
     rows = db.session.execute(
         select(
             Proposal,
-            func.coalesce(result_photo, select_evidence_photo(), photo_queries.first(Proposal.id)),
+            func.coalesce(select_photo(), photo_queries.first(Proposal.id)),
             case(
                 (UNFINISHED, case((Project.in_use_on.is_(None), "stopped"), else_="unfinished")),
                 else_=Project.state,

@@ -56,6 +56,8 @@ def find_oversight(key: PostKey, now: datetime) -> Oversight | None:
         return None
     if key.kind == "milestone_check" and post_queries.load_row(*key).kind != "inspection":
         return None
+    if key.kind == "inspection" and post_queries.load_row(*key).by_staff:
+        return None
     post = post_queries.get_post(*key)
     if key.kind in _FINDING_KINDS:
         return _describe_finding(finding_queries.finding(post.code), now)
@@ -89,7 +91,8 @@ def _describe_entry(entry: LogEntry, now: datetime) -> Oversight | None:
     if entry.kind.startswith("audit."):
         return _describe_audit(entry.path, now)
     if entry.kind.startswith(("inspection", "supervision.report")) and entry.subject_code:
-        return _describe_report(entry.subject_code, now)
+        by_staff = json.loads(load_bodies(entry).get("facts") or b"{}").get("by_staff")
+        return None if by_staff else _describe_report(entry.subject_code, now)
     if entry.kind.startswith("finding."):
         facts = load_bodies(entry).get("facts")
         if code := json.loads(facts or b"{}").get("finding"):

@@ -29,6 +29,7 @@ from micro_projects.disclosure.notices import page_queries as notice_page_querie
 from micro_projects.disclosure.notices.digest import build_digest
 from micro_projects.disclosure.objections import holds
 from micro_projects.execution.project import queries as project_queries
+from micro_projects.execution.project.photo_queries import load_photos
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, require, require_found
@@ -44,12 +45,14 @@ from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.redacted_text import redact_version
 from micro_projects.supervision.evaluations import queries as evaluation_queries
+from micro_projects.supervision.oversight import queries as oversight_queries
 from micro_projects.voting.ballots import queries as ballot_queries
 from micro_projects.voting.freezing.queries import find_join_deadline
 from micro_projects.voting.rounds import pages as round_pages
 from micro_projects.voting.rounds import queries as round_queries
 from micro_projects.web.formatting import (
     ZONE,
+    day,
     format_yuan,
     get_place_name,
     last_minute,
@@ -85,7 +88,8 @@ class ShareContent(NamedTuple):
     projects: tuple[tuple[str, str], ...] = ()
     """Titles and amounts, or a finished project's figures."""
     deadline: str = ""
-    photo: File | None = None
+    photos: tuple[File | None, ...] = ()
+    """One photo, or those before and after."""
 
 
 def _invite_ratings(code: str) -> str:
@@ -109,12 +113,30 @@ def _summarize_proposal(code: str, now: datetime) -> ShareContent:
         summary = _("这件事办成了，感谢每一位出力的邻居！") if ending.is_success else ending.sentence
         content = _build_share_content(proposal.title, page.place, summary, address, proposal.state_since)
         invitation = _invite_ratings(code) if delivery.takes_ratings else ""
-        return content._replace(projects=ending.figures, photo=ending.photo, deadline=invitation)
+        photos = (ending.before, ending.photo)
+        return content._replace(projects=ending.figures, photos=photos, deadline=invitation)
     hold_sentence = proposal_display.held_sentence(page, holds.of_subject(proposal.id))
     summary = hold_sentence or proposal_display.first_sentence(page, until, now, history)
     if page.version:
         summary = f"{_truncate(redact_version(page.version).problem)}\n{summary}"
     return _build_share_content(proposal.title, page.place, summary, address, proposal.state_since)
+
+
+def _summarize_photo(code: str, now: datetime) -> ShareContent:
+    """Build the news of a posted photo. One of the result stands beside the photo before the work."""
+    post = oversight_queries.inspection(code)
+    project = project_queries.by_id(post.project_id)
+    require(post.shows, NO_SUCH_KIND)
+    [photo] = oversight_queries.photos(post.id)
+    require(not photo.is_withheld, NO_SUCH_KIND)
+    before = load_photos([project.id])[project.id].before if post.shows == "after" else None
+    return _build_share_content(
+        project.title,
+        db.session.get_one(Place, project.place_id),
+        day(post.visited_on, weekday=False) + _("：") + post.told,
+        url_for("projects.project", code=project.code),
+        post.at,
+    )._replace(photos=(before, photo))
 
 
 def _truncate(text: str) -> str:
@@ -317,6 +339,7 @@ def _build_share_content(title: str, place: Place, summary: str, path: str, sinc
 
 KINDS: Mapping[str, Callable[[str, datetime], ShareContent]] = {
     "proposal": _summarize_proposal,
+    "photo": _summarize_photo,
     "notice": _summarize_notice,
     "round": _summarize_round,
     "call": _summarize_call,
@@ -347,10 +370,11 @@ def render_poster(one: ShareContent, form: str) -> bytes:
     prompt = _("长按识别二维码，看全文") if form == "png" else _("用微信扫一扫，看全文")
     note = _("如不便上网，请到社区服务窗口，由工作人员当面代办。")
     return _typeset_poster(
-        one._replace(photo=None),
+        one._replace(photos=()),
         projects=one.projects,
         deadline=one.deadline,
-        images=_embed_public_photo(one.photo),
+        images=tuple(image for photo in one.photos for image in _embed_public_photo(photo)),
+        labels=(_("之前"), _("之后")),
         file_format=form,
         prompt=prompt,
         note=note,
@@ -375,12 +399,13 @@ def _typeset_poster(
     projects: tuple[tuple[str, str], ...],
     deadline: str,
     images: tuple[str, ...],
+    labels: tuple[str, str],
     file_format: str,
     prompt: str,
     note: str,
     alt: str,
 ) -> bytes:
-    """Typeset the share card or poster (cached). `prompt`, `note` and `alt` are the translated captions.
+    """Typeset the share card or poster (cached). `labels`, `prompt`, `note` and `alt` are the translated captions.
 
     `projects` and `deadline` are passed apart, as the hash of `content` ignores them.
     """
@@ -391,6 +416,7 @@ def _typeset_poster(
         "said": content.said,
         "projects": [list(line) for line in projects],
         "deadline": deadline,
+        "labels": list(labels),
         "square": draw_qr_code(content.address),
         "square_alt": alt,
         "ask": prompt,

@@ -211,6 +211,8 @@ class Ending(NamedTuple):
     is_success: bool
     sentence: str
     photo: File | None
+    before: File | None
+    """Only if `photo` shows the result."""
     figures: tuple[tuple[str, str], ...]
     """The labels and values of its cost, days taken and rating."""
     provider: str

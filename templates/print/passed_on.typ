@@ -6,7 +6,7 @@
 #set document(title: titled(d.title), author: d.office, date: datetime(
   year: d.dated.at(0), month: d.dated.at(1), day: d.dated.at(2),
   hour: d.dated.at(3), minute: d.dated.at(4), second: d.dated.at(5)))
-#set page(width: if card { 90mm } else { 210mm }, height: if card { 120mm + 40mm * photos.len() } else { 297mm },
+#set page(width: if card { 90mm } else { 210mm }, height: if card { 120mm + 40mm * calc.min(photos.len(), 1) } else { 297mm },
   margin: if card { 6mm } else { 20mm },
   header: align(center, trial-note(if card { 8pt } else { 18pt }, more: " · Trial: not for residents")),
   header-ascent: 20%)
@@ -32,9 +32,11 @@
 #text(fill: soft, words(d.office))
 #v(-0.4em)
 #line(length: 100%, stroke: (if card { 1pt } else { 2pt }) + ink)
-#for photo in photos {
+// Two photos are before and after.
+#grid(columns: (1fr,) * calc.max(photos.len(), 1), column-gutter: 0.3em, ..photos.zip(d.labels).map(((photo, label)) => block({
   image(bytes(photo), format: "svg", width: 100%, height: if card { 56mm } else { 80mm }, fit: "cover", alt: d.title)
-}
+  if photos.len() > 1 { place(bottom + left, box(fill: ink, inset: 0.4em, text(fill: white, label))) }
+})))
 // There is one side: what is long is set smaller.
 #block(height: 1fr, width: 100%, layout(room => {
   let share = 1.0

@@ -80,7 +80,7 @@ MORE = {
     "voting.round": WITH_STEPS,
     "voting.result": 17,  # with the changes to the roll and the vote check
     "proposals.decision": 19,  # with the same, for a residents' vote
-    "projects.project": 27,  # with its cycle, supervisors, next steps and, for staff, payments
+    "projects.project": 28,  # with its cycle, supervisors, photos, next steps and payments
     "api_v1.get_project_progress": 22,  # built from that page
     "oversight.project": 14,  # with the inspections, on screen or on paper
     "oversight.finding": 13,  # with the money recovered, on screen or on paper

@@ -193,7 +193,7 @@ def plan_building(community: Community) -> Iterator[Task]:
         if not work.supervisors:
             continue
         visitors = set(
-            db.session.scalars(select(Inspection.by_id).where(Inspection.project_id == project.id))
+            db.session.scalars(select(Inspection.by_id).filter_by(project_id=project.id, shows=""))
         )
         if visitors <= community.visitor_ids:
             yield Task(code, partial(watching.visit, stage, work))

@@ -12,10 +12,12 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.models import File
 from micro_projects.deliberation.council.disputes.models import RecordDispute
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
+from micro_projects.execution import hookspecs
 from micro_projects.execution.acceptance.models import Acceptance, CheckItem, CheckItemEvent
 from micro_projects.execution.milestones.models import Milestone, MilestoneCheck
 from micro_projects.execution.procurement.models import Withdrawal
 from micro_projects.execution.project.models import Project
+from micro_projects.execution.project.photo_queries import add_photos
 from micro_projects.execution.settlement.models import SettlementDraft
 from micro_projects.extensions import db
 from micro_projects.proposals.photos import queries as photo_queries
@@ -36,6 +38,11 @@ class Background(NamedTuple):
     checked_at: datetime | None = None
     """When a supervisor last inspected a milestone on screen, and an item of the acceptance."""
     has_withdrawn_award: bool = False
+    has_dated_photos: bool = False
+    before: File | None = None
+    after: File | None = None
+    latest: File | None = None
+    """As in `Photos`."""
 
 
 def add_background(query: Select[*tuple[Any, ...]]) -> Select[*tuple[Any, ...]]:
@@ -60,7 +67,7 @@ def add_background(query: Select[*tuple[Any, ...]]) -> Select[*tuple[Any, ...]]:
     withdrawn = select(Withdrawal.id).where(
         Withdrawal.project_id == Project.id, Withdrawal.award_id.is_not(None), Withdrawal.state == "confirmed"
     )
-    return (
+    return add_photos(
         query.add_columns(
             ProposalVersion,
             photo,
@@ -69,6 +76,7 @@ def add_background(query: Select[*tuple[Any, ...]]) -> Select[*tuple[Any, ...]]:
             inspected_at.correlate(Project).scalar_subquery(),
             checked_at.correlate(Acceptance).scalar_subquery(),
             withdrawn.correlate(Project).exists(),
+            hookspecs.select_posted_photo(Project.id, None).is_not(None),
         )
         .outerjoin(
             ProposalVersion,

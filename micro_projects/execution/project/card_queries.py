@@ -10,7 +10,6 @@ from typing import Any
 from sqlalchemy import (
     ColumnElement,
     Row,
-    ScalarSelect,
     Select,
     SQLColumnExpression,
     case,
@@ -27,21 +26,21 @@ from sqlalchemy import (
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.audit_trail.models import SubjectRow
-from micro_projects.community.files.models import File
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.text_search import match_words
 from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.imported.models import ImportedProject
-from micro_projects.execution.milestones.models import EvidenceFile, Milestone
+from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.papers.facts import PUBLIC_PARTY, STANDS, select_latest
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.project import photo_queries
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.purchases.models import PurchaseReceipt
 from micro_projects.extensions import db
-from micro_projects.proposals.photos import queries as photo_queries
+from micro_projects.proposals.photos import queries as proposal_photo_queries
 from micro_projects.web.converters import parse_integer
 
 FINISHED = ("accepted", "settling", "settled", "evaluating", "closed", "closed_with_reservations")
@@ -106,27 +105,18 @@ def select_terminated(proposal_id: SQLColumnExpression[int]) -> ColumnElement[bo
     return exists().where(Project.proposal_id == proposal_id, Project.state == "terminated")
 
 
-def select_evidence_photo() -> ScalarSelect[str]:
-    """Select the token of the outer `Project`'s latest delivery photo. Purchases are accepted without one."""
-    return (
-        select(File.token)
-        .join(EvidenceFile, EvidenceFile.file_id == File.id)
-        .join(Milestone, Milestone.id == EvidenceFile.milestone_id)
-        .join(Contract, Contract.id == Milestone.contract_id)
-        .where(Contract.project_id == Project.id, EvidenceFile.evidence_id.is_not(None))
-        .where(File.public, File.width.is_not(None), File.sealed_alt.is_(None))
-        .order_by(File.id.desc())
-        .limit(1)
-        .correlate(Project)
-        .scalar_subquery()
+def select_photo() -> ColumnElement[str]:
+    """Select the token of the one photo that best shows the outer `Project` as it is now."""
+    return func.coalesce(
+        photo_queries.select_after(),
+        photo_queries.select_latest(),
+        photo_queries.select_before(),
+        proposal_photo_queries.first(Project.proposal_id).correlate(Project),
     )
 
 
 def select_cards(place_id: int, now: datetime) -> Select[*tuple[Any, ...]]:
     """Build the query for what the cards of a community's projects show."""
-    before_photo = aliased(File)
-    after_photo = aliased(File)
-    acceptance = select(func.max(Acceptance.id)).where(Acceptance.project_id == Project.id).correlate(Project)
     progress = select(func.coalesce(func.sum(Milestone.weight), 0)).where(
         Milestone.contract_id == Contract.id, Milestone.state == "verified"
     )
@@ -160,19 +150,14 @@ def select_cards(place_id: int, now: datetime) -> Select[*tuple[Any, ...]]:
             _ENDS_ON,
             case(_DONE_ON_PAPER, else_=progress.correlate(Contract).scalar_subquery()).label("done"),
             overdue_count.correlate(Project).scalar_subquery().label("late"),
-            case((after_photo.id.is_not(None), before_photo.token)).label("before"),
-            func.coalesce(
-                after_photo.token, select_evidence_photo(), photo_queries.first(Project.proposal_id)
-            ).label("photo"),
+            case((photo_queries.select_after().is_not(None), photo_queries.select_before())).label("before"),
+            select_photo().label("photo"),
         )
         .select_from(SubjectRow)
         .join(Project, Project.id == SubjectRow.id)
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)
         .outerjoin(Contract, (Contract.project_id == Project.id) & Contract.ended_at.is_(None))
         .outerjoin(Contractor, Contractor.id == Contract.contractor_id)
-        .outerjoin(Acceptance, Acceptance.id == acceptance.scalar_subquery())
-        .outerjoin(before_photo, before_photo.id == Acceptance.before_file_id)
-        .outerjoin(after_photo, after_photo.id == Acceptance.after_file_id)
         .where(SubjectRow.place_id == place_id, SubjectRow.kind == Project.KIND)
     )
 

@@ -6,7 +6,6 @@ from datetime import datetime
 
 from flask_babel import gettext as _
 
-from micro_projects.community.files.models import File
 from micro_projects.execution.project import outlook, page_queries
 from micro_projects.execution.project.card_queries import FINISHED
 from micro_projects.execution.project.machine import STATES, TONES
@@ -37,7 +36,7 @@ def get_resident_status(state: str) -> tuple[str, str]:
 
 def describe_delivery(proposal: Proposal, now: datetime) -> Delivery:
     """Return what became of a proposal that has a project."""
-    page = page_queries.load_project_page(proposal.code, brief=True)
+    page = page_queries.load_project_page(proposal.code, brief=True, with_background=True)
     project = page.project
     is_unfinished = bool(page.standing and page.standing.final is not None and not page.standing.done_on)
     state = "unfinished" if is_unfinished else project.state
@@ -65,10 +64,12 @@ def _build_ending(page: ProjectPage, proposal: Proposal) -> Ending:
     if standing and not standing.accepted_on:
         finished = N_("已决算，没有验收合格的记录")
     concern = describe_concern(project) or _("项目已办结，但仍有保留意见。")
+    photos = page.background
     return Ending(
         is_success=is_success,
         sentence=_(finished) if is_success else concern,
-        photo=page.after or _find_last_photo(page),
+        photo=photos.after or photos.latest,
+        before=photos.before if photos.after else None,
         figures=(
             (_("实际花费") if is_settled else _("花费（待决算）"), cost),
             (_("全程用时"), _("共%(days)d天", days=_count_days(page, proposal))),
@@ -77,12 +78,6 @@ def _build_ending(page: ProjectPage, proposal: Proposal) -> Ending:
         provider=page.provider,
         has_contributions=bool(page.contributed),
     )
-
-
-def _find_last_photo(page: ProjectPage) -> File | None:
-    """Return the last photo of the delivery, as services and purchases are accepted without one."""
-    lines = page_queries.milestones(page.contract.id if page.contract else None)
-    return next((line.photo for line in reversed(lines) if line.photo), None)
 
 
 def _count_days(page: ProjectPage, proposal: Proposal) -> int:

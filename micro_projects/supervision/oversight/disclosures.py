@@ -95,6 +95,19 @@ KINDS = (
         chapter="progress",
     ),
     DisclosureKind(
+        "inspection.photo",
+        N_("现场照片"),
+        N_("社区工作者或居民监督员发布一张现场照片和一句话。"),
+        "inspection.post_photo",
+        facts={
+            "by_staff": Fact(N_("由工作人员发布")),
+            "taken_on": Fact(N_("拍摄日期")),
+            "visit": Fact(N_("现场查看编号")),
+        },
+        chapter="progress",
+        is_news=True,
+    ),
+    DisclosureKind(
         "finding.raised",
         N_("发现事项"),
         N_("监督员、审计员、居务监督委员会提出发现事项时公开。"),

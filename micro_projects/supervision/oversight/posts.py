@@ -34,7 +34,7 @@ _report = SupervisorReport
 
 SOURCES = {
     "inspection": in_record(
-        N_("监督员的查看记录"),
+        N_("查看记录或现场照片"),
         "project",
         Inspection.id,
         Inspection.project_id,

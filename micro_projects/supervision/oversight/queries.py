@@ -329,7 +329,7 @@ def _select_visits(project_id: int, limit: int, before: int, *, paged: bool) -> 
         select(Inspection, Person.public_name, wrong, photos)
         .options(undefer(Inspection.told))
         .join(Person, Person.id == Inspection.by_id)
-        .where(Inspection.project_id == project_id)
+        .where(Inspection.project_id == project_id, Inspection.shows == "")
         .order_by(Inspection.id.desc())
         .limit(limit)
     )

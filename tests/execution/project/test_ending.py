@@ -67,7 +67,7 @@ def test_the_sharing_picture_drops_a_photo_once_it_is_hidden(works):
     with works.app.test_request_context():
         content = sharing.load_share_content("proposal", works.code, works.now)
         assert "办成了" in sharing.format_share_text(content)
-        without_photo = sharing.render_poster(content._replace(photo=None), "png")
+        without_photo = sharing.render_poster(content._replace(photos=()), "png")
         assert sharing.render_poster(content, "png") != without_photo
         assert sharing.render_poster(content, "pdf").startswith(b"%PDF")
         db.session.expunge(content.photo)

@@ -88,7 +88,7 @@ def _select_own(person_id: int) -> Select[*tuple[Any, ...]]:
     """
     seen = (
         select(func.max(Inspection.visited_on))
-        .where(Inspection.project_id == Supervisor.project_id)
+        .where(Inspection.project_id == Supervisor.project_id, Inspection.shows == "")
         .correlate(Supervisor)
         .scalar_subquery()
     )

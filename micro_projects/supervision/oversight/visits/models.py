@@ -1,8 +1,8 @@
-"""Database models for supervisors' site visits."""
+"""Database models for site visits."""
 
 from datetime import date, datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
+from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint, false
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, append_only
@@ -12,7 +12,7 @@ from micro_projects.extensions import Base
 
 
 class Inspection(Base):
-    """A supervisor's site visit (查看)."""
+    """A supervisor's site visit (查看), or one photo and one line from a supervisor or the staff."""
 
     __tablename__ = "inspection"
     __table_args__ = (UniqueConstraint("project_id", "number"),)
@@ -25,6 +25,9 @@ class Inspection(Base):
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
     visited_on: Mapped[date]
+    shows: Mapped[str] = mapped_column(server_default="")
+    """A key of `rules.STAGES` for a posted photo, which checks nothing; empty for a visit with a checklist."""
+    by_staff: Mapped[bool] = mapped_column(server_default=false())
     text: Mapped[UserText] = mapped_column()
     told: Mapped[str] = column_property(
         redacted_columns.redact_column(text, "project", project_id, "inspection", "visit"), deferred=True
@@ -55,13 +58,14 @@ class InspectionPhoto(Base):
 
 for table in ("inspection", "inspection_item", "inspection_photo"):
     append_only(table)
-# Only the project's serving supervisors can record a visit.
+# Only the project's serving supervisors can record a visit; the staff only post photos.
 add_check_trigger(
     "inspection_by_supervisor",
     "inspection",
     when="INSERT",
     sqlite_if=(
-        "NOT EXISTS (SELECT 1 FROM supervisor s WHERE s.project_id = NEW.project_id "
+        "NOT (NEW.by_staff AND NEW.shows <> '') "
+        "AND NOT EXISTS (SELECT 1 FROM supervisor s WHERE s.project_id = NEW.project_id "
         "AND s.person_id = NEW.by_id AND s.state = 'serving')"
     ),
 )

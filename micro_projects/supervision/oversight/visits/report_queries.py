@@ -121,7 +121,7 @@ def _nothing_written() -> ColumnElement[bool]:
 def visits_by(project_id: int, person_id: int) -> int:
     """Return the number of site visits that the person made to the project."""
     query = select(func.count()).where(Inspection.project_id == project_id, Inspection.by_id == person_id)
-    return db.session.scalar(query) or 0
+    return db.session.scalar(query.where(Inspection.shows == "")) or 0
 
 
 class ReportRow(NamedTuple):

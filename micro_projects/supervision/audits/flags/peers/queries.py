@@ -295,7 +295,7 @@ def _select_steps() -> list[Select[*tuple[Any, ...]]]:
         step("supervisor", Supervisor.project_id, Supervisor.person_id).where(
             Supervisor.holding_id.is_not(None)
         ),
-        step("visitor", Inspection.project_id, Inspection.by_id, Inspection.at),
+        step("visitor", Inspection.project_id, Inspection.by_id, Inspection.at).where(Inspection.shows == ""),
         step(
             check.kind, Milestone.project_id, check.by_id, check.at, delivered.scalar_subquery(), check.passed
         ).where(Milestone.id == check.milestone_id),
@@ -373,7 +373,7 @@ def _list_photos(works: dict[int, Work], *conditions: ColumnElement[bool]) -> It
             Milestone.id == MilestoneCheck.milestone_id
         ),
         select(Inspection.project_id, InspectionPhoto.file_id, *unstaged).where(
-            Inspection.id == InspectionPhoto.inspection_id
+            Inspection.id == InspectionPhoto.inspection_id, Inspection.shows == ""
         ),
         select(Acceptance.project_id, CheckItemEvent.file_id, *unstaged).where(
             CheckItem.id == CheckItemEvent.item_id, Acceptance.id == CheckItem.acceptance_id
