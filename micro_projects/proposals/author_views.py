@@ -49,6 +49,7 @@ from micro_projects.web.optimistic_lock import (
     record_version,
     require_unchanged,
 )
+from micro_projects.web.page_parts import ask_to_reload, wants_parts
 from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_create, begin_write
 
@@ -339,8 +340,17 @@ def second(code: str) -> ResponseReturnValue:
     proposal = queries.by_code(code)
     with begin_write() as at:
         require_unchanged(proposal.version)
+        state = proposal.state
         actions.second(get_actor(), proposal, at)
-    return redirect(address(code), 303)
+    if not wants_parts():
+        return redirect(address(code), 303)
+    if proposal.state != state:
+        return ask_to_reload()
+    sentence = ""
+    if state in ("pooled", "submitted"):
+        details = page_queries.load_proposal_page(code)
+        sentence = display.first_sentence(details, display.deadline(details), at)
+    return render_template("proposals/page/seconded.html", proposal=proposal, status_sentence=sentence)
 
 
 @bp.post("/proposals/<code>/second/revise")

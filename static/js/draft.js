@@ -63,6 +63,7 @@ try {
     bringBack(form);
     form.addEventListener("unsent", () => sessionStorage.removeItem(SENT));
     form.addEventListener("input", () => keep(form));
+    form.addEventListener("reset", () => sessionStorage.removeItem(key(form))); // accepted in place
     form.addEventListener("submit", (event) => {
       if (!event.defaultPrevented && !event.submitter?.formTarget) sessionStorage.setItem(SENT, key(form));
     });

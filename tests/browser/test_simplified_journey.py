@@ -53,7 +53,7 @@ class BrowserVisitor(Visitor):
             form.locator(f'[name="{name}"]').set_input_files(chosen)
         if action == "/second":  # the page updates in place
             button.click()
-            self.tab.locator("[data-seconded]").wait_for()
+            self.tab.locator("[data-news]").wait_for()
             self.posts.append((self.name, urlsplit(wanted.action).path))
             return Page(self.tab.url, 200, self.tab.content())
         page = self.click(button)

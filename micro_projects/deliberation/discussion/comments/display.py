@@ -18,6 +18,7 @@ from micro_projects.deliberation.discussion.comments.forms import (
     STANCE_LABELS,
     ReplyForm,
 )
+from micro_projects.deliberation.discussion.comments.models import Comment
 from micro_projects.deliberation.discussion.comments.queries import DisplayedComment
 from micro_projects.deliberation.discussion.photos import queries as discussion_photo_queries
 from micro_projects.deliberation.discussion.questions import queries as question_queries
@@ -68,14 +69,22 @@ def build_discussion_context(
         "stance_counts": stance_counts,
         "merged_discussions": merged_discussions,
         "stance_filter": stance_filter if stance is not None else None,
-        "replies_shown": queries.REPLIES_SHOWN,
-        "build_reply_form": _build_reply_form,
         "questions": questions[: question_queries.MOST],
         "has_more_questions": len(questions) > question_queries.MOST,
         "answerable_roles": {
             role for role in question_rules.ROLES_ASKED if actor and may_answer(actor, role, proposal)
         },
         "roles": question_rules.ROLES_ASKED,
+    }
+
+
+def build_new_comment_context(proposal: Proposal, comment: Comment, actor: Actor) -> dict[str, Any]:
+    """Load only a comment that was just posted without a photo, and the counts that it changes."""
+    return build_posting_context(proposal, actor, []) | {
+        "row": queries.load_new_comment(comment, actor.person_id),
+        "photos": {},
+        "stance_counts": queries.count_stances(proposal.id),
+        "stance_filter": None,
     }
 
 
@@ -103,6 +112,8 @@ def build_posting_context(
         "stance_labels": STANCE_LABELS,
         "changes": changes,
         "edited_until": comment_rules.edited_until,
+        "replies_shown": queries.REPLIES_SHOWN,
+        "build_reply_form": _build_reply_form,
     }
 
 

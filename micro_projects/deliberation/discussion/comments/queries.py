@@ -116,6 +116,11 @@ def thread(comment: Comment, after: int, limit: int, viewer: int | None) -> Disp
     return _assemble_threads([(comment, name, len(replies))], replies, viewer)[0]
 
 
+def load_new_comment(comment: Comment, viewer: int | None) -> DisplayedComment:
+    name = db.session.get_one(Person, comment.author_id).public_name
+    return _assemble_threads([(comment, name, 0)], [], viewer)[0]
+
+
 def locate_reply(reply: Comment, page_size: int) -> tuple[str, int | None]:
     """Return the token of a reply's thread, and the cursor of the page that shows the reply."""
     assert reply.parent_id is not None

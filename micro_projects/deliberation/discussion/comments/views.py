@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any
 
-from flask import redirect, render_template, request, url_for
+from flask import make_response, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 
 from micro_projects.deliberation.discussion import rules
@@ -30,7 +30,10 @@ from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import Values, guard_edit, record_values
+from micro_projects.web.page_parts import ask_to_reload, wants_parts
 from micro_projects.web.transactions import begin_create, begin_write
+
+_ORIGINS = {"proposal": "proposals.proposal", "discussion": "deliberation.discussion"}
 
 
 def address(code: str) -> str:
@@ -59,22 +62,33 @@ def handle_post_form(code: str, form: CommentOrQuestionForm) -> ResponseReturnVa
     proposal = proposal_queries.by_code(code)
     anchor = "questions" if form.asks else "comment-list"
 
-    def post_contribution(at: datetime) -> None:
-        """Post the form as a question if it has an addressee, otherwise as a comment."""
+    def post_contribution(at: datetime) -> Comment | None:
         options: Any = {
             "entry": resident(form.resident.data, proposal.place_id),
             "photo": form.photo.prepared,
         }
         if form.asks:
             question_actions.ask(get_actor(), proposal, form.asks, form.text.data, at, **options)
-        else:
-            actions.comment(get_actor(), proposal, form.stance.data or "", form.text.data, at, **options)
+            return None
+        return actions.comment(get_actor(), proposal, form.stance.data or "", form.text.data, at, **options)
+
+    def answer(posted: Comment | None) -> ResponseReturnValue:
+        if posted is None:
+            return ask_to_reload()
+        return make_response(
+            render_template(
+                "deliberation/discussion/comments/commented.html",
+                **display.build_new_comment_context(proposal, posted, get_actor()),
+                origin=request.args.get("origin"),
+                endpoint=_ORIGINS.get(request.args.get("origin", ""), "deliberation.discussion"),
+            )
+        )
 
     return handle_form(
         form,
         post_contribution,
         lambda refused: discussion_page(code, form, format_refusal_lines(refused)),
-        _build_return_url(code, anchor) or f"{address(code)}#{anchor}",
+        answer if wants_parts() else _build_return_url(code, anchor) or f"{address(code)}#{anchor}",
         within=begin_create,
     )
 
@@ -106,8 +120,7 @@ def discussion_page(code: str, form: CommentOrQuestionForm, extra: Any = ()) -> 
 
 def _build_return_url(code: str, anchor: str) -> str | None:
     """Return the place in the list of comments that the submitted form came from, if it names one."""
-    endpoints = {"proposal": "proposals.proposal", "discussion": "deliberation.discussion"}
-    endpoint = endpoints.get(request.args.get("origin", ""))
+    endpoint = _ORIGINS.get(request.args.get("origin", ""))
     if endpoint is None:
         return None
     return url_for(
