@@ -90,9 +90,9 @@ def read_answer(timer: Timer) -> list | None:
     return json.loads(line)
 
 
-def time_request(timer: Timer, login: str, path: str) -> list | None:
+def time_request(timer: Timer, login: str, path: str, *post: object) -> list | None:
     """Return one request's CPU seconds and bytes, or None if the answer is not an HTML page."""
-    print(json.dumps([login, path]), file=timer.stdin, flush=True)
+    print(json.dumps([login, path, *post]), file=timer.stdin, flush=True)
     return read_answer(timer)
 
 

@@ -2,6 +2,7 @@
 
 With ``--against FOLDER``: the CPU of every kind of page beside another checkout.
 With ``--everyday`` too: `init`, the common pages in rotation, and a community with 500 closed projects.
+With ``--taking-part`` instead: a support, a comment, and first views after a restart.
 """
 
 from __future__ import annotations
@@ -19,6 +20,7 @@ from flask import Flask, template_rendered
 from flask.testing import FlaskClient
 from page_comparison import compare
 from sqlalchemy import Connection, text
+from taking_part import compare_taking_part
 
 from config import from_environment
 from machine import Times, format_duration, measure, progress, table
@@ -262,10 +264,13 @@ def main() -> None:
     parser.add_argument("--runs", type=int, default=7, help="requests per page in a comparison")
     parser.add_argument("--limit", type=int, help="compare only this many URLs")
     parser.add_argument("--everyday", action="store_true", help="compare the figures that have targets")
+    parser.add_argument("--taking-part", action="store_true", help="compare posts and first views")
     options = parser.parse_args()
-    if options.everyday and not options.against:
-        parser.error("--everyday needs --against FOLDER")
-    if options.everyday:
+    if (options.everyday or options.taking_part) and not options.against:
+        parser.error("--everyday and --taking-part need --against FOLDER")
+    if options.taking_part:
+        compare_taking_part(options.against.resolve())
+    elif options.everyday:
         compare_everyday(options.against.resolve(), options.runs)
     elif options.against:
         compare(options.against.resolve(), options.runs, options.limit)

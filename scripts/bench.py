@@ -34,6 +34,7 @@ PARTS = (
     "machine",
     "page_comparison",
     "page_timer",
+    "taking_part",
 )
 """Helper modules in the benchmarks folder that are not benchmarks themselves."""
 SHORTER = {

@@ -1,0 +1,36 @@
+"""Compiled templates survive a restart, but not an edit or an upgrade."""
+
+from flask import Flask, render_template
+
+from micro_projects.web import template_cache
+
+
+def start_and_render(home):
+    app = Flask(__name__, template_folder=home)
+    template_cache.init(app, home)
+    with app.app_context():
+        return render_template("page.html")
+
+
+def test_restart_reuses_a_compiled_template_until_it_changes(tmp_path):
+    (tmp_path / "page.html").write_text("one")
+    start_and_render(tmp_path)
+    [compiled] = (tmp_path / template_cache.FOLDER).glob("*/*")
+    first = compiled.stat().st_ino
+    assert (start_and_render(tmp_path), compiled.stat().st_ino) == ("one", first)
+    (tmp_path / "page.html").write_text("two")
+    assert start_and_render(tmp_path) == "two"
+
+
+def test_start_deletes_the_templates_of_another_release(tmp_path):
+    (tmp_path / "page.html").write_text("one")
+    old = tmp_path / template_cache.FOLDER / "1.9.0-3.1.0"
+    old.mkdir(parents=True)
+    start_and_render(tmp_path)
+    assert not old.exists()
+
+
+def test_pages_are_served_without_a_usable_folder(tmp_path):
+    (tmp_path / "page.html").write_text("one")
+    (tmp_path / template_cache.FOLDER).touch()
+    assert start_and_render(tmp_path) == "one"
