@@ -138,6 +138,7 @@ AUDIT_LABELS = {
     "project.decline_reversal": N_("不同意冲回付款"),
     "project.decline_speaker": N_("不同意更换经办人"),
     "project.delete_draft_paper": N_("删除单据草稿"),
+    "project.discard_pages": N_("移除扫描页"),
     "project.enter_paper": N_("代录承接单位的纸质材料"),
     "project.enter_papers": N_("录入单据"),
     "project.fund": N_("项目资金到位"),

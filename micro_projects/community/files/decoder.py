@@ -21,6 +21,7 @@ import re
 import resource
 import struct
 import warnings
+from collections.abc import Callable
 from contextlib import suppress
 from importlib import import_module
 from io import BytesIO
@@ -42,6 +43,9 @@ PLUGINS = {
     "HEIF": ("TiffImagePlugin",),
 }
 """What Pillow would import halfway through an image, when files can no longer be opened. EXIF is in TIFF format."""
+
+_Loader = Callable[[str], None]
+_Decoder = Callable[[IO[bytes], dict[str, Any]], tuple[dict[str, Any], list[bytes]]]
 
 _JPEG_MARKER = re.compile(rb"\xff[^\x00\xd0-\xd7\xff]")
 _START_OF_SCAN = b"\xff\xda"
@@ -127,14 +131,26 @@ def _apply_landlock() -> None:
 
 def decode_image(stream: IO[bytes], job: dict[str, Any]) -> tuple[dict[str, Any], list[bytes]]:
     """Decode the image; return the JSON header (EXIF, size or error) and one JPEG for each of the job's widths."""
+    picture, exif = open_upright(stream, job)
+    return encode_picture(picture, job["widths"], exif)
+
+
+def open_upright(stream: IO[bytes], job: dict[str, Any]) -> tuple[Image.Image, dict[str, Any]]:
+    """Return the image as RGB, turned as its camera was held, with its EXIF values."""
     with Image.open(stream, formats=(job["format"],)) as image:
         if image.width * image.height > job["max_pixels"]:
-            return {"error": "too_many_pixels"}, []
+            raise Image.DecompressionBombError
         exif = _read_exif(image)
     picture = load_picture(stream, job["format"], max(job["widths"]))
     _turn_upright(picture)
-    picture = _flatten_on_white(picture)
-    widths = [min(width, picture.width) for width in job["widths"]]
+    return _flatten_on_white(picture), exif
+
+
+def encode_picture(
+    picture: Image.Image, widths: list[int], exif: dict[str, Any]
+) -> tuple[dict[str, Any], list[bytes]]:
+    """Return the JSON header and one JPEG for each width."""
+    widths = [min(width, picture.width) for width in widths]
     encoded = {width: _encode_jpeg(picture, width) for width in set(widths)}
     files = [encoded[width] for width in widths]
     lengths = [len(file) for file in files]
@@ -263,15 +279,13 @@ def _encode_jpeg(picture: Image.Image, width: int) -> bytes:
     return output.getvalue()
 
 
-def _run_job(job: dict[str, Any]) -> tuple[dict[str, Any], list[bytes]]:
-    """Load the image plugins, enter the sandbox and decode the image from stdin; return the JSON header (size and
-    EXIF, or error) and the JPEG files.
-    """
+def _run_job(job: dict[str, Any], load: _Loader, decode: _Decoder) -> tuple[dict[str, Any], list[bytes]]:
+    """Load the libraries, enter the sandbox and decode stdin; return the JSON header and the JPEG files."""
     warnings.simplefilter("ignore")
-    load_plugins(job["format"])
+    load(job["format"])
     confine_process(job["cpu_seconds"], job["memory_bytes"])
     try:
-        return decode_image(BytesIO(sys.stdin.buffer.read()), job)
+        return decode(BytesIO(sys.stdin.buffer.read()), job)
     except Image.DecompressionBombError:
         return {"error": "too_many_pixels"}, []
     except (ImportError, MemoryError):
@@ -283,11 +297,13 @@ def _run_job(job: dict[str, Any]) -> tuple[dict[str, Any], list[bytes]]:
 
 
 def main() -> None:
-    """Run the sandboxed image decoder: the job is JSON in the first argument, the image is on stdin, and a JSON
-    line and the JPEG files go to stdout.
-    """
+    answer_job(load_plugins, decode_image)
+
+
+def answer_job(load: _Loader, decode: _Decoder) -> None:
+    """Run the job given as JSON in the first argument on stdin, and write a JSON line and the JPEG files to stdout."""
     try:
-        header, files = _run_job(json.loads(sys.argv[1]))
+        header, files = _run_job(json.loads(sys.argv[1]), load, decode)
     except Exception as error:
         header = {"error": repr(error)}
         files = []

@@ -33,9 +33,10 @@ TIMEOUT_SECONDS = 50
 """Below the 60 seconds for which nginx waits by default."""
 MEMORY_BYTES = 1024**3
 MAX_ANSWER_BYTES = 64 * 1024**2
+SIDE_BY_SIDE = 2
+"""How many decoders a web worker runs at once: each may need several hundred megabytes."""
 
-_SLOTS = BoundedSemaphore(2)
-"""How many decoders a web worker runs side by side: each may need several hundred megabytes."""
+_SLOTS = BoundedSemaphore(SIDE_BY_SIDE)
 _REFUSALS = {"too_many_pixels": rules.TOO_MANY_PIXELS, "unreadable": rules.NOT_A_PHOTO}
 HASHES = re.compile(r"([0-9a-f]{36}( [0-9a-f]{36}){0,7})?")
 _log = logging.getLogger(__name__)
@@ -57,7 +58,11 @@ def decode_photo(body: bytes) -> DecodedPhoto:
 
     Raises `Refused` if it is unreadable, has too many pixels or exceeds the decoder's limits.
     """
-    header, jpeg_data = _decode_in_sandbox(body, rules.WIDTHS)
+    return parse_photo(*_decode_in_sandbox(body, rules.WIDTHS))
+
+
+def parse_photo(header: Mapping[str, Any], jpeg_data: bytes) -> DecodedPhoto:
+    """Check what a decoder answered for one picture. Raises `Refused` if it is not what was asked for."""
     try:
         width, height = (int(side) for side in header["size"])
         files = {}
@@ -73,7 +78,7 @@ def decode_photo(body: bytes) -> DecodedPhoto:
         size = rules.shown_size(width, height, rules.WIDTHS[-1])
         return DecodedPhoto(files, *size, dict(header["exif"]), hashes)
     except (KeyError, TypeError, ValueError, OverflowError) as error:
-        raise _report_failure(repr(error)) from error
+        raise report_failure(repr(error)) from error
 
 
 def _decode_in_sandbox(body: bytes, widths: Sequence[int]) -> tuple[dict[str, Any], bytes]:
@@ -88,13 +93,20 @@ def _decode_in_sandbox(body: bytes, widths: Sequence[int]) -> tuple[dict[str, An
         "widths": widths,
         "max_pixels": rules.MOST_PIXELS[image_format],
     }
+    return run_decoder(DECODER, job, body, ("PIL", "pillow_heif"))
+
+
+def run_decoder(
+    script: Path, job: Mapping[str, Any], body: bytes, libraries: tuple[str, ...]
+) -> tuple[dict[str, Any], bytes]:
+    """Return the header and files of a script that calls `decoder.answer_job`. Raises `Refused` on any failure."""
     try:
-        line, _, jpeg_data = run_script(DECODER, job, body, ("PIL", "pillow_heif")).partition(b"\n")
-        header = dict(json.loads(line[:4096]))
+        line, _, jpeg_data = run_script(script, job, body, libraries).partition(b"\n")
+        header = dict(json.loads(line[:8192]))
     except (OSError, TypeError, ValueError, RecursionError) as error:
-        raise _report_failure(repr(error)) from error
+        raise report_failure(repr(error)) from error
     if reason := str(header.get("error", "")):
-        raise Refused(_REFUSALS[reason]) if reason in _REFUSALS else _report_failure(reason)
+        raise Refused(_REFUSALS[reason]) if reason in _REFUSALS else report_failure(reason)
     return header, jpeg_data
 
 
@@ -154,7 +166,7 @@ def _build_environment(libraries: tuple[str, ...]) -> dict[str, str]:
     return {**inherited, "PYTHONPATH": os.pathsep.join(folders)}
 
 
-def _report_failure(reason: str) -> Refused:
+def report_failure(reason: str) -> Refused:
     """Log a decoder failure and return the error to raise."""
     _log.warning("an upload was rejected because the image decoder failed: %.300r", reason)
     return Refused(rules.DECODER_FAILED)

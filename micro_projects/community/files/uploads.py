@@ -75,9 +75,13 @@ def prepare_with_exif(stream: IO[bytes]) -> tuple[StoredUpload, exif.ExifData]:
         require(not rules.active_pdf(body), rules.ACTIVE_DOCUMENT)
         return _store_upload(DOCUMENT, {"document": body}, body), exif.NOTHING
     photo = decoder_sandbox.decode_photo(body)
+    return store_photo(photo), exif.parse_tags(photo.exif)
+
+
+def store_photo(photo: decoder_sandbox.DecodedPhoto) -> StoredUpload:
     largest = photo.files[str(rules.WIDTHS[-1])]
     stored = _store_upload(PHOTO, photo.files, largest, photo.width, photo.height)
-    return replace(stored, perceptual_hash=photo.perceptual_hash), exif.parse_tags(photo.exif)
+    return replace(stored, perceptual_hash=photo.perceptual_hash)
 
 
 def prepare_photo(stream: IO[bytes]) -> StoredUpload:

@@ -36,17 +36,24 @@ _KEY = re.compile(rf"({'|'.join(rules.KINDS)})([1-9][0-9]?)-")
 
 
 class Entry:
-    """The papers being typed: an empty one of each kind, or else copies of `sources`."""
+    """The papers being typed: an empty one of each kind, or else copies of `sources`.
 
-    def __init__(self, project: Project, sources: Sequence[Paper] = (), *, is_posted: bool = False) -> None:
-        self.project = project
+    A `prefix` keeps its fields apart from another project's in the same form.
+    """
+
+    def __init__(
+        self, project: Project, sources: Sequence[Paper] = (), *, is_posted: bool = False, prefix: str = ""
+    ) -> None:
+        self.project, self._prefix = project, prefix
         self.form = EntryForm() if is_posted else EntryForm(formdata=None)
         self.parts: list[PaperForm] = []
         self.form.parts = self.parts
         self._papers = {str(paper.id): paper for paper in queries.list_papers(Paper.project_id == project.id)}
         self._load_choices()
         if is_posted:
-            names = (*request.form, *request.files)
+            names = (
+                name[len(prefix) :] for name in (*request.form, *request.files) if name.startswith(prefix)
+            )
             keys = dict.fromkeys(found.groups() for name in names if (found := _KEY.match(name)))
             for kind, number in list(keys)[:MOST_PAPERS]:
                 self._add(kind, int(number))
@@ -83,7 +90,7 @@ class Entry:
         number = number or 1 + max(
             (int(p.key.removeprefix(kind)) for p in self.parts if p.kind == kind), default=0
         )
-        part = PaperForm(prefix=f"{kind}{number}", **options)
+        part = PaperForm(prefix=f"{self._prefix}{kind}{number}", **options)
         part.adapt(kind, f"{kind}{number}", self._findings, self._signers)
         source = self._papers.get(part.paper_id.data)
         part.files = file_queries.by_ids(scan.file_id for scan in source.scans) if source else {}
@@ -127,10 +134,12 @@ class Entry:
                 errors.append((target, f"{_(rules.KINDS[part.kind])} · {field.label.text}{_('：')}{error}"))
         return errors
 
-    def build_papers(self, by: Actor, now: datetime, corrected: Paper | None) -> list[Paper]:
+    def build_papers(
+        self, by: Actor, now: datetime, corrected: Paper | None, only: Sequence[PaperForm] | None = None
+    ) -> list[Paper]:
         """Return the papers as typed, with their scans attached. Call it in the write transaction."""
         project, papers = self.project, []
-        used = [part for part in self.parts if part.is_used]
+        used = [part for part in self.parts if part.is_used] if only is None else only
         sources = {str(paper.id): paper for paper in queries.list_papers(Paper.project_id == project.id)}
         _require_unchanged(used, sources)
         for part in used:

@@ -6,9 +6,12 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from sqlalchemy import Executable, exists, select
+from sqlalchemy import Executable, case, exists, select
+from sqlalchemy.orm import aliased
 
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.next_steps.scope import Scope
+from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution.access import OFFICE_HOLDER
 from micro_projects.execution.next_steps.people import PeopleFinder
@@ -16,6 +19,7 @@ from micro_projects.execution.next_steps.queries import build_record, is_in_scop
 from micro_projects.execution.papers import queries, signers
 from micro_projects.execution.papers.leftovers import HAS_PAPER_SUPPLIER, IS_PURCHASE, UNSETTLED
 from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.papers.sheet_models import PrintedSheet
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
@@ -46,17 +50,20 @@ def list_steps(scope: Scope) -> list[NextStep]:
         if row.has_waiting:
             steps += _list_confirming_steps(finder, record, waiting[row.id])
         elif row.awaits_papers or row.has_draft:
-            steps.append(_build_entry_step(scope, record, is_optional=not row.awaits_papers))
+            page = Link("projects.papers", {"code": record.code})
+            if row.pile:  # a printed sheet is out for signing
+                page = Link("projects.show_pile", {"place": row.pile})
+            steps.append(_build_entry_step(scope, record, page, is_optional=not row.awaits_papers))
     return steps
 
 
-def _build_entry_step(scope: Scope, record: OpenRecord, *, is_optional: bool) -> NextStep:
+def _build_entry_step(scope: Scope, record: OpenRecord, page: Link, *, is_optional: bool) -> NextStep:
     roles = _TYPISTS if scope.find_people(_TYPISTS, record.place_id) else OFFICE_HOLDER.roles
     return NextStep(
         "project.enter_papers",
         record,
         N_("录入单据"),
-        Link("projects.papers", {"code": record.code}),
+        page,
         roles=roles,
         people=scope.find_people(roles, record.place_id),
         optional=is_optional,
@@ -98,9 +105,13 @@ def _select_projects(place_ids: Sequence[int], code: str, *, by_code: bool) -> E
         | (Project.state.in_(UNSETTLED) & (Project.on_paper | IS_PURCHASE | HAS_PAPER_SUPPLIER))
         | (IS_PURCHASE & ~Project.on_paper & Project.id.in_(unconfirmed))
     )
+    printed = unconfirmed.join(PrintedSheet, PrintedSheet.paper_id == Paper.id)
+    place = aliased(Place)
+    community = select(place.code).where(place.id == SubjectRow.place_id).scalar_subquery()
     return (
         select_records()
         .add_columns(
+            case((Project.id.in_(printed), community)).label("pile"),
             awaits_papers.label("awaits_papers"),
             Project.id.in_(unconfirmed).label("has_draft"),
             Project.id.in_(unconfirmed.where(queries.WAITING)).label("has_waiting"),

@@ -1,4 +1,4 @@
-"""Printed sheets, and the scanned pages that have not found their paper yet."""
+"""Printed sheets, and the pages that came back in piles."""
 
 from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
@@ -21,7 +21,7 @@ class PrintedSheet(Base):
 
 
 class ScannedPage(Base):
-    """An uploaded page. It waits in its community's pile until its paper is entered."""
+    """An uploaded page, or a whole electronic document. It is loose while it is no paper's scan."""
 
     __tablename__ = "scanned_page"
 
@@ -31,4 +31,4 @@ class ScannedPage(Base):
     sheet_id: Mapped[int | None] = mapped_column(ForeignKey("printed_sheet.id"))
     """The sheet that its code names."""
     follows_id: Mapped[int | None] = mapped_column(ForeignKey("printed_sheet.id"))
-    """For a page without a code, the last sheet before it in the same upload."""
+    """For a page without a code, the sheet that came just before it."""

@@ -12,7 +12,8 @@ from micro_projects.execution.papers.sheet_models import PrintedSheet
 from micro_projects.extensions import db
 from micro_projects.web.optimistic_lock import hash_version
 
-PREFIX = "SHEET"
+_PREFIX = "SHEET"
+CODE_PATTERN = _PREFIX + "[A-Z2-7]{16}"
 
 
 def issue_code(paper: Paper) -> str:
@@ -25,7 +26,7 @@ def issue_code(paper: Paper) -> str:
     named = {"paper_id": paper.id, "version": hash_printed_values(paper)}
     if known := db.session.scalar(select(PrintedSheet.code).filter_by(**named)):
         return known
-    code = PREFIX + b32encode(secrets.token_bytes(10)).decode()
+    code = _PREFIX + b32encode(secrets.token_bytes(10)).decode()
     db.session.add(PrintedSheet(code=code, project_id=paper.project_id, kind=paper.kind, **named))
     return code
 

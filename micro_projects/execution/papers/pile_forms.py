@@ -1,0 +1,151 @@
+"""The forms of the pile's page: the upload, and one form for its drafts and loose pages."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from io import BytesIO
+from typing import Any
+
+from flask import request
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from werkzeug.datastructures import FileStorage
+from wtforms import HiddenField, MultipleFileField, SelectChoice, SelectField
+
+from micro_projects.community.files import pages, uploads
+from micro_projects.community.files.rules import MAX_PHOTO_BYTES
+from micro_projects.execution.invoices.forms import InvoiceField
+from micro_projects.execution.invoices.uploads import prepare_invoice
+from micro_projects.execution.papers import rules, sheets
+from micro_projects.execution.papers.entry import Entry
+from micro_projects.execution.papers.forms import PaperForm, read_values
+from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.papers.pile_actions import Arrival
+from micro_projects.execution.project.models import Project
+from micro_projects.kernel.refusal import N_, Refusal, Refused, require
+from micro_projects.kernel.text import clean_line
+from micro_projects.web.errors import format_refusal
+from micro_projects.web.forms import Form, iter_errors
+
+_MOST_DRAFTS = 20
+"""Shown at once. The others follow as these are entered."""
+_NO_FILE = Refusal("no_file_chosen", N_("尚未选择文件。"), N_("请拍照，或选择照片、PDF 后上传。"), 422)
+
+
+class UploadForm(Form):
+    files = MultipleFileField(_l("拍照，或选择照片、PDF"), render_kw={"accept": InvoiceField.accepts})
+
+    def store_pages(self) -> list[Arrival]:
+        """Decode and store the pile. A file that cannot be read becomes an error, and does not lose the others."""
+        files = [file for file in self.files.data or () if isinstance(file, FileStorage) and file]
+        require(files, _NO_FILE)
+        bodies = [file.stream.read(MAX_PHOTO_BYTES + 1) for file in files]
+        arrivals = []
+        for file, body, found in zip(
+            files, bodies, pages.decode_pile(bodies, sheets.CODE_PATTERN), strict=True
+        ):
+            try:
+                if isinstance(found, Refused):
+                    raise found
+                stored = [
+                    Arrival(uploads.store_photo(page.photo), page.has_code, page.code) for page in found
+                ]
+                arrivals += stored or [Arrival(prepare_invoice(BytesIO(body)))]
+            except Refused as refused:
+                name = clean_line(file.filename or "")[-60:]
+                self.files.errors.append(name + _("：") + format_refusal(refused))
+        return arrivals
+
+
+class SortForm(Form):
+    """Every button keeps what was typed: ``enter``, ``draft``, or ``sort`` and ``discard`` for the ticked pages."""
+
+    button = HiddenField(default="enter")
+    target = SelectField(_l("归入哪份草稿或哪个项目"), validate_choice=False, default="")
+    kind = SelectField(
+        _l("是什么单据"), validate_choice=False, default="", description=_l("归入草稿时不用选。")
+    )
+
+    def load(self, projects: Mapping[int, Project], drafts: Sequence[Paper], papers: Sequence[Paper]) -> None:
+        """Offer `drafts` to be finished, and the projects with their unconfirmed `papers` as places for pages."""
+        self.projects, self.drafts = projects, {str(paper.id): paper for paper in drafts}
+        drafts = drafts[:_MOST_DRAFTS]
+        self.target.choices = [
+            SelectChoice("", _("请选择")),
+            *(
+                SelectChoice(f"paper{paper.id}", name_paper(paper, projects), optgroup=_("未确认的单据"))
+                for paper in papers
+            ),
+            *(
+                SelectChoice(f"project{key}", f"{project.title} {project.code}", optgroup=_("新建一份单据"))
+                for key, project in projects.items()
+            ),
+        ]
+        self.kind.choices = [
+            SelectChoice(key, _(name)) for key, name in {"": N_("请选择"), **rules.KINDS}.items()
+        ]
+        is_posted = self.button.raw_data is not None
+        shown = request.form.getlist("project", type=int) if is_posted else [row.project_id for row in drafts]
+        self.entries = [
+            Entry(
+                projects[key],
+                [paper for paper in drafts if paper.project_id == key],
+                is_posted=is_posted,
+                prefix=f"p{key}-",
+            )
+            for key in dict.fromkeys(shown)
+            if key in projects
+        ]
+
+    def is_entering(self, part: PaperForm) -> bool:
+        """Return whether a paper is to be entered. One without a day stays a draft."""
+        return self.button.data == "enter" and bool(part.day.data)
+
+    def iter_handled(self, entry: Entry) -> Iterator[PaperForm]:
+        """Yield the papers that are entered or were edited. Merely seeing one must not make somebody its typist."""
+        for part in entry.parts:
+            draft = self.drafts.get(part.paper_id.data)
+            stored = (
+                {name: value for name, value in read_values(draft).items() if name in part} if draft else {}
+            )
+            typed = {
+                name: part[name].data for name in part.data if name not in ("paper_id", "shown", "scans")
+            }
+            if self.is_entering(part) or _drop_blanks(typed) != _drop_blanks(stored):
+                yield part
+
+    def list_blank(self, part: PaperForm) -> list[str]:
+        """Return the required fields that the draft leaves to be written by hand, such as an acceptance's result."""
+        draft = self.drafts.get(part.paper_id.data)
+        stored = read_values(draft) if draft else {}
+        return [name for name in part.layout.needed if not stored.get(name) or name == "is_passed"]
+
+    def has_errors(self, part: PaperForm) -> bool:
+        return any(iter_errors(part))
+
+    def list_errors(self) -> list[tuple[str, str]]:
+        errors = [("target", str(error)) for _field, error in iter_errors(self)]
+        for entry in self.entries:
+            errors += [(target, f"{entry.project.title} · {line}") for target, line in entry.list_errors()]
+        return errors
+
+    def validate(self, extra_validators: Any = None) -> bool:
+        is_valid = super().validate(extra_validators)
+        for part in (part for entry in self.entries for part in entry.parts):
+            part.validate()
+            is_valid &= part.check(is_draft=not self.is_entering(part))
+        return is_valid
+
+
+def name_paper(paper: Paper, projects: Mapping[int, Project]) -> str:
+    words = (projects[paper.project_id].title, _(rules.KINDS[paper.kind]), paper.amount, paper.party)
+    return " · ".join(map(str, filter(None, words)))
+
+
+def _drop_blanks(value: Any) -> Any:
+    """Return form data without its empty values, and with ticked ids in order."""
+    if isinstance(value, dict):
+        return {key: kept for key, one in value.items() if (kept := _drop_blanks(one)) is not None} or None
+    if isinstance(value, list):
+        return sorted(filter(None, map(_drop_blanks, value)), key=repr) or None
+    return None if value is False or value == "" else value

@@ -1,0 +1,62 @@
+"""A community's uploaded pages, and the drafts that they belong to."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from typing import NamedTuple
+
+from sqlalchemy import ColumnElement, exists, select
+
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.files.models import File
+from micro_projects.execution.papers import queries
+from micro_projects.execution.papers.models import Paper, PaperScan
+from micro_projects.execution.papers.sheet_models import PrintedSheet, ScannedPage
+from micro_projects.execution.project.models import Project
+from micro_projects.extensions import db
+
+IS_LOOSE = ~exists().where(PaperScan.file_id == ScannedPage.file_id)
+"""A page is loose again when its draft is deleted or no longer uses it."""
+HAS_PAGES = Paper.id.in_(
+    select(PaperScan.paper_id).join(ScannedPage, ScannedPage.file_id == PaperScan.file_id)
+)
+IS_PRINTED = Paper.id.in_(select(PrintedSheet.paper_id))
+IS_DRAFT = Paper.entered_at.is_(None)
+
+
+class PilePage(NamedTuple):
+    """A page with its file, and the sheet that its own code names."""
+
+    page: ScannedPage
+    file: File
+    sheet: PrintedSheet | None
+
+
+def list_pages(place_id: int, *conditions: ColumnElement[bool]) -> list[PilePage]:
+    """Return a community's pages in the order of their upload."""
+    query = (
+        select(ScannedPage, File, PrintedSheet)
+        .join_from(ScannedPage, File, File.id == ScannedPage.file_id)
+        .outerjoin(PrintedSheet, PrintedSheet.id == ScannedPage.sheet_id)
+        .where(ScannedPage.place_id == place_id, *conditions)
+    )
+    return [PilePage(*row) for row in db.session.execute(query.order_by(ScannedPage.id))]
+
+
+def list_open_papers(place_id: int, *conditions: ColumnElement[bool]) -> list[Paper]:
+    """Return a community's unconfirmed papers. Corrections are left out: only their own page may change them."""
+    is_local = Paper.project_id.in_(select(SubjectRow.id).filter_by(place_id=place_id, kind="project"))
+    is_open = Paper.confirmed_at.is_(None) & Paper.withdraws_id.is_(None) & Paper.replaces_id.is_(None)
+    return queries.list_papers(is_local, is_open, *conditions)
+
+
+def load_projects(place_id: int) -> dict[int, Project]:
+    """Return a community's projects by id, the newest first."""
+    is_local = Project.id.in_(select(SubjectRow.id).filter_by(place_id=place_id, kind="project"))
+    return {
+        row.id: row for row in db.session.scalars(select(Project).where(is_local).order_by(Project.id.desc()))
+    }
+
+
+def find_sheets(codes: Collection[str]) -> Sequence[PrintedSheet]:
+    return db.session.scalars(select(PrintedSheet).where(PrintedSheet.code.in_(codes))).all()

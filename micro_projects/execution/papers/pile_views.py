@@ -1,0 +1,196 @@
+"""The page on which a community's signed sheets come back: uploaded together, sorted by their codes, and entered."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from datetime import datetime
+from functools import partial
+
+from flask import flash, render_template, request, url_for
+from flask.typing import ResponseReturnValue
+from flask_babel import gettext as _
+
+from micro_projects.community.files.pages import MOST_PAGES
+from micro_projects.community.places import queries as place_queries
+from micro_projects.community.places.models import Place
+from micro_projects.execution.blueprint import bp
+from micro_projects.execution.papers import actions, pile_actions, pile_queries, queries, rules, sheets
+from micro_projects.execution.papers.entry import Entry
+from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.papers.pile_actions import Arrival
+from micro_projects.execution.papers.pile_forms import SortForm, UploadForm, name_paper
+from micro_projects.execution.papers.pile_queries import HAS_PAGES, IS_DRAFT, IS_LOOSE, IS_PRINTED, PilePage
+from micro_projects.execution.papers.sheet_models import ScannedPage
+from micro_projects.execution.project.models import Project
+from micro_projects.kernel.refusal import N_, Refusal, Refused, require, require_found
+from micro_projects.web.access import allow, permit
+from micro_projects.web.context import get_actor
+from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.idempotency import forget_submissions
+from micro_projects.web.optimistic_lock import CHANGED
+
+_NO_PAGE = Refusal("no_page_chosen", N_("尚未勾选任何一页。"), N_("请勾选属于同一份单据的各页。"), 422)
+_NO_TARGET = Refusal(
+    "no_target_chosen", N_("尚未选择归入哪份单据。"), N_("请选择一份草稿，或同时选择项目和单据种类。"), 422
+)
+
+
+@bp.route("/c/<place>/scans", methods=["GET", "POST"])
+@allow("project.enter_papers")
+def show_pile(place: str) -> ResponseReturnValue:
+    community = _get_community(place)
+    form = _load_form(community, SortForm())
+
+    def save(now: datetime) -> list[str]:
+        loose = _list_ticked(community) if form.button.data in ("sort", "discard") else []
+        messages = _save_drafts(form, now)
+        if form.button.data == "sort":
+            project, paper = _find_target(community, form)
+            pile_actions.add_scans(get_actor(), project, paper, [row.file for row in loose], now)
+        elif form.button.data == "discard":
+            pile_actions.discard_pages(get_actor(), community, loose, now)
+        forget_submissions()
+        return messages
+
+    render = partial(_render_page, community, UploadForm(formdata=None), form)
+    return handle_form(form, save, render, partial(_say_and_return, place))
+
+
+@bp.post("/c/<place>/scans/upload")
+@allow("project.enter_papers")
+def upload_pile(place: str) -> ResponseReturnValue:
+    community = _get_community(place)
+    form = UploadForm()
+
+    def file_pile(now: datetime, arrivals: list[Arrival]) -> list[str]:
+        repeated = pile_actions.file_pile(get_actor(), community, arrivals, now)
+        return [_("有%(count)d页此前已经上传，未重复保存。", count=repeated)] if repeated else []
+
+    def render(refused: Refused | None) -> str:
+        sorting = _load_form(community, SortForm(formdata=None))
+        return _render_page(community, form, sorting, None, format_refusal_lines(refused))
+
+    def finish(messages: list[str]) -> ResponseReturnValue:
+        url = _say_and_return(place, messages)
+        return (render(None), 422) if form.files.errors else url
+
+    return handle_form(form, file_pile, render, finish, ahead=form.store_pages)
+
+
+def _get_community(code: str) -> Place:
+    community = place_queries.community(code)
+    permit(get_actor(), "project.enter_papers", community.id, community.path)
+    return community
+
+
+def _load_form(community: Place, form: SortForm) -> SortForm:
+    drafts = pile_queries.list_open_papers(community.id, IS_DRAFT, HAS_PAGES)
+    drafts.sort(key=lambda paper: max(scan.file_id for scan in paper.scans), reverse=True)
+    projects = pile_queries.load_projects(community.id)
+    form.load(projects, drafts, pile_queries.list_open_papers(community.id))
+    return form
+
+
+def _save_drafts(form: SortForm, now: datetime) -> list[str]:
+    by, entered, held = get_actor(), 0, 0
+    for entry in form.entries:
+        handled = list(form.iter_handled(entry))
+        papers = dict(zip(handled, entry.build_papers(by, now, None, handled), strict=True))
+        if kept := [paper for part, paper in papers.items() if not form.is_entering(part)]:
+            actions.save_drafts(by, entry.project, kept, now)
+        if ready := [paper for paper in papers.values() if paper not in kept]:
+            held += len(actions.enter(by, entry.project, ready, now))
+            entered += len(ready)
+    messages = []
+    if entered > held:
+        messages.append(_("已提交%(count)d份单据，另一人核对后生效。", count=entered - held))
+    if held:
+        messages.append(_("有退款或质保金超过了已登记的金额，已存为草稿；请先录入相应的付款凭证。"))
+    if form.button.data == "draft":
+        messages.append(_("草稿已保存，尚未提交核对。"))
+    elif form.button.data == "enter" and entered < sum(len(entry.parts) for entry in form.entries):
+        messages.append(_("未填日期的单据仍是草稿，尚未提交。"))
+    return messages
+
+
+def _list_ticked(community: Place) -> list[PilePage]:
+    ticked = set(request.form.getlist("page"))
+    require(ticked, _NO_PAGE)
+    pages = [row for row in pile_queries.list_pages(community.id, IS_LOOSE) if str(row.page.id) in ticked]
+    require(len(pages) == len(ticked), CHANGED)
+    return pages
+
+
+def _find_target(community: Place, form: SortForm) -> tuple[Project, Paper]:
+    """Return the chosen paper, or a new one with what the project's earlier papers already say."""
+    for paper in pile_queries.list_open_papers(community.id):
+        if form.target.data == f"paper{paper.id}":
+            return form.projects[paper.project_id], paper
+    chosen = {f"project{key}": project for key, project in form.projects.items()}
+    project = require_found(chosen.get(form.target.data), _NO_TARGET)
+    require(form.kind.data in rules.KINDS, _NO_TARGET)
+    paper = Paper(kind=form.kind.data)
+    Entry(project).add_empty(paper.kind).write(paper)
+    return project, paper
+
+
+def _say_and_return(place: str, messages: list[str]) -> str:
+    for message in messages:
+        flash(message, "papers")
+    return url_for("projects.show_pile", place=place)
+
+
+def _explain_loose(pages: Sequence[PilePage], projects: Mapping[int, Project]) -> dict[int, str]:
+    """Say, by page id, why a page with a code is not with its draft."""
+    sheets_by_page = {row.page.id: row.sheet for row in pages if row.sheet}
+    named = Paper.id.in_([sheet.paper_id for sheet in sheets_by_page.values()])
+    papers = {paper.id: paper for paper in queries.list_papers(named)} if sheets_by_page else {}
+    notes = {}
+    for key, sheet in sheets_by_page.items():
+        if sheet.project_id not in projects:
+            notes[key] = _("这是其他社区的单据，请交给该社区上传。")
+            continue
+        if (paper := papers.get(sheet.paper_id or 0)) is None:
+            why = _("草稿已删除。如仍需登记，请新建一份单据。")
+        elif paper.confirmed_at:
+            why = _("这份单据已经确认。如与登记的不同，请在项目的单据页更正。")
+        elif paper.entered_at:
+            why = _("这份单据已提交核对。如归入这一页，须重新提交。")
+        else:
+            why = _("这一页已从草稿中取下。")
+        notes[key] = f"{projects[sheet.project_id].title} · {_(rules.KINDS[sheet.kind])}{_('：')}{why}"
+    return notes
+
+
+def _render_page(
+    community: Place,
+    upload: UploadForm,
+    form: SortForm,
+    refused: Refused | None,
+    upload_errors: Sequence[str] = (),
+) -> str:
+    loose = pile_queries.list_pages(community.id, IS_LOOSE)
+    drafts = {scan.file_id: paper for paper in form.drafts.values() for scan in paper.scans}
+    filed = pile_queries.list_pages(community.id, ScannedPage.file_id.in_(drafts))
+    return render_template(
+        "execution/papers/pile.html",
+        community=community,
+        upload=upload,
+        upload_errors=upload_errors,
+        form=form,
+        extra=format_refusal_lines(refused),
+        loose=loose[:MOST_PAGES],
+        loose_count=len(loose),
+        notes=_explain_loose(loose[:MOST_PAGES], form.projects),
+        followers={row.file.id for row in filed if row.page.follows_id},
+        outdated={
+            row.file.id
+            for row in filed
+            if row.sheet and row.sheet.version != sheets.hash_printed_values(drafts[row.file.id])
+        },
+        awaited=pile_queries.list_open_papers(community.id, IS_DRAFT, IS_PRINTED, ~HAS_PAGES),
+        name_paper=partial(name_paper, projects=form.projects),
+        KINDS=rules.KINDS,
+        MOST_PAGES=MOST_PAGES,
+    )
