@@ -44,7 +44,7 @@ class Desk:
         values = self.open().form("/upload").values | {"files": files}
         return self._read(self.browser.post(f"{self.url}/upload", data=values), status)
 
-    def press(self, page, button, typed=(), status=200, **values):
+    def press(self, page, /, button, typed=(), status=200, **values):
         """`typed` has the fields of each draft, by its kind."""
         sent = page.form("/scans").values | values | {"button": button}
         for draft, fields in dict(typed).items():
