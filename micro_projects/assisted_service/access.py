@@ -7,5 +7,5 @@ ACTS = {"counter.serve": role("worker", "admin"), "counter.disown": SIGNED_IN}
 
 AUDIT_LABELS = {
     "people.disown": N_("声明某事项非本人办理"),
-    "proposal.revise_second": N_("更改代为登记的附议"),
+    "proposal.revise_second": N_("撤回或恢复附议"),
 }

@@ -37,6 +37,7 @@ _STEPS_ON_THE_WAY = (
     "proposal.edit",
     "proposal.show_similar",
     "proposal.second",
+    "proposal.lose_seconds",
     "proposal.skip_seconding",
 )
 _NOT_DISOWNABLE = Refusal(

@@ -67,6 +67,7 @@ AUDIT_LABELS = {
     "proposal.fail_seconding": N_("附议人数未达标"),
     "proposal.fill_in": N_("补填提案的类别或估算"),
     "proposal.lapse": N_("提案终止"),
+    "proposal.lose_seconds": N_("修改后有人撤回附议，继续征集"),
     "proposal.merge": N_("合并提案"),
     "proposal.not_advance": N_("议事会未同意交付表决"),
     "proposal.not_ask_district": N_("不提请复议"),

@@ -356,10 +356,13 @@ def second(code: str) -> ResponseReturnValue:
 @bp.post("/proposals/<code>/second/revise")
 @allow("proposal.second")
 def revise_second(code: str) -> ResponseReturnValue:
-    """Disown a second that a worker entered for the user, or give it after all."""
+    """Withdraw the user's second, or give it again."""
     proposal = queries.by_code(code)
     with begin_write() as at:
-        actions.revise_second(get_actor(), proposal, at, supports=request.form.get("supports") == "yes")
+        supports = request.form.get("supports") == "yes"
+        if supports:
+            require_unchanged(proposal.version)
+        actions.revise_second(get_actor(), proposal, at, supports=supports)
     return redirect(address(code), 303)
 
 
@@ -378,10 +381,12 @@ def second_for_post(code: str) -> ResponseReturnValue:
     proposal = queries.by_code(code)
 
     def second_if_unchanged(at: datetime) -> None:
-        """Record the resident's second unless the text changed since the page was loaded."""
         entry = queries.entry_typed(form.resident.data, proposal.place_id, get_actor())
         require_unchanged(proposal.version)
-        actions.second(get_actor(), proposal, at, entry=entry)
+        if request.form.get("supports") == "no":
+            actions.revise_second(get_actor(), proposal, at, supports=False, entry=entry)
+        else:
+            actions.second(get_actor(), proposal, at, entry=entry)
 
     return handle_form(
         form,

@@ -184,6 +184,7 @@ PROPOSAL_TOLD_BY = {
     "screen_out": "notice.D1",
     "readmit": "notice.D1",
     "skip_seconding": "notice.D1",
+    "lose_seconds": "notice.D1",
     "send_back": "prior_review.recorded",
     "advance": "notice.D2",
     "not_advance": "session.minutes",

@@ -40,6 +40,7 @@ ACTS: dict[str, dict[str, str]] = {
         "pool": "proposal.submit",
         "admit": "proposal.admit",
         "second": "proposal.second proposal.admit",
+        "lose_seconds": "proposal.second",
         "fail_seconding": "proposal.fail_seconding",
         "screen_in": "proposal.screen",
         "screen_out": "proposal.screen",

@@ -212,18 +212,37 @@ def second(by: Actor, proposal: Proposal, now: datetime, *, entry: RollEntry | N
     _advance_if_seconded(by, proposal, cycle, now)
 
 
-def revise_second(by: Actor, proposal: Proposal, now: datetime, *, supports: bool) -> None:
-    """Disown a second that a worker entered for the actor, or make it their own. Steps already taken stand."""
+def revise_second(
+    by: Actor, proposal: Proposal, now: datetime, *, supports: bool, entry: RollEntry | None = None
+) -> None:
+    """Withdraw the second of the actor or the resident of `entry`, or give it again.
+
+    If the text has changed since, an unscreened proposal must collect enough seconds again. Otherwise steps already
+    taken stand, so that nobody can sink a proposal by supporting it and leaving after the deadline.
+    """
     permit(by, "proposal.second", proposal.place_id, proposal.path)
-    row = require_found(seconding_queries.find_assisted_second(proposal.id, by.id), WRONG_STATE)
-    require(supports == (row.disowned_at is not None), WRONG_STATE)
+    require(entry is None or is_worker(by, proposal.path), rules.NOT_LISTED)
+    person_id = entry.person_id if entry else by.id
+    row = require_found(seconding_queries.find_second(proposal.id, person_id), rules.NOT_SECONDED)
+    require(supports == (row.disowned_at is not None), WRONG_STATE if supports else rules.NOT_SECONDED)
     cycle = queries.cycle_of(proposal)
     require_open_to_support(proposal, cycle, now)
-    row.by_staff = not supports
+    is_outdated = row.predates(queries.version(proposal.id, proposal.version))
+    row.by_staff = row.by_staff and not (supports or entry)
     row.disowned_at = None if supports else now
+    row.at = now if supports else row.at
     proposal.seconds += 1 if supports else -1
     db.session.flush()
-    audit_trail.write_audit_entry(by, "proposal.revise_second", proposal.ref, now, seconds=proposal.seconds)
+    on_behalf_of = _get_on_behalf_id(by, person_id)
+    if on_behalf_of:
+        notifications.send([on_behalf_of], notifications.UNSECONDED_FOR_YOU, proposal, now)
+    audit_trail.write_audit_entry(
+        by, "proposal.revise_second", proposal.ref, now, on_behalf_of=on_behalf_of, seconds=proposal.seconds
+    )
+    is_short = proposal.seconds < cycle.pack.seconders and not proposal.by_committee
+    if proposal.state == "seconded" and is_short and is_outdated and not supports:
+        transition_proposal(proposal, "lose_seconds", by=by, at=now, seconds=proposal.seconds)
+        notifications.send([proposal.author_id], notifications.LOST_SECONDS, proposal, now)
     _advance_if_seconded(by, proposal, cycle, now)
 
 
@@ -355,12 +374,16 @@ def require_no_contact(words: Text) -> None:
     pii.require_no_personal_numbers(*(value for value in words.columns().values() if isinstance(value, str)))
 
 
-def add_version(proposal: Proposal, words: Text, made_by: int, now: datetime) -> ProposalVersion:
-    """Store and return the proposal's next text version and reindex it.
+def add_version(
+    proposal: Proposal, words: Text, made_by: int, now: datetime, *, is_change: bool = True
+) -> ProposalVersion:
+    """Store and return the proposal's next text version, reindex it, and tell its supporters of a change.
 
     Raises `Refused` if it contains a personal number.
     """
     require_no_contact(words)
+    if is_change:
+        notifications.tell_supporters(proposal, notifications.CHANGED, now)
     if proposal.subject.is_corrected and words.title == queries.version(proposal.id, proposal.version).title:
         words = replace(words, title=proposal.title)  # a new version takes in the annotation
     is_masked = any(has_placeholder(str(value)) for value in (proposal.title, *words.columns().values()))

@@ -23,6 +23,7 @@ MACHINE = Machine(
         # By the scheduler: if it collected enough seconds in the pool.
         step("submitted", "second", "seconded", f"resident worker {CLOCK}", "P3"),
         step("submitted", "skip_seconding", "seconded", f"committee worker {CLOCK}", "P3"),
+        step("seconded", "lose_seconds", "submitted", "resident worker", "P3"),
         step("submitted", "fail_seconding", "not_seconded", CLOCK, "P3"),
         step("seconded", "screen_in", "screened_in", "officer district", "P4"),
         step("seconded", "screen_out", "screened_out", "officer district", "P4"),

@@ -199,7 +199,10 @@ class Second(Base):
     by_staff: Mapped[bool] = mapped_column(default=False, server_default=false())
     """Whether a worker entered it in the resident's name."""
     disowned_at: Mapped[datetime | None]
-    """When the resident said that it was not theirs; it then no longer counts."""
+    """When the resident withdrew it or, if `by_staff`, said that it was not theirs; it then no longer counts."""
+
+    def predates(self, version: ProposalVersion) -> bool:
+        return version.number > 1 and self.at <= version.made_at
 
 
 class Screening(Base):

@@ -10,11 +10,19 @@ from micro_projects.community.inbox import offline_residents
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
+from micro_projects.proposals.proposal import seconding_queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.i18n.messages import build_message
 
 SUBMITTED = N_("提案《%(title)s》已收到，编号%(code)s。请在%(until)s前邀请%(needed)d人附议。")
 SECONDED_FOR_YOU = N_("工作人员已代您附议提案《%(title)s》。如非您本人意愿，请打开页面取消。")
+UNSECONDED_FOR_YOU = N_("工作人员已代您撤回对提案《%(title)s》的附议。如非您本人意愿，请打开页面重新附议。")
+CHANGED = N_("您附议的提案《%(title)s》已修改。请查看修改内容；如不再赞同，可以撤回附议。")
+JOINED = N_("您附议的提案《%(title)s》已并入另一件提案，附议随之转入。如不再赞同，可以撤回附议。")
+TELL_SUPPORTERS = N_(
+    "提案《%(title)s》的内容有变，%(n)d位由工作人员代为附议的居民无法接收消息。请告知本人，窗口可以代办撤回。"
+)
+LOST_SECONDS = N_("提案《%(title)s》修改后有人撤回附议，附议人数不足。请在截止前继续邀请邻居附议。")
 NOT_SECONDED = N_("提案《%(title)s》附议人数不足，未进入本批次初审。欢迎您在下一批再次提出。")
 SCREENED_OUT = N_("提案《%(title)s》未通过初审，理由见提案页。您可以向议事会申诉一次。")
 WITHOUT_SECONDERS = N_("居委会提案《%(title)s》已收到，编号%(code)s。该提案无须附议，将直接进入初审。")
@@ -122,6 +130,18 @@ def send(
     """Send `people` the notification `msgid` about a proposal."""
     message = build_message(msgid, title=proposal.title, **facts)
     inbox.send_notification(people, message, f"/proposals/{proposal.code}", now, at_once=msgid in _AT_ONCE)
+
+
+def tell_supporters(proposal: Proposal, msgid: str, now: datetime) -> None:
+    """Send `msgid` under the title that they know, and ask the workers to tell those whom they entered."""
+    if not proposal.seconds:
+        return
+    supporters = seconding_queries.load_supporters(proposal.id)
+    send(supporters, msgid, proposal, now)
+    assisted = [person_id for person_id, by_staff in supporters.items() if by_staff]
+    if assisted and (unreached := offline_residents.without_address(assisted)):
+        message = build_message(TELL_SUPPORTERS, title=proposal.title, n=len(unreached))
+        offline_residents.ask_workers(proposal.path, [(message, f"/proposals/{proposal.code}")], now)
 
 
 def pass_on(proposals: Sequence[Proposal], msgid: str, now: datetime, **facts: object) -> None:

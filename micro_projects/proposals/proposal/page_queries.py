@@ -234,8 +234,6 @@ class ProposalPage(NamedTuple):
     """The earliest day of its batch's vote under the standard procedure."""
     has_parts: bool = False
     """Whether it continues other proposals, by a merge or from an earlier batch."""
-    has_ended_seconds: bool = False
-    """Whether any second no longer counts, for whatever reason."""
 
     def list_co_authors(self) -> list[str]:
         """Return the public names of its other authors."""
@@ -252,10 +250,8 @@ class ProposalPage(NamedTuple):
         others.pop((self.proposal.author_id, self.author), None)
         return [name for _, name in others]
 
-    def find_assisted_second(self, person_id: int) -> Second | None:
-        """Return the viewer's second, if a worker entered it or they disowned it."""
-        has_any = self.assisted_seconds or self.has_ended_seconds
-        return seconding_queries.find_assisted_second(self.proposal.id, person_id) if has_any else None
+    def find_second(self, person_id: int) -> Second | None:
+        return seconding_queries.find_second(self.proposal.id, person_id)
 
     @property
     def takes_support(self) -> bool:
@@ -336,9 +332,6 @@ def _select_proposal_page(
             seconding_queries.select_assisted_count(disowned=True),
             voting_starts.correlate(Cycle).scalar_subquery(),
             Proposal.carried_from_id.is_not(None) | exists().where(part.merged_into_id == Proposal.id),
-            exists()
-            .where(Second.proposal_id == Proposal.id, Second.disowned_at.is_not(None))
-            .correlate(Proposal),
         )
         .join(subject, subject.id == Proposal.id)
         .join(Cycle, Cycle.id == subject.cycle_id)

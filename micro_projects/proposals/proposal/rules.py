@@ -100,6 +100,7 @@ SURVEY_FOR_NEW_KIND = Refusal(
 OWN_PROPOSAL = Refusal(
     "own_proposal", N_("提案人不能附议自己的提案。"), N_("请将提案链接发给邻居，邀请他们附议。")
 )
+NOT_SECONDED = Refusal("not_seconded", N_("没有可撤回的附议。"), N_("请返回提案页核对。"))
 ALREADY_SECONDED = Refusal(
     "already_seconded", N_("该居民已经附议过这件提案。"), N_("每人只需附议一次，无须重复办理。")
 )

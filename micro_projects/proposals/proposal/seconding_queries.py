@@ -41,12 +41,17 @@ def _select_supporter_entries(proposal_id: int | InstrumentedAttribute[int]) -> 
 
 def seconders(proposal_id: int) -> set[int]:
     """Return the person ids of a proposal's supporters."""
-    return set(db.session.scalars(*_select_supporter_ids(proposal_id)))
+    return set(load_supporters(proposal_id))
+
+
+def load_supporters(proposal_id: int) -> dict[int, bool]:
+    """Return whether a worker entered each supporter's second, by person id."""
+    return {row[0]: row[1] for row in db.session.execute(*_select_supporters(proposal_id))}
 
 
 @built_once
-def _select_supporter_ids(proposal_id: int) -> Select[int]:
-    query = select(RollEntry.person_id).join(Second, Second.entry_id == RollEntry.id)
+def _select_supporters(proposal_id: int) -> Select[int, bool]:
+    query = select(RollEntry.person_id, Second.by_staff).join(Second, Second.entry_id == RollEntry.id)
     return query.where(Second.proposal_id == proposal_id, Second.disowned_at.is_(None))
 
 
@@ -58,15 +63,19 @@ def seconding_entries(proposal_id: int, place_id: int) -> list[int]:
     return list(dict.fromkeys(db.session.scalars(query.order_by(Second.id))))
 
 
-def find_assisted_second(proposal_id: int, person_id: int) -> Second | None:
-    """Return the second that a worker entered in a resident's name, or any that they disowned.
+def find_second(proposal_id: int, person_id: int) -> Second | None:
+    """Return a resident's second, even if it no longer counts.
 
     An author has none: the one that a merge ended must not be given again.
     """
+    return db.session.scalar(*_select_second(proposal_id, person_id))
+
+
+@built_once
+def _select_second(proposal_id: int, person_id: int) -> Select[Second]:
     query = select(Second).join(RollEntry, RollEntry.id == Second.entry_id)
     query = query.where(Second.proposal_id == proposal_id, RollEntry.person_id == person_id)
-    query = query.where(RollEntry.person_id.not_in(select_authors(proposal_id)))
-    return db.session.scalar(query.where(Second.by_staff | Second.disowned_at.is_not(None)))
+    return query.where(RollEntry.person_id.not_in(select_authors(proposal_id)))
 
 
 def select_assisted_count(*, disowned: bool) -> ScalarSelect[int]:

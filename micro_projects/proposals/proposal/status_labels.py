@@ -15,6 +15,7 @@ STEPS = {
     "proposal.pool": N_("提案进入项目库"),
     "proposal.admit": N_("从项目库纳入批次"),
     "proposal.second": N_("附议人数已达标"),
+    "proposal.lose_seconds": N_("修改后有人撤回附议，继续征集"),
     "proposal.fail_seconding": N_("附议人数不足，未进入初审"),
     "proposal.screen_in": N_("初审通过"),
     "proposal.screen_out": N_("初审未通过"),

@@ -57,7 +57,7 @@ def fill_open_fields(
     require(proposal.state in rules.STATES, WRONG_STATE)
     text = replace(queries.version(proposal.id, proposal.version).words, kind=kind, estimate=estimate)
     require(proposal_rules.is_submittable(text, KINDS), proposal_rules.OPEN_FIELDS)
-    add_version(proposal, text, by.id, now)
+    add_version(proposal, text, by.id, now, is_change=False)
     audit_trail.write_audit_entry(by, "proposal.fill_in", proposal.ref, now, version=proposal.version)
 
 

@@ -72,9 +72,10 @@ def give_second(story: Story, proposal: Proposal, login: str, state: str) -> Non
 
 def read_second(story: Story, proposal: Proposal, login: str) -> str:
     person_id = story.as_(login).id
-    if assisted := seconding_queries.find_assisted_second(proposal.id, person_id):
-        return "disowned" if assisted.disowned_at else "staff"
-    return "own" if person_id in seconding_queries.seconders(proposal.id) else ""
+    second = seconding_queries.find_second(proposal.id, person_id)
+    if second is None:
+        return ""
+    return "disowned" if second.disowned_at else "staff" if second.by_staff else "own"
 
 
 def test_merged_seconds_keep_origin_and_state(story: Story, pair: tuple[Proposal, Proposal]) -> None:

@@ -248,6 +248,7 @@ def _merge_proposals(by: Actor, offer: Merge, now: datetime) -> None:
     transfer_seconds([proposal for _, proposal, _ in parts if proposal.id != survivor.id], survivor, now)
     for _, proposal, _ in parts:
         if proposal.id != survivor.id:
+            proposal_notifications.tell_supporters(proposal, proposal_notifications.JOINED, now)
             proposal.merged_into_id = survivor.id
             hand_over_followers(proposal.ref, survivor.ref, now)
             transition_proposal(proposal, "merge", by=by, at=now, into=survivor.code)
