@@ -19,6 +19,7 @@ from micro_projects.disclosure.notices import display
 from micro_projects.execution.activities import queries as activity_queries
 from micro_projects.neighbourhood.service_requests import page_queries as service_request_page_queries
 from micro_projects.neighbourhood.service_requests.rules import STATES
+from micro_projects.proposals.notice_queries import find_provisional
 from micro_projects.proposals.proposal.status_labels import get_state_label
 from micro_projects.proposals.proposal.transitions import is_worker
 from micro_projects.voting.codes import queries as code_queries
@@ -192,11 +193,13 @@ def _build_proposal_groups(place: Place, resident: Hit, now: datetime) -> Iterat
         for proposal in proposals
         if proposal.state == "draft"
     ]
+    provisional = find_provisional(proposal.state for proposal in proposals)
     own_proposals = [
         ServiceOption(
             proposal.title,
             f"/proposals/{proposal.code}",
-            f"{proposal.code} · {_(get_state_label(proposal.state, proposal.prior_review))}",
+            f"{proposal.code} · "
+            + _(get_state_label(proposal.state, proposal.prior_review, proposal.code in provisional)),
         )
         for proposal in proposals
         if proposal.author_id == resident.entry.person_id and proposal.state != "draft"

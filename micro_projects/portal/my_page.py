@@ -15,9 +15,10 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.proposals.listing.queries import STOPPED
+from micro_projects.proposals.notice_queries import find_provisional
 from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.status_labels import STEPS, TONES, get_state_label
+from micro_projects.proposals.proposal.status_labels import PROVISIONAL, STEPS, TONES, get_state_label
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.queries import select_to_vote
 
@@ -80,4 +81,6 @@ def _get_status(proposal: Proposal, project_state: str | None, *, is_stopped: bo
         return STEPS["proposal.stop"], "ended"
     if project_state and proposal.state in ("approved", "ratified"):
         return get_resident_status(project_state)
+    if proposal.code in find_provisional([proposal.state]):
+        return PROVISIONAL, "running"
     return get_state_label(proposal.state, proposal.prior_review), TONES.get(proposal.state, "ended")

@@ -292,6 +292,8 @@ def _iter_approval_steps(scope: Scope, row: PendingProposal, batch: OpenBatch) -
         )
     elif row.is_vote_disputed:
         yield wait(N_("待会议记录核查完毕或重新表决"))
+    elif row.is_provisional:
+        yield wait(N_("等待表决结果确认并公示"))
     elif proposal.state != "on_ballot":
         assign = partial(
             assign_step,

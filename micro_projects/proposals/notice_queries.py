@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from datetime import datetime
 
 from sqlalchemy import (
@@ -12,12 +13,13 @@ from sqlalchemy import (
     case,
     cast,
     exists,
+    false,
     func,
     null,
     select,
 )
 
-from micro_projects.community.audit_trail.models import AuditEntry, DueWork
+from micro_projects.community.audit_trail.models import AuditEntry, DueWork, SubjectRow
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.log.queries import select_full_notice_times
@@ -53,6 +55,25 @@ def is_vote_disputed() -> ColumnElement[bool]:
     """Return the SQL condition that a member's dispute of a meeting holds a `Proposal`'s approval."""
     disputes = proposal_hookspecs.select_dispute_ends()
     return disputes.where(disputes.selected_columns[0].is_(None)).exists()
+
+
+def is_provisional() -> ColumnElement[bool]:
+    """Return the SQL condition that a `Proposal` won, but its result is not yet adopted or that vote is in doubt."""
+    return case((Proposal.state == "selected", ~has_full_notice("D3") | is_vote_disputed()), else_=false())
+
+
+def find_provisional(states: Iterable[str]) -> set[str]:
+    """Return the codes of all provisional winners. It costs no query unless a winner is among these `states`."""
+    return set(db.session.scalars(_select_provisional())) if "selected" in states else set()
+
+
+def count_provisional(cycle_id: int) -> int:
+    return len(db.session.scalars(_select_provisional().where(SubjectRow.cycle_id == cycle_id)).all())
+
+
+def _select_provisional() -> Select[str]:
+    query = select(SubjectRow.code).join(Proposal, Proposal.id == SubjectRow.id)
+    return query.where(Proposal.state == "selected", is_provisional())
 
 
 def select_result_release_time() -> ScalarSelect[datetime | None]:

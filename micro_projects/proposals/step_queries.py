@@ -65,18 +65,19 @@ class PendingProposal(NamedTuple):
     lacks_money: bool
     is_referral_declined: bool
     is_vote_disputed: bool = False
+    is_provisional: bool = False
 
     def link_to(self, endpoint: str) -> Link:
         """Return a link to one of the proposal's pages."""
         return Link(endpoint, {"code": self.record.code})
 
 
-def build_record(proposal: Proposal) -> OpenRecord:
+def build_record(proposal: Proposal, is_provisional: bool = False) -> OpenRecord:
     """Describe a proposal for task lists and the board."""
     stage = (
         N_("等待表决")
         if proposal.state == "on_ballot"
-        else get_state_label(proposal.state, proposal.prior_review)
+        else get_state_label(proposal.state, proposal.prior_review, is_provisional)
     )
     return OpenRecord(
         "proposal",
@@ -96,7 +97,7 @@ def load_proposals(scope: Scope) -> list[PendingProposal]:
     author_id = scope.viewer.id if scope.viewer and not is_staff else 0
     query = _select_proposals(scope.place_ids, author_id, by_author=not is_staff)
     return [
-        PendingProposal(proposal, build_record(proposal), *facts)
+        PendingProposal(proposal, build_record(proposal, facts[-1]), *facts)
         for proposal, *facts in db.session.execute(*query)
     ]
 
@@ -179,6 +180,7 @@ def _select_proposals(place_ids: Sequence[int], author_id: int, *, by_author: bo
             case((Proposal.state == "deferred", deferral_queries.lacks_money())),
             case((Proposal.state == "refused", declined)),
             case((Proposal.state.in_(("selected", "reconsidering")), notice_queries.is_vote_disputed())),
+            notice_queries.is_provisional(),
         )
         .join_from(Proposal, SubjectRow, SubjectRow.id == Proposal.id)
         .join(

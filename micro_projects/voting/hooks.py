@@ -60,6 +60,7 @@ from micro_projects.voting.samples import actions as sample_actions
 from micro_projects.voting.samples import check_queries
 from micro_projects.voting.samples import next_steps as sample_next_steps
 from micro_projects.voting.samples import rules as sample_rules
+from micro_projects.voting.samples.check_queries import allows_adoption, find_check
 from micro_projects.voting.trustees import actions as trustee_actions
 from micro_projects.voting.trustees import next_steps as trustee_next_steps
 from micro_projects.web import context
@@ -80,6 +81,8 @@ _CONDITIONS_UNMET = Refusal(
     N_("该提案的表决条件尚不齐备，不能同意实施。"),
     N_("请待条件补齐后再同意，或作出不同意的决定。"),
 )
+_AWAITS_CHECK = N_("本提案按计票结果暂定入选。结果须先经抽查核实，再由议事会确认。")
+_AWAITS_COUNCIL = N_("本提案按计票结果暂定入选，正在等待议事会确认结果。")
 
 
 def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
@@ -341,6 +344,8 @@ def proposal_life(proposal_id: int) -> dict[str, str] | None:
     entry = {"title": title, "url": url, "reason": reason, "resolve_by": round_.resolve_by}
     if round_.state == "counted" and reconciliation_queries.could_change(round_):
         entry["now"] = _("本轮票数差异可能改变入选项目，结果无法确认，须作废后重新投票。")
+    elif round_.state == "counted":
+        entry["awaits"] = _AWAITS_COUNCIL if allows_adoption(find_check(round_)) else _AWAITS_CHECK
     return entry
 
 

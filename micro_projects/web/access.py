@@ -119,6 +119,11 @@ def may(by: Actor | None, act: str, place_id: int, path: str) -> bool:
     return True
 
 
+def is_offered(act: str, place: Any) -> bool:
+    """Return whether a page links to an action in this area. A visitor signs in on the way."""
+    return not current_user.is_authenticated or may(current_user.actor, act, place.id, place.path)
+
+
 View = TypeVar("View", bound=Callable[..., Any])
 GUARDED: dict[Callable[..., Any], str] = {}
 """The permission name of each view decorated with `allow`; tests iterate over it."""

@@ -14,12 +14,12 @@ PACKAGE = ROOT / "micro_projects"
 WITHOUT = {
     "disclosure/corrections/actions.py require_second_person": "itself a guard: who may confirm",
     "execution/funds/statement/closing_actions.py close_past_years": "by whoever operates the machine",
+    "deliberation/council/convening/actions.py may_convene": "a question, for showing the form",
     "deliberation/moderation/review_actions.py may_decide": "a question, for showing the form",
     "deliberation/moderation/review_actions.py find_hiding_bar": "a question, for showing the form",
     "deliberation/moderation/review_actions.py is_second_person": "a question, for showing the form",
     "deliberation/moderation/review_actions.py may_abridge": "a question, for showing the form",
     "deliberation/moderation/review_actions.py may_read": "a question, for showing the form",
-    "execution/payments/actions.py require_apart_from_payee": "itself a guard: who is tied to the firm that is paid",
     "execution/debts/actions.py require_decider": "itself a guard: who decides a write-off",
     "deliberation/discussion/questions/actions.py may_answer": "a question, for showing the form",
     "deliberation/forums/participation_actions.py lineup_for": "a reading before `reply`, which asks",

@@ -62,7 +62,7 @@ LOOKUPS = {
     "whether an account was closed": lambda: data_retention_queries.was_closed(1),
     "which announcements are over": lambda: messaging_queries.find_expired_announcements(["1-began"], now()),
     "whether somebody has acted": lambda: merge_actions.has_acted(1),
-    "who set a payer's password": lambda: office_queries.password_set_by_others(1, now()),
+    "who set a payer's password": lambda: office_queries.load_barred_signers(now(), 1),
     "who typed somebody's password": lambda: office_queries.password_typed_by_other(1),
     "what became of a draft": lambda: proposal_page_queries.submitted_from("draft", 1),
     "a household's voters": lambda: code_queries.voters(1, household="3栋201"),

@@ -1,6 +1,7 @@
 """Each role opens each page, with no server error, no unauthorised access and no write.
 
-A page may make 8 queries for a visitor and 12 for a signed-in user. The same sweep tries odd ids and page keys.
+A page may make 8 queries for a visitor and 12 for a signed-in user. The same sweep tries odd ids and page keys,
+and checks that no link or form on offer answers 403.
 """
 
 from __future__ import annotations
@@ -19,6 +20,7 @@ from micro_projects.web.access import GUARDED, TABLE
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
+from support.offers import Offers
 from support.routes import addresses
 from support.statements import DISCUSSION, SIGNED_IN, VISITOR, WITH_STEPS, record_statements
 
@@ -148,6 +150,7 @@ def test_every_page_respects_access_and_query_budget_for_each_role(
     who = _actor(app, login)
     wrong = []
     walked = 0
+    offers = Offers(app, client)
     pages = list(addresses(app))
     for endpoint, path in pages:
         if path is None:
@@ -155,10 +158,12 @@ def test_every_page_respects_access_and_query_budget_for_each_role(
         walked += 1
         try:
             with record_statements() as asked:
-                status = client.get(path, buffered=True).status_code
+                response = client.get(path, buffered=True)
         except Exception as error:
             wrong.append(f"{endpoint} {path}: {type(error).__name__}: {error}"[:300])
             continue
+        status = response.status_code
+        offers.note(endpoint, path, response)
         if status >= 500 and endpoint != "front.readyz":
             wrong.append(f"{endpoint} {path}: {status}")
         if status == 200 and not _may_somewhere(who, GUARDED[app.view_functions[endpoint]]):
@@ -167,9 +172,11 @@ def test_every_page_respects_access_and_query_budget_for_each_role(
         if status == 200 and login in COUNTED:
             most = MORE.get(endpoint, SIGNED_IN if login else VISITOR) + (endpoint in LIST_ACTIVITIES)
             wrong += _check_query_budget(client, path, asked, most)
+    wrong += offers.list_forbidden()
     if login in MISTYPING:
         wrong += _try_malformed_urls(app, client, pages, paged_endpoints)
     assert walked > 120
+    assert len(offers.links) > 100
     assert not wrong, "\n".join(wrong)
 
 

@@ -79,8 +79,8 @@ MAX_ESTIMATE_FEN = 10**10
 
 def _label_state(row: dict[str, Any]) -> str:
     """Return the state as the pages name it, which tells a return at prior review from a failed screening."""
-    label = STEPS["proposal.stop"] if row["stopped"] else get_state_label(row["state"], row["prior_review"])
-    return str(_(label))
+    label = get_state_label(row["state"], row["prior_review"], row["provisional"])
+    return str(_(STEPS["proposal.stop"] if row["stopped"] else label))
 
 
 class ProposalQuery(BatchQuery):

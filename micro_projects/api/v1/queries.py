@@ -25,6 +25,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refusal, require_found
 from micro_projects.proposals.listing.queries import STOPPED
+from micro_projects.proposals.notice_queries import is_provisional
 from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.queries import by_code
@@ -116,6 +117,7 @@ def list_proposals(query: Query, *conditions: ColumnElement[bool]) -> Rows:
         Proposal.prior_review,
         Proposal.submitted_at,
         STOPPED.label("stopped"),
+        is_provisional().label("provisional"),
     )
     statement = _select_subjects(Proposal, query, *columns, photo_queries.first(Proposal.id).label("photo"))
     if "batch" in query:  # a pooled proposal belongs to no batch yet

@@ -10,7 +10,13 @@ from typing import TypedDict, Unpack
 from micro_projects.community.next_steps.scope import Scope
 from micro_projects.community.people import second_person
 from micro_projects.community.people.leave.duty_roster import DutyRoster, load_roster
-from micro_projects.community.people.rules import LOCAL_SECOND_PERSON_ROLES, SECOND_PERSON_ROLES
+from micro_projects.community.people.leave.rules import APPOINTERS
+from micro_projects.community.people.office_queries import load_barred_signers
+from micro_projects.community.people.rules import (
+    LOCAL_SECOND_PERSON_ROLES,
+    NEW_PASSWORD_WAIT,
+    SECOND_PERSON_ROLES,
+)
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.calendar_rules import Calendar
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord, Remedy
@@ -80,6 +86,22 @@ def assign_confirmation(
     )
 
 
+def keep_signers(scope: Scope, step: NextStep) -> NextStep:
+    """Leave a step about money to independent signers; if all are too new, it waits for the first of them."""
+    barred = scope.load_once(_load_barred_signers) if step.people else {}
+    ready = step.people.difference(barred)
+    waiting = {key: until for key in step.people - ready if (until := barred[key])}
+    if ready or not waiting:
+        return replace(step, people=ready)
+    return replace(
+        step, people=frozenset(waiting), not_before=min(waiting.values()), wait_reason=NEW_PASSWORD_WAIT
+    )
+
+
+def _load_barred_signers(scope: Scope) -> dict[int, datetime | None]:
+    return load_barred_signers(scope.now)
+
+
 def _load_roster(scope: Scope) -> DutyRoster:
     return load_roster(scope.paths.values())
 
@@ -102,7 +124,7 @@ def offer_to_viewer(
 
 def involves_viewer(scope: Scope, *roles: str) -> bool:
     """Return whether steps for these roles are wanted: by a board, by a holder, or by whoever can name a substitute."""
-    return scope.is_for((*roles, "admin", "moderator", "officer", "district"))
+    return scope.is_for((*roles, *APPOINTERS))
 
 
 def get_place_code(scope: Scope, place_id: int) -> str:

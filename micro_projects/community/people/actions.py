@@ -256,12 +256,11 @@ def force_password_reset(
 
 
 def require_independent_signer(by: Actor, now: datetime) -> None:
-    """Raise `Refused` if the actor could be signing a payment as two people: an administrator, or one whose
-    password others recently set.
-    """
-    require(not by.is_bound_by(frozenset({"admin"})), rules.GIVES_ACCOUNTS)
-    since = office_queries.password_set_by_others(by.id, now - rules.THEIRS_AFTER)
-    require(since is None, rules.NOT_YET_THEIRS, until=since and since + rules.THEIRS_AFTER)
+    """Raise `Refused` if the actor is an administrator, or others recently set their password."""
+    barred = office_queries.load_barred_signers(now, by.id)
+    if by.id in barred:
+        require(barred[by.id], rules.GIVES_ACCOUNTS)
+        raise Refused(rules.NOT_YET_THEIRS, until=barred[by.id])
 
 
 def require_own_password(by: Actor, now: datetime) -> None:

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable, Sequence
 from datetime import date, datetime
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Executable, Select, func, select
+from sqlalchemy import ColumnElement, Executable, func, null, select
 
 from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.community.people.models import Person, RoleHolding
@@ -19,21 +19,27 @@ from micro_projects.kernel import canonical
 from micro_projects.web.formatting import ZONE
 
 
-def password_set_by_others(person_id: int, since: datetime) -> datetime | None:
-    """Return the latest time after `since` that someone else created the person's account or set its password, or
-    None.
-    """
-    return db.session.scalar(*_select_password_set_by_others(person_id, since))
+def load_barred_signers(now: datetime, only: int = 0) -> dict[int, datetime | None]:
+    """Return who could sign a payment as two people, and until when: None for an administrator of any area."""
+    query = _select_barred_signers(now - THEIRS_AFTER, now.astimezone(ZONE).date(), only, of_one=bool(only))
+    rows = db.session.execute(*query).all()
+    return {key: at and at + THEIRS_AFTER for key, at in sorted(rows, key=lambda row: row[1] is None)}
+
+
+def list_administrators(now: datetime) -> set[int]:
+    return {person_id for person_id, until in load_barred_signers(now).items() if until is None}
 
 
 @built_once
-def _select_password_set_by_others(person_id: int, since: datetime) -> Select[datetime]:
-    """Select the latest time after `since` that someone else created the person's account or set its password."""
-    return select(func.max(AuditEntry.at)).where(
-        AuditEntry.at > since,
-        AuditEntry.act.in_(SET_BY_OTHERS),
-        AuditEntry.on_behalf_of == person_id,
+def _select_barred_signers(since: datetime, today: date, person_id: int, *, of_one: bool) -> Executable:
+    passwords = select(AuditEntry.on_behalf_of, func.max(AuditEntry.at)).where(
+        AuditEntry.at > since, AuditEntry.act.in_(SET_BY_OTHERS)
     )
+    administrators = select(RoleHolding.person_id, null()).where(RoleHolding.role == "admin", in_force(today))
+    if of_one:
+        passwords = passwords.where(AuditEntry.on_behalf_of == person_id)
+        administrators = administrators.where(RoleHolding.person_id == person_id)
+    return passwords.group_by(AuditEntry.on_behalf_of).union_all(administrators)
 
 
 def list_resets(person_ids: Collection[int], since: datetime) -> list[tuple[int, datetime]]:

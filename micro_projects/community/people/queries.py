@@ -8,12 +8,14 @@ from functools import cache
 from typing import Any, NamedTuple
 
 from sqlalchemy import (
+    ColumnElement,
     CompoundSelect,
     Date,
     Executable,
     Integer,
     LargeBinary,
     Select,
+    SQLColumnExpression,
     and_,
     func,
     literal,
@@ -414,3 +416,17 @@ def rolls_of(person_ids: Sequence[int]) -> dict[int, tuple[int, str]]:
         )
         community_by_person |= {row[0]: (row[1], row[2]) for row in db.session.execute(query)}
     return community_by_person
+
+
+def has_left_roll(
+    person_id: SQLColumnExpression[int], since: SQLColumnExpression[datetime]
+) -> ColumnElement[bool]:
+    """Return the SQL condition that a person who was on a roll at `since` is no longer on it."""
+    former, again = get_alias(RollEntry, "former"), get_alias(RollEntry, "again")
+    is_back = select(again.id).where(
+        again.person_id == former.person_id, again.place_id == former.place_id, again.removed_at.is_(None)
+    )
+    left = select(former.id).where(
+        former.person_id == person_id, former.added_at <= since, former.removed_at >= since, ~is_back.exists()
+    )
+    return left.correlate_except(former).exists()

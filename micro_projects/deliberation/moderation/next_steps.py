@@ -72,7 +72,7 @@ def list_steps(scope: Scope) -> list[NextStep]:
             recused_ids = review_queries.load_deciders(review, scope.now).apart
             has_other = scope.find_people({office}, review.place_id, excluding=recused_ids)
             excluded_ids |= recused_ids - reporter_ids[review] if has_other else recused_ids
-        if scope.assumed and scope.code == review.token:
+        if scope.assumed:
             excluded_ids |= _find_recused_candidates(review, scope) - reporter_ids[review]
         steps.append(
             assign_step(

@@ -32,7 +32,7 @@ from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import TO_COSIGN, url
 from micro_projects.execution.project.obstacle_queries import require_unblocked
-from micro_projects.execution.project.step_rules import require_other_person
+from micro_projects.execution.project.recusal import require_unbarred
 from micro_projects.execution.services_and_goods import rules as goods_rules
 from micro_projects.execution.services_and_goods.actions import validate_feedback
 from micro_projects.execution.services_and_goods.queries import list_lines
@@ -160,8 +160,7 @@ def accept(by: Actor, project: Project, hand_over: HandOver, now: datetime) -> A
     acceptance = require_found(queries.acceptance(project.id), refusals.NO_SUCH_PART)
     require(acceptance.cosigned_by is not None, refusals.NOT_COSIGNED)
     MACHINE.target(project.state, "accept")
-    require_other_person(by, "accept", acceptance)
-    parties.require_no_conflict_of_interest(by, project)
+    require_unbarred(by, project, "accept", acceptance)
     require_unblocked(project, "accept")
     _validate_for_project_kind(project, acceptance, hand_over)
     counts_from = hand_over.in_use_on or now.astimezone(ZONE).date()

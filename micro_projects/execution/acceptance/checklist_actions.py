@@ -29,7 +29,7 @@ from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import TO_RECTIFY, TO_REINSPECT, url
-from micro_projects.execution.project.step_rules import require_other_person
+from micro_projects.execution.project.recusal import require_unbarred
 from micro_projects.execution.services_and_goods.rules import SKIP_REASON_NEEDED
 from micro_projects.execution.settlement.queries import build_completion_facts
 from micro_projects.extensions import db
@@ -121,8 +121,7 @@ def reject(by: Actor, project: Project, number: int, fault: Fault, now: datetime
     """
     permit(by, "project.accept", project.place_id, project.path)
     acceptance = _require_current_acceptance(project)
-    require_other_person(by, "cosign", acceptance)
-    parties.require_no_conflict_of_interest(by, project)
+    require_unbarred(by, project, "cosign", acceptance)
     if acceptance.cosigned_by is not None:
         acceptance.cosigned_by = acceptance.cosigned_at = None
         db.session.flush()
@@ -198,7 +197,7 @@ def _require_inspectable_acceptance(by: Actor, project: Project) -> Acceptance:
     parties.require_supervisor(by, project)
     acceptance = _require_current_acceptance(project)
     require(acceptance.cosigned_at is None, refusals.ALREADY_COSIGNED)
-    require_other_person(by, "cosign", acceptance)
+    require_unbarred(by, project, "cosign", acceptance)
     return acceptance
 
 

@@ -24,6 +24,7 @@ from micro_projects.execution.project import task_actions
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import IMPRESSION_ANSWERED, url
+from micro_projects.execution.project.recusal import require_unbarred
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
@@ -87,7 +88,7 @@ def answer_impression(by: Actor, project: Project, said: Impression, words: str,
     Raises `Refused` if it already has a reply or `by` wrote it.
     """
     permit(by, "project.answer_impression", project.place_id, project.path)
-    require(by.id != said.author_id, rules.OWN_IMPRESSION)
+    require_unbarred(by, project, "answer_impression", said)
     require(not queries.answered(said.id), rules.ANSWERED)
     words = clean_contribution(words, rules.LONGEST_ANSWER)
     db.session.add(ImpressionAnswer(impression_id=said.id, by_id=by.id, text=words, at=now))

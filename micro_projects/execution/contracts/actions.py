@@ -24,7 +24,6 @@ from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.procurement.models import Award
 from micro_projects.execution.project import (
     award_queries,
-    parties,
     refusals,
     rules,
     task_actions,
@@ -35,6 +34,7 @@ from micro_projects.execution.project.machine import MACHINE, MILESTONE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import CONTRACT_READY, MAY_ASK_ADVANCE, url
 from micro_projects.execution.project.obstacle_queries import require_unblocked
+from micro_projects.execution.project.recusal import require_unbarred
 from micro_projects.execution.project.task_actions import end_of
 from micro_projects.execution.services_and_goods.rules import explain_no_retention
 from micro_projects.extensions import db
@@ -85,7 +85,7 @@ def contract(
     Raises `Refused` if notice E1 has not taken effect, the contractor is suspended or the terms are invalid.
     """
     permit(by, "project.contract", project.place_id, project.path)
-    parties.require_no_conflict_of_interest(by, project)
+    require_unbarred(by, project, "contract")
     if not project.urgent_start:
         notice_actions.require_gate(project.ref, "E1", now)
     award = require_found(award_queries.award(project.id), refusals.NO_AWARD)

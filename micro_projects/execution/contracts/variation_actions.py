@@ -35,7 +35,7 @@ from micro_projects.execution.project.machine import LAPSES, VARIATION
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import NOT_POSSIBLE, NOT_VARIED, VARIED, url
 from micro_projects.execution.project.obstacle_queries import require_unblocked
-from micro_projects.execution.project.step_rules import require_other_person
+from micro_projects.execution.project.recusal import require_unbarred
 from micro_projects.execution.settlement.queries import is_accepted
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -221,8 +221,7 @@ def confirm_variation(by: Actor, project: Project, now: datetime) -> None:
     """
     permit(by, "project.decide_variation", project.place_id, project.path)
     variation = require_found(queries.open_variation(project.id), refusals.NO_VARIATION)
-    require_other_person(by, "vary_officer", variation)
-    parties.require_no_conflict_of_interest(by, project)
+    require_unbarred(by, project, "vary_officer", variation)
     _require_decided(project, variation)
     require_unblocked(project, "vary_officer")
     if refused := obstacle(project, variation):

@@ -7,13 +7,13 @@ from collections.abc import Sequence
 from sqlalchemy import Select, exists, select
 
 from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.next_steps.assignment import keep_signers
 from micro_projects.community.next_steps.scope import Scope
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution.imported import rules
 from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.imported.review_queries import Standing, load_standings
-from micro_projects.execution.next_steps.people import PeopleFinder
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
 from micro_projects.kernel.refusal import N_, NC_
@@ -37,16 +37,15 @@ def list_steps(scope: Scope) -> list[NextStep]:
     """Return a step for each running project that has not been continued, and each ended one without a source."""
     if scope.viewer and not scope.viewer.roles:
         return []
-    finder = PeopleFinder(scope)
     rows = db.session.scalars(*_select_waiting(scope.place_ids))
     return [
-        _build_step(finder, standing)
+        _build_step(scope, standing)
         for standing in load_standings([row for row in rows if scope.code in ("", row.code)])
         if standing.awaits
     ]
 
 
-def _build_step(finder: PeopleFinder, standing: Standing) -> NextStep:
+def _build_step(scope: Scope, standing: Standing) -> NextStep:
     row = standing.row
     record = OpenRecord(
         kind="project",
@@ -61,9 +60,9 @@ def _build_step(finder: PeopleFinder, standing: Standing) -> NextStep:
     name, what, roles = _STEPS[standing.awaits]
     if row.spent and standing.awaits == "confirmation":
         what = N_("确认已办结项目的资金来源")
-    people = finder.scope.find_people(roles, row.place_id, excluding=standing.involved_ids)
+    people = scope.find_people(roles, row.place_id, excluding=standing.involved_ids)
     blocked = () if standing.open_cycle or standing.awaits == "vouching" else (rules.NO_OPEN_CYCLE.why,)
-    return finder.keep_signers(NextStep(name, record, what, roles=roles, people=people, blocked=blocked))
+    return keep_signers(scope, NextStep(name, record, what, roles=roles, people=people, blocked=blocked))
 
 
 @built_once

@@ -37,7 +37,7 @@ from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.machine import MILESTONE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import DELIVERED, INSPECTED, MAY_ASK, RETURNED, url
-from micro_projects.execution.project.step_rules import require_other_person
+from micro_projects.execution.project.recusal import require_unbarred
 from micro_projects.execution.providers.models import PaperDocument
 from micro_projects.execution.services_and_goods.actions import record_lines
 from micro_projects.execution.services_and_goods.rules import DeliveredItem
@@ -142,7 +142,7 @@ def inspect(
     permit(by, "project.inspect", project.place_id, project.path)
     require(project.state not in rules.BEING_ACCEPTED, refusals.NOT_RUNNING)
     parties.require_supervisor(by, project)
-    require_other_person(by, "inspect", milestone)
+    require_unbarred(by, project, "inspect", milestone)
     MILESTONE.target(milestone.state, "inspect")
     require(passed or text.strip(), refusals.REASON_NEEDED)
     task_actions.complete_task(project, "inspect", now, milestone.id)
@@ -194,11 +194,8 @@ def verify(
     An officer may verify what staff entered from paper. Neither may have submitted or inspected it. Returning it
     as `untrue` also opens a hearing on suspending the contractor.
     """
-    permit(by, "project.verify", project.place_id, project.path)
-    require("worker" in by.roles_in(project.path) or _is_entered_by_staff(milestone), NOT_ALLOWED)
+    require_verifier(by, project, milestone)
     require(passed or project.state not in rules.BEING_ACCEPTED, refusals.NOT_RUNNING)
-    require_other_person(by, "verify", milestone)
-    parties.require_no_conflict_of_interest(by, project)
     require(passed or text.strip(), refusals.REASON_NEEDED)
     MILESTONE.target(milestone.state, "verify")
     task_actions.complete_task(project, "verify", now, milestone.id)
@@ -215,6 +212,12 @@ def verify(
                 deadline_actions.restart_deadline(by, project, task, now)
 
 
+def require_verifier(by: Actor, project: Project, milestone: Milestone) -> None:
+    permit(by, "project.verify", project.place_id, project.path)
+    require("worker" in by.roles_in(project.path) or _is_entered_by_staff(milestone), NOT_ALLOWED)
+    require_unbarred(by, project, "verify", milestone)
+
+
 def _is_entered_by_staff(milestone: Milestone) -> bool:
     papers = select(PaperDocument.id).filter_by(project_id=milestone.project_id, by_id=milestone.delivered_by)
     return db.session.scalar(papers.limit(1)) is not None
@@ -222,7 +225,7 @@ def _is_entered_by_staff(milestone: Milestone) -> bool:
 
 def mark_verified(by: Actor, project: Project, milestone: Milestone, text: str, now: datetime) -> None:
     """Record and publish that an inspected milestone is verified. The caller checks permissions."""
-    require_other_person(by, "verify", milestone)
+    require_unbarred(by, project, "verify", milestone)
     _record_check(by, milestone, kind="verification", passed=True, text=text, file_id=None, now=now)
     milestone.verified_at = now
     milestone.verified_by = by.id
@@ -319,7 +322,9 @@ def disclose_progress(by: Actor, project: Project, start: datetime, end: datetim
         late=[
             task
             for task in queries.list_overdue_tasks(project.id, now)
-            if not deadline_actions.is_impossible(project, task, now)
+            if not deadline_actions.is_impossible(
+                project, task, deadline_actions.find_step(project, task, now), now
+            )
         ],
         reported=queries.reported_in(contract.id, start, end),
         pause=queries.pause(project.id),

@@ -154,6 +154,8 @@ def _handle_check_form(code: str, number: int, step: str) -> ResponseReturnValue
     milestone_row = queries.milestone(project.id, number)
     if isinstance(form, Inspect):
         form.ask_to_confirm(milestone_row.done_at)
+    else:
+        actions.require_verifier(get_actor(), project, milestone_row)
     record_version(milestone_queries.count_submissions(milestone_row.id))
     history = milestone_queries.history(milestone_row.id)
 

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import replace
-from datetime import datetime
-from functools import cached_property
+from functools import cached_property, partial
 
 from sqlalchemy import (
     select,
@@ -12,7 +12,6 @@ from sqlalchemy import (
 
 from micro_projects.community.next_steps.scope import Scope, get_roles
 from micro_projects.community.people import matching
-from micro_projects.community.people.rules import NEW_PASSWORD_WAIT
 from micro_projects.deliberation.council.recusals.interest_models import Interest
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contractors.queries import select_suspended
@@ -21,7 +20,6 @@ from micro_projects.execution.invoices.queries import load_paying_bodies
 from micro_projects.execution.invoices.rules import PayingBody, check_buyer
 from micro_projects.execution.next_steps.queries import (
     OpenProject,
-    load_barred_signers,
     load_buyers,
     load_open_projects,
 )
@@ -32,8 +30,7 @@ from micro_projects.execution.procurement import conflict_queries
 from micro_projects.execution.procurement.queries import list_barred_from_withdrawal
 from micro_projects.execution.procurement.rules import Overseer, ties
 from micro_projects.execution.project import interest_queries, queries
-from micro_projects.execution.project.step_rules import STEPS, list_checked_people
-from micro_projects.execution.project.task_actions import OF_PAYMENTS
+from micro_projects.execution.project.step_rules import STEPS, find_barred
 from micro_projects.execution.settlement.models import RepairOrder
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, Remedy
@@ -62,10 +59,6 @@ class PeopleFinder:
         )
         return set(db.session.scalars(query))
 
-    @cached_property
-    def _barred_signers(self) -> dict[int, datetime | None]:
-        return load_barred_signers(self.scope.now)
-
     def find_holders(self, project: OpenProject, roles: frozenset[str]) -> frozenset[int]:
         """Return the available holders of `roles`; supervisors only if they serve on this project."""
         key = roles - {"supervisor"}, project.record.place_id
@@ -76,26 +69,23 @@ class PeopleFinder:
         return self._holders[key]
 
     def find_barred(self, project: OpenProject, task: TaskRow) -> set[int | None]:
-        """Return who may not do a task because of an interest or an earlier step."""
-        what = task.what
-        barred = list_checked_people(what, task)
-        if STEPS[what].impartial:
-            barred |= project.get_related(*interest_queries.RECUSED)
-            if project.row.proposal_id is None and project.contract:  # imported, so no ties were recorded
-                barred |= self._tied_to_firms[project.contract.person_id]
-        if what == "decide_withdrawal":
-            barred |= list_barred_from_withdrawal(project.row.id)
-        if what == "decide_account":
-            barred |= project.get_related("handler")
-        if task.what in OF_PAYMENTS:
-            barred |= self._find_tied_to_payee(project, task)
-        return barred
+        """Return who may not do a task, by the rule of its action."""
+        return set(find_barred(task.what, [task], partial(self._find_group, project, task)))
 
-    def _find_tied_to_payee(self, project: OpenProject, task: TaskRow) -> set[int]:
-        """Return who has ties to a payee other than the current contractor."""
-        if task.mending_id is None:
+    def _find_group(self, project: OpenProject, task: TaskRow, group: str) -> Iterable[int | None]:
+        if group == "project":
+            firm = project.contract if project.row.proposal_id is None else None  # imported: no recorded ties
+            tied = self._tied_to_firms[firm.person_id] if firm else set()
+            return project.get_related(*interest_queries.RECUSED) | tied
+        if group == "bidders":
+            return list_barred_from_withdrawal(project.row.id)
+        if group == "handlers":
+            return project.get_related("handler")
+        if (group == "repairer") != (task.mending_id is not None):
+            return ()
+        if group == "replaced_payee":
             is_current = project.contract and project.contract.id == task.contract_id
-            return set() if is_current else self._tied_to_replaced[task.ref_id]
+            return () if is_current else self._tied_to_replaced[task.ref_id]
         if self._declarers & self.find_holders(project, get_roles(STEPS[task.what].permission)):
             request = db.session.get_one(PaymentRequest, task.ref_id)
             return conflict_queries.barred_from(queries.by_id(project.row.id), request, self.scope.now)
@@ -135,18 +125,6 @@ class PeopleFinder:
             bidder.person_id: {tie.person for tie in ties([bidder], overseers) if tie.person}
             for bidder in conflict_queries.bidders(firms, self.scope.now)
         }
-
-    def keep_signers(self, step: NextStep) -> NextStep:
-        """Leave a step about money to independent signers; if all are too new, it waits for the first of them."""
-        if ready := step.people.difference(self._barred_signers):
-            return replace(step, people=ready)
-        waiting = {key: until for key in step.people if (until := self._barred_signers[key])}
-        return replace(
-            step,
-            people=frozenset(waiting),
-            not_before=min(waiting.values(), default=step.not_before),
-            wait_reason=NEW_PASSWORD_WAIT if waiting else "",
-        )
 
     def assign_provider(self, step: NextStep, project: OpenProject, contract: ContractRow) -> NextStep:
         """Give a step to the contractor."""

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from datetime import date, datetime
 from typing import Any
 
 from sqlalchemy import (
@@ -17,16 +16,12 @@ from sqlalchemy import (
     exists,
     func,
     literal,
-    null,
     select,
     union_all,
 )
 
 from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.community.next_steps.scope import Scope
-from micro_projects.community.people import queries as people_queries
-from micro_projects.community.people.models import RoleHolding
-from micro_projects.community.people.rules import SET_BY_OTHERS, THEIRS_AFTER
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.deliberation.moderation.models import Contribution
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
@@ -55,7 +50,6 @@ from micro_projects.execution.settlement.queries import HAD_A_HAND
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.next_steps import Link, OpenRecord
-from micro_projects.web.formatting import ZONE
 
 
 @dataclass(slots=True)
@@ -159,23 +153,6 @@ def _select_buyers(payment_ids: Sequence[int]) -> Executable:
             for model in (Invoice, PurchaseReceipt)
         )
     )
-
-
-def load_barred_signers(now: datetime) -> dict[int, datetime | None]:
-    """Return who may not sign payments, and until when: None for an administrator of any area."""
-    rows = db.session.execute(*_select_barred_signers(now - THEIRS_AFTER, now.astimezone(ZONE).date())).all()
-    return {key: at and at + THEIRS_AFTER for key, at in sorted(rows, key=lambda row: row[1] is None)}
-
-
-@built_once
-def _select_barred_signers(since: datetime, today: date) -> Executable:
-    passwords = select(AuditEntry.on_behalf_of, func.max(AuditEntry.at)).where(
-        AuditEntry.at > since, AuditEntry.act.in_(SET_BY_OTHERS)
-    )
-    administrators = select(RoleHolding.person_id, null()).where(
-        RoleHolding.role == "admin", people_queries.in_force(today)
-    )
-    return passwords.group_by(AuditEntry.on_behalf_of).union_all(administrators)
 
 
 @built_once

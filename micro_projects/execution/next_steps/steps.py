@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from datetime import datetime
 
-from micro_projects.community.next_steps.assignment import load_calendar
+from micro_projects.community.next_steps.assignment import keep_signers, load_calendar
 from micro_projects.community.next_steps.scope import Scope, get_roles
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.cycles.hookspecs import AwaitedMotion
@@ -216,8 +216,6 @@ def _list_obstacles(project: OpenProject, task: TaskRow, now: datetime) -> Itera
         yield STILL_HEARING
     if what in WORK and row.state != "executing":
         yield PAUSED if row.state == "suspended" else NOT_STARTED
-    if task.holder == "supervisor" and not project.get_related("supervisor"):
-        yield NO_SUPERVISOR
     if what == "release_payment":
         yield from (OBSTACLES[name] for name in FALLEN_VOTE if getattr(row, name))
         yield from [PAYMENT_HELD] if project.get_related("hold") else ()
@@ -271,7 +269,7 @@ def _assign_step(
 
     def assign(roles: frozenset[str]) -> NextStep:
         assigned = replace(step, roles=roles, people=finder.find_holders(project, roles) - barred)
-        return finder.keep_signers(assigned) if task.what in OF_PAYMENTS else assigned
+        return keep_signers(finder.scope, assigned) if task.what in OF_PAYMENTS else assigned
 
     own = assign(frozenset({task.holder}))
     if permitted != own.roles:
@@ -282,7 +280,14 @@ def _assign_step(
             own = assign(permitted) if others.people else own
         elif finder.scope.code:
             yield replace(others, people=others.people - own.people, optional=True)
-    yield own if own.people else _add_way_out(task, own)
+    if own.people or task.holder != "supervisor":
+        yield own
+    elif permitted != own.roles:  # a substitute can do it
+        yield assign(permitted - own.roles)
+    elif not project.get_related("supervisor"):
+        yield replace(own, blocked=(*own.blocked, NO_SUPERVISOR))
+    else:
+        yield own if own.blocked else replace(own, blocked=(SUPERVISOR_AWAY,), not_before=task.due_at)
 
 
 def _assign_to_provider(
@@ -307,10 +312,3 @@ def _assign_to_provider(
         if task.what in ("hear_firm", "reply_account") and not step.people
         else step
     )
-
-
-def _add_way_out(task: TaskRow, step: NextStep) -> NextStep:
-    """Say how a step that nobody can take goes on, where a substitute is not the answer."""
-    if task.holder == "supervisor" and not step.blocked:
-        return replace(step, blocked=(SUPERVISOR_AWAY,), not_before=task.due_at)
-    return step

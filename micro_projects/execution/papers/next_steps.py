@@ -10,11 +10,11 @@ from sqlalchemy import Executable, case, exists, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.next_steps.assignment import keep_signers
 from micro_projects.community.next_steps.scope import Scope
 from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution.access import OFFICE_HOLDER
-from micro_projects.execution.next_steps.people import PeopleFinder
 from micro_projects.execution.next_steps.queries import build_record, is_in_scope, select_records
 from micro_projects.execution.papers import queries, signers
 from micro_projects.execution.papers.leftovers import HAS_PAPER_SUPPLIER, IS_PURCHASE, UNSETTLED
@@ -43,12 +43,11 @@ def list_steps(scope: Scope) -> list[NextStep]:
     waiting = defaultdict(list)
     for paper in papers:
         waiting[paper.project_id].append(barred[paper.id])
-    finder = PeopleFinder(scope)
     steps: list[NextStep] = []
     for row in rows:
         record = build_record(row)
         if row.has_waiting:
-            steps += _list_confirming_steps(finder, record, waiting[row.id])
+            steps += _list_confirming_steps(scope, record, waiting[row.id])
         elif row.awaits_papers or row.has_draft:
             page = Link("projects.papers", {"code": record.code})
             if row.pile:  # a printed sheet is out for signing
@@ -70,9 +69,7 @@ def _build_entry_step(scope: Scope, record: OpenRecord, page: Link, *, is_option
     )
 
 
-def _list_confirming_steps(
-    finder: PeopleFinder, record: OpenRecord, barred: list[set[int]]
-) -> Iterator[NextStep]:
+def _list_confirming_steps(scope: Scope, record: OpenRecord, barred: list[set[int]]) -> Iterator[NextStep]:
     """Ask finance and the officer or, for a paper that neither may confirm, all other office holders."""
     step = NextStep(
         "project.confirm_papers",
@@ -83,8 +80,8 @@ def _list_confirming_steps(
     )
 
     def assign(roles: frozenset[str], excluded: set[int]) -> NextStep:
-        people = finder.scope.find_people(roles, record.place_id, excluding=excluded)
-        return finder.keep_signers(replace(step, roles=roles, people=people))
+        people = scope.find_people(roles, record.place_id, excluding=excluded)
+        return keep_signers(scope, replace(step, roles=roles, people=people))
 
     anyhow_barred = set().union(*barred)
     choices = (

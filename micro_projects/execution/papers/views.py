@@ -11,9 +11,9 @@ from flask.typing import ResponseReturnValue
 from micro_projects.community.files import queries as file_queries
 from micro_projects.community.files.rules import WIDTHS
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.office_queries import load_barred_signers
 from micro_projects.execution.access import OFFICE_HOLDER
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.next_steps.queries import load_barred_signers
 from micro_projects.execution.papers import actions, confirm_actions, marks, queries, refusals, rules, signers
 from micro_projects.execution.papers.display import describe_values
 from micro_projects.execution.papers.entry import Entry

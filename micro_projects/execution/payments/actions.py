@@ -24,7 +24,6 @@ from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import rules as payment_rules
 from micro_projects.execution.payments.invoice_numbers import invoice_of
 from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.procurement import conflict_queries
 from micro_projects.execution.project import overdue_actions, parties, queries, refusals, rules, task_actions
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.machine import KEPT, PAYMENT
@@ -35,7 +34,7 @@ from micro_projects.execution.project.notifications import (
     PAYMENT_RETURNED,
     url,
 )
-from micro_projects.execution.project.step_rules import require_other_person
+from micro_projects.execution.project.recusal import require_unbarred
 from micro_projects.execution.purchases.rules import NOT_FOR_PURCHASE
 from micro_projects.execution.sending import actions as sending_actions
 from micro_projects.execution.sending import rules as sending_rules
@@ -186,13 +185,10 @@ def verify_payment(by: Actor, project: Project, request: PaymentRequest, now: da
     """Mark a payment request as verified by a project supervisor or community worker and pass it to finance."""
     permit(by, "project.verify_payment", project.place_id, project.path)
     require(not project.purchase, NOT_FOR_PURCHASE)
-    if by.holds(VERIFIERS, project.path):
-        parties.require_no_conflict_of_interest(by, project)
-    else:
+    if not by.holds(VERIFIERS, project.path):
         require("supervisor" in by.roles, NOT_ALLOWED)
         parties.require_supervisor(by, project)
-    require_other_person(by, "verify_payment", request)
-    require_apart_from_payee(by, project, request, now)
+    require_unbarred(by, project, "verify_payment", request)
     people_actions.require_independent_signer(by, now)
     PAYMENT.target(request.state, "verify")
     payment_conditions.refuse(refusals.PAYMENT_BLOCKED, payment_conditions.check_advance(request))
@@ -206,17 +202,6 @@ def verify_payment(by: Actor, project: Project, request: PaymentRequest, now: da
         project, "release_payment", "finance", now, due=due, ref_id=request.id, title=title
     )
     overdue_actions.recompute_deadlines(CLOCK_ACTOR, project, now)
-
-
-def require_apart_from_payee(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
-    """Raise `Refused` if `by` has a conflict of interest with a repairing or replaced company being paid.
-
-    The project-level check misses both: a repairing company never bid, and a replaced one no longer counts.
-    """
-    if request.mending_id is not None:
-        require(by.id not in conflict_queries.barred_from(project, request, now), refusals.TIED_TO_MENDER)
-    elif db.session.get_one(Contract, request.contract_id).ended_at:
-        require(by.id not in payment_queries.tied_to_payee(request.id), refusals.HAS_INTEREST)
 
 
 def release_payment(
@@ -234,9 +219,7 @@ def release_payment(
     permit(by, "project.release_payment", project.place_id, project.path)
     require(not project.purchase, NOT_FOR_PURCHASE)
     require(request.state in queries.OPEN_PAYMENTS, WRONG_STATE, state=request.state, act="release")
-    require_other_person(by, "release_payment", request)
-    parties.require_no_conflict_of_interest(by, project)
-    require_apart_from_payee(by, project, request, now)
+    require_unbarred(by, project, "release_payment", request)
     people_actions.require_independent_signer(by, now)
     conditions = payment_conditions.to_release(project, request, by, now)
     payment_conditions.refuse(refusals.PAYMENT_BLOCKED, conditions)

@@ -161,13 +161,6 @@ def advance_owed(project_id: int, contract_id: int | None = None) -> AdvanceOwed
     return db.session.scalar(query.order_by(AdvanceOwed.contract_id).limit(1))
 
 
-def was_involved(person_id: int | None, request: PaymentRequest, made: Reversal) -> bool:
-    """Return whether a person requested or released the payment or proposed its reversal `made`, and so may not
-    confirm or reject that reversal.
-    """
-    return person_id in (made.proposed_by, request.released_by, request.requested_by)
-
-
 def tied_to_payee(request_id: int) -> set[int]:
     """Return the ids of people with a conflict of interest with a payment request's payee; empty unless the payee
     is a contractor that was replaced.

@@ -25,7 +25,6 @@ from micro_projects.execution.debts import queries as debt_queries
 from micro_projects.execution.funds import project_actions
 from micro_projects.execution.payments import advance_actions, conditions, recovery_queries, rules
 from micro_projects.execution.payments import queries as payment_queries
-from micro_projects.execution.payments.actions import require_apart_from_payee
 from micro_projects.execution.payments.models import AdvanceOwed, PaymentRequest, Reversal
 from micro_projects.execution.project import (
     notifications,
@@ -44,6 +43,7 @@ from micro_projects.execution.project.notifications import (
     REVERSAL_DECLINED,
     url,
 )
+from micro_projects.execution.project.recusal import find_barred, require_unbarred
 from micro_projects.execution.sending import queries as sending_queries
 from micro_projects.execution.sending import rules as sending_rules
 from micro_projects.execution.settlement import claims
@@ -138,7 +138,7 @@ def propose_reversal(
     }
     text = {"unsent": WITHDRAWAL_ASKED, "amount": _CHECK_AMOUNT}.get(cause, REVERSAL_ASKED)
     message = build_message(text, title=project.title, number=request.number, at=due)
-    confirmers = offices - task_actions.get_recused_ids(project, "confirm_reversal", request.id, now)
+    confirmers = offices.difference(find_barred(project, "confirm_reversal", offices, now, request, reversal))
     inbox.send_notification(confirmers, message, f"{url(project)}/payments/{request.number}", now)
     return reversal
 
@@ -328,9 +328,7 @@ def _require_decidable_reversal(
     """
     reversal = require_found(payment_queries.reversal(request.id), refusals.NO_REVERSAL)
     require(reversal.decided_at is None, refusals.NO_REVERSAL)
-    require(not payment_queries.was_involved(by.person_id, request, reversal), refusals.REVERSAL_SAME_PERSON)
-    parties.require_no_conflict_of_interest(by, project)
-    require_apart_from_payee(by, project, request, now)
+    require_unbarred(by, project, "confirm_reversal", request, reversal)
     return reversal
 
 

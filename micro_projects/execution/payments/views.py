@@ -34,13 +34,12 @@ from micro_projects.execution.project import (
     queries,
     refusals,
     rules,
-    task_actions,
 )
 from micro_projects.execution.project.form_handling import attach_project_file, handle_project_form
 from micro_projects.execution.project.forms import Reason
 from micro_projects.execution.project.machine import PAYMENT_KINDS, PAYMENT_STATES
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.project.step_rules import require_other_person
+from micro_projects.execution.project.recusal import find_barred, require_unbarred
 from micro_projects.execution.sending import queries as sending_queries
 from micro_projects.execution.sending import rules as sending_rules
 from micro_projects.execution.sending.forms import ReleaseForm
@@ -138,8 +137,9 @@ def _render_payment(
         reversal=reversal,
         is_recused=lambda: (
             "admin" in get_actor().roles
-            or get_actor().id
-            in task_actions.get_recused_ids(project_page.project, "confirm_reversal", line.request.id, now())
+            or find_barred(
+                project_page.project, "confirm_reversal", [get_actor().id], now(), line.request, reversal
+            )
         ),
         may=lambda name: may(by, name, project_page.project.place_id, project_page.project.path),
         states=PAYMENT_STATES,
@@ -192,11 +192,9 @@ def _get_button_flags(
     ):
         return {"returns": can_return}
     try:
-        require(not project_page.stands_aside, refusals.HAS_INTEREST)
+        require_unbarred(by, project, f"{step}_payment", request)
         if step == "verify":  # for a release, it is among the conditions shown
-            require_other_person(by, "verify_payment", request)
             payment_conditions.refuse(refusals.PAYMENT_BLOCKED, payment_conditions.check_advance(request))
-        actions.require_apart_from_payee(by, project, request, now())
         people_actions.require_independent_signer(by, now())
     except Refused as refused:
         return {"returns": can_return, "aside": format_refusal_lines(refused)}

@@ -9,12 +9,12 @@ from collections import defaultdict
 from collections.abc import Collection, Sequence
 from datetime import date, datetime, timedelta
 
-from sqlalchemy import ColumnElement, Select, exists, or_, select, union
+from sqlalchemy import ColumnElement, Select, SQLColumnExpression, exists, or_, select, union
 
 from micro_projects.community.people import matching
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.matching import fold_name
-from micro_projects.community.people.models import RoleHolding
+from micro_projects.community.people.models import Person, RoleHolding
 from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.recusals.interest_models import Interest
@@ -132,18 +132,22 @@ def barred_from(project: Project, request: PaymentRequest, now: datetime) -> set
     return {tie.person for tie in with_overseers(project, contractor, now) if tie.person is not None}
 
 
-def found_tied(person_id: int) -> ColumnElement[bool]:
+def found_tied(person_id: int | SQLColumnExpression[int]) -> ColumnElement[bool]:
     """Return a SQL condition that a person represents the row's `Contractor` or has a stored conflict of interest
     with it.
 
     Only conflicts recorded in invitations to quote that the contractor won count.
     """
-    has_award = exists().where(
-        Quotation.contractor_id == Contractor.id,
-        Award.quotation_id == Quotation.id,
-        BidderTie.procurement_id == Quotation.procurement_id,
-        BidderTie.contractor_id == Quotation.contractor_id,
-        BidderTie.person_id == person_id,
+    has_award = (
+        exists()
+        .where(
+            Quotation.contractor_id == Contractor.id,
+            Award.quotation_id == Quotation.id,
+            BidderTie.procurement_id == Quotation.procurement_id,
+            BidderTie.contractor_id == Quotation.contractor_id,
+            BidderTie.person_id == person_id,
+        )
+        .correlate_except(Quotation, Award, BidderTie)
     )
     return or_(Contractor.person_id == person_id, has_award)
 
@@ -153,16 +157,23 @@ def is_tied(person_id: int, firm_id: int, now: datetime) -> bool:
     return _is_tied_to_any(person_id, Contractor.id == firm_id, now)
 
 
-def _is_tied_to_any(person_id: int, contractor_filter: ColumnElement[bool], now: datetime) -> bool:
-    """Return whether a person has a recorded or newly detected conflict of interest with any contractor matching
-    the SQL condition `contractor_filter`.
-    """
-    stored_conflicts = {
-        row[0]: row[1]
-        for row in db.session.execute(select(Contractor, found_tied(person_id)).where(contractor_filter))
+def _is_tied_to_any(person_id: int, which: ColumnElement[bool], now: datetime) -> bool:
+    return any(person_id in tied for tied in find_tied(which, [person_id], now).values())
+
+
+def find_tied(
+    which: ColumnElement[bool], person_ids: Collection[int], now: datetime
+) -> dict[int, set[int | None]]:
+    """Return, by contractor id, who has a stored conflict of interest with it, or one by today's details."""
+    query = select(Contractor, Person.id).outerjoin(Person, Person.id.in_(person_ids) & found_tied(Person.id))
+    tied: dict[Contractor, set[int | None]] = defaultdict(set)
+    for contractor, person_id in db.session.execute(query.where(which)):
+        tied[contractor].add(person_id)
+    staff = [Overseer(person_id, "", marks) for person_id, marks in matching.marks_of(person_ids).items()]
+    return {
+        contractor.id: tied[contractor] | {tie.person for tie in ties([bidder], staff)}
+        for contractor, bidder in zip(tied, bidders(list(tied), now), strict=True)
     }
-    overseer = Overseer(person_id, "", matching.marks_of([person_id])[person_id])
-    return any(stored_conflicts.values()) or bool(ties(bidders(list(stored_conflicts), now), [overseer]))
 
 
 def own_ties(person_id: int, role: str, now: datetime) -> list[Tie]:

@@ -13,13 +13,14 @@ from micro_projects.execution.procurement import queries, rules, sealing
 from micro_projects.execution.procurement.actions import get_budget
 from micro_projects.execution.procurement.award_actions import cancel_award
 from micro_projects.execution.procurement.models import Withdrawal
-from micro_projects.execution.project import award_queries, parties, refusals, task_actions
+from micro_projects.execution.project import award_queries, refusals, task_actions
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import url
+from micro_projects.execution.project.recusal import require_unbarred
 from micro_projects.execution.services_and_goods.rules import may_purchase
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -92,8 +93,7 @@ def _decide(by: Actor, project: Project, act: str, now: datetime) -> Withdrawal:
     permit(by, "project.decide_withdrawal", project.place_id, project.path)
     withdrawal = require_found(queries.find_open_withdrawal(project.id), rules.NO_WITHDRAWAL)
     require(by.id != withdrawal.proposed_by, refusals.OWN_WORK)
-    require(by.id not in queries.list_barred_from_withdrawal(project.id), refusals.HAS_INTEREST)
-    parties.require_no_conflict_of_interest(by, project)
+    require_unbarred(by, project, "decide_withdrawal")
     apply_transition(withdrawal, rules.WITHDRAWAL, act, by=by, at=now, project=project.id)
     withdrawal.decided_by = by.id
     task_actions.complete_task(project, "decide_withdrawal", now)

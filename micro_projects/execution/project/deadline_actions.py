@@ -42,7 +42,11 @@ def _load_steps(scope: Scope) -> dict[int, NextStep]:
     return {step.facts["task"]: step for step in steps if "task" in step.facts and not step.optional}
 
 
-def is_impossible(project: Project, task: ProjectTask, now: datetime) -> bool:
+def find_step(project: Project, task: ProjectTask, now: datetime) -> NextStep | None:
+    return _load_steps(Scope({project.place_id: project.path}, now, code=project.code)).get(task.id)
+
+
+def is_impossible(project: Project, task: ProjectTask, step: NextStep | None, now: datetime) -> bool:
     """Return whether those responsible for a task cannot do it, through no fault of their own."""
     if task.what in _ENDED_BY_SILENCE:
         return False
@@ -50,7 +54,6 @@ def is_impossible(project: Project, task: ProjectTask, now: datetime) -> bool:
         deliveries = [other for other in queries.list_open_tasks(project.id) if other.what == "deliver"]
         if deliveries:
             return not any(other.due_at and other.due_at <= now for other in deliveries)
-    step = _load_steps(Scope({project.place_id: project.path}, now, code=project.code)).get(task.id)
     if step is None:
         return False
     if not step.people and step.roles != {"contractor"}:  # a contractor answers for having a representative

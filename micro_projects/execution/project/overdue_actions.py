@@ -114,9 +114,12 @@ def disclose_overdue(by: Actor, project: Project, wait: ProjectTask, now: dateti
         )
         inbox.send_notification(clerks, message, url(project), now)
         return
-    if deadline_actions.is_impossible(project, wait, now):
+    step = deadline_actions.find_step(project, wait, now)
+    if deadline_actions.is_impossible(project, wait, step, now):
         _hold_task(by, project, wait, now)
         return
+    if step and wait.holder not in (*step.roles, "contractor"):  # it has passed to those who may do it
+        wait.holder = next((role for role in rules.HOLDERS if role in step.roles), wait.holder)
     due = wait.due_at
     wait.overdue_at = now
     db.session.flush()

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 
+from micro_projects.execution.acceptance.rules import OWN_IMPRESSION
 from micro_projects.execution.project import refusals
 from micro_projects.execution.project.rules import WAITS
+from micro_projects.execution.settlement.rules import TOOK_PART
 from micro_projects.execution.urgent import rules as urgent_rules
-from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_, require
+from micro_projects.kernel.refusal import N_, Refusal
 
 OBSTACLES = {
     "variation_open": refusals.VARIATION_OPEN.why,
@@ -30,6 +32,15 @@ OBSTACLES = {
 FALLEN_VOTE = ("vote_void", "vote_reversed")
 NO_MANDATE = ("not_ratified", *FALLEN_VOTE, "undescribed")
 """The obstacles to any new commitment."""
+_RECUSALS = {
+    "project": refusals.HAS_INTEREST,
+    "bidders": refusals.HAS_INTEREST,
+    "replaced_payee": refusals.HAS_INTEREST,
+    "repairer": refusals.TIED_TO_MENDER,
+    "handlers": TOOK_PART,
+}
+"""The groups that a task can be closed to: those with ties to one of these, or who ever handled the project."""
+_PAYEES = ("replaced_payee", "repairer")
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,6 +55,10 @@ class StepRule:
     """The fields of its record that name the people whose work it checks (invariant 9)."""
     waits_for: tuple[str, ...] = ()
     """Keys of `OBSTACLES`."""
+    apart_from: tuple[str, ...] = ()
+    """Further keys of `_RECUSALS`."""
+    own_work: Refusal = refusals.OWN_WORK
+    """What the people in `checks` are told."""
 
 
 _PAYMENT = "projects.payment"
@@ -58,7 +73,9 @@ STEPS = {
         "projects.award",
         waits_for=("variation_open", "withdrawal_open", *NO_MANDATE, "stopped"),
     ),
-    "decide_withdrawal": StepRule("project.decide_withdrawal", "projects.decide_withdrawal", impartial=True),
+    "decide_withdrawal": StepRule(
+        "project.decide_withdrawal", "projects.decide_withdrawal", impartial=True, apart_from=("bidders",)
+    ),
     "contract": StepRule(
         "project.contract",
         "projects.contract",
@@ -88,7 +105,10 @@ STEPS = {
         waits_for=("variation_open", "termination_open", "correction_open"),
     ),
     "answer_impression": StepRule(
-        "project.answer_impression", "projects.answer_impression", checks=("author_id",)
+        "project.answer_impression",
+        "projects.answer_impression",
+        checks=("author_id",),
+        own_work=OWN_IMPRESSION,
     ),
     "settle": StepRule(
         "project.settle",
@@ -100,14 +120,22 @@ STEPS = {
         "project.answer_account", "projects.answer_account", impartial=True, checks=("replied_by",)
     ),
     "decide_account": StepRule(
-        "project.decide_account", "projects.decide", impartial=True, checks=("answered_by",)
+        "project.decide_account",
+        "projects.decide",
+        impartial=True,
+        checks=("answered_by",),
+        apart_from=("handlers",),
+        own_work=TOOK_PART,
     ),
-    "verify_payment": StepRule("project.verify_payment", _PAYMENT, impartial=True, checks=("requested_by",)),
+    "verify_payment": StepRule(
+        "project.verify_payment", _PAYMENT, impartial=True, checks=("requested_by",), apart_from=_PAYEES
+    ),
     "release_payment": StepRule(
         "project.release_payment",
         _PAYMENT,
         impartial=True,
         checks=("requested_by", "verified_by"),
+        apart_from=_PAYEES,
         waits_for=("frozen", "urgent_notice", "correction_open", "undescribed"),
     ),
     "confirm_reversal": StepRule(
@@ -115,6 +143,8 @@ STEPS = {
         _PAYMENT,
         impartial=True,
         checks=("requested_by", "released_by", "proposed_by"),
+        apart_from=_PAYEES,
+        own_work=refusals.REVERSAL_SAME_PERSON,
         waits_for=("frozen",),
     ),
     "request_again": _CLAIM,
@@ -153,14 +183,15 @@ LABELS = WAITS | {
 """Each task, worded as something to do."""
 
 
-def list_checked_people(what: str, record: object) -> set[int | None]:
-    """Return the people whose work on `record` the task checks, and who therefore may not do it."""
-    return {getattr(record, name) for name in STEPS[what].checks}
-
-
-def require_other_person(by: Actor, what: str, record: object) -> None:
-    """Raise `Refused` if `by` would be checking their own work."""
-    require(by.id not in list_checked_people(what, record), refusals.OWN_WORK)
+def find_barred(
+    what: str, records: Sequence[object], find_group: Callable[[str], Iterable[int | None]]
+) -> dict[int | None, Refusal]:
+    """Return who may not do a task, and why. `records` hold its `checks`; `find_group` reads a key of `_RECUSALS`."""
+    rule = STEPS[what]
+    groups = (*rule.apart_from, "project") if rule.impartial else rule.apart_from
+    barred = {person_id: _RECUSALS[group] for group in groups for person_id in find_group(group)}
+    checked = (getattr(record, name, None) for name in rule.checks for record in records)
+    return barred | dict.fromkeys(filter(None, checked), rule.own_work)
 
 
 ON_SCREEN = frozenset(

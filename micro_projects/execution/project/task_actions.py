@@ -1,4 +1,4 @@
-"""Project tasks (`ProjectTask` rows): opening and completing them, recusal from them and moving their deadlines."""
+"""Project tasks (`ProjectTask` rows): opening and completing them, and moving their deadlines."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from sqlalchemy.sql.dml import ReturningUpdate
 
 from micro_projects.community.inbox import actions as inbox
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.office_queries import list_administrators
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.db.query_cache import built_once
@@ -19,12 +20,12 @@ from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.payments.queries import reversal
-from micro_projects.execution.procurement.conflict_queries import barred_from, whole_finance_tied
-from micro_projects.execution.project import interest_queries, queries, rules
+from micro_projects.execution.procurement.conflict_queries import whole_finance_tied
+from micro_projects.execution.project import queries, rules
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.notifications import ALL_APART, url
+from micro_projects.execution.project.recusal import find_barred
 from micro_projects.execution.project.rules import ASKS
-from micro_projects.execution.project.step_rules import list_checked_people
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
 from micro_projects.web.formatting import ZONE
@@ -117,8 +118,12 @@ def request_substitute(project: Project, what: str, holder: str, now: datetime, 
         return
     roles = (holder, "officer") if what == "confirm_reversal" else (holder,)
     holder_ids = {role_holder.person_id for role_holder in people_queries.holders(project.path, now, roles)}
-    eligible_ids = holder_ids - get_recused_ids(project, what, ref_id, now)
-    if holder_ids and all(what in OF_PAYMENTS and administers(person_id, now) for person_id in eligible_ids):
+    free = holder_ids.difference(
+        find_barred(project, what, holder_ids, now, *_load_checked(project, what, ref_id))
+    )
+    if free and what in OF_PAYMENTS:
+        free -= list_administrators(now)
+    if holder_ids and not free:
         _notify_all_recused(project, holder, now)
 
 
@@ -131,40 +136,18 @@ def _notify_all_recused(project: Project, holder: str, now: datetime) -> None:
     )
 
 
-def get_recused_ids(project: Project, what: str, ref_id: int, now: datetime) -> set[int | None]:
-    """Return the ids of people recused from a task by an earlier step or a conflict of interest."""
-    recused = get_earlier_actor_ids(project, what, ref_id) | interest_queries.find_people(
-        project.id, interest_queries.RECUSED
-    )
+def _load_checked(project: Project, what: str, ref_id: int) -> tuple[object, ...]:
+    """Return the records whose work a task checks."""
     if what in OF_PAYMENTS:
-        recused |= barred_from(project, db.session.get_one(PaymentRequest, ref_id), now)
-    return recused
-
-
-def administers(person_id: int, now: datetime) -> bool:
-    """Return whether a person is an administrator in any area; administrators may not handle payments."""
-    actor = people_queries.actor(person_id, now)
-    return actor is not None and "admin" in actor.roles
-
-
-def get_earlier_actor_ids(project: Project, what: str, ref_id: int) -> set[int | None]:
-    """Return the ids of the people who took the steps that this task checks, and so may not do it."""
-    if what in PAYING:
-        request = db.session.get_one(PaymentRequest, ref_id)
-        return list_checked_people(what, request)
-    if what == "confirm_reversal" and (pending_reversal := reversal(ref_id)):
-        request = db.session.get_one(PaymentRequest, ref_id)
-        return {pending_reversal.proposed_by, request.released_by, request.requested_by}
+        return db.session.get_one(PaymentRequest, ref_id), None if what in PAYING else reversal(ref_id)
     if what == "verify":
-        milestone = db.session.get_one(Milestone, ref_id)
-        return list_checked_people(what, milestone)
-    if what == "accept" and (acceptance := queries.acceptance(project.id)):
-        return list_checked_people(what, acceptance)
-    if what == "vary_officer" and (variation := queries.open_variation(project.id)):
-        return list_checked_people(what, variation)
-    if what == "replace_finance" and (termination := queries.termination(project.id)):
-        return list_checked_people(what, termination)
-    return set()
+        return (db.session.get_one(Milestone, ref_id),)
+    load = {
+        "accept": queries.acceptance,
+        "vary_officer": queries.open_variation,
+        "replace_finance": queries.termination,
+    }
+    return (load[what](project.id),) if what in load else ()
 
 
 def is_open(project: Project, what: str, ref_id: int = 0) -> bool:

@@ -454,12 +454,10 @@ HAD_A_HAND = AuditEntry.act.not_in(
 """A SQL condition for audit entries that count as handling a project; hearing and rejecting an objection does not."""
 
 
-def took_part(project_id: int, person_id: int) -> bool:
-    """Return whether the audit trail shows that a person has ever handled the project."""
-    query = select(AuditEntry.id).where(
-        AuditEntry.about_id == project_id, AuditEntry.person_id == person_id, HAD_A_HAND
-    )
-    return db.session.scalar(query.limit(1)) is not None
+def list_handlers(project_id: int) -> set[int | None]:
+    """Return everybody whom the audit trail shows to have handled the project."""
+    query = select(AuditEntry.person_id).where(AuditEntry.about_id == project_id, HAD_A_HAND)
+    return set(db.session.scalars(query))
 
 
 def sum_reversed_payments(project_id: int) -> dict[int, Money]:

@@ -19,7 +19,6 @@ from micro_projects.disclosure.masks.rules import has_placeholder
 from micro_projects.execution.payments.rules import AFTER_SETTLEMENT
 from micro_projects.execution.project import (
     award_queries,
-    hook_queries,
     parties,
     refusals,
     task_actions,
@@ -34,7 +33,7 @@ from micro_projects.execution.project.notifications import (
     ACCOUNT_NOBODY,
     PENALTY_WAIVED,
 )
-from micro_projects.execution.project.step_rules import require_other_person
+from micro_projects.execution.project.recusal import find_barred, require_unbarred
 from micro_projects.execution.settlement import claims, queries, rules
 from micro_projects.execution.settlement.models import PenaltyWaiver, SettlementDraft, SettlementPoint
 from micro_projects.extensions import db
@@ -42,6 +41,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.kernel.state_machine import WRONG_STATE
+from micro_projects.web import context
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
@@ -86,8 +86,7 @@ def answer(
     """
     permit(by, "project.answer_account", project.place_id, project.path)
     draft = require_found(queries.draft(project.id), rules.NO_DRAFT)
-    require_other_person(by, "answer_account", draft)
-    parties.require_no_conflict_of_interest(by, project)
+    require_unbarred(by, project, "answer_account", draft)
     points = queries.points(draft.id)
     rules.DRAFT.target(draft.state, "answer")
     require(
@@ -135,8 +134,7 @@ def decide(
     permit(by, "project.decide_account", project.place_id, project.path)
     draft = require_found(queries.draft(project.id), rules.NO_DRAFT)
     rules.DRAFT.target(draft.state, "decide")
-    require(not _has_taken_part(project, draft, by.id), rules.TOOK_PART)
-    parties.require_no_conflict_of_interest(by, project)
+    require_unbarred(by, project, "decide_account", draft)
     require(text.strip(), refusals.REASON_NEEDED)
     require(how in rules.DECIDED, refusals.NO_SUCH_PART)
     require(how == "decision" or met_on is not None, rules.NO_MEETING_DAY)
@@ -266,23 +264,11 @@ def _disclose_review_stage(project: Project, draft: SettlementDraft, now: dateti
     disclose(project, "account_reply", message, now, facts)
 
 
-def _has_taken_part(project: Project, draft: SettlementDraft, person_id: int) -> bool:
-    """Return whether a person answered the contractor's dispute of the final account or, by the audit trail, has
-    ever handled the project.
-    """
-    return person_id == draft.answered_by or queries.took_part(project.id, person_id)
-
-
 def filter_impartial_ids(project: Project, draft: SettlementDraft, person_ids: Iterable[int]) -> set[int]:
-    """Return those of `person_ids` who may handle a contractor's dispute of the final account: they have no
-    conflict of interest and, for the final ruling, have never handled the project.
-    """
-    unrecused = set(person_ids) - hook_queries.list_recused_people(project.id)
-    return {
-        person_id
-        for person_id in unrecused
-        if draft.state != "insisted" or not _has_taken_part(project, draft, person_id)
-    }
+    """Return those of `person_ids` who may answer a contractor's dispute of the final account, or rule on it."""
+    what = "decide_account" if draft.state == "insisted" else "answer_account"
+    people = set(person_ids)
+    return people.difference(find_barred(project, what, people, context.now(), draft))
 
 
 def assign_dispute(project: Project, draft: SettlementDraft, now: datetime) -> None:

@@ -27,7 +27,7 @@ from micro_projects.execution.project.notifications import (
     url,
 )
 from micro_projects.execution.project.obstacle_queries import require_unblocked
-from micro_projects.execution.project.step_rules import require_other_person
+from micro_projects.execution.project.recusal import require_unbarred
 from micro_projects.execution.sending import actions as sending_actions
 from micro_projects.execution.settlement import rules as settlement_rules
 from micro_projects.execution.settlement.actions import close_claim_tasks, open_claim_task, unpaid
@@ -69,12 +69,11 @@ def _require_decidable_replacement(by: Actor, project: Project, now: datetime) -
     Raises `Refused` if `by` proposed it or has a conflict of interest, or the contractor still has time to respond.
     """
     permit(by, "project.replace", project.place_id, project.path)
-    parties.require_no_conflict_of_interest(by, project)
     replacement = queries.termination(project.id)
     replacement = require_found(
         replacement if parties.is_being_replaced(replacement) else None, settlement_rules.NO_REPLACEMENT
     )
-    require_other_person(by, "replace_finance", replacement)
+    require_unbarred(by, project, "replace_finance", replacement)
     hearing_over = (
         replacement.heard_at is not None or replacement.hear_until is None or replacement.hear_until <= now
     )

@@ -17,6 +17,7 @@ from micro_projects.kernel.refusal import require, require_found
 from micro_projects.kernel.text import clean_paragraphs
 from micro_projects.neighbourhood.mediation import notifications, rules, sealing
 from micro_projects.neighbourhood.mediation.models import LegalQuestion
+from micro_projects.neighbourhood.mediation.queries import list_barred_counsel
 from micro_projects.neighbourhood.mediation.sealing import UNNAMED
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
@@ -61,7 +62,7 @@ def _list_counsel_ids(row: LegalQuestion, place: Place, now: datetime) -> set[in
     """Return the ids of those who may answer the question."""
     content = sealing.opened(row.key, row.question)
     holders = people_queries.holders(place.path, now, ("counsel",))
-    return {holder.person_id for holder in holders} - {content["by"], *content.get("excluded", ())}
+    return {holder.person_id for holder in holders} - list_barred_counsel(content)
 
 
 def _pass_to_counsel(row: LegalQuestion, place: Place, now: datetime) -> None:

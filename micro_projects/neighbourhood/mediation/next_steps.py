@@ -95,7 +95,7 @@ def list_legal_steps(scope: Scope) -> list[NextStep]:
                 Link("neighbourhood.legal_question", {"token": question.token}),
                 roles=queries.COUNSEL,
                 people=scope.find_people(
-                    queries.COUNSEL, place_id, excluding=[content["by"], *content.get("excluded", ())]
+                    queries.COUNSEL, place_id, excluding=queries.list_barred_counsel(content)
                 ),
                 due=add_working_days(
                     question.followed_up_at or question.asked_at, rules.ANSWER_DAYS, calendar

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
@@ -350,3 +350,8 @@ def answered(place_id: int, until: datetime) -> tuple[int, int]:
     )
     total, late = db.session.execute(query).one()
     return rules.shown(total), rules.shown(late)
+
+
+def list_barred_counsel(question: Mapping[str, Any]) -> set[int]:
+    """Return who may not answer an opened legal question: its author, and whoever they excluded."""
+    return {question["by"], *question.get("excluded", ())}

@@ -153,10 +153,4 @@ def interested(proposal: Proposal, person_id: int) -> bool:
     """Return whether the person has a conflict of interest: they wrote or entered the proposal, or share an
     author's household.
     """
-    return db.session.scalar(*_select_if_impartial(proposal.id, person_id)) is None
-
-
-@built_once
-def _select_if_impartial(proposal_id: int, person_id: int) -> Executable:
-    """Build a query that returns the proposal's id only if the person has no conflict of interest in it."""
-    return select(Proposal.id).where(Proposal.id == proposal_id, page_queries.is_impartial(person_id))
+    return person_id in page_queries.find_interested_ids([proposal])[proposal.id]

@@ -17,6 +17,7 @@ from micro_projects.proposals.listing import card_queries
 from micro_projects.proposals.listing.queries import counts_and_stopped
 from micro_projects.proposals.locations import queries as location_queries
 from micro_projects.proposals.locations.display import Row, build_map_display
+from micro_projects.proposals.notice_queries import find_provisional
 from micro_projects.proposals.pool.queries import count_waiting
 from micro_projects.proposals.proposal.status_labels import GROUPS, STEPS, TONES, get_list_labels
 from micro_projects.web import paging
@@ -73,6 +74,7 @@ def render_proposals(community: Place, cycle: Cycle) -> str:
         stopped=dict.fromkeys(stopped, STEPS["proposal.stop"]),
         states=get_list_labels(cycle.pack),
         tones=TONES,
+        provisional=find_provisional(row.state for row in page.rows),
     )
 
 

@@ -22,6 +22,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.proposals.locations import rules as location_rules
+from micro_projects.proposals.notice_queries import was_notice_posted
 from micro_projects.proposals.photos import rules as photo_rules
 from micro_projects.proposals.pool.display import describe_next_batch
 from micro_projects.proposals.proposal import (
@@ -37,6 +38,7 @@ from micro_projects.proposals.proposal.machine import MACHINE, STATES
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.page_queries import ProposalPage
 from micro_projects.proposals.proposal.status_labels import (
+    ADOPTION_IN_DOUBT,
     AFTER,
     ANSWERS_NOW,
     APPEAL_LOST,
@@ -44,6 +46,7 @@ from micro_projects.proposals.proposal.status_labels import (
     APPROVAL_DUE,
     APPROVAL_LATE,
     ASK_WITH_OFFICE,
+    AWAITS_ADOPTION,
     AWAITS_REVIEW,
     BY_COUNCIL,
     BY_OFFICE,
@@ -320,6 +323,14 @@ def held_sentence(sheet: ProposalPage, held: SubjectHolds) -> str:
             )
         )
     return ""
+
+
+def describe_provisional(proposal: Proposal, life: Sequence[dict[str, Any]]) -> str:
+    """Return the status sentence of a provisional winner, which names the step that is really open."""
+    if was_notice_posted(proposal.id, "D3"):
+        return str(_(ADOPTION_IN_DOUBT))
+    awaited = next((row["awaits"] for row in life if "awaits" in row), AWAITS_ADOPTION)
+    return str(find_status_entry(life).get("now") or _(awaited))
 
 
 def first_sentence(

@@ -195,12 +195,17 @@ BY_OFFICE = {
 DECIDING = ("proposal.select", "proposal.not_fund", "proposal.ratify", "proposal.not_ratify")
 """The steps to which `BY_OFFICE` applies."""
 
+PROVISIONAL = N_("暂定入选，结果待确认")
+"""The label of a winner until its result is adopted."""
+
 OF_ANY_CYCLE = STATES | {"on_ballot": N_("已交付表决")}
 """State labels for lists that span cycles, neutral about who decides."""
 
 
-def get_state_label(state: str, prior_review: str | None) -> str:
+def get_state_label(state: str, prior_review: str | None, is_provisional: bool = False) -> str:
     """Return a proposal's label in a list that spans cycles, telling a return from a failed screening."""
+    if is_provisional:
+        return PROVISIONAL
     returned = (state, prior_review) == ("screened_out", "returned")
     return STEPS["proposal.send_back"] if returned else OF_ANY_CYCLE[state]
 
@@ -237,6 +242,8 @@ OWED_FOR_VOTE = N_("异议成立，提案人须在%(until)s前修改文本。修
 UNSENT = N_("本草稿长期未提交，现已过期。内容保留在下方，仅提案人和社区工作者可见。")
 POOL_LAPSED = N_("存入项目库满一年仍未纳入批次，现已终止，可重新提出。")
 SCREENING_LATE = N_("附议人数已达标。街道应在%(until)s前完成初审，现已逾期。")
+AWAITS_ADOPTION = N_("本提案暂定入选，本轮结果全部确定后公示。")
+ADOPTION_IN_DOUBT = N_("本提案暂定入选。相关表决正在核查或须重新进行，结果尚未确定。")
 APPROVAL_DUE = N_("已入选，决议公开已期满，街道将在%(until)s前完成审定。")
 APPROVAL_LATE = N_("提案已入选，决议公开期满。街道应于%(until)s前审定，现已逾期。")
 MAY_BE_CARRIED = N_("提案顺延后，已随本批次结束而终止。提案人可在下一批征集时再次提出，原有附议保留。")

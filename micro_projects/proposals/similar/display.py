@@ -10,7 +10,8 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 
 from micro_projects.kernel.actor import Actor
-from micro_projects.proposals.proposal.status_labels import OF_ANY_CYCLE
+from micro_projects.proposals.notice_queries import find_provisional
+from micro_projects.proposals.proposal.status_labels import get_state_label
 from micro_projects.proposals.similar.queries import Similar
 
 _DELIBERATION_STATES = ("deliberating", "deferred")
@@ -38,7 +39,8 @@ def lines(found: Iterable[Similar], me: Actor) -> list[Suggestion]:
 def _build_suggestion(similar: Similar, actor: Actor) -> Suggestion:
     """Build the display line for a similar proposal, with advice that depends on its state and author."""
     url = url_for("proposals.proposal", code=similar.code)
-    status = f"{_('%(year)s年', year=similar.year)} · {_(OF_ANY_CYCLE[similar.state])}"
+    label = get_state_label(similar.state, None, similar.code in find_provisional([similar.state]))
+    status = f"{_('%(year)s年', year=similar.year)} · {_(label)}"
     if similar.author_id == actor.person_id:
         return Suggestion(
             similar.title, url, status, _("这是您此前提交的提案。"), _("查看该提案"), second=False

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from flask import url_for
+from flask import g, url_for
 from flask_babel import gettext as _
 from sqlalchemy import select
 
@@ -20,6 +20,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.subject import SubjectLink
 from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.supervision.audits import follow_up_actions, queries, rules
+from micro_projects.supervision.audits.blueprint import bp
 from micro_projects.supervision.audits.exceptions.contractor_section import render_contractor_exceptions
 from micro_projects.supervision.audits.flags import audit_trail_queries
 from micro_projects.supervision.audits.flags.limit_queries import render_split_warning
@@ -29,6 +30,7 @@ from micro_projects.supervision.audits.models import Audit
 from micro_projects.supervision.audits.next_steps import list_steps
 from micro_projects.supervision.audits.queue.finding_drafts import draft_finding
 from micro_projects.supervision.oversight import hookspecs as oversight_hookspecs
+from micro_projects.web import context
 
 
 def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
@@ -37,6 +39,15 @@ def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
     return {
         audit.id: SubjectLink(_("审计%(code)s", code=audit.code), f"/audits/{audit.code}") for audit in rows
     }
+
+
+@bp.app_template_global()
+def is_auditing(path: str) -> bool:
+    """Return whether the reader's audit `covers` an area. A page asks once for all its files."""
+    known = g.setdefault("audited_paths", {})
+    if path not in known:
+        known[path] = covers(context.get_actor(), path, context.now())
+    return bool(known[path])
 
 
 def covers(by: Actor, path: str, now: datetime) -> bool:

@@ -6,13 +6,13 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Executable, Select, func, select
+from sqlalchemy import ColumnElement, Executable, Select, SQLColumnExpression, func, select
 from sqlalchemy.orm import undefer
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.models import File
 from micro_projects.community.people.models import Person, RoleHolding, RollEntry
-from micro_projects.community.people.queries import in_force, list_ancestor_paths
+from micro_projects.community.people.queries import has_left_roll, in_force, list_ancestor_paths
 from micro_projects.community.places.models import Place
 from micro_projects.db.expressions import starts_with
 from micro_projects.db.query_cache import built_once
@@ -264,14 +264,13 @@ def _select_to_discharge(today: date) -> Executable:
 
 
 def cannot_serve(seat: Supervisor, now: datetime) -> bool:
-    """Return whether a supervisor's role has been ended or they have taken an incompatible one."""
     query = select(_cannot_serve(now.astimezone(ZONE).date())).select_from(Supervisor)
     query = query.join(SubjectRow, SubjectRow.id == Supervisor.project_id)
     return bool(db.session.scalar(query.where(Supervisor.id == seat.id)))
 
 
 def _cannot_serve(today: date) -> ColumnElement[bool]:
-    """Return the SQL condition that a supervisor's role has ended or they hold an incompatible one."""
+    """Return the SQL condition that a supervisor has left, lost the role or taken an incompatible one."""
     held = (
         select(RoleHolding.id)
         .join(Place, Place.id == RoleHolding.place_id)
@@ -284,7 +283,20 @@ def _cannot_serve(today: date) -> ColumnElement[bool]:
         (Supervisor.tier != rules.NAMED_TIER) | RoleHolding.role.in_(sorted(rules.NEVER_FREE)),
         (Supervisor.tier != rules.NAMED_TIER) | (RoleHolding.role != "finance") | ~RoleHolding.acting,
     ).exists()
-    return handles | ~held.where(RoleHolding.id == Supervisor.holding_id).exists()
+    return (
+        handles
+        | has_left(today, Supervisor.state_since)
+        | ~held.where(RoleHolding.id == Supervisor.holding_id).exists()
+    )
+
+
+def has_left(today: date, since: SQLColumnExpression[datetime]) -> ColumnElement[bool]:
+    """Return the SQL condition that a `Supervisor` has left the roll `since`, or the council that supplied them."""
+    seat = select(RoleHolding.id).where(
+        RoleHolding.person_id == Supervisor.person_id, RoleHolding.role == "council_member", in_force(today)
+    )
+    has_no_seat = (Supervisor.tier != "resident") & ~seat.correlate(Supervisor).exists()
+    return has_no_seat | has_left_roll(Supervisor.person_id, since)
 
 
 # Site visits

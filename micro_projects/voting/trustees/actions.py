@@ -61,7 +61,7 @@ def take(by: Actor, round_: Round, seat: str, now: datetime) -> Share:
         require(seat_share.confirmed_at is None, rules.CONFIRMED)
         audit_trail.write_audit_entry(by, "round.show_share", round_.ref, now, seat=seat)
         return files.read_unconfirmed_share(round_.code, seat)
-    require(queries.seen_by(round_.id, by.id) <= {seat}, rules.ONE_SHARE)
+    require(by.id not in queries.find_barred([round_.id])[round_.id, seat], rules.ONE_SHARE)
     if queries.split_of(round_.id) is None:
         files.split(round_.code)
         db.session.add(KeySplit(round_id=round_.id, made_at=now, given_up_at=None, restored_at=None))

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-import json
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from functools import partial
 
 from sqlalchemy import select
 
-from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.community.next_steps.assignment import (
     get_place_code,
     load_calendar,
@@ -24,6 +22,7 @@ from micro_projects.voting.step_queries import OpenRound, list_resident_votes
 from micro_projects.voting.trustees import actions, queries, rules
 from micro_projects.voting.trustees.models import KeyShare
 from micro_projects.voting.trustees.pages import can_return_share, list_returned_shares
+from micro_projects.voting.trustees.queries import find_barred
 from micro_projects.web.i18n.messages import build_message
 
 TAKE = N_("领取开票密钥份额（%(seat)s）")
@@ -56,16 +55,8 @@ def list_steps(scope: Scope) -> list[NextStep]:
     return steps
 
 
-def _load_seen_seats(scope: Scope) -> list[tuple[int | None, int | None, str]]:
-    """Return (round id, person id, seat) for every share that somebody has been shown."""
-    query = select(AuditEntry.subject_id, AuditEntry.person_id, AuditEntry.facts).where(
-        AuditEntry.subject_id.in_([row.round.id for row in list_resident_votes(scope, "frozen")]),
-        AuditEntry.act == "round.take_share",
-    )
-    return [
-        (round_id, person_id, json.loads(facts)["seat"])
-        for round_id, person_id, facts in db.session.execute(query)
-    ]
+def _load_barred(scope: Scope) -> dict[tuple[int | None, str], set[int | None]]:
+    return find_barred([row.round.id for row in list_resident_votes(scope, "frozen")])
 
 
 def _iter_handover_steps(scope: Scope, row: OpenRound, shares: Sequence[KeyShare]) -> Iterator[NextStep]:
@@ -92,11 +83,7 @@ def _iter_handover_steps(scope: Scope, row: OpenRound, shares: Sequence[KeyShare
             remedy=remedy,
         )
         if seat not in taken:
-            barred_ids = [
-                person_id
-                for round_id, person_id, seen in scope.load_once(_load_seen_seats)
-                if round_id == round_.id and seen != seat
-            ]
+            barred_ids = scope.load_once(_load_barred)[round_.id, seat]
             holder_ids = scope.find_people({seat}, round_.place_id, excluding=barred_ids)
             yield build_step(
                 "round.take_share",

@@ -88,8 +88,8 @@ def _filter_eligible_seats(round_: Round, actor: Actor, free_seats: Iterable[str
     seat's share.
     """
     eligible = [seat for seat in free_seats if actor.holds_own(frozenset({seat}), round_.path)]
-    seen_seats = queries.seen_by(round_.id, actor.id) if eligible else set()
-    return [seat for seat in eligible if seen_seats <= {seat}]
+    barred = queries.find_barred([round_.id]) if eligible else {}
+    return [seat for seat in eligible if actor.id not in barred[round_.id, seat]]
 
 
 def list_returned_shares(round_: Round, shares: Sequence[KeyShare]) -> list[KeyShare]:

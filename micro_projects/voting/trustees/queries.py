@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Sequence
+from collections import defaultdict
+from collections.abc import Collection, Sequence
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
@@ -51,14 +52,16 @@ def _filter_confirmed_or_in_office(
     return [share for share in key_shares if share.confirmed_at or (share.person_id, share.seat) in offices]
 
 
-def seen_by(round_id: int, person_id: int) -> set[str]:
-    """Return the seats whose key share this person has been shown, even if since reassigned."""
-    query = select(AuditEntry.facts).where(
-        AuditEntry.subject_id == round_id,
-        AuditEntry.act == "round.take_share",
-        AuditEntry.person_id == person_id,
+def find_barred(round_ids: Collection[int]) -> dict[tuple[int | None, str], set[int | None]]:
+    """Return, by round and seat, who has been shown another seat's share, even if it was since reassigned."""
+    query = select(AuditEntry.subject_id, AuditEntry.person_id, AuditEntry.facts).where(
+        AuditEntry.subject_id.in_(round_ids), AuditEntry.act == "round.take_share"
     )
-    return {json.loads(facts)["seat"] for facts in db.session.scalars(query)}
+    barred = defaultdict(set)
+    for round_id, person_id, facts in db.session.execute(query):
+        for seat in SEATS.keys() - {json.loads(facts)["seat"]}:
+            barred[round_id, seat].add(person_id)
+    return barred
 
 
 class Seat(NamedTuple):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import date, timedelta
+from datetime import date
 
 import pytest
 from click.testing import CliRunner
@@ -210,7 +210,7 @@ def test_operator_can_recover_sole_administrator_account(app, founded, client, c
     assert client.post("/sign-in", data={"login": login, "password": password, "next": ""}).status_code == 303
     with app.app_context():
         person = queries.account("admin").person_id
-        assert office_queries.password_set_by_others(person, clock.now() - timedelta(days=1)) is not None
+        assert office_queries.load_reset_waits([person], clock.now())
 
 
 def test_no_printed_password_is_a_formula_to_a_spreadsheet():

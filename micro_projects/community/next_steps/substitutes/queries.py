@@ -51,8 +51,7 @@ def find_opening(by: Actor, place: Place, purpose: Purpose, now: datetime) -> Op
     """
     step = None
     if purpose.step:
-        steps = _list_steps(Scope({place.id: place.path}, now, code=purpose.record), purpose.step)
-        step = next((found for found in steps if found.is_stuck(now) and not _get_takers(found)), None)
+        step = _find_stuck_step(by, place, purpose, now)
         roles = list_missing_roles(step) if step else []
     else:
         unfilled = leave_queries.load_colleagues(place, now).list_unfilled_roles(place.path)
@@ -70,7 +69,7 @@ def find_opening(by: Actor, place: Place, purpose: Purpose, now: datetime) -> Op
 
 def filter_able(people: Sequence[Actor], step: NextStep, scope: Scope) -> list[Actor]:
     """Return those of the people who could, in `scope`, take the step or apply its own remedy."""
-    namesakes = _list_steps(replace(scope, code=step.record.code), step.name)
+    namesakes = _list_steps(scope, step.record.code, step.name)
     same = [other for other in namesakes if (other.page, other.facts) == (step.page, step.facts)]
     takers = {person_id for other in same or namesakes for person_id in _get_takers(other)}
     return [person for person in people if person.id in takers]
@@ -109,8 +108,18 @@ def _build_opening(by: Actor, place: Place, role: str, step: NextStep | None, no
     )
 
 
-def _list_steps(scope: Scope, name: str) -> list[NextStep]:
-    return [step for step in list_stated_steps(scope) if (step.record.code, step.name) == (scope.code, name)]
+def _find_stuck_step(by: Actor, place: Place, purpose: Purpose, now: datetime) -> NextStep | None:
+    """Look where the task came from: the board, or the viewer's own list. A record's page leaves steps out."""
+    paths = {place.id: place.path}
+    for scope in (Scope(paths, now), Scope(paths, now, by)):
+        for step in _list_steps(scope, purpose.record, purpose.step):
+            if step.is_stuck(now) and not _get_takers(step):
+                return step
+    return None
+
+
+def _list_steps(scope: Scope, code: str, name: str) -> list[NextStep]:
+    return [step for step in list_stated_steps(scope) if (step.record.code, step.name) == (code, name)]
 
 
 def _get_takers(step: NextStep) -> frozenset[int]:

@@ -16,7 +16,7 @@ from micro_projects.community.people.leave.models import Leave, Substitution
 from micro_projects.community.people.models import Account, Person, RoleHolding
 from micro_projects.community.places.models import Place
 from micro_projects.db.expressions import in_or_below
-from micro_projects.db.query_cache import built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.kernel.refusal import require_found
@@ -174,10 +174,17 @@ def list_acting_below(place: Place, now: datetime) -> list[ActingTerm]:
 
 
 def list_expired_terms(now: datetime) -> list[ActingTerm]:
-    """Return the unclosed substitutions whose term, or the leave that they cover, is over."""
+    """Return the unclosed substitutions whose term or leave is over, or whose substitute has left every office."""
     today = now.astimezone(ZONE).date()
     has_returned = exists().where(Leave.id == Substitution.leave_id, Leave.until_on <= today)
-    return list_acting_terms((RoleHolding.until_on <= today) | has_returned)
+    own = get_alias(RoleHolding, "own")
+    has_office = exists().where(
+        own.person_id == Substitution.person_id,
+        own.role.in_(rules.OFFICES),
+        ~own.acting,
+        or_(own.until_on.is_(None), own.until_on > today),
+    )
+    return list_acting_terms((RoleHolding.until_on <= today) | has_returned | ~has_office)
 
 
 def get_acting_term(substitution_id: int) -> ActingTerm:

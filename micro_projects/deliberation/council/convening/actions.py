@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
 from datetime import datetime
 from typing import Any, NamedTuple
 
@@ -36,7 +37,7 @@ from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import days_ahead
-from micro_projects.kernel.refusal import N_, require
+from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.proposals.proposal import notifications as proposal_notifications
 from micro_projects.proposals.proposal.models import Proposal
@@ -212,6 +213,16 @@ def _create_session(
     db.session.add(session)
     db.session.flush()
     return session
+
+
+def may_convene(by: Actor, place: Place, form: str) -> bool:
+    """Return whether `by` may call a session of this form now, be it only a third attempt."""
+    overdue = form == "council" and any(petition.overdue_at for petition in petition_queries.unmet(place.id))
+    for third in (False, True):
+        with suppress(Refused):
+            _require_may_convene(by, place, form, third=third, overdue=overdue)
+            return True
+    return False
 
 
 def _require_may_convene(by: Actor, place: Place, form: str, *, third: bool, overdue: bool) -> None:

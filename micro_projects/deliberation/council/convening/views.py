@@ -27,6 +27,7 @@ from micro_projects.deliberation.council.convening import (
 from micro_projects.deliberation.council.convening import queries as convening_queries
 from micro_projects.deliberation.council.convening.actions import DueMotion
 from micro_projects.deliberation.council.convening.pages import session_page
+from micro_projects.deliberation.council.refusals import ORDINARY_IS_MODERATORS
 from micro_projects.deliberation.council.sessions import petition_queries, queries, stored_messages
 from micro_projects.deliberation.council.sessions.forms import Convene, Supplement
 from micro_projects.deliberation.council.sessions.rules import FREE
@@ -122,6 +123,9 @@ def _render_convene_page(community: Place, form: Convene, extra: list[str] | Non
             default=None,
         ),
         committee=board,
+        refusal=None
+        if actions.may_convene(get_actor(), community, "committee" if for_committee else "council")
+        else ORDINARY_IS_MODERATORS,
         officer=get_actor().holds(frozenset({"officer"}), community.path),
         format_message=stored_messages.sentence_shown,
     )

@@ -21,7 +21,7 @@ from micro_projects.disclosure.facts.redactable_parts import mark_user_text
 from micro_projects.disclosure.log.writer import disclose
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_, require
+from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.web.access import NOT_ON_ROLL, permit
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import Sentence, build_message
@@ -38,6 +38,8 @@ OVERDUE = {
         "居民联名要求议事会就“%(topic)s”开会，期限%(until)s已过，尚无召集会议的记录，由召集人负责；街道可以代为召集。"
     ),
 }
+
+_NAME_THE_RESIDENT = Refusal("name_the_resident", N_("代办时须写明居民姓名。"), N_("请填写后再提交。"), 422)
 
 
 def start(
@@ -113,7 +115,8 @@ def _get_signer_id(by: Actor, petition: Petition, entry_code: str) -> int:
         entry = people_queries.get_roll_listing(code, petition.place_id).entry
         require(entry.removed_at is None, NOT_ON_ROLL)
         return entry.person_id
-    require(by.roll_entry(petition.place_id) is not None, NOT_ON_ROLL)
+    if by.roll_entry(petition.place_id) is None:
+        raise Refused(_NAME_THE_RESIDENT if by.holds(frozenset({"worker"}), petition.path) else NOT_ON_ROLL)
     return by.id
 
 

@@ -27,7 +27,7 @@ from micro_projects.disclosure.facts.redactable_parts import mark_person_name, m
 from micro_projects.disclosure.log import writer
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_, require, require_found
+from micro_projects.kernel.refusal import N_, Refused, require, require_found
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
@@ -193,8 +193,8 @@ def certify(by: Actor, place: Place, row: ByElection, now: datetime) -> None:
     """
     permit(by, "seat.certify", place.id, place.path)
     require(row.state == "counted", seat_rules.NOT_ITS_TURN)
-    require(by.id != row.counted_by, seat_rules.SAME_CERTIFIER)
-    require(by.id != row.winner_id, seat_rules.OWN_ELECTION)
+    if refusal := seat_rules.bar_certifiers(row.counted_by, row.winner_id).get(by.id):
+        raise Refused(refusal)
     assert row.winner_id is not None
     row.certified_by = by.id
     audit_trail.apply_transition(row, BY_ELECTION, "certify", by=by, at=now, place=place.id)

@@ -19,6 +19,7 @@ from micro_projects.community.next_steps.scope import Scope
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.recusals import interest_queries
 from micro_projects.deliberation.council.seats import queries
+from micro_projects.deliberation.council.seats.rules import bar_certifiers
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
 from micro_projects.kernel.refusal import N_, NC_
@@ -68,7 +69,10 @@ def _iter_by_election_steps(scope: Scope) -> Iterator[NextStep]:
             yield assign(ORGANISERS, "seat.count", COUNT, not_before=midnight(election.held_on, ZONE))
         else:
             yield assign(
-                {"affairs"}, "seat.certify", CERTIFY, excluding=(election.counted_by, election.winner_id)
+                {"affairs"},
+                "seat.certify",
+                CERTIFY,
+                excluding=bar_certifiers(election.counted_by, election.winner_id),
             )
     for place, seat, vacancy in queries.vacancies_in(paths):
         if place.id in scope.paths:

@@ -142,3 +142,8 @@ def drawn(tokens: Sequence[str], log_root: bytes, number: str) -> str:
 def counts_right(entitled: int, took_part: int, votes: Sequence[int]) -> bool:
     """Return whether a poll's figures are consistent: no negatives, and total votes <= turnout <= electorate."""
     return 0 <= took_part <= entitled and all(count >= 0 for count in votes) and sum(votes) <= took_part
+
+
+def bar_certifiers(counter_id: int | None, winner_id: int | None) -> dict[int | None, Refusal]:
+    """Return who may not certify a by-election, and why."""
+    return {winner_id: OWN_ELECTION, counter_id: SAME_CERTIFIER}

@@ -10,6 +10,7 @@ from sqlalchemy import Select, and_, exists, func, select
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.office_queries import list_administrators
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.query_cache import get_alias
 from micro_projects.execution.bank.models import BankLine, BankMatch, OrderedPayment, PayingAccount
@@ -28,7 +29,6 @@ from micro_projects.execution.funds.year.queries import find_available, is_close
 from micro_projects.execution.procurement.conflict_queries import is_tied
 from micro_projects.execution.project import hook_queries
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.project.task_actions import administers
 from micro_projects.execution.sending.models import RefundSending
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -196,7 +196,7 @@ def _iter_eligible_confirmers(
         reversal.proposed_by
     }:
         has_conflict = subject.kind == "project" and _has_conflict(person_id, reversal, subject, now)
-        if not has_conflict and not administers(person_id, now):
+        if not has_conflict and person_id not in list_administrators(now):
             yield person_id
 
 

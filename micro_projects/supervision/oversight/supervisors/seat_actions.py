@@ -231,7 +231,7 @@ def discharge(by: Actor, seat: Supervisor, now: datetime) -> None:
 
 
 def replace_ineligible(by: Actor, seat: Supervisor, now: datetime) -> None:
-    """Replace a supervisor who has taken an incompatible role or whose role was ended."""
+    """Replace a supervisor who `cannot_serve`."""
     project = db.session.get_one(Project, seat.project_id)
     permit(by, "supervision.discharge", project.place_id, project.path)
     _replace_supervisors(by, project, [seat], "office", now)

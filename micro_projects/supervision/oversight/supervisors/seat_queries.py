@@ -8,17 +8,17 @@ from typing import NamedTuple
 
 from sqlalchemy import Select, func, select
 
-from micro_projects.community.people.models import RoleHolding, RollEntry
-from micro_projects.community.people.queries import in_force, vault
+from micro_projects.community.people.models import RollEntry
+from micro_projects.community.people.queries import vault
 from micro_projects.community.places.models import Place
-from micro_projects.db.query_cache import built_once, get_alias
+from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import DrawEntrant, RandomDraw
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.proposals.locations import queries as location_queries
 from micro_projects.supervision.oversight.models import Candidate, Supervisor
 from micro_projects.supervision.oversight.panel.rules import FINISHED
-from micro_projects.supervision.oversight.queries import PURPOSE
+from micro_projects.supervision.oversight.queries import PURPOSE, has_left
 from micro_projects.supervision.oversight.supervisors.seat_rules import SeatCandidate
 from micro_projects.web.formatting import ZONE
 
@@ -98,28 +98,11 @@ def find_departed_reserves(project_id: int, now: datetime) -> set[int]:
     """Return the person ids of a project's reserve supervisors who left the roll since their draw was prepared, or
     left the council from which they were drawn.
     """
-    again = get_alias(RollEntry, "again")
-    is_back = select(again.id).where(
-        again.person_id == RollEntry.person_id,
-        again.place_id == RollEntry.place_id,
-        again.removed_at.is_(None),
-    )
-    left_roll = select(RollEntry.id).where(
-        RollEntry.person_id == Supervisor.person_id,
-        RollEntry.added_at <= RandomDraw.prepared_at,  # an import may stage entries that never take effect
-        RollEntry.removed_at >= RandomDraw.prepared_at,
-        ~is_back.exists(),
-    )
-    member = select(RoleHolding.id).where(
-        RoleHolding.person_id == Supervisor.person_id,
-        RoleHolding.role == "council_member",
-        in_force(now.astimezone(ZONE).date()),
-    )
     query = (
         select(Supervisor.person_id)
         .join(RandomDraw, RandomDraw.id == Supervisor.lot_id)
         .where(Supervisor.project_id == project_id, Supervisor.state == "reserve")
-        .where(left_roll.exists() | ((Supervisor.tier != "resident") & ~member.exists()))
+        .where(has_left(now.astimezone(ZONE).date(), RandomDraw.prepared_at))
     )
     return set(db.session.scalars(query))
 

@@ -60,7 +60,7 @@ def test_loosely_typed_code_activates_account(client, app, slip, clock):
     assert client.get("/desk").status_code == 200
     assert sign_in(client, "xin.lai", OWN).status_code == 303
     with app.app_context():
-        assert office_queries.password_set_by_others(person, clock.now() - timedelta(days=1))
+        assert person in office_queries.load_barred_signers(clock.now())
 
 
 def test_activation_code_is_single_use(client, slip):
@@ -181,4 +181,4 @@ def test_official_password_reset_by_slip_is_disclosed_and_flagged(client, app, f
     assert client.post("/activate/password", data={"password": OWN}).status_code == 303
     with app.app_context():
         assert "people.password_reset" in {entry.kind for entry in db.session.query(LogEntry)}
-        assert office_queries.password_set_by_others(person, clock.now() - timedelta(days=1))
+        assert person in office_queries.load_barred_signers(clock.now())

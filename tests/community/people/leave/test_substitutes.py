@@ -8,6 +8,7 @@ import pytest
 from sqlalchemy import select
 
 from builders.cycles import opened
+from builders.projects import Works
 from builders.sole_community import HOLDERS, PLACE, activate, open_browser, run_wizard
 from micro_projects.community.audit_trail.integrity import transitions
 from micro_projects.community.next_steps.scope import Scope
@@ -20,8 +21,10 @@ from micro_projects.community.people.leave import actions as leave_actions
 from micro_projects.community.people.leave.models import Substitution
 from micro_projects.community.people.models import Person
 from micro_projects.community.places import queries as place_queries
+from micro_projects.deliberation.council.seats.member_actions import end_member
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.notices.display import sentence
+from micro_projects.execution.termination import termination_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
@@ -48,6 +51,12 @@ def sign_in(app, login):
     browser = open_browser(app)
     browser.submit("/sign-in", login=login, password=PASSWORD)
     return browser
+
+
+def send_moderators_on_leave(founded, now):
+    admin, place = founded.actor("admin", now), founded.place()
+    for holder in people_queries.holders(place.path, now, ["moderator"]):
+        leave_actions.record_leave(admin, place, holder.person_id, now.date() + WEEK, now)
 
 
 def test_six_people_cover_each_others_leave(app, clock):
@@ -204,3 +213,37 @@ def test_whoever_left_an_office_is_not_offered_to_stand_in_for_it(app, clock):
             CLOCK_ACTOR, place_queries.place(PLACE).id, member.id, "worker", *term, now
         )
     assert set(read_choices(admin.get(f"/people/{PLACE}/substitutes/new?role=worker"))) == {"钱复"}
+
+
+@pytest.mark.founded
+def test_task_to_name_a_chair_for_a_projects_motion_opens_its_form(inside, founded, clock):
+    works = Works(inside, clock, founded)
+    works.begin()
+    works.born()
+    with begin_write() as now:
+        termination_actions.propose_termination(
+            works.as_("officer"), works.project, "场地被征用", "nobody", now
+        )
+    with begin_write() as now:
+        send_moderators_on_leave(founded, now)
+    officer = sign_in(inside, "officer")
+    url = find_remedy_url(officer, "session.convene")
+    assert read_choices(officer.get(url))
+    assert "正在代理" in officer.submit(url, "/new").text
+
+
+@pytest.mark.founded
+def test_substitute_who_leaves_their_own_seat_stops_standing_in(inside, founded, clock):
+    place, member = founded.place(), founded.actor("council01", clock.now())
+    with begin_write() as now:
+        admin = founded.actor("admin", now)
+        send_moderators_on_leave(founded, now)
+        name_substitute(admin, place, Purpose(role="moderator"), member.id, now.date() + WEEK, now)
+    tick(inside)
+    db.session.rollback()
+    assert "moderator" in founded.actor("council01", clock.now()).roles
+    with begin_write() as now:
+        end_member(admin, place, member.id, now.date(), now)
+    tick(inside)
+    db.session.rollback()
+    assert not founded.actor("council01", clock.now()).roles
