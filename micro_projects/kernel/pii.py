@@ -16,13 +16,24 @@ HAS_CONTACT = Refusal(
 RESIDENT_ID = re.compile(r"[0-9]{17}[0-9X]")
 """A national ID number in stored form: ASCII, without separators, with a capital X."""
 _FIGURE = re.compile(r"\d+[XxＸｘ]?")
-_SPACES = re.compile(r"[\s\-‑–—]")
-_NUMBERS = re.compile(
+_SPACES = re.compile(r"[\s\-‐‑–—]")
+_LINK = re.compile(r"(?:https?://|www\.)[\w./?=&%#:+~-]+", re.ASCII | re.IGNORECASE)
+_GAP = r"[\s\-‐–—]"
+_MOBILE = re.compile(
     r"(?<!\d)(?:(?:00)?86)?("
-    r"1[3-9]\d[ -]?\d{4}[ -]?\d{4}"  # mobile number
-    r"|\d{6}(?:19|20)\d\d(?:0[1-9]|1[0-2])(?:0[1-9]|[12]\d|3[01])\d{3}[\dXx]"  # national ID number
-    r")(?!\d)",
+    r"1[3-9]\d(?P<gap> *[ \-‐–—] *)?\d{4}(?(gap)(?P=gap)?|[ -]?)\d{4}"  # whole, or grouped as usual
+    rf"|1{_GAP}[3-9](?:{_GAP}\d){{9}}"  # digit by digit
+    r")(?!\d| ?元)",  # zh only
     re.ASCII,
+)
+# In other groups, digits are prices or flats unless the text calls them a phone number.
+_CALLED_MOBILE = re.compile(
+    rf"(?:电话|手机|微信|联系|致电|打|找|tel|phone|mobile|call)[^\d\n]{{0,4}}(?:86{_GAP}?)?"  # zh only
+    rf"(1[3-9]\d(?:{_GAP}{{0,3}}\d){{8}})(?!\d| ?元)",  # zh only
+    re.ASCII | re.IGNORECASE,
+)
+_ID_NUMBER = re.compile(
+    r"(?<!\d)\d{6}(?:19|20)\d\d(?:0[1-9]|1[0-2])(?:0[1-9]|[12]\d|3[01])\d{3}[\dXx](?!\d)", re.ASCII
 )
 
 
@@ -32,8 +43,10 @@ def bare(text: str) -> str:
 
 
 def numbers(text: str) -> list[str]:
-    """Return the distinct mobile and national ID numbers in the text, even if split by spaces or dashes."""
-    matches = _NUMBERS.findall(normalize("NFKC", text)) + _NUMBERS.findall(bare(text))
+    """Return the distinct mobile and national ID numbers in the text. Digits in a link are no mobile number."""
+    prose = normalize("NFKC", _LINK.sub("/", text))
+    matches = [match[1] for pattern in (_MOBILE, _CALLED_MOBILE) for match in pattern.finditer(prose)]
+    matches += _ID_NUMBER.findall(f"{normalize('NFKC', text)}/{bare(text)}")
     return list(dict.fromkeys(map(bare, matches)))
 
 

@@ -40,7 +40,7 @@ NOT_AMOUNT = N_(
 OTHER_UNIT = N_("“%(column)s”的单位为“%(typed)s”，无法读取。请将金额换算为人民币元，单位填写“元”。")
 NOT_NAME = N_("“%(column)s”中的“%(typed)s”含有不能用于姓名的符号。")
 NAME_REMARK = N_("“%(column)s”为“%(typed)s”，括号内的内容无法识别。请只填写姓名。")
-_SEVERAL_NAMES = N_("“%(column)s”中的“%(typed)s”不止一个姓名，请每人单独填写。")
+_SEVERAL_NAMES = N_("“%(column)s”中的“%(typed)s”不止一个姓名，或带有备注。请只填写一个姓名。")
 NOT_CHOICE = N_("“%(column)s”中的“%(typed)s”无效，只能填写：%(choices)s。")
 
 _APOSTROPHES = "'\u2019\u2018`"
@@ -74,6 +74,7 @@ _DECIMAL_NUMBER = re.compile(r"([0-9]{1,3}(?:,[0-9]{3})+|[0-9]{1,13})(?:\.([0-9]
 _TWO_NUMBERS = re.compile(r"\d(?:\s*[\r\n]\s*|\d{3}\s+|\s+(?!\d{3}(?!\d)))\d")
 """Matches digits separated by whitespace that is not a thousands separator."""
 _CHINESE_GAP = re.compile(f"(?<=[{text.CJK}{RARE}]) (?=[{text.CJK}{RARE}])")
+_SEVERAL_WORDS = re.compile(r"(?!欧阳 |夏侯 )\w{2,3} +\w{2}")  # zh only
 _GAP_IN_NUMBERS = re.compile(r"(?<=\d)\s+(?=\d)")
 _KNOWN_REMARK = re.compile(r"\s*[(（](?:户主|本人)[)）]\s*$")  # zh only
 _LETTER = rf"(?:(?![{RARE}])[^\W\d_]|[{RARE}])[\ufe00-\ufe0f\U000e0100-\U000e01ef]?"
@@ -271,7 +272,7 @@ def _parse_name(value: Value, _: ColumnFormat) -> str:
     if not isinstance(value, str):
         raise CellError(NOT_NAME, value)
     cell_text = standardize_characters(text.clean_line(value)).lstrip(_APOSTROPHES)
-    if sum(len(word) > 1 and is_usual_name(word) for word in cell_text.split()) > 1:
+    if _SEVERAL_WORDS.match(cell_text) and is_usual_name(cell_text.split()[0]):
         raise CellError(_SEVERAL_NAMES, cell_text)
     name = _CHINESE_GAP.sub("", _KNOWN_REMARK.sub("", cell_text))
     if not _NAME.fullmatch(name):

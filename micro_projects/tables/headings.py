@@ -37,6 +37,7 @@ _THIRD_PARTY = re.compile(
     "(?:户主|配偶|监护人|(?:紧急)?联[系络]人|家属|父亲|母亲|代理人|房东)(?:信息|情况|资料)?"  # zh only
 )
 _THIRD_PARTY_SUFFIX = re.compile(rf"[(（](?!户主){_THIRD_PARTY.pattern}[)）]")  # zh only
+_BUILDING = re.compile(r"[\dA-Z一二三四五六七八九十东西南北](?:号楼|单元|[栋幢座区期#])")  # zh only
 _GROUP = re.compile("本人|居民|[住地]址|信息|情况|资料")  # zh only
 _NAME = re.compile("(?:居民)?姓名|名字")  # zh only
 _PERSONAL = re.compile("姓名|名字|证件|身份|电话|手机|联系方式|性别|年龄")  # zh only
@@ -456,15 +457,49 @@ def _find_heading_row(
         headings = _match_single_row(sheet, row_index, names)
         double_row = _match_double_row(sheet, row_index, names)
         single_row_matches = 0 if _find_third_party_columns(sheet, row_index) else len(headings.places)
-        if double_row and len(double_row.places) > max(
+        # If two rows match more columns than either alone, the upper one is not just a title.
+        if double_row and len(double_row.places) + _is_group_row(sheet, row_index) > max(
             single_row_matches, len(_match_single_row(sheet, row_index + 1, names).places)
         ):
-            headings = double_row  # two rows match more columns than either alone, so the upper one is not just a title
+            headings = double_row
         if headings.places and (best is None or len(headings.places) > len(best.places)):
             best = headings
         if best and required and required <= best.places.keys():
             return best
     return best
+
+
+def _is_group_row(sheet: Sheet, row_index: int) -> bool:
+    """Return whether a row groups the headings below it, unlike a title, a sender's line or a row of buildings."""
+    above, below = sheet.rows[row_index : row_index + 2]
+    filled = [position for position in range(len(above)) if _get_cell_text(above, position)]
+    return (
+        any(filled)
+        and is_like_headings(above)
+        and not _is_sender_line(above, below)
+        and not any(_BUILDING.search(str(cell)) for cell in above)
+        and any(
+            _get_cell_text(below, position)
+            and _get_cell_text(below, position + 1)
+            and position + 1 not in filled
+            for position in filled
+        )
+    )
+
+
+def read_groups(sheet: Sheet, row_index: int) -> list[str]:
+    """Return the upper heading of each column. It reaches as far as it is merged, or else up to the next one."""
+    above, below = sheet.rows[row_index : row_index + 2]
+    ends = {left: right for (top, left), (_, right) in sheet.merged if top == row_index}
+    groups = []
+    group = ""
+    end = 0
+    for position in range(max(len(above), len(below))):
+        if top := _get_cell_text(above, position):
+            group = top
+            end = ends.get(position, len(below) if _get_cell_text(below, position) else position)
+        groups.append(group if top or position <= end else "")
+    return groups
 
 
 def _match_single_row(sheet: Sheet, row_index: int, names: Mapping[str, tuple[str, int]]) -> Headings:
@@ -494,12 +529,12 @@ def _match_double_row(sheet: Sheet, row_index: int, names: Mapping[str, tuple[st
     if all(cell != "" for cell in above) or any(_is_data(cell) for cell in below):
         return None
     joined: dict[int, tuple[str, ...]] = {}
-    group_heading = ""
-    for position in range(max(len(above), len(below))):
+    for position, group_heading in enumerate(read_groups(sheet, row_index)):
         top = _get_cell_text(above, position)
         subheading = _get_cell_text(below, position)
-        group_heading = top or group_heading
-        if subheading:
+        if subheading and subheading == top:
+            joined[position] = (top,)
+        elif subheading:
             joined[position] = (
                 group_heading + subheading,
                 subheading,
@@ -524,18 +559,11 @@ def _find_third_party_columns(sheet: Sheet, row_index: int) -> dict[int, tuple[s
     below = sheet.rows[row_index + 1]
     if _is_sender_line(above, below):
         return {}
-    owners: dict[int, str] = {}
-    for position in range(len(above)):
-        if _THIRD_PARTY.fullmatch(group_heading := normalize_heading(above[position])) and _get_cell_text(
-            below, position
-        ):
-            merge_ends = (right + 1 for start, (_, right) in sheet.merged if start == (row_index, position))
-            next_positions = (
-                other for other in range(position + 1, len(above)) if _get_cell_text(above, other)
-            )
-            owners |= dict.fromkeys(
-                range(position, next(merge_ends, next(next_positions, len(below)))), group_heading
-            )
+    owners = {
+        position: group
+        for position, group in enumerate(map(normalize_heading, read_groups(sheet, row_index)))
+        if _THIRD_PARTY.fullmatch(group) and _get_cell_text(below, position)
+    }
     labels = [
         normalize_heading(_get_cell_text(below, position) or _get_cell_text(above, position))
         for position in range(max(len(above), len(below)))

@@ -153,6 +153,8 @@ def _read_entry(entry: str) -> list[ChatLine]:
     numbering = _NUMBERING.match(entry)
     rest = _ADDRESS.sub(" ", to_simplified(entry[numbering.end() if numbering else 0 :]))
     numbers = list(_NUMBER.finditer(rest)) or list(filter(None, [_RETYPED_NUMBER.match(rest)]))
+    # Six digits before the first labelled number belong to a nickname.
+    numbers = numbers[next((at for at, number in enumerate(numbers) if number[1]), 0) :]
     shown = entry[:LONGEST_LINE]
     lines = []
     words = ""

@@ -6,9 +6,9 @@ import re
 from collections.abc import Sequence
 from dataclasses import astuple, dataclass, replace
 
-from micro_projects.community.people.roll.flat_rules import folded
+from micro_projects.community.people.roll.flat_rules import folded, split_flat
 from micro_projects.community.people.roll.household_rules import prefix_door_number
-from micro_projects.community.people.roll.name_rules import is_name
+from micro_projects.community.people.roll.name_rules import is_name, read_names
 from micro_projects.community.people.roll.rules import LONGEST_HOUSEHOLD, is_none
 from micro_projects.kernel.chinese import to_simplified
 from micro_projects.tables.cell_types import compact
@@ -37,6 +37,16 @@ _REGION = re.compile(
     r"^(?:\w{2,7}?(?:省|自治区))?\w{2,6}?市(?:\w{1,5}?[区县])?(?:\w{2,5}?(?:街道|镇))?(?=\D)"  # zh only
 )
 _OWN_BUILDING = re.compile(r"[栋幢座#弄巷]|号楼|\d号\d|^[^-]*-.*-\d{3}")  # zh only
+_SIDES = "东西南北中左右前后甲乙丙丁"  # zh only
+_PART = rf"(?:负?{_NUMBER}?(?:单元|[栋幢座楼层室房号户门梯院排组队社#F{_SIDES}])|[0-9A-Za-z-])"  # zh only
+_PART_IN_BRACKETS = re.compile(rf".(?:{_NUMBER}|[{_SIDES}])(?:单元|[期区]).")  # zh only
+_ASIDE = re.compile(r"[(\[【][^()\[\]【】]*[)\]】]|[^\w\s#()\[\]【】、,;/&+.·~-]")  # zh only
+_TO_DOOR = re.compile(
+    r".*?(?<!\d)([1-9]\d?)\d\d(?=-\1\d\d(?!\d))"  # the first of two doors on one floor
+    r"|(?:.*?(?<!\d)\d{3,4}(?![\d号弄栋幢座巷#-])|.*?\d号?(?=[、,;&+和及]\d+号)|.*\d)"  # zh only
+    rf"(?:(?:,(?=\w{{1,2}}[栋幢座单]))?{_PART}|[零一二三四五六七八九十])*+"  # zh only
+)
+_FURTHER_DOOR = re.compile(r"(?:[、,;/&+~.-]|[和及与])+((?:\w+[-#])*[^\W和及与]*\d[室房号]?)")  # zh only
 _FIGURE = re.compile("[0-9A-Za-z一二两三四五六七八九十]+")  # zh only
 
 
@@ -163,6 +173,33 @@ def _compose_flat(address: Address, door: str) -> str:
     staircase = add_unit(address.staircase, "单元")  # zh only
     flat = prefix_door_number(door, (address.area, building, staircase))
     return _REGION.sub("", flat) if len(flat) > LONGEST_HOUSEHOLD else flat
+
+
+def cut_door(cell: str) -> tuple[str, str]:
+    """Divide a flat cell into the flat and everything else, such as a remark or further flats. Nothing is lost."""
+    if (cell.isalnum() and cell.isascii()) or len(cell) > 2 * LONGEST_HOUSEHOLD or is_none(cell):
+        return cell, ""
+    asides = [aside for aside in _ASIDE.findall(cell) if not _PART_IN_BRACKETS.fullmatch(aside)]
+    words = re.split(r"[\dA-Za-z(]", cell)[0]
+    if words and not PLACE_NAME.fullmatch(words) and read_names(words).remarks:  # a shop, an office
+        return "", cell
+    for aside in asides:
+        cell = cell.replace(aside, "", 1)
+    end = found.end() if (found := _TO_DOOR.match(cell)) else len(cell)
+    if re.fullmatch(r"(?:\(\w+\))+", cell[end:]):  # the asides that were kept
+        end = len(cell)
+    return cell[:end], cell[end:] + "".join(asides)
+
+
+def list_doors(door: str, rest: str) -> list[str]:
+    """Return all the flats of a cell that `cut_door` divided; nothing unless its rest is only further flats."""
+    if not door or _FURTHER_DOOR.sub("", rest):
+        return []
+    building = door.removesuffix(split_flat(door).door)
+    return [
+        door,
+        *(each if split_flat(each).building else building + each for each in _FURTHER_DOOR.findall(rest)),
+    ]
 
 
 def names_building(door: str) -> bool:

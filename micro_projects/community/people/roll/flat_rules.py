@@ -24,8 +24,11 @@ _ROMAN = {ord(numeral): str(value) for value, numeral in enumerate("ⅠⅡⅢⅣ
 _OTHER_CHARS = str.maketrans("/_", "--")
 _GAP = re.compile(r"(?<=\d)(?:\s+|[.．、·])(?=\d)")  # zh only
 _REMARK = re.compile(r"(?<=[0-9室房号])\(?(?:业主|户主|[租住]户|租客|自住|出租)\)?$")  # zh only
-_DOOR_FIRST = re.compile(r"([0-9]+[室房]),?(.+(?:[栋幢座]|号楼|单元))")  # zh only
-_STAIRCASE_LAST = re.compile(r"([0-9]+[室房号]?)\(([0-9A-Z]+单元)\)$")  # zh only
+_DOOR_FIRST = re.compile(r"([0-9]+[室房]|[0-9]{3,4}(?=[-,]))[-,]?(.+(?:[栋幢座]|号楼|单元))")  # zh only
+_STAIRCASE_LAST = re.compile(
+    r"([0-9]+[室房号]?(?=\()|[0-9]{3,4}[室房]?(?![0-9]))[-,(]?([0-9A-Z]+单元)\)?$"
+)  # zh only
+_STAIRCASE_FIRST = re.compile("([0-9]+单元)[-,]?([0-9A-Z]+(?:[栋幢座]|号楼))")  # zh only
 _BASEMENT = re.compile(
     "地下(?=[0-9])|(?:^([^-]*[栋幢座楼元])|(?<=-))-(?=1(?:[0-9]{2}[室房号]?$|层))"  # zh only
 )
@@ -119,6 +122,17 @@ def split_flat(flat: str) -> FlatParts:
     if door[0][0].isalpha() and not flat[:start].strip():  # A1203
         start += 1
     return FlatParts(flat[:start].rstrip(" -"), flat[start:])
+
+
+def name_buildings(flats: Iterable[str]) -> dict[str, str]:
+    """Return each flat's building, spelled as most of that building's flats spell it."""
+    written = {flat: split_flat(flat).building for flat in flats}
+    usual: dict[str, str] = {}
+    for building, _count in Counter(written.values()).most_common():
+        usual.setdefault(folded(building).removesuffix("单元"), building)  # zh only
+    return {
+        flat: usual[folded(building).removesuffix("单元")] for flat, building in written.items()
+    }  # zh only
 
 
 def begins_with(flat: str, building: str) -> bool:
@@ -240,9 +254,10 @@ def _normalize(flat: str) -> str:
     """Return a flat in simplified half-width upper case, with Arabic numerals, from the building down to the door."""
     flat = compact(_GAP.sub("-", to_simplified(flat).translate(_ROMAN))).upper().translate(_OTHER_CHARS)
     flat = _CHINESE_NUMBER.sub(lambda number: _convert_numerals(number[0]), flat)
-    flat = _STAIRCASE_LAST.sub(r"\2\1", _REMARK.sub("", flat))
+    flat = _REMARK.sub("", flat)
     if reversed_flat := _DOOR_FIRST.fullmatch(flat):
         flat = reversed_flat[2] + reversed_flat[1]
+    flat = _STAIRCASE_FIRST.sub(r"\2\1", _STAIRCASE_LAST.sub(r"\2\1", flat))
     return _BASEMENT.sub(r"\1负", flat)  # zh only
 
 

@@ -13,7 +13,12 @@ from dataclasses import replace
 
 from micro_projects.community.people.roll.blind_index_rules import part_of, plain
 from micro_projects.community.people.roll.comparison_rules import CurrentResident, may_be_one
-from micro_projects.community.people.roll.flat_rules import begins_with, folded, pair_alike_flats, split_flat
+from micro_projects.community.people.roll.flat_rules import (
+    begins_with,
+    folded,
+    name_buildings,
+    pair_alike_flats,
+)
 from micro_projects.community.people.roll.rules import LONGEST_HOUSEHOLD, RollLine, is_none
 from micro_projects.kernel.refusal import N_
 from micro_projects.tables import Note
@@ -49,11 +54,9 @@ def group_by_building(lines: Iterable[RollLine]) -> dict[str, dict[str, list[str
     names = defaultdict(list)
     for line in lines:
         names[line.household].append(line.name)
-    spellings: dict[str, str] = {}
     buildings: defaultdict[str, dict[str, list[str]]] = defaultdict(dict)
-    for flat in sorted(names, key=lambda flat: door_order(folded(flat))):
-        building = split_flat(flat).building
-        buildings[spellings.setdefault(folded(building), building)][flat] = names[flat]
+    for flat, building in name_buildings(sorted(names, key=lambda flat: door_order(folded(flat)))).items():
+        buildings[building][flat] = names[flat]
     return dict(buildings)
 
 

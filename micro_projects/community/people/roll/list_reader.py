@@ -7,12 +7,12 @@ from __future__ import annotations
 
 import re
 from collections import Counter, defaultdict
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from itertools import groupby
 
 from micro_projects.community.people.roll import name_rules
-from micro_projects.community.people.roll.address_rules import Address, compose_flats
+from micro_projects.community.people.roll.address_rules import Address, compose_flats, cut_door, list_doors
 from micro_projects.community.people.roll.flat_rules import folded
 from micro_projects.community.people.roll.name_rules import Mention, NameCell
 from micro_projects.community.people.roll.rules import DoubtfulRow
@@ -31,7 +31,6 @@ _ABSENT = N_("以下%(count)d人已标注去世、迁出或未满 18 周岁，�
 _UNUSED = N_("以下%(count)d处电话或证件号码不完整，或无法确定属于谁，未保存：%(items)s")
 _REMARKS = N_("以下%(count)d处文字视为备注，未读取：%(items)s")
 _SHARED = N_("以下%(count)d处写有多个姓名，已分别列入，请核对：%(items)s")
-_FIRST_FLAT = N_("以下%(count)d处写有多个房号，只按第一个列入：%(items)s")
 _SCATTERED = N_(
     "以下%(count)d个房号在不相邻的行重复出现，已按同一户计；如分属不同楼栋，请补充楼栋：%(items)s"
 )
@@ -41,8 +40,26 @@ _WHO_IS_ABSENT = N_("%(flat)s标有“%(typed)s”，应列入谁？")
 _ONE_PERSON = N_("一位居民：%(names)s")
 _PEOPLE = N_("%(count)d位居民：%(names)s")
 _NOBODY = N_("不列入")
+RESIDENT_ANSWERS = {YES: Note(N_("列入")), NO: Note(_NOBODY)}
+_ARE_TENANTS_LISTED = N_("标为“%(typed)s”的人是否列入名册？")
 _PARKING = re.compile("车[位库棚]|储[藏物]|杂物间|柴火?[间房]")  # zh only
-_SEVERAL_FLATS = re.compile(r"(.*?\d{3}\D?)[、,/;和及&+]+\S*\d{3}\D?")  # zh only
+_WHAT = N_("%(flat)s的姓名旁写有“%(typed)s”，这是什么？")
+_WHAT_IN_FLAT = N_("房号“%(flat)s”中的“%(typed)s”是什么？")
+_WHICH_FLAT = N_("“%(typed)s”等处写有多个房号，应如何列入？")
+_REMARK = Note(N_("备注，不影响列入"))
+_PART_OF_FLAT = Note(N_("房号的一部分，照原样保留"))
+_NOT_BEFORE = Note(N_("备注，写在它前面的那个人不列入"))
+_NOT_AFTER = Note(N_("备注，写在它后面的人不列入"))
+_FIRST_FLAT = Note(N_("都按第一个房号列入"))
+_FLAT_EACH = Note(N_("按顺序一人一户"))
+_ALL = N_("统一处理下面 %(count)d 处（如“%(typed)s”）。单独选择的，以单独选择为准。")
+_ALL_REMARKS = "remarks"
+_ALL_NAMES = "names"
+_ANSWERS_FOR_ALL = {
+    _ALL_REMARKS: {NO: _REMARK},
+    _ALL_NAMES: {"1": Note(N_("都是姓名，按各处的第一个选项列入")), NO: Note(_NOBODY)},
+}
+"""By the key of a question that stands for all of one kind, the answers that these have in common."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,6 +79,8 @@ class Question:
     source: Source
     prompt: Note
     options: Mapping[str, Note]
+    kind: str = ""
+    """The key of the question whose answer applies if this one has none."""
 
 
 @dataclass(slots=True)
@@ -108,15 +127,34 @@ class ListReader:
         self._asked_in_row: Counter[str] = Counter()
         self._listed: defaultdict[str, list[str]] = defaultdict(list)
 
-    def ask(self, topic: object, source: Source, prompt: Note, options: Mapping[str, Note]) -> str:
+    def ask(
+        self, topic: object, source: Source, prompt: Note, options: Mapping[str, Note], kind: str = ""
+    ) -> str:
         """Return staff's answer, or "" while there is none. Each topic is asked about once, where it first occurs."""
         if topic not in self._questions:
             # Keyed by row, so that an answer stays with its question when other rows raise new ones.
             row = f"{source.sheet}!{source.line}".lstrip("!")
             self._asked_in_row[row] += 1
-            self._questions[topic] = Question(f"q{row}.{self._asked_in_row[row]}", source, prompt, options)
-        answer = self._answers.get(self._questions[topic].key, "")
-        return answer if answer in options else ""
+            self._questions[topic] = Question(
+                f"q{row}.{self._asked_in_row[row]}", source, prompt, options, kind
+            )
+        return self._get_answer(self._questions[topic])
+
+    def _get_answer(self, question: Question) -> str:
+        answer = self._answers.get(question.key) or self._answers.get(question.kind, "")
+        return answer if answer in question.options else ""
+
+    def _list_open_questions(self) -> list[Question]:
+        """Return the unanswered questions, each kind after one that answers them all."""
+        unanswered = [question for question in self._questions.values() if not self._get_answer(question)]
+        questions = [question for question in unanswered if not question.kind]
+        for kind, options in _ANSWERS_FOR_ALL.items():
+            similar = [question for question in unanswered if question.kind == kind]
+            if len(similar) > 1:
+                prompt = Note(_ALL, {"count": len(similar), "typed": similar[0].prompt.facts["typed"]})
+                questions.append(Question(kind, Source(0), prompt, options))
+            questions += similar
+        return questions
 
     def set_aside(self, source: Source, why: Note | Fault, flat: str = "") -> None:
         """Record that a row, or somebody in it, cannot be imported as it is."""
@@ -128,14 +166,17 @@ class ListReader:
         """Note that a phone or ID number of this flat is not kept."""
         self._listed[_UNUSED].append(flat)
 
+    def note_remarks(self, flat: str, remarks: Iterable[str]) -> None:
+        """Note words of this flat's row that change nothing."""
+        self._listed[_REMARKS] += [f"{flat} {remark}" for remark in remarks]
+
     def finish(
         self, written: Mapping[str, str], unread: Sequence[str] = (), layouts: Sequence[Layout] = ()
     ) -> ParsedList:
         """Return the residents of all the households."""
         rows = []
-        homes = compose_flats(
-            [(household.address, self._pick_door(household)) for household in self.households]
-        )
+        households = [settled for household in self.households for settled in self._settle_door(household)]
+        homes = compose_flats([(household.address, household.door) for household in households])
         # A door that recurs further down may be where the list runs on into another building.
         runs = Counter(
             flat
@@ -144,7 +185,7 @@ class ListReader:
             )
         )
         self._listed[_SCATTERED] = [flat for flat, count in runs.items() if count > 1]
-        for household, (address, door, flat) in zip(self.households, homes, strict=True):
+        for household, (address, door, flat) in zip(households, homes, strict=True):
             home = {"estate": address.area, "building": address.building, "staircase": address.staircase}
             shared = {key: part for key, part in home.items() if part} | household.shared
             shared |= {"door": door} if "door" in shared or flat != door else {}
@@ -158,24 +199,42 @@ class ListReader:
             ]
         notes = [
             Note(message, {"count": len(items), "items": join_items(items)})
-            for message in (_SCATTERED, _VACANT, _NO_HOME, _ABSENT, _SHARED, _FIRST_FLAT, _UNUSED, _REMARKS)
+            for message in (_SCATTERED, _VACANT, _NO_HOME, _ABSENT, _SHARED, _UNUSED, _REMARKS)
             if (items := [*dict.fromkeys(self._listed[message])])
         ]
-        questions = [
-            question
-            for question in self._questions.values()
-            if self._answers.get(question.key) not in question.options
-        ]
+        questions = self._list_open_questions()
         return ParsedList(
             rows, [*self.notes, *notes], self._faults, written, unread, layouts, questions, self._doubtful
         )
 
-    def _pick_door(self, household: Household) -> str:
-        if not (several := _SEVERAL_FLATS.fullmatch(household.door)):
-            return household.door
-        names = (mention.word for people in household.people for mention in people.cell.mentions)
-        self._listed[_FIRST_FLAT].append(" ".join([household.door, *names]))
-        return several[1].rstrip("、,/;和及&+")  # zh only
+    def _settle_door(self, household: Household) -> list[Household]:
+        """Return the household, or one for each of its flats, once staff have said what else its flat cell holds."""
+        door, rest = cut_door(household.door)
+        mentions = [(people, mention) for people in household.people for mention in people.cell.mentions]
+        if not rest or not mentions or _PARKING.search(door or rest):
+            return [household]
+        doors = list_doors(door, rest)
+        if doors:
+            prompt = Note(_WHICH_FLAT, {"typed": household.door[:40]})
+            options = {NO: _FIRST_FLAT} | ({"each": _FLAT_EACH} if len(doors) == len(mentions) else {})
+        else:
+            prompt = Note(_WHAT_IN_FLAT, {"flat": household.door[:40], "typed": rest[:40]})
+            options = {NO: _REMARK} if door else {}
+        options |= {YES: _PART_OF_FLAT, "none": Note(_NOBODY)}
+        topic = (prompt.why, *options, "" if doors else _mask_figures(rest))
+        answer = self.ask(topic, household.source, prompt, options, "" if doors or not door else _ALL_REMARKS)
+        if not answer:
+            self.set_aside(household.source, prompt, door)
+        if answer == "each":
+            for people in household.people:
+                if people.cell.phones and len(people.cell.mentions) > 1:
+                    self.note_unused(door)
+            return [
+                replace(household, door=own, people=[_single_out(people, mention)])
+                for own, (people, mention) in zip(doors, mentions, strict=True)
+            ]
+        without_rest = replace(household, door=door, remarks=[*household.remarks, rest])
+        return {NO: [without_rest], YES: [household]}.get(answer, [])
 
     def _read_residents(self, household: Household, flat: str) -> list[dict[str, str]]:
         """Return the values of each resident of a row, by column key."""
@@ -187,11 +246,7 @@ class ListReader:
         remarks = [remark for people in household.people for remark in people.cell.remarks]
         fault_count = len(self._faults)
         for people in household.people:
-            names = [
-                name
-                for mention in people.cell.mentions
-                for name in self._settle(mention, household.source, flat)
-            ]
+            names = self._settle_names(people.cell.mentions, household.source, flat)
             if len(names) > 1:
                 self._listed[_SHARED].append(f"{flat} {'、'.join(names)}")  # zh only
             for person in self._share_details(people, names, flat):
@@ -200,26 +255,52 @@ class ListReader:
             if len(self._faults) == fault_count:
                 self._listed[_VACANT].append(" ".join([flat, *remarks]))
             return []
-        self._listed[_REMARKS] += [
-            f"{flat} {remark}" for remark in remarks if name_rules.find_absent([*residents], remark) == []
-        ]
-        self._listed[_REMARKS] += [
-            f"{flat} {each}" for each in household.remarks if name_rules.may_name_somebody(each)
-        ]
+        self.note_remarks(
+            flat, (each for each in remarks if name_rules.find_absent([*residents], each) == [])
+        )
+        self.note_remarks(flat, filter(name_rules.may_name_somebody, household.remarks))
+        for word in filter(name_rules.is_tenant, household.remarks):
+            prompt = Note(_ARE_TENANTS_LISTED, {"typed": word})
+            answer = self.ask(_ARE_TENANTS_LISTED, household.source, prompt, RESIDENT_ANSWERS)
+            if not answer:
+                self.set_aside(household.source, prompt, flat)
+            if answer != YES:
+                return []
         present = self._leave_out_absent([*residents], [*remarks, *household.remarks], household.source, flat)
         return [residents[name] for name in present]
 
-    def _settle(self, mention: Mention, source: Source, flat: str) -> Sequence[str]:
-        """Return the names that a word stands for."""
-        if not mention.readings:
-            return [mention.word]
-        prompt = Note(_WHO, {"flat": flat, "typed": mention.word[:40]})
-        return self._choose_names(mention, mention.readings, prompt, source, flat)
+    def _settle_names(self, mentions: Sequence[Mention], source: Source, flat: str) -> list[str]:
+        """Return the names in a cell; none while a word in it is unexplained, since it may be about any of them."""
+        names: list[str] = []
+        fault_count = len(self._faults)
+        certain = [position for position, mention in enumerate(mentions) if not mention.readings]
+        for position, mention in enumerate(mentions):
+            if not mention.readings:
+                names.append(mention.word)
+                continue
+            offered = _number_readings(mention.readings)
+            options = {key: _describe(reading) for key, reading in offered.items()}
+            prompt = Note(_WHO, {"flat": flat, "typed": mention.word[:40]})
+            kind = _ALL_NAMES if "1" in offered else ""
+            is_beside_name = certain or (len(mentions) > 1 and "1" not in offered)
+            if is_beside_name and not all(map(name_rules.is_name, offered.get("1", [""]))):
+                prompt = replace(prompt, why=_WHAT)
+                kind = _ALL_REMARKS
+                options = {NO: _REMARK} | {key: note for key, note in options.items() if key != NO}
+                options |= {"before": _NOT_BEFORE} if certain and certain[0] < position else {}
+                options |= {"after": _NOT_AFTER} if certain and certain[-1] > position else {}
+            answer = self.ask((_mask_figures(mention.word), kind, *options), source, prompt, options, kind)
+            if not answer:
+                self.set_aside(source, prompt, flat)
+            if answer == "after":
+                break
+            names = names[:-1] if answer == "before" else [*names, *offered.get(answer, ())]
+        return names if len(self._faults) == fault_count else []
 
     def _choose_names(
         self, topic: object, readings: Sequence[Sequence[str]], prompt: Note, source: Source, flat: str
     ) -> Sequence[str]:
-        offered = {str(number): names for number, names in enumerate(filter(None, readings), 1)} | {NO: ()}
+        offered = _number_readings(readings)
         answer = self.ask(topic, source, prompt, {key: _describe(names) for key, names in offered.items()})
         if not answer:
             self.set_aside(source, prompt, flat)
@@ -228,7 +309,8 @@ class ListReader:
     def _share_details(self, people: People, names: Sequence[str], flat: str) -> list[dict[str, str]]:
         """Give each person their phone and other details, unless it is unclear whose they are."""
         phones = [cell_types.telephone(cell_types.compact(phone)) for phone in people.cell.phones]
-        is_alone = len(names) == len(people.cell.mentions) == 1
+        # A name that staff left out may be the one whom the details are about.
+        is_alone = len(names) == 1 and sum(name_rules.is_name(each.word) for each in people.cell.mentions) < 2
         kept = phones[: len(names)] if is_alone or len(phones) == len(names) else []
         if names and (kept != phones or "" in phones or (people.details.get("national_id") and not is_alone)):
             self.note_unused(flat)
@@ -267,6 +349,20 @@ def group_by_flat(households: Sequence[Household]) -> dict[str, list[Household]]
     for household, (_address, _door, flat) in zip(households, homes, strict=True):
         groups[spellings.setdefault(folded(flat), flat)].append(household)
     return groups
+
+
+def _single_out(people: People, mention: Mention) -> People:
+    """Return one of a cell's people, without the details that may be another's."""
+    return people if len(people.cell.mentions) == 1 else People(NameCell([mention], [], people.cell.remarks))
+
+
+def _mask_figures(text: str) -> str:
+    """Return what remarks have in common that differ only in an amount or a date."""
+    return re.sub(r"\d+", "0", text)
+
+
+def _number_readings(readings: Sequence[Sequence[str]]) -> dict[str, Sequence[str]]:
+    return {str(number): names for number, names in enumerate(filter(None, readings), 1)} | {NO: ()}
 
 
 def _describe(names: Sequence[str]) -> Note:

@@ -19,6 +19,7 @@ from micro_projects.community.people.roll.address_rules import (
 from micro_projects.community.people.roll.file_columns import DOORS, OTHER_NAMES, ROLL, WITH_HOME
 from micro_projects.community.people.roll.list_reader import (
     NO,
+    RESIDENT_ANSWERS,
     YES,
     Household,
     ListReader,
@@ -47,7 +48,6 @@ BESIDE = N_(
 )
 _FILLED_DOWN = N_("“%(column)s”为空的行，已按上一行读取。")
 _ARE_RESIDENTS = N_("“%(heading)s”列中的人是否列入名册？")
-_RESIDENT_ANSWERS = {YES: Note(N_("列入")), NO: Note(N_("不列入"))}
 _TELLS_APART = N_("房号相同的行，“%(heading)s”列却不同（如%(flat)s：%(typed)s）。它们是同一户吗？")
 _APART_ANSWERS = {NO: Note(N_("不是，该列是地址的一部分")), YES: Note(N_("是同一户，不读取该列"))}
 _DOOR_HEADING = re.compile("^@|门牌|房间|室|(?<!楼栋)房号")  # zh only
@@ -329,6 +329,8 @@ class SheetReader:
                 and self._is_resident(column, household.source)
             ):
                 household.people.append(people)
+            elif people.cell.remarks:
+                self._reader.note_remarks(door, people.cell.remarks)
         return household
 
     def _list_remarks(self, index: int) -> list[str]:
@@ -338,7 +340,7 @@ class SheetReader:
             text = self._get_text(index, position)
             heading = re.sub("是否|日期|时间", "", self._columns.headings[position])  # zh only
             if not cell_types.says_none(text) and text != "否":  # zh only
-                remarks.append(heading if name_rules.find_absent([heading], heading) else text)
+                remarks.append(heading if name_rules.says_absent(heading) else text)
         return remarks
 
     def _is_resident(self, column: NameColumn, source: Source) -> bool:
@@ -346,7 +348,7 @@ class SheetReader:
             return True
         heading = self._columns.headings[column.position]
         prompt = Note(_ARE_RESIDENTS, {"heading": heading})
-        answer = self._reader.ask((_ARE_RESIDENTS, heading), Source(0), prompt, _RESIDENT_ANSWERS)
+        answer = self._reader.ask((_ARE_RESIDENTS, heading), Source(0), prompt, RESIDENT_ANSWERS)
         if not answer:
             self._reader.set_aside(source, prompt)
         return answer == YES

@@ -6,11 +6,11 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from micro_projects.community.people.roll.file_columns import HOME, OTHER_NAMES
+from micro_projects.community.people.roll.file_columns import HOME, OTHER_NAMES, ROLL
 from micro_projects.community.people.roll.name_rules import read_names
 from micro_projects.tables import cell_types, guessing
 from micro_projects.tables.columns import fold_heading, normalize_heading
-from micro_projects.tables.headings import NUMBERED, Headings
+from micro_projects.tables.headings import NUMBERED, Headings, read_groups
 from micro_projects.tables.workbook import Value
 
 ADDRESS_KEYS = ("estate", "zone", "address", "building", "staircase", "floor")
@@ -101,6 +101,23 @@ def adopt_columns(found: Headings) -> Headings:
     return replace(found, places=places, guessed=tuple(guessed))
 
 
+def adopt_address(found: Headings) -> Headings:
+    """In a roll with ID numbers and no column of households, take the address for one if it names flats."""
+    position = found.places.get("address")
+    if position is None or "household" in found.places or position in found.chosen:
+        return found
+    samples = guessing.sample_columns(found.sheet, found.below)
+    guesses, _doubts = guessing.guess_columns(
+        ROLL, found.places, {position: found.written[position]}, samples
+    )
+    if "household" not in guesses:
+        return found
+    places = {"household" if key == "address" else key: at for key, at in found.places.items()}
+    return replace(
+        found, places=places, guessed=tuple(key for key in (*found.guessed, "household") if key in places)
+    )
+
+
 def classify_columns(found: Headings, *, needs_id_number: bool) -> ListColumns:
     """Return what each column holds. Where residents need an ID number, a row names only one."""
     columns = ListColumns(_join_heading_rows(found))
@@ -138,13 +155,11 @@ def classify_columns(found: Headings, *, needs_id_number: bool) -> ListColumns:
 
 
 def _join_heading_rows(found: Headings) -> dict[int, str]:
-    above = found.sheet.rows[found.first] if found.below - found.first > 1 else ()
-    headings = {}
-    group = ""
-    for position, heading in found.written.items():
-        group = str(above[position]).strip() or group if position < len(above) else group
-        headings[position] = fold_heading(heading if group in heading else group + heading)
-    return headings
+    groups = dict(enumerate(read_groups(found.sheet, found.first))) if found.below - found.first > 1 else {}
+    return {
+        at: fold_heading(heading if groups.get(at, "") in heading else groups[at] + heading)
+        for at, heading in found.written.items()
+    }
 
 
 def _are_short(cells: Sequence[Value]) -> bool:
@@ -163,13 +178,18 @@ def _add_name_columns(
     columns.unknown = [at for at in columns.unknown if at not in found]
     headings = {at: columns.headings[at] for at in sorted({columns.names[0].position, *chosen, *found})}
     first = columns.names[0].position
+    if _OUTSIDER.search(headings[first]) and len(headings) > 1:
+        del headings[first]
+        first = min(headings)
     owners = [at for at, heading in headings.items() if _OWNER.search(heading)]
     members = [at for at, heading in headings.items() if re.search("成员", heading)]  # zh only
     is_of_owners = bool(owners) and bool(
-        _OWNER.search(headings[first]) or re.search("共有|配偶|租", headings[first])
+        _OWNER.search(headings[first]) or re.search("共有|配偶|租|成员|子女|家[属人]|同住", headings[first])
     )  # zh only
-    if columns.relation is not None and len(members) == 1:
+    heads = {name for at in headings if at not in members for name in samples.get(at, ())}
+    if columns.relation is not None and len(members) == 1 and heads & {*samples.get(members[0], ())}:
         first = members[0]
+        is_of_owners = False
     elif is_of_owners and first not in owners:
         first = owners[0]
     columns.names = [NameColumn(first, True)]
@@ -206,7 +226,7 @@ def _add_detail_columns(columns: ListColumns, found: Headings) -> None:
             key=lambda column: column.position,
         )
         named = [column for column in before if whose and whose in columns.headings[column.position]]
-        if named or found.places.get(key) == position or not whose:
+        if named or not whose or (found.places.get(key) == position and not _OUTSIDER.search(whose)):
             owner = (named or (before if key in first.details else []) or [first])[-1]
             if owner.details.setdefault(key, position) == position and position in columns.unknown:
                 columns.unknown.remove(position)

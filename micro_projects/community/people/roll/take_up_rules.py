@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
-from micro_projects.community.people.roll.flat_rules import folded, split_flat
+from micro_projects.community.people.roll.flat_rules import folded, name_buildings
 from micro_projects.community.people.roll.household_rules import door_order
 
 _MOST_FOUNDERS = 30
@@ -56,11 +56,11 @@ class TakeUp:
 
 def count_by_building(flats: Iterable[tuple[str, bool]]) -> list[tuple[str, Share]]:
     """Count flats, each given with whether it has joined, by the building that it names. Those without come last."""
-    names: dict[str, str] = {}
+    flats = [*flats]
+    names = name_buildings(flat for flat, _has_joined in flats)
     groups: dict[str, list[bool]] = defaultdict(list)
     for flat, has_joined in flats:
-        name = split_flat(flat).building
-        key = folded(name).removesuffix("单元")  # zh only
-        groups[names.setdefault(key, key if key.isdigit() else name)].append(has_joined)
+        number = folded(names[flat])
+        groups[number if number.isdigit() else names[flat]].append(has_joined)
     ordered = sorted(groups, key=lambda name: (not name, door_order(name)))
     return [(name, Share(sum(groups[name]), len(groups[name]))) for name in ordered]

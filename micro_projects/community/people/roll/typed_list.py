@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import astuple, dataclass, replace
 from itertools import pairwise
 
 from micro_projects.community.people.roll import name_rules
@@ -41,13 +41,14 @@ WRITTEN = {"name": "姓名", "household": "房号", "phone": "电话"}  # zh onl
 _LONGEST_LINE = 400
 _LONGEST_QUOTE = 120
 _HEADING_LINES = 30
+_FEW_LINES = 9
 _NO_FLAT = N_(
     "“%(typed)s”中没有房号，或不止一个。请改成“张三 6栋302”的样子，每户一行；不是居民的，请删除该行。"
 )
 _WHOSE_PHONE = N_("“%(typed)s”中的电话无法确定。请每人一行，最多填写一个完整的号码。")
 _TITLE = N_("第 %(line)d 行“%(typed)s”视为标题，不导入。")
 _FIRST_NUMBER = N_("“%(typed)s”等行开头的数字是什么？")
-_FIRST_NUMBERS = {YES: Note(N_("楼栋号")), NO: Note(N_("序号"))}
+_FIRST_NUMBERS = {YES: Note(N_("楼栋号或单元号")), NO: Note(N_("序号"))}
 
 _NUMERAL = "[零〇一二两三四五六七八九十百]"  # zh only
 _UNIT = "(?:号[楼院]|#楼|单元|[栋棟幢座楼樓层期区號号门弄巷排组梯#/-])"  # zh only
@@ -61,6 +62,8 @@ _FLAT = re.compile(
     rf"(?:(?:{_PART}) ?{_UNIT}[\s,-]*|(?<![0-9A-Za-z])[0-9]{{1,2}}[ .,](?=[0-9])){{0,6}}"
     rf"(?:(?<=[楼层]){_SIDE}|(?:{_NUMBER}|(?<=[栋幢座楼元]){_NUMERAL}{{3,4}})"  # zh only
     rf"(?:室|号(?![楼院])|{_SIDE}|[房户](?!\w)|(?![号栋幢座楼层年月日岁人口]|单元|户(?!主))))"  # zh only
+    r"(?:(?:[ ,]\w{1,2}(?:号楼|单元|[栋幢座])){1,2}(?![ ,-]*[0-9]))?"  # zh only
+    r"(?:[、/和及]\d{3,4}(?![\d栋幢座号-])室?)*"  # zh only
 )
 _LIST_NUMBER = re.compile(r"\(?(\d{1,4}) ?(?:[、)]|\.(?!\d+(?![\d栋幢座号#-])))|()[•·*-]")  # zh only
 _BARE_NUMBER = re.compile(r"(\d{1,4})(?:[\s,:]+|-(?=[^\x00-\x7f])|\.(?=\d+\D{1,2}\d))")
@@ -80,7 +83,7 @@ class _Line:
     number: str
     text: str
     door: str
-    """The door that follows the number, if that could also be its building."""
+    """The door, if the number could also be its building."""
 
 
 def read_typed_list(text: str, choices: Choices | None = None) -> ParsedList | None:
@@ -112,7 +115,10 @@ def read_lines(reader: ListReader, sources: Sequence[Source], address: Address |
         for line in lines
         if (flats := _find_flats(line.text)) and (word := _LAST_WORD.search(line.text[: flats[0].start()]))
     )
-    is_numbered = _is_numbered(lines)
+    is_counting = _is_counting(lines)
+    doors = [line.door for line in lines if line.door]
+    # In a short list, a door that recurs may be told apart only by the number before it.
+    is_plain = len(set(doors)) == len(doors) or len(doors) > _FEW_LINES
     has_begun = False
     for line, following in zip(lines, [*(line.text for line in lines[1:]), ""], strict=False):
         source = line.source
@@ -128,12 +134,16 @@ def read_lines(reader: ListReader, sources: Sequence[Source], address: Address |
         elif re.search(r"\w", line.text):
             has_begun = True
             answer = NO
-            if line.door and not (is_numbered or address.building):
+            if line.door and not (is_counting and (is_plain or address.building)):
                 answer = reader.ask(_FIRST_NUMBER, source, Note(_FIRST_NUMBER, quote), _FIRST_NUMBERS)
             try:
                 if not answer:
                     raise CellError(_FIRST_NUMBER)
-                text = f"{line.number}-{line.text}" if answer == YES else line.text
+                text = (
+                    line.text.replace(line.door, f"{line.number}-{line.door}", 1)
+                    if answer == YES
+                    else line.text
+                )
                 reader.households += _read_line(source, text, address, places)
             except CellError as error:
                 reader.set_aside(source, Note(error.why, quote))
@@ -165,7 +175,8 @@ def _split_number(source: Source) -> _Line:
     has_building = flat is not None and (names_building(flat[0]) or "-" in flat[0])
     if number is None or (number.re is _BARE_NUMBER and not (flat and (len(number[1]) < 3 or has_building))):
         return _Line(source, "", text, "")
-    is_bare = flat and number[1] and not has_building and not flat.start()
+    is_open = flat and not names_building(flat[0]) and (number.re is _BARE_NUMBER or not has_building)
+    is_bare = flat and number[1] and is_open and (number.re is _BARE_NUMBER or not flat.start())
     return _Line(source, number[1] or "0", rest, flat[0] if flat and is_bare else "")
 
 
@@ -173,12 +184,11 @@ def _find_flats(text: str) -> list[re.Match[str]]:
     return [*_FLAT.finditer(name_rules.PHONE.sub(lambda phone: "\0" * len(phone[0]), text))]
 
 
-def _is_numbered(lines: Sequence[_Line]) -> bool:
-    """Return whether the lines count up from one, and no door recurs that only its number would tell apart."""
+def _is_counting(lines: Sequence[_Line]) -> bool:
+    """Return whether the lines count up from one, perhaps again in each building."""
     numbers = [int(line.number) for line in lines if line.number]
-    doors = [line.door for line in lines if line.door]
-    steps = sum(later == earlier + 1 for earlier, later in pairwise([0, *numbers]))
-    return 5 * steps >= 4 * len(numbers) and len(set(doors)) == len(doors)
+    steps = sum(later == earlier + 1 or later == 1 < earlier for earlier, later in pairwise([0, *numbers]))
+    return 5 * steps >= 4 * len(numbers)
 
 
 def _is_heading(line: str) -> bool:
@@ -224,6 +234,8 @@ def _read_line(source: Source, line: str, address: Address, places: Mapping[str,
         raise CellError(_WHOSE_PHONE)
     flats = _find_flats(line)
     if flats and (band := read_band(line[: flats[0].start()])) and band != Address(band.place):
+        if len(re.findall(r"[^\s,:()【】\[\]-]", line[: flats[0].start()])) > len("".join(astuple(band))):
+            raise CellError(_NO_FLAT)  # a band ignores remarks, which here may be about these people
         return _read_line(source, line[flats[0].start() :], address.continue_with(band), places)
     if not flats:
         raise CellError(_NO_FLAT)
@@ -235,7 +247,7 @@ def _read_line(source: Source, line: str, address: Address, places: Mapping[str,
     else:
         cells = [read_names(gap) for gap in gaps]
         unused = cells.pop(-1 if cells[0].mentions else 0)
-        if unused.mentions or not all(cell.mentions or cell.remarks for cell in cells):
+        if unused.mentions or unused.remarks or not all(cell.mentions or cell.remarks for cell in cells):
             raise CellError(_NO_FLAT)
     households: list[Household] = []
     for flat, cell in zip(flats, cells, strict=True):
@@ -266,14 +278,9 @@ def _cut_place(before: str, after: str, places: Mapping[str, int]) -> tuple[str,
 
 
 def _join_sides(before: str, after: str) -> name_rules.NameCell:
-    """Return the people around a flat.
-
-    Remarks share the line, so a further word is doubtful if it is across the flat, or could be one and follows no 、.
-    """
-    count = len(read_names(before).mentions)
+    """Return the people around a flat. Names on both sides may be a nickname and a name, or one and a remark."""
     cell = read_names(f"{before},{after}")
-    for position, mention in enumerate(cell.mentions[1:], 1):
-        is_listed = f"、{mention.word}" in before + after  # zh only
-        if 0 < count <= position or (name_rules.may_be_remark(mention.word) and not is_listed):
-            cell.mentions[position] = mention.doubt()
+    if (first := read_names(before)).has_name:
+        count = len(first.mentions)
+        cell.mentions[count:] = [mention.doubt() for mention in cell.mentions[count:]]
     return cell

@@ -76,6 +76,7 @@ def test_line_without_the_whole_name_does_not_give_it(text):
 @pytest.mark.parametrize(
     ("pasted", "numbers"),
     [
+        ("1. 老张880315 张建国 6栋302 核对号 015338", ["015338"]),
         ("１．刘芳 ６栋３０２ 核对号 ０１２３４５", ["012345"]),
         ("012 345", ["012345"]),
         ("#接龙\n11. 韩 梅 6栋302 481 167\n12. 收到", ["481167", ""]),

@@ -9,6 +9,7 @@ from micro_projects.community.people.roll.flat_rules import (
     compare_flats,
     folded,
     join_flat,
+    name_buildings,
     pair_alike_flats,
     split_flat,
 )
@@ -28,6 +29,10 @@ CASES = {
         ("101", "１０１室"),
         ("三里屯1栋101", "三里屯一栋101"),
         ("6栋302", "302室6栋"),
+        ("3栋201", "201 3栋"),
+        ("3栋1单元201", "1单元3栋201"),
+        ("3栋1单元201", "201 1单元 3栋"),
+        ("3栋1单元201", "3栋201 1单元"),
         ("6栋2单元302", "6栋302（2单元）"),
         ("二期6栋302", "Ⅱ期6栋302"),
         ("东区6栋302", "東區6棟302"),
@@ -113,6 +118,10 @@ def test_index_lists_the_same_flat_before_possible_ones():
 def test_flat_splits_before_its_door_and_joins_again(flat, building, door):
     assert split_flat(flat) == FlatParts(building, door)
     assert compare_flats(join_flat(building, door), flat) is not FlatMatch.DIFFERENT
+
+
+def test_one_odd_spelling_does_not_rename_a_staircase():
+    assert set(name_buildings(["1-1-301", "1栋1单元101", "1栋1单元102"]).values()) == {"1栋1单元"}
 
 
 def test_door_that_names_its_building_is_not_prefixed_again():

@@ -3,9 +3,10 @@
 from io import BytesIO
 
 import pytest
+from click.testing import CliRunner
 
 from builders import counter
-from micro_projects.community.people import actions, integrity, queries
+from micro_projects.community.people import actions, commands, integrity, queries
 from micro_projects.community.people.roll import file_parser, search
 from micro_projects.community.places import queries as place_queries
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -52,3 +53,11 @@ def test_doctor_finds_a_person_stored_under_both_forms(inside, founded):
     store_as_typed(founded.community, LONG)
     (finding,) = integrity.one_person_each()
     assert "15- and 18-digit" in finding.what
+
+
+def test_command_reads_a_roll_whose_only_address_is_the_current_one(inside, tmp_path):
+    file = tmp_path / "roll.csv"
+    file.write_text(f"姓名,身份证号,现住址\n林测一,{LONG},1栋101\n", encoding="utf-8")
+    result = CliRunner().invoke(commands.import_roll, [str(file), "--community", "FT-LH"])
+    assert result.exit_code == 0, result.output
+    assert queries.entry_of(queries.person_with("national_id", LONG)).household == "1栋101"

@@ -83,6 +83,18 @@ def test_list_typed_as_in_a_chat_needs_no_headings(app, worker):
 
 
 @pytest.mark.each_database
+def test_one_answer_on_the_page_settles_every_remark(app, worker):
+    page = worker.submit(
+        IMPORT, "/import", pasted="房号,姓名\n101,何春生 高血压\n101,何春生\n102,罗夏兰 周末住"
+    )
+    keys = re.findall(r'name="value_from" value="(.*?)"', page.text)
+    page = worker.submit(
+        page, "/import", value_column=["same_as"] * 3, value_from=keys, value_to=["no", "", ""]
+    )
+    worker.submit(page, "/confirm")
+    assert [entry for entry in list_roll(app) if entry[-1].isdigit()] == ["何春生 101", "罗夏兰 102"]
+
+
 def test_staff_decide_the_doubtful_rows(app, worker):
     import_list(worker, "姓名,房号\n刘芳,6栋302\n张明,5栋101\n郑兰,8栋101")
     people_before = count_people(app)

@@ -1,5 +1,7 @@
 """Lists as property offices keep them are read without losing or inventing anybody in silence."""
 
+import random
+from collections import Counter
 from datetime import date
 
 import pytest
@@ -41,6 +43,10 @@ def list_noted(parsed):
         ("房号,业主姓名,共有人\n1-101,刘芳,郭春生\n1-102,,唐丽", "1-101刘芳 1-101郭春生 1-102唐丽"),
         ("房屋坐落,产权人1,产权人2,紧急联系人\n3栋501,刘芳,张明,王强", "3栋501刘芳 3栋501张明"),
         ("房号,业主,,共有人,\n,姓名,电话,姓名,电话\n101,刘芳,,张明,", "101刘芳 101张明"),
+        ("房屋,,业主,,紧急联系人,\n楼栋,房号,姓名,电话,姓名,电话\n1栋,101,刘芳,,张明,", "1栋101刘芳"),
+        ("序号,房屋,,业主,,备注\n,楼栋,房号,姓名,电话,\n1,1栋,101,刘芳,,自住", "1栋101刘芳"),
+        ("房号,原业主,,现业主,\n,姓名,电话,姓名,电话\n101,张明,13800000011,刘芳,13800000012", "101刘芳"),
+        ("房号,业主,,子女,\n,姓名,电话,姓名,年龄\n101,刘芳,,张果,6", "101刘芳"),
         ("楼栋,房号,姓名\n1栋,101,刘芳\n,102,张明\n2栋,101,何静", "1栋101刘芳 1栋102张明 2栋101何静"),
         ("楼号,单元号,户号,姓名\n1,1,101,刘芳\n1,2,101,张明", "1栋1单元101刘芳 1栋2单元101张明"),
         ("楼号,房号,姓名\n1,1-101,刘芳\n1,2-101,张明", "1栋1单元101刘芳 1栋2单元101张明"),
@@ -133,11 +139,23 @@ def test_somebody_marked_as_dead_gone_or_a_child_is_left_out_and_named(cells):
     [
         ("房号,姓名\n101,张超王超刘桂英", "", "1", "101张超 101王超 101刘桂英"),
         ("房号,姓名\n101,联系不上\n102,刘芳", "102刘芳", "no", "102刘芳"),
-        ("房号,姓名\n101,刘芳（张明）", "101刘芳", "1", "101刘芳 101张明"),
+        ("房号,姓名\n101,刘芳（张明）", "", "1", "101刘芳 101张明"),
         ("房号,姓名,备注\n101,刘芳、张明,丈夫已故", "", "3", "101刘芳"),
         ("房号,业主,租户\n101,刘芳,赵强", "101刘芳", "yes", "101刘芳 101赵强"),
         ("苑别,房号,姓名\n梅,101,刘芳\n兰,101,张明", "", "no", "梅101刘芳 兰101张明"),
-        ("1-101 刘芳 全款", "1-101刘芳", "no", "1-101刘芳"),
+        ("1-101 刘芳 全款", "", "no", "1-101刘芳"),
+        ("房号,姓名\n101,何春生 高血压\n102,罗夏兰 高血压", "", "no", "101何春生 102罗夏兰"),
+        ("房号,姓名\n101,常空\n102,刘芳", "102刘芳", "no", "102刘芳"),
+        ("房号,姓名\n101,王强卖", "", "2", "101王强"),
+        ("房号,姓名\n101,刘芳 租户：赵强\n102,张明 租户何静", "", "after", "101刘芳 102张明"),
+        ("房号,姓名\n101,刘芳、赵强（租）", "", "before", "101刘芳"),
+        ("房号,姓名,身份\n101,刘芳,业主\n101,赵强,租户\n102,何静,租客", "101刘芳", "no", "101刘芳"),
+        ("房号,姓名\n6栋301、302,梁秋华、宋冬梅", "", "each", "6栋301梁秋华 6栋302宋冬梅"),
+        ("梁秋华 6栋301、302\n宋冬梅 7栋101/102", "", "no", "6栋301梁秋华 7栋101宋冬梅"),
+        ("房号,姓名\n1-101(带车位),刘芳", "", "no", "1-101刘芳"),
+        ("房号,姓名\n商铺01,刘芳\n商铺02,张明", "", "yes", "商铺01刘芳 商铺02张明"),
+        ("3 王芳 201\n4 李明 201", "", "yes", "3-201王芳 4-201李明"),
+        ("3 1-201 王芳\n4 1-201 李明", "", "yes", "3-1-201王芳 4-1-201李明"),
         ("6、302 刘芳\n7、302 张明", "", "yes", "6-302刘芳 7-302张明"),
         (
             {"东片": "房号,姓名\n101,刘芳", "西片": "房号,姓名\n101,张明"},
@@ -153,6 +171,60 @@ def test_doubt_is_one_question_and_its_rows_wait_for_the_answer(source, certain,
     assert (list_adults(parsed), len(parsed.questions), bool(parsed.faults)) == (certain, 1, True)
     answered = read(source, answer)
     assert (list_adults(answered), answered.faults) == (expected, [])
+
+
+def test_one_answer_settles_all_remarks_but_those_with_their_own():
+    text = "房号,姓名\n101,何春生 高血压\n102,罗夏兰；周末住\n103(复式),刘芳\n104,张明 走了"
+    for_all, *others = read(text).questions
+    answers = {for_all.key: "no", others[-1].key: "before"}
+    parsed = read_list(text.encode(), Choices(meanings={"same_as": answers}))
+    assert (list_adults(parsed), parsed.questions, parsed.faults) == ("101何春生 102罗夏兰 103刘芳", [], [])
+
+
+@pytest.mark.parametrize("row", ["{flat},{names}", "{flat} {names}", "{names} {flat}"])
+def test_no_character_of_a_name_or_flat_is_dropped_or_changed_without_a_question(row):
+    chance = random.Random(7)
+    everyday = [
+        bytes((high, low)).decode("gb2312") for high in range(0xB0, 0xD7) for low in range(0xA1, 0xFF)
+    ]
+    remarks = ["高血压", "租", "党员", "3口", "★", "?", "2", "出租", "等", "夫妇", "A", "、302", "周末住"]
+    separators = " 、/;()-"
+
+    def spoil(parts):
+        if chance.random() < 0.6:
+            extra = chance.choice(
+                [chance.choice(remarks), "".join(chance.sample(everyday, chance.randint(1, 3)))]
+            )
+            parts.insert(
+                chance.randint(0, len(parts)), chance.choice(["{}", " {} ", "({})", "/{}"]).format(extra)
+            )
+        return "".join(parts)
+
+    first_lines = "房号,姓名\n9栋909,孙丽" if "," in row else "9栋909 孙丽"
+    unasked = 0
+    for _case in range(500):
+        names = spoil(chance.choice([["刘芳"], ["何春生"], ["欧阳青", "、", "张明"]]).copy())
+        flat = spoil(chance.choice([["6栋", "301"], ["2-1-", "1502"], ["3号楼", "2单元", "101室"]]).copy())
+        line = row.format(flat=flat, names=names)
+        parsed = read_list(f"{first_lines}\n{line}".encode(), None)
+        if parsed.faults or line.lstrip(" (").startswith(("2 ", "2)", "2、")):  # that is a list's numbering
+            continue
+        unasked += 1
+        read_cells = "".join(each.cells["household"] + each.cells["name"] for each in parsed.rows[1:])
+        lost = Counter(flat + names) - Counter(read_cells + "".join(list_noted(parsed)))
+        if len(parsed.rows) == 1:  # the row is left out whole, and named
+            assert parsed.notes, line
+        else:
+            assert set(lost) <= set(separators + "和及与妻夫子女男父母媳婿"), line
+            assert all(each.cells["name"] in line for each in parsed.rows[1:]), line
+    assert 50 < unasked < 250
+
+
+def test_address_is_the_household_of_a_roll_with_id_numbers_that_has_no_other():
+    parsed = read_table(
+        Workbook(text="姓名,身份证号,现住址\n刘芳,NEW0000001,1栋101\n张明 独居,NEW0000002,1栋102"), None
+    )
+    assert (list_adults(parsed), [fault.line for fault in parsed.faults]) == ("1栋101刘芳", [3])
 
 
 def test_spoilt_building_cell_costs_only_its_own_row():
