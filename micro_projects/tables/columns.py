@@ -29,6 +29,7 @@ _SIMPLIFIED = str.maketrans(
     "帐帳賬證號碼電話聯絡繫戶網區職務額餘貸對幣別稱單數價機齡屬樓棟時間備註記開結編鎮員業產權關係層門",  # zh only
     "账账账证号码电话联络系户网区职务额余贷对币别称单数价机龄属楼栋时间备注记开结编镇员业产权关系层门",  # zh only
 )
+_LONGEST_HEADING = 400
 _ASIDE = re.compile(
     r"\([^()]*\([^()]*\)[^()]*\)|"
     rf"[(\[【〔{{].*?[)\]】〕}}]|/(?:人民币)?{MONEY_UNIT}(?=$|[(\[【])|[\s*＊★·:：、_/\-]"  # zh only
@@ -156,7 +157,7 @@ def normalize_heading(heading: object) -> str:
     """Return a heading case-folded and without spaces, punctuation, bracketed text or units; "" if it is not text."""
     if not isinstance(heading, str):
         return ""
-    return _ASIDE.sub("", _fold_characters(heading)).casefold()
+    return _ASIDE.sub("", _fold_characters(heading[:_LONGEST_HEADING])).casefold()
 
 
 def fold_heading(heading: str) -> str:

@@ -145,7 +145,7 @@ def test_resident_removed_as_dead_loses_the_account_so_the_reviewer_asks(app, ad
 
 def test_resident_sees_how_many_are_listed_at_their_flat_but_not_who(app, admin, clock):
     supervisor = activate(app, "李监")
-    joining.import_list(admin, [("郑桂英", "5栋501"), ("冯小虚", "5栋501"), ("何邻", "5栋502")])
+    joining.import_list(admin, [("郑桂英", "5栋501"), ("冯小旭", "5栋501"), ("何琳", "5栋502")])
     phone = joining.admit(app, admin, "郑桂英", "5栋501")
     page = phone.get("/roll")
     assert "您家登记有 2 位成年人" in page.text
@@ -154,7 +154,7 @@ def test_resident_sees_how_many_are_listed_at_their_flat_but_not_who(app, admin,
     phone.submit(page, "/roll/dispute")
     phone.submit("/roll", "/roll/dispute")
     assert list_examiners(clock) == [["李监"]]
-    assert "冯小虚" in open_task(supervisor).text
+    assert "冯小旭" in open_task(supervisor).text
 
 
 def test_removal_passes_over_a_reviewer_who_was_just_reset_and_leads_to_its_repair(app, admin, clock):
