@@ -70,8 +70,8 @@ def test_the_sharing_picture_drops_a_photo_once_it_is_hidden(works):
         without_photo = sharing.render_poster(content._replace(photos=()), "png")
         assert sharing.render_poster(content, "png") != without_photo
         assert sharing.render_poster(content, "pdf").startswith(b"%PDF")
-        db.session.expunge(content.photo)
-        content.photo.sealed_alt = b"hidden"
+        db.session.expunge(content.photos[-1])
+        content.photos[-1].sealed_alt = b"hidden"
         assert sharing.render_poster(content, "png") == without_photo
 
 
