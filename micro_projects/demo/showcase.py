@@ -97,6 +97,7 @@ def _reach_first_milestone(stage: Stage, works: Sequence[executing.Work]) -> Non
     """Have each site visited, and its first milestone verified and paid."""
     for work in works:
         watching.visit(stage, work)
+        watching.post_photo(stage, work)
         executing.milestone(stage, work, 1)
     executing.pay(stage, [(work, "milestone:1", work.parts[0]) for work in works])
     banking.send_order(stage)

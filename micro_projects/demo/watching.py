@@ -20,6 +20,16 @@ def visit(stage: Stage, work: Work) -> None:
     stage.step("X5", "监督员到现场巡查", page)
 
 
+def post_photo(stage: Stage, work: Work) -> None:
+    """Demo step: a worker posts a photo of the work in progress."""
+    page = stage.by("worker1").submit(
+        f"/projects/{work.code}/photos/new",
+        files={"photo": ("today.jpg", work.illustrate("work"), "image/jpeg")},
+        text="按计划进行，欢迎邻居们来看看。",
+    )
+    stage.step("X5", "社区发布现场照片", page)
+
+
 def find(stage: Stage, work: Work) -> None:
     """Demo step: simulate a supervisor's finding that holds the next payment, its answer and its closure (X7)."""
     supervisor = stage.by(work.supervisors[-1])

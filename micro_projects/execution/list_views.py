@@ -20,7 +20,7 @@ from micro_projects.web.access import allow
 from micro_projects.web.context import now
 from micro_projects.web.list_controls import build_list_url, list_options, read_choice
 
-STAGES = {"": N_("全部"), "running": N_("办理中"), "finished": N_("已办成"), "terminated": N_("已终止")}
+STAGES = {"": N_("全部"), "running": N_("办理中"), "finished": N_("已办成"), "terminated": N_("终止或未完成")}
 SORTS = {"": N_("年度从近到远"), "dearest": N_("金额从高到低"), "cheapest": N_("金额从低到高")}
 
 

@@ -70,5 +70,13 @@ def home(who: Actor | None, now: datetime, preferred: Place | None = None) -> di
         "place": place,
         "notices": context["running"][:MOST] if is_featured else [],
         "projects": [*overview["running"], *overview["finished"]][:MOST] if is_featured else [],
+        "schedule": context["schedule"] if is_featured else None,
+        "years": _list_money_years(first.cycle.year, overview) if is_featured else [],
         "project_states": PROJECT_STATES,
     }
+
+
+def _list_money_years(year: int, overview: dict[str, Any]) -> list[int]:
+    """Return the batch's year, once it has money, and the last one before it that finished a project."""
+    earlier = [row.year for row in overview["finished"] if row.year < year]
+    return [*([year] if overview["totals"].total else []), *earlier[:1]]

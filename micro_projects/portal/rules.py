@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from dataclasses import dataclass, replace
+from enum import IntEnum, auto
 
 from micro_projects.cycles.stage_rules import (
     AFTER,
@@ -20,6 +21,17 @@ from micro_projects.kernel.refusal import N_
 
 MANAGING_ROLES = frozenset({"moderator", "worker", "officer", "district"})
 """The roles that start from the board."""
+
+
+class Urgency(IntEnum):
+    """The order in which actions lead the home page."""
+
+    DUTY = auto()
+    """A ballot to cast, or an office holder's own step."""
+    RATE = auto()
+    TAKE_PART = auto()
+    JOIN = auto()
+    READ = auto()
 
 
 @dataclass(frozen=True, slots=True)
@@ -124,10 +136,10 @@ PROJECTS = Offer(
     N_("查看项目进展"), N_("进度、付款和验收情况见项目页，如发现问题，欢迎反映。"), "projects", N_("查看项目")
 )
 PAST = Offer(
-    N_("查看本年度成果"),
+    N_("查看%(year)d年的成果"),
     N_("每个提案的结果、每笔资金的用途均有记录，随时可查。"),
-    "proposals",
-    N_("查看提案"),
+    "projects",
+    N_("查看项目"),
 )
 SESSION = Offer(
     N_("准备议事会会议"),
@@ -136,7 +148,7 @@ SESSION = Offer(
     N_("查看议题和材料"),
 )
 READ_RULES = Offer(
-    N_("查看本年度的规则"),
+    N_("查看%(year)d年的规则"),
     N_("金额上限、附议人数、投票和计票方式，均见实施细则。"),
     "notice",
     N_("查看规则公示"),
@@ -149,7 +161,7 @@ _EVERYBODY = {
     D2: (OBJECT, DISCUSS),
     D3: (OBJECT, RESULT),
     EXECUTE: (PROJECTS,),
-    AFTER: (PAST, PROJECTS),
+    AFTER: (PAST,),
 }
 _VOTING = {
     "preparing": (DISCUSS,),
@@ -173,6 +185,13 @@ def offers(who: Visitor, standing: CycleProgress | None, pages: Collection[str])
         for candidate in _list_candidate_offers(who, standing)
     )
     return [offer for offer in candidates if offer.page in pages]
+
+
+def get_urgency(offer: Offer) -> Urgency:
+    """Return how far an offer outranks rating a project or joining an activity."""
+    if offer in (VOTE, CAST, AT_COUNTER, PLAN, CONVENE, OPEN, SESSION, BOARD):
+        return Urgency.DUTY
+    return Urgency.TAKE_PART if offer in (PROPOSE_NOW, SECOND, DISCUSS, OBJECT) else Urgency.READ
 
 
 def _list_candidate_offers(visitor: Visitor, stage: CycleProgress | None) -> list[Offer]:

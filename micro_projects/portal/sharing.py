@@ -28,6 +28,7 @@ from micro_projects.disclosure.notices import current_text, headings
 from micro_projects.disclosure.notices import page_queries as notice_page_queries
 from micro_projects.disclosure.notices.digest import build_digest
 from micro_projects.disclosure.objections import holds
+from micro_projects.execution.activities import queries as activity_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.photo_queries import load_photos
 from micro_projects.extensions import db
@@ -42,7 +43,7 @@ from micro_projects.proposals.proposal import journey
 from micro_projects.proposals.proposal import page_queries as proposal_page_queries
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal import rules as proposal_rules
-from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.proposals.proposal.redacted_text import redact_version
 from micro_projects.supervision.evaluations import queries as evaluation_queries
 from micro_projects.supervision.oversight import queries as oversight_queries
@@ -50,6 +51,7 @@ from micro_projects.voting.ballots import queries as ballot_queries
 from micro_projects.voting.freezing.queries import find_join_deadline
 from micro_projects.voting.rounds import pages as round_pages
 from micro_projects.voting.rounds import queries as round_queries
+from micro_projects.web.converters import parse_integer
 from micro_projects.web.formatting import (
     ZONE,
     day,
@@ -137,6 +139,26 @@ def _summarize_photo(code: str, now: datetime) -> ShareContent:
         url_for("projects.project", code=project.code),
         post.at,
     )._replace(photos=(before, photo))
+
+
+def _summarize_activity(code: str, now: datetime) -> ShareContent:
+    """Build the poster of an activity, whose `code` is its project's with ``-A`` and its number."""
+    project_code, _mark, number = code.rpartition("-A")
+    project = project_queries.project(project_code)
+    activity = activity_queries.get_activity(project, parse_integer(number) or 0)
+    if activity.cancelled_at:
+        summary = _("活动已取消")
+    elif activity.ends_at <= now:
+        summary = _("活动已结束")
+    else:
+        summary = _("欢迎本社区居民扫码报名。") if activity.takes_sign_ups else _("无需报名，直接参加")
+    # The contact may be a private number, which is public only until the end; a picture cannot be recalled.
+    lines = [(_("地点") + _("：") + activity.venue_told, "")]
+    lines += [(_("名额") + _("：") + str(activity.capacity), "")] if activity.capacity else []
+    place = db.session.get_one(Place, project.place_id)
+    return _build_share_content(activity.name, place, summary, activity.url, project.born_at)._replace(
+        projects=tuple(lines), deadline=activity.hours
+    )
 
 
 def _truncate(text: str) -> str:
@@ -302,9 +324,10 @@ def _summarize_week(code: str, now: datetime) -> ShareContent:
     query = (
         select(Proposal.title)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
-        .where(SubjectRow.place_id == place.id, Proposal.version > 0, ~IS_URGENT_ORDER)
-        .where(Proposal.submitted_at > now - group_news.WEEK)
-        .order_by(Proposal.submitted_at.desc())
+        .join(ProposalVersion, (ProposalVersion.proposal_id == Proposal.id) & (ProposalVersion.number == 1))
+        .where(SubjectRow.place_id == place.id, ~IS_URGENT_ORDER)
+        .where(ProposalVersion.made_at > now - group_news.WEEK)  # also of one that waits in the pool
+        .order_by(ProposalVersion.made_at.desc())
     )
     new_titles = db.session.scalars(query).all()
     lines = [news.heading for news in group_news.list_news([place.path], now) if news.kind != "week"]
@@ -339,6 +362,7 @@ def _build_share_content(title: str, place: Place, summary: str, path: str, sinc
 
 KINDS: Mapping[str, Callable[[str, datetime], ShareContent]] = {
     "proposal": _summarize_proposal,
+    "activity": _summarize_activity,
     "photo": _summarize_photo,
     "notice": _summarize_notice,
     "round": _summarize_round,

@@ -13,6 +13,7 @@ from micro_projects.disclosure.masks.rules import has_placeholder
 from micro_projects.execution.sending import queries as sending_queries
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.reports import overview, queries, reconciliation, rules
+from micro_projects.reports.achievements import add_achievements
 from micro_projects.reports.compliance.export import list_exceptions, summarise
 from micro_projects.reports.compliance.queries import load_report
 from micro_projects.reports.compliance.rules import LIMITS
@@ -45,14 +46,16 @@ def _format_yuan(amount: Money) -> str:
 class YearSections:
     """The summary, chapter and appendices on one budget year, with the figures of the overview page."""
 
-    def __init__(self, scope: Scope, now: datetime) -> None:
-        """Load the year."""
+    def __init__(self, scope: Scope, now: datetime, *, for_audit: bool = True) -> None:
+        """Load the year. Outside an audit, corrections that change no amount are only counted."""
         self._scope = scope
         self._now = now
         self._report = overview.load_overview(scope, now)
         self._compliance = load_report(scope, now)
         self._accounts = queries.load_project_accounts(scope, now)
-        self._exceptions = exception_queries.list_exceptions(cycle_ids=scope.select_cycles())
+        records = exception_queries.list_exceptions(cycle_ids=scope.select_cycles())
+        self._exceptions = [row for row in records if for_audit or row.kind != "correction" or row.amount]
+        self._other_corrections = len(records) - len(self._exceptions)
         self._figures = {
             name: _format_yuan(value)
             if isinstance(value := getattr(self._report.total, name), Money)
@@ -80,6 +83,10 @@ class YearSections:
             _("居民满意度平均%(satisfaction)s分（满分5分）。", **figures) if total.satisfaction else "",
         )
 
+    def add_achievements(self, draft: Draft) -> None:
+        """Add what was built."""
+        add_achievements(draft, self._report.projects)
+
     def add_chapter(self, draft: Draft) -> None:
         """Add the use of money, the projects' progress, exceptions, the compliance check and participation."""
         draft.add_heading(_("%(year)d年资金和项目情况", year=self._scope.year))
@@ -87,6 +94,8 @@ class YearSections:
         if self._report.projects:
             self._add_progress(draft)
         self._add_exception_totals(draft)
+        if self._other_corrections:
+            draft.add_text(_("另有%(n)d处记录已公开更正，均不涉及金额。", n=self._other_corrections))
         if self._compliance.rows or self._compliance.others:
             draft.add_heading(_("公开合规检查"), 2)
             draft.add_text(summarise(self._compliance))
@@ -267,7 +276,7 @@ class YearSections:
     def _add_exception_totals(self, draft: Draft) -> None:
         draft.add_heading(_("例外事项"), 2)
         if not self._exceptions:
-            draft.add_text(_("本年度未登记应急立项、超支、核销、更正等例外事项。"))
+            draft.add_text(_("本年度未登记应急立项、超支、核销等例外事项。"))
             return
         draft.add_text(_("共登记例外事项%(n)d项，明细见附件。", n=len(self._exceptions)))
         rows = []

@@ -25,7 +25,7 @@ from micro_projects.web.formatting import day, get_place_name
 def write_annual_report(scope: Scope, now: datetime) -> bytes:
     """Return a DOCX draft of an area's annual report."""
     area = {"place": get_place_name(scope.place), "year": scope.year}
-    years = [YearSections(scope, now)]
+    years = [YearSections(scope, now, for_audit=False)]
     findings = FindingSections(queries.list_year_findings(scope), now)
     draft = _start_report(
         _("%(place)s%(year)d年民生微实事年度报告（草稿）", **area),
@@ -34,6 +34,7 @@ def write_annual_report(scope: Scope, now: datetime) -> bytes:
         findings,
         now,
     )
+    years[0].add_achievements(draft)
     years[0].add_chapter(draft)
     findings.add_chapter(draft)
     draft.add_heading(_("经验和下一步工作"))

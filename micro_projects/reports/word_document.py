@@ -167,6 +167,24 @@ class Draft:
             table.append(row)
         self._document.add_paragraph(clean_text(note), "Table Note")
 
+    def add_pictures(self, pictures: Sequence[tuple[bytes, str]]) -> None:
+        """Append (JPEG, caption) pairs side by side, each at most half the text's width and 60 mm high."""
+        from docx.shared import Mm
+
+        if not pictures:
+            return
+        self._document.paragraphs[-1].paragraph_format.keep_with_next = True
+        cells = self._document.add_table(1, len(pictures)).rows[0].cells
+        for cell, (content, caption) in zip(cells, pictures, strict=True):
+            paragraph = cell.paragraphs[0]
+            paragraph.style = "Table Heading"
+            paragraph.paragraph_format.line_spacing = 1  # an exact line height would crop it
+            shape = paragraph.add_run().add_picture(BytesIO(content))
+            scale = min(Mm(TEXT_WIDTH_MM / 2 - 4) / shape.width, Mm(60) / shape.height)
+            shape.width = round(shape.width * scale)
+            shape.height = round(shape.height * scale)
+            cell.add_paragraph(caption, "Table Heading").paragraph_format.keep_with_next = False
+
     def add_closing(self, appendices: Sequence[str]) -> None:
         """End the body with the list of appendices, room for the issuer's name, and the date."""
         # A signature must not stand on a page without any of the body.

@@ -34,7 +34,7 @@
 #line(length: 100%, stroke: (if card { 1pt } else { 2pt }) + ink)
 // Two photos are before and after.
 #grid(columns: (1fr,) * calc.max(photos.len(), 1), column-gutter: 0.3em, ..photos.zip(d.labels).map(((photo, label)) => block({
-  image(bytes(photo), format: "svg", width: 100%, height: if card { 56mm } else { 80mm }, fit: "cover", alt: d.title)
+  image(bytes(photo), format: "svg", width: 100%, height: (if card { 56mm } else { 80mm }) * (if photos.len() > 1 { 0.8 } else { 1 }), fit: "cover", alt: d.title)
   if photos.len() > 1 { place(bottom + left, box(fill: ink, inset: 0.4em, text(fill: white, label))) }
 })))
 // There is one side: what is long is set smaller.

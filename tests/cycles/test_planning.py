@@ -212,7 +212,8 @@ def test_last_years_rules_are_filled_in_and_what_differs_is_marked(client, app, 
     assert "2025年第1批：4 人" in page
     assert "2025年第1批：成员的 ⅔" in page
     assert client.post(NEW, data={**typed, "confirm": "1"}).status_code == 303
-    page = client.get("/c/FT-LH/2026").get_data(as_text=True)
+    page = client.get("/c/FT-LH/2026/rules").get_data(as_text=True)
+    assert "条与2025年第1批不同" in page
     assert "一户一票" in page
     assert "75%" in page
 

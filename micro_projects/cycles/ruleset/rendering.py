@@ -15,18 +15,18 @@ from micro_projects.web.i18n.locale import get_wording_key
 
 def render_ruleset(cycle: Cycle, before: Cycle | None) -> Markup:
     """Render the cycle's rules as collapsible groups, showing changes from the cycle `before`."""
-    previous = (before.pack_json, before.year) if before else None
+    previous = (before.pack_json, str(before.label)) if before else None
     return _render_cached(get_wording_key(), cycle.pack_json, previous)
 
 
 @lru_cache(maxsize=64)
-def _render_cached(wording: str, ruleset_json: str, previous: tuple[str, int] | None) -> Markup:
+def _render_cached(wording: str, ruleset_json: str, previous: tuple[str, str] | None) -> Markup:
     """Render a cycle's JSON-encoded rules as collapsible HTML groups, cached per `wording`.
 
-    `previous` is the previous cycle's (rules JSON, year), for marking changes.
+    `previous` is the previous cycle's (rules JSON, label), for marking changes.
     """
     before = Ruleset.thawed(previous[0].encode()) if previous else None
     parts = display.parts(Ruleset.thawed(ruleset_json.encode()), before=before)
-    year = {"year": previous[1]} if previous else None
-    html: Markup = get_template_attribute("cycles/_ruleset.html", "pack_folds")(parts, year, "h4")
+    compared = {"label": previous[1]} if previous else None
+    html: Markup = get_template_attribute("cycles/_ruleset.html", "pack_folds")(parts, compared, "h3")
     return html

@@ -128,7 +128,7 @@ def _apply_plan(activity: Activity, plan: Plan, now: datetime) -> None:
         setattr(activity, name, value)
     activity.cancelled_at = None
     activity.cause = ""
-    activity.ask_at = activity.ask_at and plan.ends_at
+    activity.ask_at = plan.ends_at if activity.ask_at or now < plan.ends_at else None
     activity.revision += 1
 
 

@@ -15,7 +15,7 @@ from micro_projects.kernel.jobs import Due, Job
 
 
 def list_ended(now: datetime) -> Iterator[Due]:
-    """Yield the activities that have ended since their attendance was taken."""
+    """Yield the activities that have ended and whose participants are yet to be asked."""
     query = select(Activity.id, Activity.revision, Activity.ends_at).where(Activity.ask_at <= now)
     for row in db.session.execute(query).all():
         yield Due(f"{row.id}:{row.revision}", row.ends_at)

@@ -2,7 +2,8 @@
 
 from datetime import date, datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint
+from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, Index, UniqueConstraint
+from sqlalchemy.ext.hybrid import hybrid_property
 from sqlalchemy.orm import Mapped, column_property, mapped_column, relationship
 
 from micro_projects.db.triggers import add_check_trigger, never_deleted
@@ -11,7 +12,7 @@ from micro_projects.disclosure.redactions.redacted_columns import redact_column
 from micro_projects.execution.activities import rules
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import Base
-from micro_projects.web.formatting import ZONE
+from micro_projects.web.formatting import ZONE, moment
 
 
 class Activity(Base):
@@ -79,9 +80,24 @@ class Activity(Base):
         return self.starts_at.astimezone(ZONE).date()
 
     @property
+    def hours(self) -> str:
+        """Its day and hours, such as ``2026年3月7日 周六 15:00–16:30``."""
+        return f"{moment(self.starts_at)}–{self.ends_at.astimezone(ZONE):%H:%M}"
+
+    @property
     def url(self) -> str:
         """The path of its page."""
         return f"/projects/{self.project.code}/activities/{self.number}"
+
+    @hybrid_property
+    def is_unticked(self) -> bool:
+        """Whether nobody recorded who came, at most how many. Then all who signed up are taken to have come."""
+        return self.attendance is None or 0 < self.attendance == self.walk_ins
+
+    @is_unticked.inplace.expression
+    @classmethod
+    def _is_unticked(cls) -> ColumnElement[bool]:
+        return cls.attendance.is_(None) | ((cls.attendance > 0) & (cls.attendance == cls.walk_ins))
 
     def takes_attendance(self, now: datetime) -> bool:
         """Return whether attendance can be entered or corrected."""

@@ -27,7 +27,7 @@ RESTORED = N_("“%(title)s”的活动恢复举办：%(at)s，地点：%(venue)
 SIGNED_UP_FOR = N_("工作人员已代您报名参加“%(title)s”%(at)s的活动。")
 WITHDRAWN_FOR = N_("工作人员已取消您对“%(title)s”%(at)s活动的报名。")
 RATED_FOR = N_("工作人员已代您评价“%(title)s”%(at)s的活动。如与您的意见不符，可自行修改。")
-PLEASE_RATE = N_("感谢您参加“%(title)s”%(at)s的活动，请告诉我们您是否满意。")
+PLEASE_RATE = N_("“%(title)s”%(at)s的活动已结束。如您参加了，请告诉我们是否满意。")
 PLEASE_TELL = N_("“%(title)s”%(at)s的活动有变动，%(count)d位已报名居民无法接收消息，请电话或上门告知。")
 
 

@@ -29,6 +29,7 @@ def sign_up(by: Actor, activity: Activity, now: datetime, *, entry: RollEntry | 
     require(activity.takes_sign_ups, rules.NO_SIGN_UP)
     require(activity.capacity is None or queries.count_participants(activity) < activity.capacity, rules.FULL)
     participant = _add_participant(activity, person_id, now)
+    activity.ask_at = activity.ends_at
     _audit_and_notify(
         by,
         act="project.join_activity",
@@ -101,7 +102,8 @@ def request_ratings(activity: Activity, now: datetime) -> None:
     activity.ask_at = activity.ends_at if now < activity.ends_at else None
     if not activity.takes_ratings(now):
         return
-    unasked = [row for row in queries.list_participants(activity) if row.attended and not row.asked_to_rate]
+    came = [row for row in queries.list_participants(activity) if row.attended or activity.is_unticked]
+    unasked = [row for row in came if not row.asked_to_rate]
     for participant in unasked:
         participant.asked_to_rate = True
     notifications.notify_people([row.person_id for row in unasked], activity, notifications.PLEASE_RATE, now)
@@ -113,7 +115,8 @@ def rate_activity(
     """Record or change a participant's rating. Staff cannot replace one that the resident gave."""
     person_id = _get_resident_id(by, activity, entry)
     participant = require_found(queries.find_participant(activity, person_id), rules.NOT_RATEABLE)
-    require(participant.attended and activity.takes_ratings(now), rules.NOT_RATEABLE)
+    came = participant.attended or activity.is_unticked
+    require(came and activity.takes_ratings(now), rules.NOT_RATEABLE)
     by_staff = by.id != person_id
     require(
         not by_staff or participant.satisfied is None or participant.rated_by_staff, rules.RATED_IN_PERSON

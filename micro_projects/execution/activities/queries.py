@@ -67,7 +67,13 @@ class Listing:
     @property
     def can_rate(self) -> bool:
         """Whether the reader can rate it, or change their rating."""
-        return self.attended and self.activity.takes_ratings(self.now)
+        came = self.attended or (self.own is not None and self.activity.is_unticked)
+        return came and self.activity.takes_ratings(self.now)
+
+    @property
+    def awaits_rating(self) -> bool:
+        """Whether the reader can rate it and has not."""
+        return self.can_rate and self.own is not None and self.own.satisfied is None
 
     @property
     def shows_ratings(self) -> bool:
@@ -135,10 +141,12 @@ def _select_for_project(project_id: int, person_id: int) -> Select[Activity, Par
 def _select_for_community(
     place_id: int, person_id: int, now: datetime, since: datetime
 ) -> Select[Activity, Participant, int, int, int]:
+    came = Participant.attended | (Participant.id.is_not(None) & Activity.is_unticked)
+    unrated = came & Participant.satisfied.is_(None) & Activity.cancelled_at.is_(None)
     return _select_listings(person_id).where(
         Activity.place_id == place_id,
         Activity.ends_at > since,
-        or_(Activity.ends_at > now, and_(Participant.attended, Participant.satisfied.is_(None))),
+        or_(Activity.ends_at > now, unrated),
         or_(Activity.cancelled_at.is_(None), Participant.id.is_not(None)),
     )
 
@@ -153,7 +161,7 @@ def _select_listings(person_id: int) -> Select[Activity, Participant, int, int, 
             .scalar_subquery()
         )
 
-    came = other.attended.is_(True)
+    came = other.attended.is_(True) | Activity.is_unticked
     rated = count(came, other.satisfied.is_not(None))
     satisfied = count(came, other.satisfied.is_(True))
     return (

@@ -74,7 +74,7 @@ ATTENDANCE_CLOSED = Refusal(
 )
 NOT_RATEABLE = Refusal(
     "activity_not_rateable",
-    N_("仅已签到的居民可以评价，且须在活动结束后30天内提交。"),
+    N_("仅参加活动的居民可以评价，且须在活动结束后30天内提交。"),
     N_("如您已参加但未签到，请联系社区工作人员补签。"),
 )
 RATED_IN_PERSON = Refusal(

@@ -14,7 +14,6 @@ from flask_babel import gettext as _
 from micro_projects.community.people.roll.assisted_resident import helped, require_assisted_resident
 from micro_projects.community.places import queries as place_queries
 from micro_projects.execution.activities import actions, organisers, queries, rules
-from micro_projects.execution.activities.models import Activity
 from micro_projects.execution.activities.participation_actions import (
     cancel_sign_up,
     check_in,
@@ -26,7 +25,6 @@ from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.proposals.proposal.transitions import is_worker
-from micro_projects.web import formatting
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
@@ -47,9 +45,9 @@ _RESPONSES: dict[str, Callable[..., object]] = {
 def list_activities(place: str) -> str:
     """List a community's coming activities."""
     community = place_queries.community(place)
-    return render_template(
-        "execution/activities/list.html", place=community, **load_coming_activities(community.id)
-    )
+    by = get_actor_or_none()
+    listings = queries.list_for_community(community.id, by.id if by else None, now())
+    return render_template("execution/activities/list.html", place=community, reader=by, listings=listings)
 
 
 @bp.get("/projects/<code>/activities/<int:number>")
@@ -106,13 +104,6 @@ def _render_activity(project: Project, number: int, refused: Refused | None = No
 
 
 @bp.app_template_global()
-def load_coming_activities(place_id: int) -> dict[str, Any]:
-    """Return the reader, and a community's activities as they see them."""
-    by = get_actor_or_none()
-    return {"reader": by, "listings": queries.list_for_community(place_id, by.id if by else None, now())}
-
-
-@bp.app_template_global()
 def load_project_activities(project: Project) -> dict[str, Any]:
     """Return the reader, a service's activities as they see them, and whether they may add one."""
     by = get_actor_or_none()
@@ -123,9 +114,3 @@ def load_project_activities(project: Project) -> dict[str, Any]:
         "is_organiser": is_organiser,
         "may_schedule": is_organiser and actions.can_schedule(project),
     }
-
-
-@bp.app_template_filter("activity_time")
-def format_activity_time(activity: Activity) -> str:
-    """Format an activity's day and hours, such as ``2026年3月7日 周六 15:00–16:30``."""
-    return f"{formatting.moment(activity.starts_at)}–{activity.ends_at.astimezone(formatting.ZONE):%H:%M}"

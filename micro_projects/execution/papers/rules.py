@@ -118,6 +118,11 @@ class Standing:
         return list(dict.fromkeys(filter(None, [deal.party for deal in self.deals] or [self.party])))
 
     @property
+    def has_provider(self) -> bool:
+        """Whether somebody was chosen or contracted. A shop that was only paid does not do the project."""
+        return bool(self.deals or (self.party and "comparison" in self.days))
+
+    @property
     def done_on(self) -> date | None:
         """The day of the full delivery, or else of the passed acceptance. None if nothing shows completion."""
         if self.is_stopped or ("acceptance" in self.days and not self.accepted_on):

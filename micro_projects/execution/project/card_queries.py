@@ -31,6 +31,7 @@ from micro_projects.db.text_search import match_words
 from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.funds.models import LedgerAccount
 from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.papers.facts import PUBLIC_PARTY, STANDS, select_latest
@@ -45,6 +46,7 @@ from micro_projects.web.converters import parse_integer
 
 FINISHED = ("accepted", "settling", "settled", "evaluating", "closed", "closed_with_reservations")
 """States in which the work is done, whatever paperwork remains."""
+_COST_ACCOUNTS = ("paid", "retention", "contracted", "committed")
 _PAPERS = select(Paper.id).where(Paper.project_id == Project.id, STANDS).correlate(Project)
 _ACCEPTANCES = _PAPERS.where(Paper.kind == "acceptance")
 _ON_SCREEN = aliased(Acceptance)
@@ -63,11 +65,20 @@ STAGE = case(
     (Project.state == "terminated", "terminated"),
     else_="running",
 )
+SPENT = case(
+    (
+        Project.state.in_(FINISHED[FINISHED.index("settled") :]),
+        select(func.sum(LedgerAccount.balance))
+        .where(LedgerAccount.owner_id == Project.id, LedgerAccount.kind.in_(_COST_ACCOUNTS))
+        .correlate(Project)
+        .scalar_subquery(),
+    )
+)
+"""What a settled project cost; NULL until then."""
 _ON_PAPER = {
     "contractor": func.coalesce(
         select_latest(PUBLIC_PARTY, "comparison", "contract"),
         case((Project.purchase == "", Contractor.name)),
-        select_latest(PUBLIC_PARTY, "payment"),
     ),
     "ends_on": func.coalesce(
         select_latest(Paper.until, "contract", "change"), case((Project.purchase == "", Contract.ends_on))
@@ -146,7 +157,11 @@ def select_cards(place_id: int, now: datetime) -> Select[*tuple[Any, ...]]:
             Project.approved,
             _CONTRACTOR,
             _PURCHASE,
-            case((Project.purchase != "", payee.scalar_subquery())).label("payee"),
+            case(
+                (Project.on_paper, select_latest(PUBLIC_PARTY, "payment")),
+                (Project.purchase != "", payee.scalar_subquery()),
+            ).label("payee"),
+            SPENT.label("spent"),
             _ENDS_ON,
             case(_DONE_ON_PAPER, else_=progress.correlate(Contract).scalar_subquery()).label("done"),
             overdue_count.correlate(Project).scalar_subquery().label("late"),
@@ -190,7 +205,8 @@ def list_cards(
     card = cards.c
     sort_key = {"dearest": -card.approved, "cheapest": card.approved}.get(wanted.sort, -card.year)
     query = select(cards).order_by(sort_key, card.code).limit(limit)
-    for column, value in ((card.stage, wanted.stage), (card.kind, wanted.kind), (card.year, wanted.year)):
+    stage = case((card.stage == "unfinished", "terminated"), else_=card.stage)
+    for column, value in ((stage, wanted.stage), (card.kind, wanted.kind), (card.year, wanted.year)):
         if value:
             query = query.where(column == value)
     if wanted.cycle_id:

@@ -100,7 +100,7 @@ def test_community_page_lists_both_namesakes_with_same_role(council: Council, vi
     with begin_write():
         workers = [council.as_(login).id for login in ("worker1", "worker2")]
         db.session.execute(update(Person).where(Person.id.in_(workers)).values(public_name="李静"))
-    assert visits.sees("", "/c/FT-LH").count("李静") == 2
+    assert visits.sees("", "/c/FT-LH/staff").count("李静") == 2
 
 
 @pytest.fixture

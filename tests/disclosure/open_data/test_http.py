@@ -201,7 +201,7 @@ def test_pages_link_to_feeds_and_open_data(client: Client) -> None:
             assert link
             assert client.get(link[1]).status_code == 200
     assert 'href="/open-data"' in client.get("/").get_data(as_text=True)
-    assert f'href="{HERE}"' in client.get("/c/FT-LH/2026").get_data(as_text=True)
+    assert f'href="{HERE}"' in client.get("/c/FT-LH/2026/directory").get_data(as_text=True)
 
 
 def test_unknown_session_codes_leave_cache_unchanged(client: Client, inside: Flask) -> None:

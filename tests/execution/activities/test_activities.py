@@ -30,6 +30,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.portal.personal_data import build_export
+from micro_projects.server import scheduler
 from micro_projects.web.transactions import begin_write
 from support.concurrency import outcome_codes, reset_session, run_concurrently
 from support.integrity_checks import findings
@@ -416,3 +417,23 @@ def test_a_large_service_runs_its_activities_from_approval_with_or_without_paper
     after = schedule(works, BO, venue="二楼活动室")
     assert [queries.count_participants(activity) for activity in (before, after)] == [1, 1]
     assert findings() == []
+
+
+def test_activity_leads_home_has_a_poster_and_is_rated_without_ticks(works, forms):
+    activity = schedule(works, ANNA)
+    visitor = works.app.test_client()
+    share = f"/pass-on/activity/{works.code}-A1"
+    assert share in visitor.get(activity.url).text
+    assert "一楼活动室" in visitor.get(share).text
+    assert "13800138000" not in visitor.get(share).text
+    assert visitor.get(f"{share}.pdf").data.startswith(b"%PDF")
+    assert visitor.get(f"{share}0").status_code == 404
+
+    works.clock.forward(timedelta(days=1, hours=1))
+    scheduler.tick(works.app)
+    assert [count_notifications(login, "是否满意") for login in (ANNA, BO)] == [1, 0]
+    assert "请评价：长者手机课" in forms.sign_in(ANNA).get("/").text
+    assert "请评价：长者手机课" not in forms.sign_in(BO).get("/").text
+    forms.submit(ANNA, FIRST, action="/satisfied")
+    assert queries.list_for_project(works.project, None, works.now)[0].rated == 1
+    assert "请评价：长者手机课" not in forms.sign_in(ANNA).get("/").text

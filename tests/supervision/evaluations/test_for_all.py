@@ -132,3 +132,13 @@ def test_answers_that_staff_typed_count_only_once_somebody_else_confirms_them(wo
     notice = ProjectForms(works).sign_in("affairs").get(f"/notices/{works.code}-E5").text
     assert "另有7份工作人员代录的回答未经他人确认" in notice
     assert_records_are_sound(works, tmp_path)
+
+
+def test_open_rating_leads_the_home_page_until_the_resident_has_answered(works, client):
+    forms = ProjectForms(works)
+    link = f'href="/projects/{works.code}/evaluate" data-main-action'
+    assert link in client.get("/").text
+    assert link in forms.sign_in("resident20").get("/").html
+    with begin_write() as now:
+        answer_actions.answer(works.as_("resident20"), works.project, Answers(True, 5), now)
+    assert link not in forms.sign_in("resident20").get("/").html

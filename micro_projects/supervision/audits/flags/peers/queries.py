@@ -373,7 +373,7 @@ def _list_photos(works: dict[int, Work], *conditions: ColumnElement[bool]) -> It
             Milestone.id == MilestoneCheck.milestone_id
         ),
         select(Inspection.project_id, InspectionPhoto.file_id, *unstaged).where(
-            Inspection.id == InspectionPhoto.inspection_id, Inspection.shows == ""
+            Inspection.id == InspectionPhoto.inspection_id
         ),
         select(Acceptance.project_id, CheckItemEvent.file_id, *unstaged).where(
             CheckItem.id == CheckItemEvent.item_id, Acceptance.id == CheckItem.acceptance_id
