@@ -42,7 +42,7 @@ def measure_reports(home: Path, at: datetime) -> list[list[object]]:
     rows = []
     baseline = 0.0
     reports = [f"/reports/QH/2025{suffix}" for suffix in (*PAGES, *EXPORTS)]
-    for url in ("/", f"/c/{COMMUNITY}", *reports, f"/projects/{COMMUNITY}-2025-001/dossier.pdf"):
+    for url in ("/", f"/c/{COMMUNITY}", *reports):
         few = min(fetch(url.replace("/QH/", f"/{COMMUNITY}/"))[0] for _ in range(2))
         runs = [fetch(url) for _ in range(1 if "." in url else 7)]
         cpu = statistics.median(seconds for _, seconds in runs)

@@ -22,7 +22,7 @@ from micro_projects.reports.compliance.export import summarise
 from micro_projects.reports.idle_batches import list_idle_batches
 from micro_projects.reports.scope import Scope, load_scope, load_years
 from micro_projects.web import paging
-from micro_projects.web.access import allow
+from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor_or_none, now
 from micro_projects.web.formatting import ZONE
 
@@ -132,6 +132,8 @@ def _render_report(template: str, scope: Scope, computed_at: datetime | None = N
         audited_paths=tuple(actor.paths("auditor")) if actor else (),
         years=sorted({scope.year, *load_years(scope.place)}, reverse=True),
         months=rules.list_months(scope.year, at.astimezone(ZONE).date()),
+        may_download_dossiers=scope.place.level == "community"
+        and may(actor, "reports.download_attachments", scope.place.id, scope.place.path),
         is_auditor=actor is not None and actor.holds(frozenset({"auditor"}), scope.place.path),
         now=computed_at or at,
         **context,

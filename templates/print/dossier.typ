@@ -1,51 +1,81 @@
-// A project's dossier (micro_projects/reports/dossier/printing.py).
+// A project's dossier (micro_projects/reports/dossier/binding.py). Its pages are PDFs beside this file.
 #import "_frame.typ": *
 #show: sheet.with()
-#let images = json(bytes(sys.inputs.images))
-#let chapter-heading(number, title) = {
-  v(1em)
-  text(size: 13pt, heading(level: 2, numbering("一、", number) + title))
-}
-#let fact-sheets(sheets) = for item in sheets {
-  block(above: 1.2em, breakable: item.lines.flatten().join("", default: "").len() > 1500, {
-    heading(level: 3, bookmarked: false, item.title)
-    text(size: tight, facts(item.lines))
-  })
-}
+#let chapters = d.chapters.enumerate(start: 1)
+#let mark(number, index) = label("item-" + str(number) + "-" + str(index))
+#let is-bound(item) = item.pages.len() + item.photos.len() > 0
+#let title(body) = align(center, block(below: 1em, text(font: serif, size: 18pt, heavy(body))))
+#let bookmark(level, body) = place(hide(heading(level: level, body)))
 
+#v(40mm)
+#pad(x: 15mm, text(size: 14pt, facts(d.cover + (("生成时间", d.made_at),))))
 #v(25mm)
-#text(size: 14pt, facts(d.cover))
+#pad(x: 15mm, sign-lines(("立卷人", "审核人")))
+#signed(d.cover.at(2).at(1) + "（盖章）", "年　　月　　日")
 #v(1fr)
-#if d.for_staff { par[内部版本：含付款申请人和发票信息，请勿公开。] }
-#text(fill: soft)[本档案根据公开日志、付款记录和公开照片生成，不含依法遮盖的内容。引自公开日志的记录均注明序号，可以据此核验。]
+#align(center, text(fill: soft, if d.with_scans [内部版本：含签字原件和发票，请勿公开。] else [公开版本：不含签字原件、发票和依法遮盖的内容。]))
+
 #pagebreak()
-
-#heading(level: 2, outlined: false)[目录]
-#outline(title: none, target: heading.where(level: 2), indent: 0pt)
-#heading(level: 2, outlined: false)[缺少的材料]
-#if d.gaps.len() == 0 [按项目目前的进度，未发现系统内的材料有缺项。纸质原件请另行核对。] else { facts(d.gaps) }
-
-#for (number, chapter) in d.chapters.enumerate(start: 1) {
-  chapter-heading(number, chapter.title)
-  if chapter.status != "" { par(chapter.status) }
-  facts(chapter.lines)
-  fact-sheets(chapter.sheets)
-  for record in chapter.records {
-    block(sticky: true, above: 1.2em, grid(
-      columns: (1fr, auto),
-      align: bottom,
-      heading(level: 3, bookmarked: false, record.title),
-      text(size: tight, fill: soft, record.at("at") + " · 公开日志第 " + str(record.index) + " 条"),
-    ))
-    for value in record.texts { block(words(value)) }
-    if record.block != none { facts-block(record.block, depth: 3) }
+#bookmark(2)[目录]
+#title[目录]
+#{
+  set text(size: tight)
+  let page-of(target) = context link(target, str(counter(page).at(target).first()))
+  let rows = (table.cell(colspan: 2, heavy(weight: 0.25pt)[项目概况]), page-of(<summary>))
+  for (number, chapter) in chapters {
+    rows.push(table.cell(colspan: 3, fill: luma(244), heavy(weight: 0.25pt, numbering("一、", number) + chapter.title)))
+    for (index, item) in chapter.items.enumerate() {
+      let note = if item.note != "" { linebreak() + text(size: 0.88em, fill: soft, words(item.note)) }
+      rows += (words(item.title) + note, item.day, if is-bound(item) { page-of(mark(number, index)) } else [—])
+    }
   }
-  grid(columns: (1fr,) * 3, gutter: 1em, ..chapter.photos.map(photo => block(breakable: false, {
-    image(bytes(images.at(photo.image)), format: "svg", width: 100%, height: 42mm, fit: "contain", alt: photo.caption)
-    text(size: small, words(photo.caption))
-  })))
-  if chapter.omitted != "" { par(chapter.omitted) }
+  table(
+    columns: (1fr, auto, auto),
+    align: (left + horizon, left + horizon, right + horizon),
+    table.header(..("材料", "日期", "页码").map(heavy.with(weight: 0.25pt))),
+    ..rows,
+  )
 }
 
-#chapter-heading(d.chapters.len() + 1, "例外事项")
-#if d.exceptions.len() == 0 [本项目未登记例外事项。] else { fact-sheets(d.exceptions) }
+#pagebreak()
+#bookmark(2)[项目概况]
+#metadata(none) <summary>
+#title[项目概况]
+#block(height: 1fr, inside({
+  set text(size: tight)
+  let part(name) = heading(level: 2, bookmarked: false, name)
+  facts(d.outline)
+  part[三议三公开]
+  listing(d.steps)
+  part[资金]
+  table(columns: (1fr,) * d.money.len(), align: center,
+    ..d.money.map(line => text(fill: soft, line.at(0))), ..d.money.map(line => line.at(1)))
+  part[标注和缺项]
+  facts(d.remarks)
+}))
+
+#let photo((name, caption), height) = block(breakable: false, width: 100%, {
+  image(name, width: 100%, height: height, fit: "contain", alt: caption)
+  block(above: 0.6em, width: 100%, align(center, text(size: tight, words(caption))))
+})
+#for (number, chapter) in chapters {
+  let bound = chapter.items.enumerate().filter(((index, item)) => is-bound(item))
+  for (index, item) in bound {
+    let head = text(size: small, fill: soft, beside(numbering("一、", number) + chapter.title, words(item.title)))
+    set page(margin: (x: 12mm, top: 16mm, bottom: 15mm), header: head)
+    if index == bound.first().first() { bookmark(2, chapter.title) }
+    bookmark(3, titled(item.title))
+    [#metadata(none)#mark(number, index)]
+    for (name, leaf) in item.pages {
+      image(name, page: leaf, width: 100%, height: 100%, fit: "contain", alt: item.title)
+      pagebreak(weak: true)
+    }
+    if item.photos.len() > 0 {
+      let is-proof = item.pages.len() > 0
+      let columns = if item.photos.len() > 2 { 2 } else { 1 }
+      if is-proof { title[张贴照片] }
+      pad(x: 7mm, grid(columns: (1fr,) * columns, gutter: 1.2em,
+        ..item.photos.map(one => photo(one, if columns == 2 { 72mm } else if item.photos.len() == 2 { 108mm } else { 180mm }))))
+    }
+  }
+}

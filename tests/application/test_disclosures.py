@@ -24,7 +24,6 @@ from micro_projects.kernel.disclosure import (
 from micro_projects.proposals.proposal import transitions as proposal_transitions
 from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
 from micro_projects.registry import modules
-from micro_projects.reports.dossier.rules import CHAPTERS
 from micro_projects.web.i18n.locale import in_english
 from scripts import disclosures
 from support.code import files, nodes
@@ -149,10 +148,6 @@ def test_kind_may_relabel_a_shared_fact_but_not_reformat_it() -> None:
         facts.register({"paid": Fact("已付", "flag")}, kind)
     with pytest.raises(ValueError, match="is called"):
         facts.register({"paid": Fact("付讫")})
-
-
-def test_every_kind_names_a_chapter_of_the_dossier() -> None:
-    assert {kind.chapter for kind in KINDS} == {*CHAPTERS, None}
 
 
 def test_every_disclosure_kind_is_used_in_source() -> None:

@@ -106,9 +106,10 @@ MORE = {
     "reports.draft_year_audit_report": 90,  # with one for each group of leads
     "reports.draft_audit_report": 48,  # about twenty for each audited year
     "reports.export_ledger": 12,  # with payments and exceptions
-    "reports.show_dossier": 12,
-    "reports.export_dossier": 23,  # with its payments, notices, signers, agendas and exceptions
-    "reports.export_archive": 27,
+    "reports.show_dossier": 45,  # its papers, payments, meetings, notices and files
+    "reports.export_dossier": 100,  # the same, its compliance row, and about ten for each meeting's minutes
+    "reports.export_archive": 105,
+    "reports.export_dossiers": 700,  # that for each project
 }
 """Pages with a larger query budget. Task lists, boards and agendas query every package; bundles, the district's
 archive and personal data exports contain everything.

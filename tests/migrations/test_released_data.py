@@ -209,10 +209,9 @@ def test_unit_prices_signed_by_an_earlier_release_are_shown_in_yuan(
     with app.app_context():
         index = db.session.scalar(select(Notice.log_index).where(Notice.code == "FT-LH-2025-D2"))
         (tmp_path / "bundle.zip").write_bytes(b"".join(bundle.make("FT-LH-2025-003")))
-        dossier = app.url_map.bind("").build("reports.export_dossier", {"code": "FT-LH-2025-003"})
     texts = {path: client.get(path).text for path in ("/notices/FT-LH-2025-D2", f"/disclosures/QH/{index}")}
-    for path in (f"/disclosures/QH/{index}.pdf", dossier):
-        texts[path] = "".join(page.extract_text() for page in PdfReader(BytesIO(client.get(path).data)).pages)
+    sheet = PdfReader(BytesIO(client.get(f"/disclosures/QH/{index}.pdf").data))
+    texts["sheet"] = "".join(page.extract_text() for page in sheet.pages)
     with ZipFile(tmp_path / "bundle.zip") as archive:
         texts["bundle"] = archive.read("index.html").decode()
 

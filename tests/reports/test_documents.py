@@ -228,8 +228,8 @@ def test_the_dossier_names_payee_invoice_and_signers_and_lists_what_is_missing(w
         assert fact in public
     assert "更正前" not in public
     for text in (public, CorrectionForms(works).open("", "/dossier").text):
-        assert f"未上传第1号付款申请的发票（{invoice}）" in text
-        assert "签章文本不在系统中" in text
+        assert "第1号付款申请的发票" in text
+        assert "合同的签章文本" in text
     with ZipFile(BytesIO(download(works, f"/projects/{works.code}/dossier.zip", "finance"))) as archive:
         assert f"申请付款{works.as_('contractor1').name}" in read_pdf(archive.read("dossier.pdf"))
 
@@ -285,7 +285,7 @@ def test_exports_show_a_corrected_contract_with_a_link_to_its_history(works, tmp
     assert history in Document(BytesIO(download(works, "/reports/QH/2026/annual.docx"))).element.xml
     dossier = read_dossier(works)
     assert history in dossier
-    assert "金额¥15,500.00" in dossier
+    assert "合同¥15,500.00" in dossier
     assert f"同意人{works.as_('finance').name}" in dossier
     assert "盐" not in dossier
     assert not HEX_DIGITS.search(dossier)
@@ -305,8 +305,6 @@ def test_checkers_are_told_of_a_delivery_without_the_photo_that_its_contract_req
         assert "合同要求节点“第1步”附照片" in page
         assert "“第2步”附照片" not in page
         assert "未发现异常" not in page
-    quotations = read_dossier(works).partition("报价")[2]
-    assert "名称统一社会信用代码" in quotations
 
 
 def test_news_gives_the_day_on_which_the_start_was_recorded(works):

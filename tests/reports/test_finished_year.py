@@ -98,8 +98,8 @@ def test_the_dossier_has_every_chapter_and_respects_redactions(inside, client, f
         "".join(part.body.decode().split()) for part in log_queries.parts(entry) if part.name == "said-3"
     ]
     text = read_dossier(client)
-    assert "记录缺失" not in text
-    assert "签章文本不在系统中" in text
+    assert "没有记录" not in text
+    assert "合同的签章文本" in text
     assert redacted_text in text
     with begin_write() as now:
         officer, district = founded.actor("officer", now), founded.actor("district", now)

@@ -22,9 +22,6 @@ from micro_projects.reports.compliance.rules import (
 from micro_projects.reports.dossier.rules import (
     PROGRESS,
     build_file_name,
-    explain_absence,
-    omit_items,
-    remove_hashes,
 )
 from micro_projects.reports.spreadsheet import Row, Sheet, write_workbook
 
@@ -113,23 +110,6 @@ def test_every_exported_state_can_be_imported():
     assert [label for label in STATES.values() if not LEDGER.by_key["stage"].kind.looks(label)] == []
 
 
-def test_dossier_chapter_counts_as_missing_only_when_due_and_not_imported():
-    assert explain_absence("settlement", "executing") == "not_due"
-    assert explain_absence("evaluation", "settled") == "not_due"
-    assert explain_absence("evaluation", "evaluating") == "under_way"
-    assert explain_absence("settlement", "closed") == "missing"
-    assert explain_absence("settlement", "terminated") == "not_needed"
-    assert explain_absence("D1", "closed", urgent=True) == "not_needed"
-    assert explain_absence("contract", "closed", imported_at_state="executing") == "imported"
-    assert explain_absence("acceptance", "closed", imported_at_state="executing") == "missing"
-
-
-def test_dossier_leaves_out_bookkeeping_and_keeps_what_is_not_zero():
-    aspects = [{"aspect": "noise", "likelihood": 0}, {"aspect": "safety", "likelihood": 2}]
-    facts = {"version": 1, "level": 0, "days_late": 4, "votes": 0, "aspects": aspects}
-    assert remove_hashes(facts) == {"days_late": 4, "votes": 0, "aspects": aspects[1:]}
-
-
 def test_report_months_are_parsed_and_listed():
     assert rules.parse_month_end("2028-02", 2027) == date(2028, 2, 29)
     assert rules.parse_month_end("12", 2027) == date(2027, 12, 31)
@@ -195,21 +175,3 @@ def test_rows_are_high_enough_for_wrapped_text():
     rows = [Row([text]) for text in ("短", "长" * 6 + "\n短", "长" * 999)]
     sheet = load_workbook(BytesIO(write_workbook([Sheet("s", "", "", [("h", 10)], rows)]))).active
     assert [sheet.row_dimensions[number].height for number in (4, 5, 6)] == [18, 48, 409]
-
-
-@pytest.mark.parametrize(
-    ("omitted", "kept"), [([], "1234567"), ([1], "1-4567"), ([1, 2], "1-67"), ([12], "12345-7")]
-)
-def test_a_dossier_omits_whole_agenda_items_but_not_the_opening_or_closing(omitted, kept):
-    paragraphs = (
-        "开会。",
-        "第1项，甲。",
-        "表决。\n更正。",
-        "第2项，乙。",
-        "表决。",
-        "第12项，丙。",
-        "散会。",
-    )
-    minutes = "\n".join(f"{number}. {text}" for number, text in enumerate(paragraphs, 1))
-    lines = omit_items(minutes, omitted, "-").splitlines()
-    assert "".join(line[0] for line in lines if line != "更正。") == kept

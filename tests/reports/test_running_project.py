@@ -59,8 +59,7 @@ def test_project_that_skipped_procedure_is_a_compliance_exception(works, client)
     assert client.get("/reports/FT/2026/disclosures").text.count('class="exception"') == 7
     assert works.code not in client.get("/reports/FT-XM/2026/disclosures").text
     checklist = client.get(f"/projects/{works.code}/dossier").text
-    assert "缺失" in checklist
-    assert "尚未到此环节" in checklist
+    assert "缺少的材料" in checklist
 
 
 def test_more_projects_need_no_more_queries(works, client):

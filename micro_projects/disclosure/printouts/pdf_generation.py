@@ -123,6 +123,14 @@ def is_outdated(notice: Notice) -> bool:
     return bool(notice.corrected_at) or printout_queries.bears_other_address(notice, base_url)
 
 
+def load_current_pdf(code: str, form: str) -> bytes | None:
+    """Return a notice's PDF as its own page serves it; None if it is not generated yet or is withheld."""
+    row, notice = printout_queries.sheet(code, form), queries.notice(code)
+    if row and row.pdf is not None and not is_outdated(notice):
+        return row.pdf
+    return typeset_current(notice, form) if printout_queries.forms_made(notice.id).get(form) else None
+
+
 def typeset_current(notice: Notice, form: str) -> bytes:
     """Typeset a notice reproducibly, with today's text and address. The stored PDFs stay as they are."""
     if notice.corrected_at:

@@ -12,7 +12,16 @@ from micro_projects.community.inbox.actions import send_notification
 from micro_projects.community.people.actions import require_independent_signer
 from micro_projects.execution.activities.project_changes import cancel_coming_activities
 from micro_projects.execution.contracts import pause_actions, variation_actions
-from micro_projects.execution.papers import booking, facts, notices, publishing, queries, refusals, signers
+from micro_projects.execution.papers import (
+    booking,
+    facts,
+    notices,
+    publishing,
+    queries,
+    refusals,
+    rules,
+    signers,
+)
 from micro_projects.execution.papers.actions import require_waiting
 from micro_projects.execution.papers.leftovers import OUTLIVING, draft_claim
 from micro_projects.execution.papers.models import Paper
@@ -47,7 +56,8 @@ def confirm(by: Actor, project: Project, papers: Sequence[Paper], now: datetime)
     require(not queries.list_papers(Paper.id.in_(replaced - {None}), facts.STANDS), refusals.STILL_COUNTS)
     require(not queries.is_overdrawn(project.id, papers), refusals.EXCESS)
     write_audit_entry(by, "project.confirm_papers", project.ref, now, count=len(papers))
-    if not project.on_paper:
+    is_only_filed = all(paper.kind in rules.FILED_ONLY for paper in papers)
+    if not project.on_paper and (not is_only_filed or queries.awaits_papers(project)):
         _take_over(by, project, now)
     noticed = notices.load_sources(project)
     papers = queries.sort_papers(papers)
@@ -56,11 +66,12 @@ def confirm(by: Actor, project: Project, papers: Sequence[Paper], now: datetime)
         paper.number, paper.confirmed_by, paper.confirmed_at = number, by.id, now
     db.session.flush()
     publishing.disclose_papers(project, papers, now)
-    booking.book(by, project, papers, now)
-    standing = facts.load_standing(project.id)
-    _follow_papers(by, project, standing, now)
-    notices.post_notices(by, project, noticed, standing, now)
-    publishing.disclose_marks(project, now)
+    if project.on_paper:
+        booking.book(by, project, papers, now)
+        standing = facts.load_standing(project.id)
+        _follow_papers(by, project, standing, now)
+        notices.post_notices(by, project, noticed, standing, now)
+        publishing.disclose_marks(project, now)
     publishing.notify_signers(project, papers, now)
 
 

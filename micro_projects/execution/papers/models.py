@@ -153,7 +153,8 @@ add_check_trigger(
     when="UPDATE",
     columns="confirmed_at",
     sqlite_if=(
-        "NEW.confirmed_at IS NOT NULL AND (NOT (SELECT on_paper FROM project WHERE id = NEW.project_id) "
+        "NEW.confirmed_at IS NOT NULL AND ((NEW.kind NOT IN ('application', 'note') "
+        "AND NOT (SELECT on_paper FROM project WHERE id = NEW.project_id)) "
         "OR EXISTS (SELECT 1 FROM paper_typist t WHERE t.paper_id = NEW.id AND t.person_id = NEW.confirmed_by) "
         "OR (NEW.withdraws_id IS NULL AND NOT EXISTS (SELECT 1 FROM paper_scan s WHERE s.paper_id = NEW.id)))"
     ),

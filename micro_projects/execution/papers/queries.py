@@ -13,6 +13,7 @@ from micro_projects.execution.funds.models import Posting
 from micro_projects.execution.papers import facts, refusals, rules
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.rules import ProjectFact
+from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import require_found
@@ -27,6 +28,12 @@ def list_papers(*conditions: ColumnElement[bool]) -> list[Paper]:
     return sort_papers(
         db.session.scalars(select(Paper).where(*conditions).options(*map(selectinload, parts))).all()
     )
+
+
+def awaits_papers(project: Project) -> bool:
+    """Return whether a project is new and has no task on screen, as where papers come first."""
+    tasks = select(ProjectTask.id).filter_by(project_id=project.id, met_at=None)
+    return project.state == "funded" and db.session.scalar(tasks.limit(1)) is None
 
 
 def list_unconfirmed(project_id: int, condition: ColumnElement[bool]) -> list[Paper]:

@@ -52,6 +52,8 @@ def papers(code: str) -> ResponseReturnValue:
     if wrong and request.method != "POST" and (withdrawal := queries.find_withdrawal(wrong.id)):
         form.reason.data = withdrawal.text
     render = partial(_render_page, entry, ReasonForm(formdata=None), wrong=wrong, is_editing=bool(sources))
+    if request.method != "POST" and not sources:
+        render = partial(render, opened=_open_wanted_kind(entry))
     if request.method == "POST" and form.button.data not in ("enter", "draft", "withdraw"):
         form.validate()
         return render(None, opened=entry.add_fields(form.button.data))
@@ -117,6 +119,14 @@ def delete_draft_paper(code: str, number: int) -> ResponseReturnValue:
         return _render_page(Entry(project), ReasonForm(formdata=None), refused)
 
     return handle_form(None, delete, render, partial(_say_and_return, code))
+
+
+def _open_wanted_kind(entry: Entry) -> str:
+    """Return the key of the paper that a link asks for by ``?kind=``. An other record starts with ``?text=``."""
+    part = next((part for part in entry.parts if part.kind == request.args.get("kind")), None)
+    if part and part.kind == "note":
+        part.text.data = request.args.get("text", "")[:200]
+    return part.key if part else ""
 
 
 def _get_project(code: str) -> Project:

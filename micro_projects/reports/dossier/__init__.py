@@ -1,1 +1,1 @@
-"""One file per project (一项一档), as a PDF or a ZIP archive. Start with `queries.py`."""
+"""One folder per project (一项一档), as a PDF or a ZIP archive. Start with `contents.py`."""

@@ -1,4 +1,4 @@
-"""A dossier's payments and exceptions, each as a titled list of facts for print."""
+"""A dossier's payments, signers and exceptions, each as a titled list of facts for print."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from micro_projects.execution.sending.rules import STATES as SENDING_STATES
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Decision, Proposal
 from micro_projects.reports.dossier.payment_queries import PaymentRecord
-from micro_projects.supervision.audits.exceptions.queries import list_exceptions
+from micro_projects.supervision.audits.exceptions.queries import ExceptionRecord
 from micro_projects.web.formatting import day, moment, money
 from micro_projects.web.pdf.documents import Data
 
@@ -72,8 +72,7 @@ def describe_signers(project: Project) -> dict[str, list[Data]]:
     return {chapter: [_build_sheet(_("经办人"), signed)] for chapter, signed in lines.items()}
 
 
-def describe_exceptions(project: Project) -> list[Data]:
-    """Return a sheet for each of the project's exceptions."""
+def describe_exceptions(records: Sequence[ExceptionRecord]) -> list[Data]:
     return [
         _build_sheet(
             _join(_(record.label), day(record.at, weekday=False)),
@@ -84,7 +83,7 @@ def describe_exceptions(project: Project) -> list[Data]:
                 (_("原因"), record.reason),
             ],
         )
-        for record in list_exceptions(project_ids=[project.id])
+        for record in records
     ]
 
 

@@ -1,78 +1,121 @@
-"""The documents that a dossier lacks."""
+"""The documents that a dossier lacks, each with the page that takes it."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator
 from typing import NamedTuple
 
-from flask_babel import gettext as _
-from sqlalchemy import select
+from flask import url_for
 
-from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.papers.mark_rules import PETTY
+from micro_projects.execution.papers.queries import awaits_papers
+from micro_projects.execution.papers.rules import KINDS
+from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.queries import VOID_PAYMENTS
+from micro_projects.execution.project.queries import contract as find_contract
 from micro_projects.execution.sending.queries import load_statuses
 from micro_projects.execution.services_and_goods.queries import list_lines
-from micro_projects.extensions import db
+from micro_projects.execution.services_and_goods.rules import may_purchase
 from micro_projects.kernel.refusal import N_
-from micro_projects.reports.dossier.payment_queries import PaymentRecord
-from micro_projects.reports.dossier.queries import Section
-from micro_projects.web.formatting import day
-
-_LACKS = {"missing": N_("本环节的记录缺失。"), "no_photo": N_("未上传公示的张贴照片。")}
+from micro_projects.reports.dossier import rules
+from micro_projects.reports.dossier.records import Records
+from micro_projects.web.context import now
+from micro_projects.web.i18n.locale import force_chinese
+from micro_projects.web.i18n.messages import Sentence, build_message, translate_message
 
 
 class Gap(NamedTuple):
-    """A missing document: the key of its chapter, and a translated sentence."""
+    """A missing document. One that is not due yet is listed on the page, but not in the PDF."""
 
-    chapter: str
-    text: str
-    status: str = "incomplete"
-    """What it makes of an otherwise complete chapter: a key of `rules.STATUSES`."""
-
-
-def list_gaps(
-    project: Project, sections: Mapping[str, Section], payments: Sequence[PaymentRecord]
-) -> list[Gap]:
-    """Return what should be on file by now and is not, in the order of the chapters."""
-    gaps = [
-        *(
-            Gap(key, _(_LACKS[section.status]))
-            for key, section in sections.items()
-            if section.status in _LACKS
-        ),
-        *_find_contract_gaps(project),
-        *_find_payment_gaps(project, payments),
-    ]
-    return sorted(gaps, key=lambda gap: list(sections).index(gap.chapter))
+    name: Sentence
+    url: str
+    is_due: bool = True
 
 
-def _find_contract_gaps(project: Project) -> Iterator[Gap]:
-    query = select(Contract).where(Contract.project_id == project.id).order_by(Contract.id)
-    for contract in db.session.scalars(query).all():
-        if not project.purchase:
-            signed_on = day(contract.signed_on, weekday=False)
-            yield Gap(
-                "contract", _("%(day)s所签合同的签章文本不在系统中，请另行归档。", day=signed_on), "on_paper"
-            )
-        for line in list_lines(contract) if project.kind == "service" else ():
-            if line.sheet_file_id is None:
-                held_on = day(line.delivered_on, weekday=False)
-                yield Gap(
-                    "progress", _("未上传%(day)s“%(title)s”的签到表。", day=held_on, title=line.title_told)
-                )
+def list_gaps(records: Records) -> list[Gap]:
+    """Return what a finished folder needs. An other record whose text has a document's name stands for it."""
+    project, code = records.project, records.project.code
+    filed = [entry.text for entry in records.papers if entry.fact.kind == "note"]
+    gaps = list(_find_missing_papers(records))
+    for name in _name_missing_scans(records):
+        with force_chinese():
+            words = translate_message(name)
+        if not any(words in text for text in filed):
+            gaps.append(Gap(name, url_for("projects.papers", code=code, kind="note", text=words)))
+    for notice, postings, _hash in records.notices:
+        if notice.ends_at and notice.ends_at > now() and not postings:
+            name = build_message(N_("公示%(code)s的张贴照片"), code=notice.code)
+            gaps.append(Gap(name, url_for("notices.notice", code=notice.code)))
+    photos = (file for file in records.loose_files if file.public and file.is_photo)
+    if not any(file.subject_id == project.id for file in photos) and not _has_stopped(project):
+        is_due = rules.has_reached(project.state, "accepted")
+        gaps.append(
+            Gap(build_message(N_("项目现场照片")), url_for("oversight.post_photo", code=code), is_due)
+        )
+    sending = load_statuses(project.id) if records.payments else {}
+    for request in (payment.request for payment in records.payments):
+        if (
+            request.state not in VOID_PAYMENTS
+            and request.id in sending
+            and sending[request.id].state != "sent"
+        ):
+            name = build_message(N_("第%(n)d号付款申请的支付记录"), n=request.number)
+            gaps.append(Gap(name, url_for("projects.payment", code=code, number=request.number)))
+    return sorted(gaps, key=lambda gap: not gap.is_due)
 
 
-def _find_payment_gaps(project: Project, payments: Sequence[PaymentRecord]) -> Iterator[Gap]:
-    sending = load_statuses(project.id)
-    for request in (payment.request for payment in payments if payment.request.state not in VOID_PAYMENTS):
+def _has_stopped(project: Project) -> bool:
+    return project.state == "terminated" or project.is_unfinished
+
+
+def _find_missing_papers(records: Records) -> Iterator[Gap]:
+    project = records.project
+    if not (project.is_off_screen or awaits_papers(project)):
+        return
+    present = {entry.fact.kind for entry in records.entries if not entry.withdrawal}
+    if "reimbursement" in present:
+        present.add("payment")
+    excused = present.union(_list_optional_kinds(records))
+    for kind, stage in rules.DUE_FROM.items():
+        if kind not in excused:
+            url = url_for("projects.papers", code=project.code, kind=kind)
+            yield Gap(build_message(KINDS[kind]), url, rules.has_reached(project.state, stage))
+
+
+def _list_optional_kinds(records: Records) -> Collection[str]:
+    """Return the kinds of paper that the rules do not ask of this project."""
+    project = records.project
+    if _has_stopped(project):
+        return rules.DUE_FROM.keys() - {"application"}
+    if project.approved <= PETTY:
+        return ("comparison", "contract", "acceptance")
+    is_small = project.purchase or may_purchase(
+        project.paperwork, project.procedure_amount, get_ruleset(project)
+    )
+    return ("comparison", "contract") if is_small else ()
+
+
+def _name_missing_scans(records: Records) -> Iterator[Sentence]:
+    """Yield the documents of steps that were recorded without them."""
+    project = records.project
+    if project.is_imported:
+        yield build_message(N_("导入前的会议记录和公示"))
+    for notice, postings, _hash in records.notices:
+        if (
+            notice.ends_at
+            and (postings or notice.ends_at <= now())
+            and not any(row.file_id for row in postings)
+        ):
+            yield build_message(N_("公示%(code)s的张贴照片"), code=notice.code)
+    for entry in records.entries:
+        if entry.fact.kind == "contract" and not entry.number:
+            yield build_message(N_("%(amount)s合同的签章文本"), amount=entry.fact.amount)
+    contract = find_contract(project.id) if project.kind == "service" else None
+    for line in list_lines(contract) if contract else ():
+        if line.sheet_file_id is None:
+            yield build_message(N_("%(day)s活动的签到表"), day=line.delivered_on.isoformat())
+    for request in (payment.request for payment in records.payments):
         # Receipts always have a scan, and retention needs no new invoice.
-        if not (request.file_id or project.purchase or request.used_before):
-            text = _(
-                "未上传第%(n)d号付款申请的发票（%(number)s）。",
-                n=request.number,
-                number=request.invoice_number,
-            )
-            yield Gap("payments", text)
-        if request.id in sending and sending[request.id].state != "sent":
-            yield Gap("payments", _("第%(n)d号付款申请已拨付，尚无支付记录。", n=request.number))
+        if not (request.state in VOID_PAYMENTS or request.file_id or project.purchase or request.used_before):
+            yield build_message(N_("第%(n)d号付款申请的发票"), n=request.number)

@@ -1,37 +1,35 @@
-"""Collect a project's dossier. Its text comes from the public log, so redactions apply by construction."""
+"""The meetings, notices and files that belong to a project."""
 
 from __future__ import annotations
 
-import json
-from collections import defaultdict
 from collections.abc import Sequence
-from dataclasses import dataclass, field
+from operator import itemgetter
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Select, and_, exists, or_, select
+from sqlalchemy import ColumnElement, Select, exists, literal, or_, select, union_all
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files import queries as file_queries
 from micro_projects.community.files.models import File
-from micro_projects.deliberation.council.sessions.models import AgendaItem
-from micro_projects.disclosure.log.models import ContentPart, LogEntry, Notice, NoticeSubject, PostingReport
-from micro_projects.disclosure.objections.models import Objection
-from micro_projects.execution.imported.models import ImportedProject
+from micro_projects.deliberation.council.minutes.models import Minutes
+from micro_projects.deliberation.council.paper_records.models import PaperRecord
+from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
+from micro_projects.disclosure.log.models import Notice, NoticeSubject, PostingReport
+from micro_projects.disclosure.printouts.models import NoticeSheet
+from micro_projects.execution.external_awards.models import ExternalAward
 from micro_projects.execution.papers.facts import STANDS
-from micro_projects.execution.papers.mark_rules import PETTY
 from micro_projects.execution.papers.models import Paper, PaperScan
 from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.project.actions import get_ruleset
+from micro_projects.execution.procurement.models import Procurement
 from micro_projects.execution.project.models import Project
+from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.execution.purchases.models import PurchaseReceipt
-from micro_projects.execution.services_and_goods.rules import may_purchase
+from micro_projects.execution.services_and_goods.models import DeliveryLine
 from micro_projects.extensions import db
-from micro_projects.kernel.disclosure import disclosure_kinds
-from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.conditions.models import WrittenPromise
 from micro_projects.proposals.prior_review.models import PriorReview
 from micro_projects.proposals.proposal.models import Decision, ProposalVersion
-from micro_projects.reports.dossier import rules
+from micro_projects.reports.rules import group_rows
 from micro_projects.voting.rounds.models import RoundProject
 
 
@@ -42,67 +40,6 @@ class Photo(NamedTuple):
     notice: str = ""
 
 
-@dataclass(slots=True)
-class Section:
-    """The records of one chapter."""
-
-    title: str
-    status: str = "complete"
-    entries: list[LogEntry] = field(default_factory=list)
-    photos: list[Photo] = field(default_factory=list)
-
-
-def load_sections(project: Project) -> dict[str, Section]:
-    """Return the project's records by chapter, each with its status."""
-    sections = {key: Section(chapter.title) for key, chapter in rules.CHAPTERS.items()}
-    if project.purchase:
-        sections["contract"].title = N_("报销额度")
-    notices = db.session.scalars(select(Notice).where(Notice.id.in_(_select_notices(project)))).all()
-    query = select(Paper.number, Paper.kind, STANDS).where(Paper.project_id == project.id)
-    papers = db.session.execute(query).all() if project.on_paper else []
-    chapters = {number: rules.CHAPTER_OF_PAPER[kind] for number, kind, _stands in papers}
-    for entry in _list_entries(project, notices):
-        chapter = disclosure_kinds[entry.kind].chapter
-        if entry.kind.startswith("project.paper"):
-            chapter = chapters.get(json.loads(entry.sentence_facts or "{}").get("number"), chapter)
-        if chapter:
-            sections[chapter].entries.append(entry)
-    _add_photos(project, notices, sections)
-    documented = _find_posted_kinds(notices)
-    imported = select(ImportedProject.stage).where(ImportedProject.project_id == project.id)
-    stage = "" if project.proposal_id else db.session.scalar(imported) or ""
-    urgent = any(notice.kind == "E8" for notice in notices)
-    present = {
-        "proposal": project.proposal_id is not None,
-        "progress": bool(sections["progress"].photos),
-        "other": bool(sections["other"].entries),
-    }
-    present |= {chapters[number]: True for number, _kind, stands in papers if stands}
-    optional = _list_optional_chapters(project)
-    for key, section in sections.items():
-        if not present.get(
-            key, any(disclosure_kinds[entry.kind].completes_chapter for entry in section.entries)
-        ):
-            section.status = rules.explain_absence(key, project.state, urgent=urgent, imported_at_state=stage)
-            if key in optional and section.status != "imported":
-                section.status = "not_needed"
-        elif key in ("D1", "D2", "D3") and key not in documented:
-            section.status = "no_photo"
-    is_requested = exists().where(PaymentRequest.project_id == project.id)
-    if sections["payments"].status == "not_due" and db.session.scalar(select(is_requested)):
-        sections["payments"].status = "under_way"
-    return sections
-
-
-def _list_optional_chapters(project: Project) -> tuple[str, ...]:
-    """Return the chapters for which the rules ask no paper of this project."""
-    if not project.on_paper:
-        return ()
-    is_small = may_purchase(project.paperwork, project.procedure_amount, get_ruleset(project))
-    optional = ("procurement", "contract", "progress") if is_small else ("progress",)
-    return (*optional, "acceptance") if project.is_unfinished or project.approved <= PETTY else optional
-
-
 def _list_subject_ids(project: Project) -> list[int]:
     """Return the ids of the project and, unless it was imported, its proposal."""
     return [key for key in (project.id, project.proposal_id) if key]
@@ -110,7 +47,10 @@ def _list_subject_ids(project: Project) -> list[int]:
 
 def _select_notices(project: Project) -> Select[int]:
     """Return a subquery for the ids of the notices that list the project or its proposal."""
-    return select(NoticeSubject.notice_id).where(NoticeSubject.subject_id.in_(_list_subject_ids(project)))
+    listed = select(NoticeSubject.notice_id).where(NoticeSubject.subject_id.in_(_list_subject_ids(project)))
+    return (
+        select(Notice.id).where(Notice.id.in_(listed) | (Notice.owner_code == project.code)).correlate(None)
+    )
 
 
 def _select_sessions(project: Project) -> Select[int]:
@@ -127,65 +67,69 @@ def _select_sessions(project: Project) -> Select[int]:
     )
 
 
-def list_other_items(project: Project) -> defaultdict[str, list[int]]:
-    """Return the numbers of the agenda items about other projects by session, except any voted on with this one."""
-    query = select(SubjectRow.code, AgendaItem).join(SubjectRow, SubjectRow.id == AgendaItem.session_id)
-    rows = db.session.execute(query.where(AgendaItem.session_id.in_(_select_sessions(project)))).all()
-    ids = _list_subject_ids(project)
-    own = {(code, n) for code, item in rows if item.subject_id in ids for n in (item.number, item.taken_with)}
-    others = defaultdict(list)
-    for code, item in rows:
-        if item.subject_kind in ("proposal", "project") and (code, item.number) not in own:
-            others[code].append(item.number)
-    return others
-
-
-def _list_entries(project: Project, notices: Sequence[Notice]) -> Sequence[LogEntry]:
-    """Return the log entries about the project and its proposal, with their notices, objections and minutes."""
-    ids = _list_subject_ids(project)
-    kind = LogEntry.subject_kind
-    subject = LogEntry.subject_id
-    objections = select(Objection.code).where(
-        Objection.notice_id.in_([notice.id for notice in notices]),
-        Objection.subject_id.is_(None),  # objections to the procedure are filed under the cycle
-        LogEntry.sentence_facts.contains(Objection.code),
+def list_meetings(project: Project) -> list[tuple[CouncilSession, int | None]]:
+    """Return the meetings that have minutes, in order, each with the file id of its confirmed signed record."""
+    scan = select(PaperRecord.scan_id).where(
+        PaperRecord.session_id == CouncilSession.id, PaperRecord.confirmed
     )
-    condition = or_(
-        and_(kind.in_(("project", "proposal")), subject.in_(ids)),
-        and_(
-            kind == "session",
-            subject.in_(_select_sessions(project)),
-            LogEntry.kind.in_(("session.minutes", "departure", "correction")),
-        ),
-        and_(LogEntry.kind == "correction", LogEntry.subject_code.in_([notice.code for notice in notices])),
-        and_(kind == "cycle", subject == project.cycle_id, objections.exists()),
-        and_(kind == "cycle", subject == project.cycle_id, LogEntry.kind == "deliberation.session_required"),
-        and_(kind == "cycle", subject == project.cycle_id, LogEntry.kind.startswith("prior_review.")),
-        *(and_(LogEntry.log_id == notice.log_id, LogEntry.index == notice.log_index) for notice in notices),
+    query = (
+        select(CouncilSession, scan.order_by(PaperRecord.id.desc()).limit(1).scalar_subquery())
+        .where(CouncilSession.id.in_(_select_sessions(project)))
+        .where(exists().where(Minutes.session_id == CouncilSession.id))
+        .order_by(CouncilSession.opened_at)
     )
-    entries = db.session.scalars(select(LogEntry).where(condition))
-    return sorted(entries, key=lambda entry: (entry.log_id, entry.index))
+    return [(session, scan_id) for session, scan_id in db.session.execute(query)]
 
 
-def _add_photos(project: Project, notices: Sequence[Notice], sections: dict[str, Section]) -> None:
-    by_id = {notice.id: notice for notice in notices}
-    query = select(PostingReport.file_id, PostingReport.notice_id).where(PostingReport.notice_id.in_(by_id))
-    postings = [(file_id, by_id[key]) for file_id, key in db.session.execute(query) if file_id]
-    for file in reversed(file_queries.open_to_all(_match_files(project))):
-        if not file.is_photo:
-            continue
-        posted = [notice for file_id, notice in postings if file_id == file.id]
-        for notice in posted:
-            chapter = disclosure_kinds[f"notice.{notice.kind}"].chapter or "other"
-            sections[chapter].photos.append(Photo(file, notice.code))
-        if not posted:
-            key = {project.id: "progress", project.proposal_id: "proposal"}.get(file.subject_id, "other")
-            sections[key].photos.append(Photo(file))
+class PostedNotice(NamedTuple):
+    """A notice with its postings, and the hash of its newest sheet unless it has none yet."""
+
+    notice: Notice
+    postings: Sequence[PostingReport]
+    sheet_hash: bytes | None
 
 
-def _find_posted_kinds(notices: Sequence[Notice]) -> set[str]:
-    query = select(Notice.kind).join(PostingReport, PostingReport.notice_id == Notice.id)
-    return set(db.session.scalars(query.where(Notice.id.in_(notice.id for notice in notices))))
+def list_notices(project: Project) -> list[PostedNotice]:
+    sheet = select(NoticeSheet.sha256).where(NoticeSheet.notice_id == Notice.id, NoticeSheet.form == "a4")
+    query = select(Notice, sheet.order_by(NoticeSheet.edition.desc()).limit(1).scalar_subquery())
+    rows = db.session.execute(query.where(Notice.id.in_(_select_notices(project))).order_by(Notice.id)).all()
+    reports = select(PostingReport).where(PostingReport.notice_id.in_([row[0].id for row in rows]))
+    postings = group_rows(db.session.scalars(reports.order_by(PostingReport.id)), lambda row: row.notice_id)
+    return [PostedNotice(notice, postings[notice.id], sheet_hash) for notice, sheet_hash in rows]
+
+
+def list_photos(project: Project) -> list[Photo]:
+    """Return the public photos, oldest first; one that shows several notices, once for each."""
+    query = select(PostingReport.file_id, Notice.code).join(Notice, Notice.id == PostingReport.notice_id)
+    posted = group_rows(
+        db.session.execute(query.where(Notice.id.in_(_select_notices(project)))), itemgetter(0)
+    )
+    return [
+        Photo(file, code)
+        for file in reversed(file_queries.open_to_all(_match_files(project)))
+        if file.is_photo
+        for code in [row.code for row in posted[file.id]] or [""]
+    ]
+
+
+def load_signed_files(project: Project) -> dict[int, str]:
+    """Return the chapter of each document that a step on screen holds, by file id. A replaced upload has none."""
+    ids = _list_subject_ids(project)
+    own = [(model.file_id, model.proposal_id.in_(ids)) for model in (PriorReview, Decision, WrittenPromise)]
+    procurements = select(Procurement.id).where(Procurement.project_id == project.id)
+    is_live = (PaymentRequest.project_id == project.id) & PaymentRequest.state.not_in(VOID_PAYMENTS)
+    later = [
+        (ExternalAward.file_id, ExternalAward.procurement_id.in_(procurements)),
+        (DeliveryLine.sheet_file_id, DeliveryLine.project_id == project.id),
+        (PaymentRequest.file_id, is_live),
+        (PurchaseReceipt.file_id, PurchaseReceipt.payment_id.in_(select(PaymentRequest.id).where(is_live))),
+    ]
+    selects = (
+        select(column, literal(chapter)).where(condition, column.is_not(None))
+        for chapter, sources in (("application", own), ("papers", later))
+        for column, condition in sources
+    )
+    return {row[0]: row[1] for row in db.session.execute(union_all(*selects))}
 
 
 def _match_files(project: Project) -> ColumnElement[bool]:
@@ -197,6 +141,7 @@ def _match_files(project: Project) -> ColumnElement[bool]:
         File.id.in_(
             select(PostingReport.file_id).where(PostingReport.notice_id.in_(_select_notices(project)))
         ),
+        File.id.in_(select(PaperScan.file_id).join(Paper).where(Paper.project_id == project.id)),
         File.id.in_(select(PriorReview.file_id).where(PriorReview.proposal_id.in_(ids))),
         File.id.in_(select(Decision.file_id).where(Decision.proposal_id.in_(ids))),
         File.id.in_(select(WrittenPromise.file_id).where(WrittenPromise.proposal_id.in_(ids))),
@@ -238,19 +183,6 @@ def load_vouchers(project: Project) -> dict[int | None, tuple[int, str]]:
     of_project = PaymentRequest.project_id == project.id
     rows = db.session.execute(invoices.where(of_project).union_all(receipts.where(of_project)))
     return {file_id: (payment, number) for file_id, payment, number in rows}
-
-
-def load_parts(entries: Sequence[LogEntry]) -> dict[tuple[int, int], dict[str, ContentPart]]:
-    """Return the text and facts of log entries by (log id, index) and part name."""
-    query = select(ContentPart).where(
-        ContentPart.log_id.in_({entry.log_id for entry in entries}),
-        ContentPart.index.in_({entry.index for entry in entries}),
-        (ContentPart.media == "text/plain") | (ContentPart.name == "facts"),
-    )
-    parts: dict[tuple[int, int], dict[str, ContentPart]] = defaultdict(dict)
-    for part in db.session.scalars(query):
-        parts[part.log_id, part.index][part.name] = part
-    return parts
 
 
 def find_final_text(project: Project) -> ProposalVersion | None:

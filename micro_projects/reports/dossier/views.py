@@ -1,4 +1,4 @@
-"""A project's dossier: its checklist, its PDF and its archive."""
+"""A project's dossier: its page, its PDF and its archive, and all the dossiers of a year."""
 
 from __future__ import annotations
 
@@ -6,48 +6,62 @@ from collections.abc import Sequence
 from datetime import datetime
 from tempfile import TemporaryFile
 
-from flask import Response, render_template, send_file
+from flask import Response, copy_current_request_context, render_template, request, send_file
 from flask.typing import ResponseReturnValue
 
 from micro_projects.community.files.models import File
 from micro_projects.community.files.rules import READERS
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.models import Project
-from micro_projects.kernel.refusal import Refused
+from micro_projects.kernel.refusal import Refused, require
 from micro_projects.reports.blueprint import bp
+from micro_projects.reports.compliance.queries import ComplianceRow, load_report
 from micro_projects.reports.dossier import queries, rules
 from micro_projects.reports.dossier.archive import write_archive
+from micro_projects.reports.dossier.cache import load_pdf
+from micro_projects.reports.dossier.contents import list_items, load_folder
 from micro_projects.reports.dossier.gaps import list_gaps
-from micro_projects.reports.dossier.payment_queries import list_payments
-from micro_projects.reports.dossier.printing import render_dossier
+from micro_projects.reports.dossier.records import load_records
+from micro_projects.reports.rules import NO_REPORT, group_rows
+from micro_projects.reports.scope import load_scope
 from micro_projects.supervision.audits.flags.unmask_actions import unmask_file
 from micro_projects.supervision.audits.forms import Unmask
-from micro_projects.web.access import allow, may, permit
-from micro_projects.web.concurrency_limit import acquire_slot
+from micro_projects.web.access import NOT_ALLOWED, allow, may, permit
+from micro_projects.web.concurrency_limit import SlotHoldingStream, acquire_slot
 from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.downloads import save_as
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
+from micro_projects.web.i18n.messages import translate_message
 from micro_projects.web.pdf.documents import pdf
 from micro_projects.web.transactions import begin_write
+from micro_projects.web.zip_stream import zipped
+
+_PRIVATE = "private, no-store"
 
 
 @bp.get("/projects/<code>/dossier")
 @allow("reports.read")
 def show_dossier(code: str) -> str:
     """Show what a project's dossier holds and lacks, with its downloads."""
-    return _render_checklist(project_queries.project(code))
+    return _render_page(project_queries.project(code))
 
 
-def _render_checklist(project: Project, form: Unmask | None = None, refused: Refused | None = None) -> str:
+def _render_page(project: Project, form: Unmask | None = None, refused: Refused | None = None) -> str:
     actor = get_actor_or_none()
     area = (project.place_id, project.path)
-    sections = queries.load_sections(project)
+    records = load_records(project)
+    sees_scans = _may_see_scans(project.path)
     return render_template(
         "reports/dossier.html",
         project=project,
-        sections=sections,
-        gaps=list_gaps(project, sections, list_payments(project)),
-        statuses=rules.STATUSES,
+        gaps=[(translate_message(gap.name), gap) for gap in list_gaps(records)],
+        items=group_rows(list_items(records, with_scans=sees_scans), lambda item: item.chapter),
+        chapters=rules.CHAPTERS,
+        sees_scans=sees_scans,
+        may_add=may(actor, "project.enter_papers", *area),
         may_download=may(actor, "reports.download_attachments", *area),
         form=(form or Unmask()) if may(actor, "audit.unmask", *area) else None,
         extra=format_refusal_lines(refused),
@@ -57,10 +71,15 @@ def _render_checklist(project: Project, form: Unmask | None = None, refused: Ref
 @bp.get("/projects/<code>/dossier.pdf")
 @allow("reports.read")
 def export_dossier(code: str) -> Response:
-    """Send the public dossier."""
+    """Send the public dossier or, with ``?scans=1``, the staff's. A forwarded plain link thus shows no scan."""
     project = project_queries.project(code)
+    with_scans = bool(request.args.get("scans"))
+    require(not with_scans or _may_see_scans(project.path), NOT_ALLOWED)
     with acquire_slot():
-        return pdf(render_dossier(project, now()), f"{code}-dossier")
+        response = pdf(_load_pdf(project, with_scans), f"{code}-dossier{'-internal' if with_scans else ''}")
+    if with_scans:
+        response.headers["Cache-Control"] = _PRIVATE
+    return response
 
 
 @bp.get("/projects/<code>/dossier.zip")
@@ -70,10 +89,8 @@ def export_archive(code: str) -> Response:
     project = project_queries.project(code)
     actor = get_actor()
     permit(actor, "reports.download_attachments", project.place_id, project.path)
-    attachments = queries.list_attachments(project)
-    return _send_archive(
-        project, [file for file in attachments if file.public or actor.holds(READERS, file.path)]
-    )
+    files = [file for file in queries.list_attachments(project) if file.public or _may_see_scans(file.path)]
+    return _send_archive(project, files, _may_see_scans(project.path))
 
 
 @bp.post("/projects/<code>/dossier")
@@ -95,18 +112,58 @@ def export_protected_archive(code: str) -> ResponseReturnValue:
         return handle_form(
             form,
             unmask_attachments,
-            lambda refused: _render_checklist(project, form, refused),
-            lambda attachments: _send_archive(project, attachments),
+            lambda refused: _render_page(project, form, refused),
+            # Without a protected file, nothing has checked that an audit is open.
+            lambda files: _send_archive(project, files, not all(file.public for file in files)),
             within=begin_write,
         )
 
 
-def _send_archive(project: Project, attachments: Sequence[File]) -> Response:
+@bp.get("/reports/<place>/<int:year>/dossiers.zip")
+@allow("reports.download_attachments")
+def export_dossiers(place: str, year: int) -> Response:
+    """Stream a community's dossiers of one year, each as soon as it is built. Auditors get the public versions."""
+    scope = load_scope(place, year)
+    require(scope.place.level == "community", NO_REPORT)
+    permit(get_actor(), "reports.download_attachments", scope.place.id, scope.place.path)
+    with_scans = _may_see_scans(scope.place.path)
+
+    rows = sorted(
+        (row for row in load_report(scope, now()).rows if row.has_dossier), key=lambda row: row.code
+    )
+
+    @copy_current_request_context  # once for each, so that a slow download holds no transaction open
+    def build(row: ComplianceRow) -> tuple[str, bytes]:
+        project = project_queries.project(row.code)
+        folder = load_folder(project, load_scope(place, year), row, now(), with_scans=with_scans)
+        return f"{row.code}.pdf", load_pdf(folder, now())
+
+    body = SlotHoldingStream(chunk for chunk in zipped(map(build, rows)))
+    response = Response(body, mimetype="application/zip", headers={"Cache-Control": _PRIVATE})
+    response.implicit_sequence_conversion = False
+    save_as(response, f"{place}-{year}-dossiers.zip")
+    body.sit_for(response)
+    return response
+
+
+def _may_see_scans(path: str) -> bool:
+    actor = get_actor_or_none()
+    return actor is not None and actor.holds(READERS, path)
+
+
+def _load_pdf(project: Project, with_scans: bool) -> bytes:
+    scope = load_scope(place_queries.by_id(project.place_id).code, cycle_queries.by_id(project.cycle_id).year)
+    at = now()
+    row = next(row for row in load_report(scope, at).rows if row.code == project.code)
+    return load_pdf(load_folder(project, scope, row, at, with_scans=with_scans), at)
+
+
+def _send_archive(project: Project, attachments: Sequence[File], with_scans: bool) -> Response:
     """Build the archive on disk, since attachments can be large, and send it."""
     with acquire_slot():
         output = TemporaryFile()  # noqa: SIM115 - the response closes it
-        write_archive(output, project, attachments, now())
+        write_archive(output, project, attachments, _load_pdf(project, with_scans))
     output.seek(0)
     response = send_file(output, as_attachment=True, download_name=f"{project.code}-dossier.zip")
-    response.headers["Cache-Control"] = "private, no-store"
+    response.headers["Cache-Control"] = _PRIVATE
     return response

@@ -49,6 +49,12 @@ def send_pdf(document: Callable[[], Document], name: str) -> Response:
     """
     with force_chinese():
         content = document()
+    with acquire_slot():
+        return pdf(typeset_document(content), name)
+
+
+def typeset_document(content: Document) -> bytes:
+    with force_chinese():
         data = {
             **frame(content.title, content.office, content.mark),
             "roomy": True,
@@ -57,8 +63,7 @@ def send_pdf(document: Callable[[], Document], name: str) -> Response:
         data["watermark"] = str(content.watermark)
         if content.large:
             data["paper"] = "large"
-    with acquire_slot():
-        return pdf(typeset("document", data, dated=content.dated), name)
+    return typeset("document", data, dated=content.dated)
 
 
 def frame(title: str, office: str, mark: str) -> Data:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import json
 import re
+import shutil
 import struct
 import unicodedata
 from base64 import b64encode
@@ -62,6 +63,14 @@ def typeset(template: str, data: Mapping[str, Any], *, dated: datetime, images: 
     return _compile_template(
         template, data, dated, images, pdf_standards=STANDARDS, timestamp=int(dated.timestamp())
     )
+
+
+def typeset_with_pages(template: str, data: Mapping[str, Any], folder: Path, *, dated: datetime) -> bytes:
+    """Render a template that places pages of the PDFs in `folder`, which Typst cannot do under `STANDARDS`."""
+    for name in ("_frame", template):
+        shutil.copyfile(TEMPLATES / f"{name}.typ", folder / f"{name}.typ")
+    where = {"input": str(folder / f"{template}.typ"), "root": str(folder)}
+    return _compile_template(template, data, dated, (), timestamp=int(dated.timestamp()), **where)
 
 
 def picture(template: str, data: Mapping[str, Any], *, dated: datetime, images: Sequence[str] = ()) -> bytes:

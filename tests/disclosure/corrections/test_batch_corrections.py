@@ -25,7 +25,6 @@ from micro_projects.demo.visitor import Stuck
 from micro_projects.disclosure.corrections import queries as correction_queries
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.notices import page_queries as notice_page_queries
-from micro_projects.disclosure.open_data import export
 from micro_projects.disclosure.printouts.pdf_generation import make_due
 from micro_projects.disclosure.redactions import actions as redaction_actions
 from micro_projects.disclosure.redactions.redacted_columns import WITHHELD
@@ -39,7 +38,6 @@ from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.disclosure_actions import supplement
 from micro_projects.proposals.screening.decision_actions import Ruling, decide
-from micro_projects.reports.dossier.printing import correct_minutes
 from micro_projects.voting.ballots import queries as ballot_queries
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds.actions import cast
@@ -415,10 +413,6 @@ def test_vote_is_repeated_only_once_its_majority_falls(batch, forms, tmp_path):
         assert council.motion().state == state
     minutes = forms.read(f"/sessions/{code}/minutes").text
     assert all(text in minutes for text in ("安装长椅", "实到14人", "查看更正记录"))
-    corrections = export.dataset(batch.founded.place(), 2026).of("correction")
-    signed = "\n".join(f"{number}. 原文" for number in range(1, 20))
-    in_dossier = correct_minutes(signed, code, corrections)
-    assert all(text in in_dossier for text in ("安装长椅", "实到14人", "19. 原文", f"/corrections/{code}"))
     assert "查看更正记录" in forms.read(f"/sessions/{code}").text
     assert "表决无效，须重新表决。" in minutes
     assert council.motion().awaits_repeat

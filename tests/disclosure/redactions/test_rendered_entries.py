@@ -11,7 +11,7 @@ from micro_projects.community.people import queries as people_queries
 from micro_projects.db.engine import create_engine
 from micro_projects.deliberation.moderation import post_queries, review_actions
 from micro_projects.demo import snapshot
-from micro_projects.disclosure.log.models import ContentPart, Log
+from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.disclosure.masks import actions, queries
 from micro_projects.disclosure.masks.models import Mask, ShownPart
 from micro_projects.disclosure.masks.rules import HIDDEN
@@ -120,8 +120,7 @@ def test_two_redacted_projects_leave_shared_records_readable_and_verifiable(insi
     def assert_shown_without(*titles):
         for path in shared:
             text = read(path)
-            expected = "69,600" if path.endswith("dossier.pdf") else other  # a dossier omits other projects
-            assert expected in text, path
+            assert other in text, path
             assert not any(title in text for title in titles), path
         award = read("/notices/FT-LH-2025-001-E1")
         assert "69,600" in award
@@ -174,10 +173,12 @@ def test_earlier_masks_and_other_posts_reach_what_is_rendered_from_the_log(read)
             actions.hide(row.__tablename__, row, row.place_id, now)
     assert title in read("/proposals/FT-LH-2026B3-001")
     assert read(calendar).count(f"LOCATION:{HIDDEN}") == 1
-    assert words not in read(f"/projects/{finding.about_code}/dossier.pdf")
+    logged = select(LogEntry.index).filter_by(kind="finding.raised", subject_code=finding.about_code)
+    page = f"/disclosures/QH/{db.session.scalar(logged.order_by(LogEntry.index))}/parts/words"
+    assert words not in read(page)
     with begin_write():
         actions.narrow("finding", [words[:6]])
-    assert HIDDEN + words[6:12] in read(f"/projects/{finding.about_code}/dossier.pdf")
+    assert HIDDEN + words[6:12] in read(page)
     assert not list(integrity.check_shown_parts())
     with begin_write():
         db.session.execute(update(ShownPart).filter_by(name="words").values(body=b"invented"))

@@ -112,8 +112,7 @@ def test_an_other_record_is_shown_and_changes_nothing(approved):
     papers.confirm(approved)
     assert (approved.project.state, load_standing(approved.project.id).days) == ("funded", {})
     assert not load_marks([approved.project.id])
-    assert "因雨改期" in read(approved, f"/projects/{approved.code}")
-    assert "其他记录" in read(approved, f"/projects/{approved.code}/dossier")
+    assert "其他记录 因雨改期" in read(approved, f"/projects/{approved.code}/dossier")
 
 
 def test_days_and_sums_go_under_their_own_names(approved):

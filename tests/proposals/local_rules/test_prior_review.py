@@ -26,7 +26,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.proposals.prior_review.integrity import check_prior_reviews
 from micro_projects.proposals.proposal import disclosure_actions, queries
 from micro_projects.proposals.screening.actions import appeal_decided
-from micro_projects.reports.dossier.queries import list_attachments, load_sections
+from micro_projects.reports.dossier.queries import list_attachments, load_signed_files
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.integrity_checks import findings
@@ -66,7 +66,7 @@ def test_committee_proposal_reaches_the_dossier_through_review_and_open_discussi
         assert "居委会提案" in client.get(f"/notices/{latest_notice(seats, kind).code}").text
     assert "居委会提案" in client.get(f"/projects/{seats.code}").text
     project = db.session.scalars(select(Project)).one()
-    assert "prior_review.recorded" in [entry.kind for entry in load_sections(project)["proposal"].entries]
+    assert "application" in load_signed_files(project).values()
     assert "前置审议记录" in [file.alt for file in list_attachments(project)]
     assert published_facts("deliberation.agenda_opinion") == []
     assert client.get("/c/FT-LH/2026/agenda-opinion").location == PAGE

@@ -43,7 +43,7 @@ def sign_in_sheet(code: str) -> ResponseReturnValue:
 @allow("session.read")
 def minutes_sheet(code: str) -> ResponseReturnValue:
     """Return a session's minutes as a PDF."""
-    return documents.send_pdf(lambda: _build_minutes(code), f"{code}-minutes")
+    return documents.send_pdf(lambda: build_minutes(code), f"{code}-minutes")
 
 
 def _build_session_facts(session: CouncilSession, members: int = 0) -> Data:
@@ -127,7 +127,7 @@ def _build_sign_in_sheet(code: str) -> Document:
     return Document(title, place.name, code, session.convened_at, pieces)
 
 
-def _build_minutes(code: str) -> Document:
+def build_minutes(code: str) -> Document:
     """Build the printable minutes of a session, with corrections and signatures."""
     session, place = queries.session_and_place(code)
     minutes = minutes_actions.minutes_of(session)

@@ -5,6 +5,7 @@ from io import BytesIO
 
 import pytest
 from openpyxl import load_workbook
+from pypdf import PdfReader
 
 from builders import resolving
 from builders.objections import Objecting
@@ -15,11 +16,9 @@ from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.cycles.presets import build_ruleset
 from micro_projects.disclosure.departures.queries import list_departures
-from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.ops.doctor import examine
-from micro_projects.reports.dossier.queries import load_sections
 from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.integration, pytest.mark.founded]
@@ -65,9 +64,8 @@ def test_unticked_box_early_start_and_early_receipt_reach_report_dossier_and_ver
     assert "与计划不符事项2项" in page.text
     workbook = load_workbook(BytesIO(reader.client.get("/reports/FT-LH/2026/disclosures.xlsx").data))
     assert "活动室<b>停电</b>" in [row[-1] for row in workbook["与计划不符事项"].values]
-    project = project_queries.project(meeting.proposal.code)
-    kinds = [entry.kind for section in load_sections(project).values() for entry in section.entries]
-    assert kinds.count("departure") == 2
+    pages = PdfReader(BytesIO(reader.client.get(f"/projects/{meeting.proposal.code}/dossier.pdf").data)).pages
+    assert "".join("".join(page.extract_text().split()) for page in pages).count("与计划不符事项：") == 2
     assert reader.client.get(f"{meeting.url}/minutes.pdf").status_code == 200
 
 

@@ -219,7 +219,7 @@ def test_both_forms_reach_approval_and_appear_in_the_reports(batch, tmp_path, fo
     assert "没有记录" not in report
     assert report.count("未按时") == report.count("未按时核对意见箱") > 0  # nobody checked the box
     dossier = Objecting(batch).browser("auditor").get(f"/projects/{tea.code}/dossier.pdf")
-    assert (SUMMARY if form == "商议小结" else "改为开会商议") in read_pdf(dossier)
+    assert form in read_pdf(dossier)
 
 
 def test_doctor_reports_an_advance_without_a_summary_and_a_summary_after_a_request(batch):

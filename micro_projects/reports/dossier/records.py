@@ -1,0 +1,51 @@
+"""Everything that a project's dossier is made from, read once."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from micro_projects.community.files.models import File
+from micro_projects.execution.papers import facts, public
+from micro_projects.execution.papers.rules import Standing, add_up
+from micro_projects.execution.project.models import Project
+from micro_projects.reports.dossier import queries
+from micro_projects.reports.dossier.payment_queries import PaymentRecord, list_payments
+from micro_projects.supervision.audits.exceptions.queries import ExceptionRecord, list_exceptions
+
+
+@dataclass(frozen=True, slots=True)
+class Records:
+    project: Project
+    entries: Sequence[public.Entry]
+    """Its papers and its steps on screen, as they happened."""
+    standing: Standing
+    notices: Sequence[queries.PostedNotice]
+    payments: Sequence[PaymentRecord]
+    exceptions: Sequence[ExceptionRecord]
+    files: dict[int, File]
+    """By id, public or not, without redacted and hidden ones."""
+
+    @property
+    def papers(self) -> list[public.Entry]:
+        """The papers that count."""
+        return [entry for entry in self.entries if entry.number and not entry.withdrawal]
+
+    @property
+    def loose_files(self) -> list[File]:
+        """The files that show no posting."""
+        posted = {posting.file_id for notice in self.notices for posting in notice.postings}
+        return [file for file in self.files.values() if file.id not in posted]
+
+
+def load_records(project: Project) -> Records:
+    known = facts.load_facts([project.id])[project.id]
+    return Records(
+        project,
+        public.list_entries(project.id, known),
+        add_up(known),
+        queries.list_notices(project),
+        list_payments(project),
+        list_exceptions(project_ids=[project.id]),
+        {file.id: file for file in queries.list_attachments(project)},
+    )
