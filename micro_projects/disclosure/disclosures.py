@@ -26,7 +26,6 @@ KINDS = (
         N_("社区工作者报告公示已张贴到公告栏时，公开张贴地点。"),
         "notice.report_posted",
         facts={"photo": Fact(N_("照片校验值")), "sheet": Fact(N_("公示单校验值"))},
-        chapter=None,
     ),
     DisclosureKind(
         "notice.down",
@@ -40,7 +39,6 @@ KINDS = (
         N_("意见箱核对"),
         N_("公示期满并核对意见箱后，公开核对情况。"),
         "notice.confirm_letter_box",
-        chapter=None,
     ),
     DisclosureKind(
         "notice.unconfirmed",
@@ -60,7 +58,6 @@ KINDS = (
             "letter_box": Fact(N_("意见箱已核对")),
             "released_at": Fact(N_("放行时间")),
         },
-        chapter=None,
     ),
     DisclosureKind(
         "notice.extended",
@@ -234,7 +231,6 @@ KINDS = (
         N_("抽签前，公布全部签号和事先约定的公开号码来源。"),
         "lot.prepare",
         facts={"number_due_at": Fact(N_("号码产生时间")), "population": Fact(N_("签号校验值"))},
-        chapter=None,
     ),
     DisclosureKind(
         "lot.drawn",
@@ -242,7 +238,6 @@ KINDS = (
         N_("抽签后，公布所用号码、随机种子和抽签顺序，任何人均可验算。"),
         "lot.enter_number",
         facts={"number": Fact(N_("公开号码")), "population": Fact(N_("签号校验值"))},
-        chapter=None,
     ),
     DisclosureKind(
         "log.begun",

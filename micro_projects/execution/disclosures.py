@@ -47,8 +47,6 @@ KINDS = (
             ),
         },
         order=("contractor", "fen", "reason", "quotations", "independent"),
-        chapter="procurement",
-        completes_chapter=True,
     ),
     DisclosureKind(
         "notice.E2",
@@ -62,7 +60,6 @@ KINDS = (
             "paid_this_month": Fact(N_("本月已付"), "money"),
         },
         order=("month", "percent", "paid_this_month", "paid", "as_of"),
-        chapter="progress",
     ),
     DisclosureKind(
         "notice.E3",
@@ -77,8 +74,6 @@ KINDS = (
             "number": Fact(N_("验收序号")),
             "passed": Fact(N_("是否通过")),
         },
-        chapter="acceptance",
-        completes_chapter=True,
     ),
     DisclosureKind(
         "notice.E4",
@@ -96,8 +91,6 @@ KINDS = (
             *("paid", "retention", "owed", "remainder", "signing_savings", "reply"),
             *("text",),
         ),
-        chapter="settlement",
-        completes_chapter=True,
     ),
     DisclosureKind(
         "notice.E6",
@@ -112,7 +105,6 @@ KINDS = (
             "scope": Fact(N_("实施内容是否改变")),
         },
         order=("number", "fen", "days", "scope", "council"),
-        chapter="contract",
     ),
     DisclosureKind(
         "notice.E7",
@@ -155,7 +147,6 @@ KINDS = (
         N_("街道邀请报价时公开要求、方式和开启时间。"),
         "project.procure",
         facts={"attempt": Fact(N_("采购轮次"))},
-        chapter="procurement",
     ),
     DisclosureKind(
         "project.opened",
@@ -168,7 +159,6 @@ KINDS = (
             "invited_by": Fact(N_("邀请人")),
             "receipt": Fact(N_("回执")),
         },
-        chapter="procurement",
     ),
     DisclosureKind(
         "project.awarded_elsewhere",
@@ -176,35 +166,30 @@ KINDS = (
         N_("登记系统外的采购结果时，公开采购方式、各单位报价和采购记录的校验值。"),
         "project.award",
         facts={"awarded_on": Fact(N_("中选日期"))},
-        chapter="procurement",
     ),
     DisclosureKind(
         "project.quotations_void",
         N_("报价作废"),
         N_("因报价无法开启、程序不合规定或邀请被撤回，全部报价作废时，公开作废情况。"),
         "project.open_quotations",
-        chapter="procurement",
     ),
     DisclosureKind(
         "project.award_withdrawal",
         N_("撤回申请"),
         N_("申请撤回中选结果或报价邀请，或财务不同意撤回时，公开理由。"),
         "project.request_withdrawal",
-        chapter="procurement",
     ),
     DisclosureKind(
         "project.award_cancelled",
         N_("中选取消"),
         N_("签合同前，因异议成立、单位被暂停承接或经确认撤回而取消中选时，公开有关情况。"),
         "objection.decide",
-        chapter="procurement",
     ),
     DisclosureKind(
         "project.start",
         N_("项目开工"),
         N_("项目开工时，公开开工情况。"),
         "project.start",
-        chapter="progress",
         is_news=True,
     ),
     DisclosureKind(
@@ -213,7 +198,6 @@ KINDS = (
         N_("街道暂停实施时公开理由和预计恢复的日期。"),
         "project.suspend",
         facts={"resume_on": Fact(N_("预计恢复日期"))},
-        chapter="progress",
         is_news=True,
     ),
     DisclosureKind(
@@ -222,7 +206,6 @@ KINDS = (
         N_("街道恢复实施时公开暂停天数和说明。"),
         "project.resume",
         facts={"days": Fact(N_("暂停天数")), "reason": Fact(N_("说明"))},
-        chapter="progress",
         is_news=True,
     ),
     DisclosureKind(
@@ -230,7 +213,6 @@ KINDS = (
         N_("完成情况提交"),
         N_("完成情况提交后即公开提交记录，此后等待查验的时间不计入逾期天数。"),
         "project.deliver",
-        chapter="progress",
     ),
     DisclosureKind(
         "project.milestone",
@@ -238,7 +220,6 @@ KINDS = (
         N_("完成情况核实后公开进度。"),
         "project.verify",
         days="verify_days",
-        chapter="progress",
     ),
     DisclosureKind(
         "project.milestone_returned",
@@ -246,21 +227,18 @@ KINDS = (
         N_("节点未通过查验或核实、被退回重做时，公开退回情况。"),
         "project.inspect",
         days="inspect_days",
-        chapter="progress",
     ),
     DisclosureKind(
         "project.variation_proposed",
         N_("变更申请"),
         N_("提出变更时，公开金额、工期和范围的变化。"),
         "project.propose_variation",
-        chapter="contract",
     ),
     DisclosureKind(
         "project.variation",
         N_("变更已生效"),
         N_("不涉及金额的变更生效时，公开生效情况。"),
         "project.take_effect",
-        chapter="contract",
         is_news=True,
     ),
     DisclosureKind(
@@ -268,14 +246,12 @@ KINDS = (
         N_("变更终止"),
         N_("变更未通过、作废或无法生效时，公开有关情况。"),
         "project.decide_variation",
-        chapter="contract",
     ),
     DisclosureKind(
         "project.acceptance_requested",
         N_("验收申请"),
         N_("项目申请验收时，公开申请情况。"),
         "project.request_acceptance",
-        chapter="acceptance",
     ),
     DisclosureKind(
         "project.rectify",
@@ -289,7 +265,6 @@ KINDS = (
                 labels={"due_at": N_("整改期限"), "item": N_("具体事项"), "reason": N_("不合格情况")},
             ),
         },
-        chapter="acceptance",
     ),
     DisclosureKind(
         "project.overdue",
@@ -330,7 +305,6 @@ KINDS = (
         N_("提前公布社区自办或直接购买项目的活动日期或到货日期。"),
         "project.announce_date",
         facts={"planned_on": Fact(N_("预计活动或到货日期"))},
-        chapter="progress",
         is_news=True,
     ),
     DisclosureKind(
@@ -346,7 +320,6 @@ KINDS = (
             ),
             "called_off": Fact(N_("活动已取消")),
         },
-        chapter="progress",
         is_news=True,
     ),
     DisclosureKind(
@@ -359,7 +332,6 @@ KINDS = (
             "delivered_on": Fact(N_("日期")),
             "deliveries": Fact(N_("场次和到货")),
         },
-        chapter="progress",
     ),
     DisclosureKind(
         "project.receipts",
@@ -383,8 +355,6 @@ KINDS = (
             "seller": Fact(N_("商家")),
             "shared_with": Fact(N_("共同分摊的项目")),
         },
-        chapter="procurement",
-        completes_chapter=True,
     ),
     DisclosureKind(
         "project.paper_entered",

@@ -40,9 +40,6 @@ class DisclosureKind:
     """Its own keys, and shared ones that it labels differently."""
     order: tuple[str, ...] = ()
     """The keys that come first."""
-    chapter: str | None = "other"
-    """Its chapter in a project's dossier; None if only the evidence bundle needs it."""
-    completes_chapter: bool = False
     is_news: bool = False
     """Whether the followers of its subject are notified."""
 

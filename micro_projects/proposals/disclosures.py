@@ -17,8 +17,6 @@ KINDS = (
         N_("街道应急立项时，公示项目内容和金额上限，资金从应急预备金列支，由议事会下次会议决定是否追认。"),
         "proposal.urge",
         days="notice_days.E8",
-        chapter="approval",
-        completes_chapter=True,
     ),
     DisclosureKind(
         "notice.D1",
@@ -26,8 +24,6 @@ KINDS = (
         N_("初审结束后公开全部提案的文本、附议人数、初审结论和理由。申诉、异议成立后的补充公示也属此类。"),
         "proposal.disclose",
         days="notice_days.D1",
-        chapter="D1",
-        completes_chapter=True,
     ),
     DisclosureKind(
         "prior_review.recorded",
@@ -36,14 +32,12 @@ KINDS = (
         "proposal.prior_review",
         days="screening_days",
         facts={"review_entered_by": Fact(N_("审议结果登记人")), "reviewed_proposals": Fact(N_("审议的提案"))},
-        chapter="proposal",
     ),
     DisclosureKind(
         "prior_review.overdue",
         N_("前置审议逾期"),
         N_("前置审议未按期办结时，公开逾期情况；相关提案仍须审议。"),
         "proposal.note_overdue",
-        chapter="proposal",
     ),
     DisclosureKind(
         "proposal.withdrawn",
@@ -57,7 +51,6 @@ KINDS = (
         N_("登记或收回场地产权方的书面同意、管养单位的承诺时公开。"),
         "proposal.condition",
         facts={"met": Fact(N_("是否具备")), "site": Fact(N_("场地")), "starts_on": Fact(N_("管养起始日期"))},
-        chapter="proposal",
     ),
     DisclosureKind(
         "risk.assessed",
@@ -77,7 +70,6 @@ KINDS = (
             "likelihood": Fact(N_("可能性（1 至 3，0 为不涉及）")),
             "measure": Fact(N_("防范措施")),
         },
-        chapter="proposal",
     ),
     DisclosureKind(
         "proposal.approved",
@@ -85,8 +77,6 @@ KINDS = (
         N_("街道或区审定立项时公开会议文号和文本校验值。"),
         "proposal.decide",
         days="approval_days",
-        chapter="approval",
-        completes_chapter=True,
     ),
     DisclosureKind(
         "proposal.refused",

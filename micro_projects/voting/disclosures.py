@@ -27,8 +27,6 @@ KINDS = (
             "roll_removed": Fact(N_("本批次开始后移出名册的人数")),
             "rule_by": Fact(N_("规则中“得票”的含义")),
         },
-        chapter="D3",
-        completes_chapter=True,
     ),
     DisclosureKind(
         "round.frozen",

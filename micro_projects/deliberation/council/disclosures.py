@@ -14,7 +14,6 @@ KINDS = (
         N_("改为开会商议"),
         N_("召集人或三分之一的成员要求开会商议小额提案时公开。"),
         "deliberation.request_session",
-        chapter="D2",
     ),
     DisclosureKind(
         "session.called",
@@ -80,8 +79,6 @@ KINDS = (
             "signers": Fact(N_("签署")),
             "unsigned_by": Fact(N_("到期未签的成员")),
         },
-        chapter="minutes",
-        completes_chapter=True,
     ),
     DisclosureKind(
         "session.required",

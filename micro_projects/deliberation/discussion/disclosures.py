@@ -35,8 +35,6 @@ KINDS = (
             "summarised_by": Fact(N_("小结撰写人")),
             "vote": Fact(N_("议事会表决"), order=("yes", "no", "abstain")),
         },
-        chapter="D2",
-        completes_chapter=True,
     ),
     DisclosureKind(
         "proposal.opinion",
@@ -44,7 +42,6 @@ KINDS = (
         N_("出具合法性、可行性、价格意见，或议事会委托报价时公开。"),
         "deliberation.opinion",
         days="opinion_days",
-        chapter="proposal",
     ),
     DisclosureKind(
         "deliberation.agenda_opinion",

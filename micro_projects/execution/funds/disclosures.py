@@ -67,7 +67,6 @@ KINDS = (
         N_("资金预留"),
         N_("项目立项、预留资金时公开账目。"),
         "proposal.decide",
-        chapter="approval",
     ),
     DisclosureKind(
         "money.pledged",
@@ -107,8 +106,6 @@ KINDS = (
             "retains_advance": Fact(N_("质保金按合同总额计算，含预付款"), "flag"),
             "warranty_months": Fact(N_("质保期（月）"), "count"),
         },
-        chapter="contract",
-        completes_chapter=True,
     ),
     DisclosureKind(
         "money.pay",
@@ -117,8 +114,6 @@ KINDS = (
         "project.release_payment",
         days="pay_days",
         facts={"kind": Fact(N_("款项类别")), "number": Fact(N_("付款申请序号"))},
-        chapter="payments",
-        completes_chapter=True,
     ),
     DisclosureKind(
         "money.paper",
@@ -126,7 +121,6 @@ KINDS = (
         N_("付款、报销、退还质保金或退款的单据经确认或撤回时，公开实际日期和账目。"),
         "project.confirm_papers",
         facts=_REAL_DAY,
-        chapter="payments",
     ),
     DisclosureKind(
         "money.cover",
@@ -134,7 +128,6 @@ KINDS = (
         N_("按单据登记的项目动用合同余额、此前退回的资金或变更预备金时，公开账目。"),
         "project.confirm_papers",
         facts={**_REAL_DAY, "struck": Fact(N_("被冲销的账目序号"))},
-        chapter="payments",
     ),
     DisclosureKind(
         "money.overspend",
@@ -142,7 +135,6 @@ KINDS = (
         N_("单据所列费用超出项目可用的资金，或超支得到弥补时，公开账目。"),
         "project.confirm_papers",
         facts=_REAL_DAY,
-        chapter="payments",
     ),
     DisclosureKind(
         "money.redate",
@@ -156,7 +148,6 @@ KINDS = (
         N_("变更追加金额"),
         N_("变更追加金额生效时公开账目。"),
         "project.take_effect",
-        chapter="contract",
     ),
     DisclosureKind(
         "money.reduce",
@@ -169,7 +160,6 @@ KINDS = (
         N_("更正合同金额"),
         N_("登记有误的合同金额经两人确认更正后，公开差额账目。"),
         "correction.decide",
-        chapter="contract",
     ),
     DisclosureKind(
         "money.replace",
@@ -183,7 +173,6 @@ KINDS = (
         N_("决算结余或冲回后无需再付的款项退回各出资方时，公开账目。"),
         "project.settle",
         facts=_REAL_DAY,
-        chapter="settlement",
     ),
     DisclosureKind(
         "money.terminate",
@@ -203,7 +192,6 @@ KINDS = (
         N_("收回未完成部分的预付款，或按发现事项追回款项时公开账目。"),
         "project.record_reclaim",
         facts={"reference": Fact(N_("银行回单号"))},
-        chapter="payments",
     ),
     DisclosureKind(
         "money.release_retention",
@@ -211,7 +199,6 @@ KINDS = (
         N_("质保期满、支付质保金时公开账目。"),
         "project.release_payment",
         facts={"kind": Fact(N_("款项类别")), "number": Fact(N_("付款申请序号"))},
-        chapter="payments",
     ),
     DisclosureKind(
         "money.reverse",
@@ -220,7 +207,6 @@ KINDS = (
         "project.confirm_reversal",
         days="verify_days",
         facts={"cause": Fact(N_("冲回原因")), "number": Fact(N_("付款申请序号"))},
-        chapter="payments",
     ),
     DisclosureKind(
         "money.strike",

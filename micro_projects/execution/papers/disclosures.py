@@ -39,7 +39,6 @@ KINDS = (
             "warranty_months": Fact(N_("质保期（月）"), "count"),
         },
         order=(*_FIRST, "counterparty", "text", "paper_lines", "signed_by"),
-        chapter="progress",
     ),
     DisclosureKind(
         "project.paper_withdrawn",
@@ -48,7 +47,6 @@ KINDS = (
         "project.confirm_papers",
         facts={**_SHARED, "withdraws_number": Fact(N_("撤回的单据序号"), "count")},
         order=("withdraws_number", "reason", *_FIRST),
-        chapter="progress",
     ),
     DisclosureKind(
         "project.paper_marks",
@@ -56,7 +54,6 @@ KINDS = (
         N_("单据不符合规则之处有增减时，公开该单据现有的全部标注。"),
         "project.confirm_papers",
         facts={"paper_marks": Fact(N_("不符合规则之处"))},
-        chapter="progress",
     ),
     DisclosureKind(
         "project.paper_examined",
@@ -64,7 +61,6 @@ KINDS = (
         N_("单据经向签字人或收款人核实确有错误，或由两位议事会成员代为核实的，公开结果和核查人。"),
         "letters.answer_dispute",
         facts={"examined_by": Fact(N_("核查人")), "is_upheld": Fact(N_("记录是否有误"), "flag")},
-        chapter="progress",
     ),
 )
 CODES = {"paper_kind": rules.KINDS, "paper_marks": MARKS}

@@ -13,7 +13,6 @@ KINDS = (
         N_("整改合格"),
         N_("不合格项全部完成整改、复验合格并签署后公开。"),
         "project.cosign",
-        chapter="acceptance",
     ),
     DisclosureKind(
         "project.account_drafted",
@@ -29,7 +28,6 @@ KINDS = (
                 labels={"days": N_("工期变化（天）"), "fen": N_("金额变化"), "number": N_("变更序号")},
             ),
         },
-        chapter="settlement",
     ),
     DisclosureKind(
         "project.account_reply",
@@ -45,7 +43,6 @@ KINDS = (
             ),
             "how": Fact(N_("办结方式")),
         },
-        chapter="settlement",
     ),
     DisclosureKind(
         "project.penalty_waived",
@@ -67,7 +64,6 @@ KINDS = (
         N_("已拨付款项完成支付、支付失败、暂缓或解除暂缓时，公开金额、方式和日期。"),
         "project.record_sending",
         facts={"number": Fact(N_("付款申请序号")), "on_hold": Fact(N_("暂缓支付"))},
-        chapter="payments",
     ),
     DisclosureKind(
         "project.debt_written_off",

@@ -12,7 +12,6 @@ KINDS = (
         N_("居民评价开始时公开抽中的签号，任何人均可按抽签顺序核对。"),
         "evaluation.begin",
         facts={"gone": Fact(N_("因已不在名册而跳过的签号")), "number": Fact(N_("评价序号"))},
-        chapter=None,
     ),
     DisclosureKind(
         "evaluation.invited",
@@ -55,8 +54,6 @@ KINDS = (
             *("number", "asked", "answers", "yes", "satisfaction", "share_low"),
             *("share_high", "solved_from", "good", "open_findings", "marks", "least_answers"),
         ),
-        chapter="evaluation",
-        completes_chapter=True,
     ),
 )
 

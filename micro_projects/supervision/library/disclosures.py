@@ -16,6 +16,5 @@ KINDS = (
             "unit": Fact(N_("计量单位")),
             "what": Fact(N_("实施内容")),
         },
-        chapter="evaluation",
     ),
 )

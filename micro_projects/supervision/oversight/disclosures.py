@@ -27,7 +27,6 @@ KINDS = (
             "in_grid": Fact(N_("项目所在网格居民的签号")),
             "tiers": Fact(N_("签号类别")),
         },
-        chapter=None,
     ),
     DisclosureKind(
         "supervision.seats",
@@ -92,7 +91,6 @@ KINDS = (
             "visit": Fact(N_("现场查看编号")),
             "visited_on": Fact(N_("查看日期")),
         },
-        chapter="progress",
     ),
     DisclosureKind(
         "inspection.photo",
@@ -104,7 +102,6 @@ KINDS = (
             "taken_on": Fact(N_("拍摄日期")),
             "visit": Fact(N_("现场查看编号")),
         },
-        chapter="progress",
         is_news=True,
     ),
     DisclosureKind(
