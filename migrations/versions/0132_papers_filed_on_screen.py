@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-
 from micro_projects.ops.migration_triggers import TriggerFile
 
 revision = "0132"
