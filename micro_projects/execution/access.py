@@ -11,6 +11,7 @@ ACTS = {
     "project.read": ANYONE,
     "project.enter_papers": OFFICE_HOLDER,
     "project.confirm_papers": OFFICE_HOLDER,
+    "project.set_form_template": OFFICE_HOLDER,
     "project.register_contractor": role("contractor"),
     "project.read_speaker": role("officer", "finance", "district", "admin"),
     # Not those who verify or release its payments: whoever holds the code could also request them.
@@ -189,6 +190,7 @@ AUDIT_LABELS = {
     "project.say_impression": N_("反馈使用感受"),
     "project.say_its_side": N_("承接单位说明情况"),
     "project.schedule_activity": N_("安排活动"),
+    "project.set_form_template": N_("更换表单模板"),
     "project.set_on_paper": N_("设置是否代录纸质材料"),
     "project.settle": N_("决算"),
     "project.start": N_("开工"),

@@ -23,10 +23,8 @@ from micro_projects.supervision.audits import queries as audit_queries
 from micro_projects.web.access import NOT_ALLOWED, allow, permit
 from micro_projects.web.concurrency_limit import acquire_slot
 from micro_projects.web.context import get_actor, now
-from micro_projects.web.downloads import save_as
+from micro_projects.web.downloads import WORD, save_as
 from micro_projects.web.formatting import ZONE
-
-WORD = "application/vnd.openxmlformats-officedocument.wordprocessingml.document"
 
 
 @bp.get("/reports/<place>/<int:year>/ledger.xlsx")

@@ -7,6 +7,7 @@ from urllib.parse import quote
 
 from flask import Response
 
+WORD = "application/vnd.openxmlformats-officedocument.wordprocessingml.document"
 _UNSAFE_CHARS = re.compile(r'[^ -~]|["%\\]')
 
 

@@ -1,5 +1,6 @@
 """Staff who type and confirm papers on the page, counting their submissions."""
 
+import re
 from datetime import date
 from io import BytesIO
 
@@ -30,6 +31,21 @@ class PaperPages:
             for name, value in {"scans": (BytesIO(papers.scan()), "单据.pdf"), **fields}.items():
                 values[f"{key}-{name}"] = value.isoformat() if isinstance(value, date) else value
         return self._send(papers.TYPIST, page.form("/papers"), values, status)
+
+    @property
+    def forms(self):
+        return f"/projects/{self.works.code}/papers/forms"
+
+    def prepare(self, kind, status=200, **fields):
+        """Fill in a form that is to be printed."""
+        page = self.visits.opens(papers.TYPIST, f"{self.forms}/{kind}")
+        values = {f"{kind}1-{name}": value for name, value in fields.items()}
+        return self._send(papers.TYPIST, page.form(f"/forms/{kind}"), values | {"button": "print"}, status)
+
+    def print(self, kind, **fields):
+        """Fill in a form, and return its Word file."""
+        link = re.search(r'href="([^"]*/file\?[^"]*)"', self.prepare(kind, **fields).html)[1]
+        return self.visits.browser(papers.TYPIST).get(link).data
 
     def confirm(self, page, status=200, **values):
         return self._send(papers.CONFIRMER, page.form("/papers/confirm"), values, status)

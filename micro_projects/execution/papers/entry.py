@@ -15,9 +15,11 @@ from sqlalchemy import select
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files import queries as file_queries
 from micro_projects.community.files.actions import attach_file
+from micro_projects.community.files.uploads import prepare_photo
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.rules import ROLES
 from micro_projects.execution.papers import facts, queries, refusals, rules, signers
+from micro_projects.execution.papers.fields import ENCLOSURES
 from micro_projects.execution.papers.forms import MOST_LINES, EntryForm, PaperForm, read_values
 from micro_projects.execution.papers.models import Paper, PaperScan
 from micro_projects.execution.project import parties
@@ -116,6 +118,16 @@ class Entry:
         part.shown.data = part.prefilled
         return part
 
+    def keep_for_printing(self, kind: str) -> PaperForm:
+        """Keep only the first paper of this kind, and return it."""
+        part = next((part for part in self.parts if part.kind == kind), None) or self.add_empty(kind)
+        self.parts[:] = [part]
+        part.is_printed, part.scans.flags.required = True, False
+        part.scans.label.text = _(ENCLOSURES.get(kind, part.scans.label.text))
+        if kind == "acceptance":
+            part.scans.prepares, part.scans.render_kw = prepare_photo, {"accept": "image/*"}
+        return part
+
     def add_fields(self, wanted: str) -> str:
         """Add a paper of the kind `wanted`, or a row to the paper with that key. Return the key of what to show."""
         if wanted in rules.KINDS and len(self.parts) < MOST_PAPERS:
@@ -147,7 +159,8 @@ class Entry:
             require(source is None or source is corrected or not source.confirmed_at, refusals.CONFIRMED)
             file_ids = [key for key in part.files if key in (part.kept_scans.data or ())]
             for upload in part.scans.uploads:
-                about = (project.ref, project.place_id, project.path, rules.KINDS[part.kind])
+                alt = (part.is_printed and ENCLOSURES.get(part.kind)) or rules.KINDS[part.kind]
+                about = (project.ref, project.place_id, project.path, alt)
                 file_ids.append(attach_file(by, upload.photo, *about, now, public=False).id)
             paper = source if source and not source.confirmed_at else Paper(kind=part.kind)
             if paper is source:

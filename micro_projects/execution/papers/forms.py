@@ -35,7 +35,7 @@ from micro_projects.execution.invoices.forms import InvoiceField, fill_empty_fie
 from micro_projects.execution.invoices.identity import is_same_number
 from micro_projects.execution.invoices.uploads import prepare_invoice
 from micro_projects.execution.papers import refusals, rules
-from micro_projects.execution.papers.fields import LAYOUTS
+from micro_projects.execution.papers.fields import ENCLOSURES, LAYOUTS
 from micro_projects.execution.papers.models import Paper, PaperLine, PaperSigner
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
@@ -151,6 +151,9 @@ class PaperForm(_Part):
     signers = _build_checkboxes(_l("谁在单据上签了字"))
     outsiders = _build_text_field(_l("其他签字人"), 200, description=_l("姓名之间用顿号或逗号隔开。"))
 
+    is_printed = False
+    """Whether it is being filled in to be printed, so that nobody has signed it yet."""
+
     def adapt(self, kind: str, key: str, findings: Mapping[int, str], signers: Mapping[int, str]) -> None:
         """Keep the fields of this kind of paper, under its labels."""
         self.kind, self.key, self.layout = kind, key, LAYOUTS[kind]
@@ -183,6 +186,8 @@ class PaperForm(_Part):
     def is_used(self) -> bool:
         """Whether it is a draft, or anything was typed or uploaded."""
         if self.paper_id.data or self.scans.uploads or self.scans.errors or self._list_rows():
+            return True
+        if self.is_printed:
             return True
         typed = (field for field in self if field.short_name not in (*_PREFILLED, "shown", "scans", "lines"))
         is_retyped = self.prefilled.strip("|") and self.prefilled != self.shown.data
@@ -226,9 +231,12 @@ class PaperForm(_Part):
         """Report what is missing, after `validate` has checked the formats."""
         for row in self._list_rows():
             _require(row.amount, *([row.seller] if self.kind == "comparison" else []))
+        if self.is_printed:
+            _require(*(self[name] for name in self.layout.needed if name != "is_passed"))
         if not is_draft:
             _require(*(self[name] for name in ("day", *self.layout.needed)))
-            if not (self.scans.uploads or self.kept_scans.data or self.scans.errors):
+            enclosed = {key for key, file in self.files.items() if file.alt in ENCLOSURES.values()}
+            if not (self.scans.uploads or {*(self.kept_scans.data or ())} - enclosed or self.scans.errors):
                 self.scans.errors = [format_refusal(Refused(refusals.NO_SCAN))]
             if self.day.data and self.day.data > context.now().astimezone(ZONE).date():
                 self.day.errors = [format_refusal(Refused(refusals.FUTURE))]
@@ -238,8 +246,9 @@ class PaperForm(_Part):
                 and (self.until.data or self.day.data) < self.day.data
             ):
                 self.until.errors = [_("不能早于张贴日期。")]
-            if self.kind != "account" and "amount" in self.layout.needed and self.amount.data == ZERO:
-                self.amount.errors = [_("请填写大于零的数字。")]
+        needs_amount = self.kind != "account" and "amount" in self.layout.needed
+        if needs_amount and self.amount.data == ZERO and (self.is_printed or not is_draft):
+            self.amount.errors = [_("请填写大于零的数字。")]
         return not any(iter_errors(self))
 
     def write(self, paper: Paper) -> None:

@@ -178,6 +178,12 @@ def _to_period(since: datetime, until: datetime | None) -> Period:
     return Period(_to_day(since), _to_day(until) if until else date.max)
 
 
+def is_small_project(project: Project, ruleset: Ruleset) -> bool:
+    """Return whether staff may buy or run it themselves, without comparison, notice or contract."""
+    amount = project.procedure_amount
+    return amount <= mark_rules.PETTY or may_purchase(project.paperwork, amount, ruleset)
+
+
 def _load_settings(project_ids: Sequence[int]) -> dict[int, Setting]:
     query = (
         select(Project, Cycle.pack_json)
@@ -188,8 +194,7 @@ def _load_settings(project_ids: Sequence[int]) -> dict[int, Setting]:
     settings = {}
     for project, frozen_rules in db.session.execute(query):
         ruleset = Ruleset.thawed(frozen_rules.encode())
-        is_small = may_purchase(project.paperwork, project.procedure_amount, ruleset)
-        is_small |= project.procedure_amount <= mark_rules.PETTY
+        is_small = is_small_project(project, ruleset)
         is_single = is_small or method(project.procedure_amount, ruleset.quotations_from) == "single"
         settings[project.id] = Setting(
             ruleset.for_procedure(project.simplified),

@@ -13,6 +13,7 @@ EXCESS = Refusal(
     N_("请核对金额，或将相应的付款凭证一并提交、一并确认。"),
 )
 NO_PAPER = Refusal("no_paper", N_("该单据不存在，或已被删除。"), N_("请返回单据页。"), 404)
+NO_DRAFT = Refusal("no_draft", N_("该草稿已提交核对，或已被删除。"), N_("请返回单据页。"), 404)
 NONE_CHOSEN = Refusal("no_paper_chosen", N_("尚未填写或勾选任何单据。"), N_("请至少选择一份。"), 422)
 CONFIRMED = Refusal(
     "paper_confirmed", N_("该单据已经确认，不能再修改。"), N_("如有错误，请在单据页点击“更正或撤回”。")

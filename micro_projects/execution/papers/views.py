@@ -12,6 +12,7 @@ from micro_projects.community.files import queries as file_queries
 from micro_projects.community.files.rules import WIDTHS
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.office_queries import load_barred_signers
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.execution.access import OFFICE_HOLDER
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.papers import actions, confirm_actions, marks, queries, refusals, rules, signers
@@ -19,6 +20,7 @@ from micro_projects.execution.papers.display import describe_values
 from micro_projects.execution.papers.entry import Entry
 from micro_projects.execution.papers.forms import ReasonForm
 from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.papers.printing import rules as printing_rules
 from micro_projects.execution.procurement import rescope_actions
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.machine import STATES
@@ -29,6 +31,7 @@ from micro_projects.web.access import allow, may, permit
 from micro_projects.web.context import get_actor
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import Sentence, build_message, translate_message
 from micro_projects.web.idempotency import forget_submissions
 from micro_projects.web.optimistic_lock import CHANGED
@@ -149,6 +152,19 @@ def _say_and_return(code: str, outcome: Sentence) -> str:
     return url_for("projects.papers", code=code)
 
 
+def _list_needed_forms(
+    project: Project, standing: rules.Standing, rows: list[Paper], now: datetime
+) -> list[str]:
+    assert project.subject.cycle_id is not None
+    is_small = marks.is_small_project(project, cycle_queries.by_id(project.subject.cycle_id).pack)
+    withdrawn = {paper.withdraws_id for paper in rows if paper.confirmed_at}
+    kept = [paper for paper in rows if not paper.withdraws_id and paper.id not in withdrawn]
+    kinds = {*standing.days, *(paper.kind for paper in kept)}
+    needed = printing_rules.list_needed(standing, kinds, now.astimezone(ZONE).date(), is_small=is_small)
+    begun = {paper.kind for paper in kept if not paper.confirmed_at}
+    return [kind for kind in needed if kind not in begun]
+
+
 def _render_page(entry: Entry, review: ReasonForm, refused: Refused | None, **values: object) -> str:
     project, by, now = entry.project, get_actor(), context.now()
     rows = queries.list_papers(Paper.project_id == project.id)
@@ -185,6 +201,8 @@ def _render_page(entry: Entry, review: ReasonForm, refused: Refused | None, **va
         and not project_queries.open_variation(project.id),
         MARKS=marks.MARKS,
         KINDS=rules.KINDS,
+        FORMS=printing_rules.FORMS,
+        needed_forms=_list_needed_forms(project, entry.standing, rows, now),
         describe_values=describe_values,
         scan_width=WIDTHS[-1],
         **{"wrong": None, "is_editing": False, "opened": "", "review_errors": None} | values,

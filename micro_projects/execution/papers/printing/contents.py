@@ -1,0 +1,227 @@
+"""What a form says: its draft's values, and what the project and its other papers already say."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from datetime import date, timedelta
+from typing import Any
+
+from micro_projects.community.files import queries as file_queries
+from micro_projects.community.files import storage
+from micro_projects.community.files.models import File
+from micro_projects.community.files.rules import WIDTHS
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.places import queries as place_queries
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.cycles.ruleset.groups.money import KINDS as CATEGORIES
+from micro_projects.execution.funds.queries import total
+from micro_projects.execution.papers import facts
+from micro_projects.execution.papers.fields import ENCLOSURES
+from micro_projects.execution.papers.forms import list_typed_lines
+from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.papers.printing import queries, rules
+from micro_projects.execution.papers.printing.filling import Picture
+from micro_projects.execution.papers.printing.placeholders import PHOTO_MM, spell
+from micro_projects.execution.papers.queries import list_papers
+from micro_projects.execution.papers.rules import ProjectFact, Standing, add_up, sort_facts
+from micro_projects.execution.project import photo_queries
+from micro_projects.execution.project.models import Project
+from micro_projects.kernel.money import Money
+from micro_projects.proposals.proposal import queries as proposal_queries
+from micro_projects.proposals.proposal.redacted_text import redact_version
+from micro_projects.web import formatting, site_identity
+
+MOST_PHOTOS = 4
+_MOVES = {
+    "payment": "付款",
+    "reimbursement": "报销",
+    "release": "退还质保金",
+    "refund": "收回退款",
+}  # zh only
+_PURPOSES = {"payment": "支付本项目款项。", "reimbursement": "垫付本项目费用，凭票报销。"}  # zh only
+_NOTICES = {"D1": "提议公开", "D2": "商议公开", "D3": "决议公开"}  # zh only
+
+
+class Register:
+    """A project's facts as if all its papers were confirmed, since several forms are often signed at one sitting."""
+
+    def __init__(self, project: Project, without: Paper | None = None) -> None:
+        rows = [row for row in list_papers(Paper.project_id == project.id) if row is not without]
+        rows = [row for row in rows if row.entered_at or not row.corrects_id]
+        withdrawn = {row.withdraws_id for row in rows} - {None}
+        self.papers = [row for row in rows if not row.withdraws_id and row.id not in withdrawn]
+        pending = [row for row in self.papers if not row.confirmed_at]
+        stored = facts.load_facts([project.id])[project.id]
+        self.entered = [fact for fact in stored if fact.paper_id not in withdrawn]
+        self.entered += (facts.to_fact(row) for row in pending if row.entered_at)
+        drafts = [replace(facts.to_fact(row), day=date.max) for row in pending if not row.entered_at]
+        self.planned = [*self.entered, *(fact for fact in drafts if fact.kind in _MOVES)]
+        """With the payments that are still drafts."""
+
+    def find_latest(self, kind: str, column: str) -> Any:
+        values = [getattr(paper, column) for paper in self.papers if paper.kind == kind]
+        return next(filter(None, reversed(values)), None)
+
+    def propose_values(self, kind: str) -> dict[str, Any]:
+        """Return what a new form of this kind starts with."""
+        if kind == "account":
+            return {
+                "amount": rules.propose_total(self.planned),
+                "penalty": rules.sum_penalties(self.planned) or None,
+            }
+        if kind == "release":
+            return {"amount": add_up(self.planned).retention or None, "text": _MOVES[kind]}
+        if kind == "acceptance":
+            return {"maintainer": self.find_latest(kind, "maintainer")}
+        if kind != "payment":
+            return {}
+        sums = rules.propose_payment(self.planned, self.find_latest("contract", "retention_share") or 0)
+        party = add_up(self.entered).party or self.find_latest("comparison", "party")
+        return {"party": party} | ({"amount": sums[0], "withheld": sums[1] or None} if sums else {})
+
+
+def gather(project: Project, paper: Paper) -> dict[str, Any]:
+    """Return a value for each key of `placeholders.toml`."""
+    register = Register(project, paper)
+    standing, supplement = add_up(register.entered), total(project.id, "supplement")
+    is_account, is_paying = paper.kind == "account", paper.kind in rules.REPEATED
+    final = paper.amount if is_account else standing.final
+    retention = (
+        max(add_up(register.planned).retention, standing.retention) if is_account else standing.retention
+    )
+    receipts = paper.lines if is_paying else []
+    return {
+        **_describe_project(project),
+        **_describe_work(register, standing, paper),
+        "party": paper.party,
+        "payer": paper.payer,
+        "number": paper.document_number,
+        "text": paper.text or _explain(paper),
+        "amount": paper.amount if paper.amount or is_account else None,
+        "withheld": paper.withheld,
+        "penalty": paper.penalty,
+        "supplement": supplement,
+        "contracted": standing.contracted or None,
+        "changes": standing.changes if standing.contracted or standing.changes else None,
+        "paid": standing.paid,
+        "paid_after": standing.paid + paper.amount if is_paying else standing.paid,
+        "retention": retention,
+        "owed": None if final is None else final - standing.paid - retention,
+        "remainder": None if final is None else project.approved + supplement - final,
+        "receipt_count": len(receipts) or None,
+        "receipt_total": Money.sum(line.share or line.amount for line in receipts) or None,
+        "receipts": [
+            (
+                line.name,
+                n,
+                line.day and line.day.isoformat(),
+                line.invoice_number,
+                line.share or line.amount,
+                line.amount,
+            )
+            for n, line in enumerate(receipts, 1)
+        ],
+        "quotations": list(_list_quotations([*register.papers, paper])),
+        "payments": list(_list_payments(register.planned)),
+        "photos": list(_load_photos(project, paper)) if paper.kind == "acceptance" else [],
+    }
+
+
+def _explain(paper: Paper) -> str:
+    """Return the reason that goes without saying, since an office sends back a form without one."""
+    others = [line.amount for line in list_typed_lines(paper)]
+    if paper.kind == "comparison" and others and paper.amount < min(others):
+        return f"共{len(others) + 1}家报价，该单位报价最低。"  # zh only
+    return _PURPOSES.get(paper.kind, "")
+
+
+def _describe_project(project: Project) -> dict[str, Any]:
+    place = place_queries.by_id(project.place_id)
+    described = dict.fromkeys(("author", "beneficiaries", "problem", "wish", "procedure"), "")
+    for version in proposal_queries.versions(list(filter(None, [project.proposal_id]))).values():
+        assert project.author_id is not None
+        text, ending = redact_version(version), f"……（全文见提案{project.code}）"  # zh only
+        described = {
+            "author": people_queries.names([project.author_id])[project.author_id],
+            "beneficiaries": text.beneficiaries,
+            "problem": rules.shorten(text.problem, ending),
+            "wish": rules.shorten(text.wish, ending),
+            "procedure": "\n".join(line for _at, line in sorted(_list_steps(version.proposal_id))),
+        }
+    assert project.subject.cycle_id is not None
+    return described | {
+        "programme": site_identity.rename("民生微实事"),  # zh only
+        "title": project.title,
+        "code": project.code,
+        "year": cycle_queries.by_id(project.subject.cycle_id).year,
+        "community": place.name,
+        "subdistrict": place.parent_id and place_queries.by_id(place.parent_id).name,
+        "phone": place.phone,
+        "category": f"{CATEGORIES[project.kind]}类",  # zh only
+        "location": project.location,
+        "approved_on": None if project.is_imported else project.born_at,
+        "estimate": project.procedure_amount,
+        "approved": project.approved,
+    }
+
+
+def _list_steps(proposal_id: int) -> Iterator[tuple[date, str]]:
+    def day(at: date) -> str:
+        return formatting.day(at, lang="zh", weekday=False)
+
+    for at, purpose, motion in queries.list_votes(proposal_id):
+        step = "决议" if purpose == "proposal.resolve" else "商议"  # zh only
+        votes = f"赞成{motion.ayes}票，反对{motion.noes}票，弃权{motion.abstentions}票"  # zh only
+        yield at, f"{day(at)}议事会{step}通过：{votes}。"  # zh only
+    for kind, notice in queries.load_notices(proposal_id).items():
+        until = f"至{day(notice.ends_at - timedelta(seconds=1))}" if notice.ends_at else ""  # zh only
+        yield notice.posted_at, f"{day(notice.posted_at)}{until}{_NOTICES.get(kind, '公示')}。"  # zh only
+
+
+def _describe_work(register: Register, standing: Standing, paper: Paper) -> dict[str, Any]:
+    outcome = "已验收合格" if standing.accepted_on else "已完成" if standing.done_on else ""  # zh only
+    return {
+        "supplier": "、".join(standing.parties) or register.find_latest("comparison", "party"),  # zh only
+        "contract_number": register.find_latest("contract", "document_number"),
+        "signed_on": standing.days.get("contract"),
+        "due_on": standing.due_on,
+        "delivered_on": standing.delivered_on,
+        "delivered": register.find_latest("delivery", "text"),
+        "accepted_on": None if paper.kind == "acceptance" else standing.accepted_on,
+        "warranty": f"{standing.warranty_months}个月" if standing.warranty_months else "",  # zh only
+        "maintainer": paper.maintainer or register.find_latest("acceptance", "maintainer"),
+        "outcome": "已停止，未完成" if paper.kind == "account" and paper.is_partial else outcome,  # zh only
+    }
+
+
+def _list_quotations(papers: Sequence[Paper]) -> Iterator[tuple[object, ...]]:
+    for paper in [paper for paper in papers if paper.kind == "comparison"][-1:]:
+        for number, line in enumerate(sorted(paper.lines, key=lambda line: line.amount), 1):
+            has_won = (line.name, line.amount) == (paper.party, paper.amount)
+            yield line.name, number, line.amount, spell(line.amount), "中选" if has_won else ""  # zh only
+
+
+def _list_payments(planned: Sequence[ProjectFact]) -> Iterator[tuple[object, ...]]:
+    for number, fact in enumerate((fact for fact in sort_facts(planned) if fact.kind in _MOVES), 1):
+        day = "待付" if fact.day == date.max else fact.day.isoformat()  # zh only
+        yield (
+            fact.party,
+            number,
+            day,
+            _MOVES[fact.kind],
+            -fact.amount if fact.kind == "refund" else fact.amount,
+        )
+
+
+def _load_photos(project: Project, paper: Paper) -> Iterator[tuple[Picture, str]]:
+    """Yield the photographs that were uploaded for this form, after the project's own where there is room."""
+    before, after, latest = photo_queries.load_photos([project.id])[project.id]
+    scanned = File.id.in_([scan.file_id for scan in paper.scans])
+    uploaded = file_queries.list_unrestricted(scanned & (File.alt == ENCLOSURES[paper.kind]))
+    photos = [(before, "实施前"), (latest, "实施中"), (after, "完成后")]  # zh only
+    photos += [(file, file.alt) for file in uploaded[:MOST_PHOTOS]]
+    for file, caption in [(file, caption) for file, caption in photos if file][-MOST_PHOTOS:]:
+        with suppress(FileNotFoundError):  # `doctor` reports a lost file
+            yield Picture(storage.read(file.token, str(WIDTHS[1])), *PHOTO_MM), caption

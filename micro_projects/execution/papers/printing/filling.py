@@ -1,0 +1,276 @@
+"""Put values in the place of a Word file's ``{{placeholders}}``. A name is looked up, never evaluated.
+
+`docx` is imported where it is used: it is large, and rarely needed.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from copy import deepcopy
+from io import BytesIO
+from itertools import count
+from typing import Any, NamedTuple
+from unicodedata import normalize
+
+from lxml import etree
+
+from micro_projects.execution.papers.printing import refusals
+from micro_projects.execution.papers.printing.cleaning import W
+from micro_projects.kernel.refusal import require
+
+MOST_PLACEHOLDERS = 300
+MOST_REPEATED = 30
+_MOST_REPEATED_ELEMENTS = 3000
+_MM = 36_000
+"""In the unit of drawings. Pages and tables are measured in twips."""
+_TWIP = 635
+_PLACEHOLDER = re.compile(r"[{｛]{2}([^{}｛｝]{0,60})[}｝]{2}")  # zh only
+_BROKEN = re.compile(r"[{｛]{2}[^{｛]{0,12}|[^}｝]{0,12}[}｝]{2}")  # zh only
+_NAME = re.compile(r"(\D*?)([1-9][0-9]?)?(?:\.(.+))?")
+"""A value or list, the number of one of its rows, and a column."""
+_NOT_XML = re.compile("[\x00-\x08\x0b-\x1f\ufffe\uffff]")
+_DRAWING = "{http://schemas.openxmlformats.org/drawingml/2006/wordprocessingDrawing}"
+_ANCHOR = (
+    f'<anchor xmlns="{_DRAWING[1:-1]}" distT="0" distB="0" distL="0" distR="0" simplePos="0" '
+    'relativeHeight="251659264" behindDoc="0" locked="0" layoutInCell="0" allowOverlap="1"><simplePos x="0" y="0"/>'
+    '<positionH relativeFrom="margin"><align>right</align></positionH>'
+    f'<positionV relativeFrom="page"><posOffset>{4 * _MM}</posOffset></positionV></anchor>'
+)
+
+
+class Picture(NamedTuple):
+    """A JPEG or PNG, and the millimetres that it may take."""
+
+    body: bytes
+    width: float
+    height: float
+
+
+class Rows(NamedTuple):
+    """A list. Its name alone stands for the first column."""
+
+    columns: Sequence[str]
+    rows: Sequence[Sequence[str | Picture]]
+
+
+Values = Mapping[str, str | Picture | Rows]
+
+
+class Template:
+    """A file that `cleaning.clean` admitted, or one of ours. It is filled once."""
+
+    def __init__(self, body: bytes) -> None:
+        """Open the file. Raises `Refused` if it has no or too many placeholders."""
+        from docx import Document
+        from docx.parts.hdrftr import FooterPart, HeaderPart
+
+        self._document: Any = Document(BytesIO(body))
+        self._sections = list(self._document.sections)
+        require(0 < len(self._sections) <= 20, refusals.NOT_WORD)
+        parts = self._document.part.package.iter_parts()
+        stories = [
+            self._document.part,
+            *(part for part in parts if isinstance(part, HeaderPart | FooterPart)),
+        ]
+        self._broken = [piece for part in stories for piece in _join_placeholders(part.element)]
+        self._slots = {text: part for part in stories for text in _find_slots(part.element)}
+        self._names = [name for text in self._slots for name in _list_names(text)]
+        require(self._names, refusals.NO_PLACEHOLDER)
+        require(len(self._names) <= MOST_PLACEHOLDERS, refusals.TOO_BIG)
+        self._picture_ids = count(100_000)
+
+    def list_unknown(self, values: Values) -> list[str]:
+        """Return the names that have no value, and text that looks like half a placeholder."""
+        return list(dict.fromkeys([*(n for n in self._names if _look_up(values, n) is None), *self._broken]))
+
+    def fill(self, values: Values, code: Picture) -> bytes:
+        """Return the filled file. Unless a placeholder shows the picture `code`, it is put on top of every page."""
+        row_numbers = self._repeat_rows(values)
+        for text, part in self._slots.items():
+            pieces: list[str | Picture] = []
+            for index, piece in enumerate(_PLACEHOLDER.split(text.text)):
+                pieces += (
+                    (_look_up(values, _fold(piece), row_numbers.get(text)) or ()) if index % 2 else [piece]
+                )
+            self._replace(text, part, pieces)
+        if not any(_look_up(values, name) == [code] for name in self._names):
+            self._add_to_headers(code)
+        output = BytesIO()
+        self._document.save(output)
+        return output.getvalue()
+
+    def read_body(self) -> list[list[list[tuple[str, int]]] | str]:
+        """Return each paragraph's text, and each table as rows of (text, columns spanned)."""
+        return [
+            [[_read_cell(cell) for cell in row.iterfind(W + "tc")] for row in block.iterfind(W + "tr")]
+            if block.tag == W + "tbl"
+            else _read_text(block)
+            for block in self._document.element.body
+        ]
+
+    def _repeat_rows(self, values: Values) -> dict[Any, int]:
+        """Copy each table row that names a list's column once per item. Return the item that each text shows."""
+        counts: dict[Any, int] = {}
+        for text in self._slots:
+            row = next(text.iterancestors(W + "tr"), None)
+            for found in filter(None, map(_NAME.fullmatch, _list_names(text))):
+                listed = values.get(found[1])
+                if row is not None and found[3] and not found[2] and isinstance(listed, Rows):
+                    counts[row] = max(counts.get(row, 1), len(listed.rows))
+        require(
+            not any(outer in counts for row in counts for outer in row.iterancestors()), refusals.MISPLACED
+        )
+        names = [name for row in counts for text in _find_slots(row) for name in _list_names(text)]
+        size = sum(1 for row in counts for _element in row.iter())
+        require(len(names) <= MOST_REPEATED and size <= _MOST_REPEATED_ELEMENTS, refusals.TOO_BIG)
+        numbers = {}
+        for row, times in counts.items():
+            part = self._slots[_find_slots(row)[0]]
+            for number in range(times, 0, -1):
+                copy = _add_copy(row) if number > 1 else row
+                for text in _find_slots(copy):
+                    self._slots[text], numbers[text] = part, number
+        return numbers
+
+    def _replace(self, text: Any, part: Any, pieces: Sequence[str | Picture]) -> None:
+        """Put the pieces into the run that holds `text`, so that they take its formatting."""
+        for piece in pieces:
+            if isinstance(piece, Picture):
+                text.addprevious(self._draw(part, _fit_to_cell(piece, text)))
+                # Official documents often fix the line height, which would cut the picture to a strip.
+                next(text.iterancestors(W + "p")).get_or_add_pPr().get_or_add_spacing().attrib.update(
+                    {W + "line": "240", W + "lineRule": "auto"}
+                )
+                continue
+            for index, line in enumerate(_NOT_XML.sub("", piece).split("\n")):
+                if index:
+                    text.addprevious(text.makeelement(W + "br"))
+                text.addprevious(text.makeelement(W + "t"))
+                _set_text(text.getprevious(), line)
+        for row in text.iterancestors(W + "tr"):
+            for height in row.iterfind(f"{W}trPr/{W}trHeight[@{W}hRule='exact']"):
+                height.set(W + "hRule", "atLeast")  # or a long value would be cut off unnoticed
+        text.getparent().remove(text)
+
+    def _draw(self, part: Any, picture: Picture) -> Any:
+        from docx.oxml import OxmlElement
+        from docx.oxml.shape import CT_Inline
+
+        link, image = part.get_or_add_image(BytesIO(picture.body))
+        scale = _MM * min(picture.width / image.px_width, picture.height / image.px_height)
+        size: list[Any] = [int(pixels * scale) for pixels in (image.px_width, image.px_height)]
+        drawing = OxmlElement("w:drawing")
+        drawing.append(CT_Inline.new_pic_inline(next(self._picture_ids), link, image.filename, *size))
+        return drawing
+
+    def _add_to_headers(self, code: Picture) -> None:
+        """Float the picture in the top margin, where it moves no text."""
+        from docx.shared import Mm
+
+        for index, section in enumerate(self._sections):
+            section.top_margin = max(section.top_margin or 0, Mm(4 + code.height))
+            for header in (section.header, section.first_page_header, section.even_page_header):
+                if header.is_linked_to_previous and index:
+                    continue
+                if header.is_linked_to_previous:
+                    header.is_linked_to_previous = False
+                    header.paragraphs[0].style = None  # the Chinese header style draws a line
+                drawing = self._draw(header.part, code)
+                extent, *rest = inline = drawing[0]
+                anchor = etree.fromstring(_ANCHOR)
+                anchor.extend([extent, etree.Element(_DRAWING + "wrapSquare", wrapText="bothSides"), *rest])
+                drawing.replace(inline, anchor)
+                (header.paragraphs or [header.add_paragraph()])[0].add_run().element.append(drawing)
+
+
+def _fold(name: str) -> str:
+    return "".join(normalize("NFKC", name).split()).replace("。", ".")  # zh only
+
+
+def _list_names(text: Any) -> list[str]:
+    return [_fold(name) for name in _PLACEHOLDER.findall(text.text or "")]
+
+
+def _find_slots(root: Any) -> list[Any]:
+    return [text for text in root.iter(W + "t") if _list_names(text)]
+
+
+def _set_text(element: Any, text: str) -> None:
+    element.text = text
+    element.set("{http://www.w3.org/XML/1998/namespace}space", "preserve")
+
+
+def _join_placeholders(root: Any) -> Iterator[str]:
+    """Move each placeholder into the run in which its name starts, and yield what is left of incomplete ones.
+
+    Word and WPS start a new run wherever the language, the font or the editing session changed.
+    """
+    paragraphs: dict[Any, list[Any]] = {}
+    for text in root.iter(W + "t"):  # a text box's paragraphs lie within another paragraph
+        paragraph = next(text.iterancestors(W + "p"), None)
+        require(paragraph is not None, refusals.NOT_WORD)
+        paragraphs.setdefault(paragraph, []).append(text)
+    for texts in paragraphs.values():
+        whole = "".join(text.text or "" for text in texts)
+        yield from _BROKEN.findall(_PLACEHOLDER.sub("", whole))
+        if not _PLACEHOLDER.search(whole):
+            continue
+        owners = [text for text in texts for _character in text.text or ""]
+        for found in _PLACEHOLDER.finditer(whole):
+            owners[found.start() : found.end()] = [owners[found.start(1)]] * len(found[0])
+        characters: dict[Any, list[str]] = {text: [] for text in texts}
+        for owner, character in zip(owners, whole, strict=True):
+            characters[owner].append(character)
+        for text, kept in characters.items():
+            _set_text(text, "".join(kept))
+
+
+def _look_up(values: Values, name: str, row_number: int | None = None) -> list[str | Picture] | None:
+    """Return what a name stands for, or None if it is unknown."""
+    if not (found := _NAME.fullmatch(name)) or (value := values.get(found[1])) is None:
+        return None
+    if not isinstance(value, Rows):
+        return [value] if found[1] == name else None
+    if (column := found[3] or value.columns[0]) not in value.columns:
+        return None
+    number = int(found[2]) if found[2] else row_number
+    rows = value.rows[number - 1 : number] if number else value.rows
+    cells = [row[value.columns.index(column)] for row in rows]
+    return [piece for cell in cells for piece in ("、" if isinstance(cell, str) else " ", cell)][
+        1:
+    ]  # zh only
+
+
+def _add_copy(row: Any) -> Any:
+    """Insert a copy after a table row, without what must be unique. A cell merged downwards goes on."""
+    copy = deepcopy(row)
+    etree.strip_elements(copy, W + "bookmarkStart", W + "bookmarkEnd")
+    etree.strip_attributes(copy, "{http://schemas.microsoft.com/office/word/2010/wordml}paraId")
+    for merge in copy.findall(f"{W}tc/{W}tcPr/{W}vMerge"):
+        merge.attrib.clear()
+        etree.strip_elements(merge.getparent().getparent(), W + "r")
+    row.addnext(copy)
+    return copy
+
+
+def _fit_to_cell(picture: Picture, text: Any) -> Picture:
+    """Narrow a photograph to its table cell, though never below the size at which a code can be read."""
+    cell = next(text.iterancestors(W + "tc"), None)
+    width = None if cell is None else cell.find(f"{W}tcPr/{W}tcW[@{W}type='dxa']")
+    if width is None or not width.get(W + "w", "").isdecimal():
+        return picture
+    return picture._replace(width=min(picture.width, max(int(width.get(W + "w")[:6]) * _TWIP / _MM - 4, 21)))
+
+
+def _read_text(element: Any) -> str:
+    marks = {W + "p": "\n", W + "br": "\n", W + "tab": " ", W + "drawing": "▣"}
+    shown = deepcopy(element)
+    etree.strip_elements(shown, "{*}Fallback")  # the same text box again, for old programs
+    return "".join(marks.get(one.tag, one.text or "") for one in shown.iter(W + "t", *marks)).strip()
+
+
+def _read_cell(cell: Any) -> tuple[str, int]:
+    span = cell.find(f"{W}tcPr/{W}gridSpan")
+    columns = "1" if span is None else span.get(W + "val", "")[:2]
+    return _read_text(cell), int(columns) if columns.isdecimal() else 1

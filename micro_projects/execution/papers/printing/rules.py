@@ -1,0 +1,83 @@
+"""Which forms there are, when each is needed, and the sums that it can propose."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from datetime import date
+from fractions import Fraction
+from math import ceil
+
+from micro_projects.execution.papers.mark_rules import find_warranty_end
+from micro_projects.execution.papers.rules import SPENDING, ProjectFact, Standing, add_up
+from micro_projects.kernel.money import ZERO, Money
+from micro_projects.kernel.refusal import N_
+
+TEMPLATES = {
+    "application": N_("项目申报表"),
+    "comparison": N_("比价记录表"),
+    "acceptance": N_("验收单"),
+    "payment": N_("付款申请单"),
+    "reimbursement": N_("报销单"),
+    "account": N_("决算表"),
+}
+FORMS = TEMPLATES | {"release": N_("退还质保金申请单")}
+"""By the kind of paper that it becomes. A release is requested like any payment."""
+REPEATED = (*SPENDING, "release")
+"""A project can have several drafts of these. Another form is printed from its one draft again."""
+_LINE_LENGTH, _MOST_LINES = 36, 24
+
+
+def get_template_kind(kind: str) -> str:
+    return "payment" if kind == "release" else kind
+
+
+def list_needed(standing: Standing, kinds: Collection[str], today: date, *, is_small: bool) -> list[str]:
+    """Return the forms that come next. `kinds` are those of the papers so far, drafts included."""
+    is_open = standing.final is None
+    is_under_way = is_small or bool({"contract", "delivery", *SPENDING} & {*kinds})
+    is_owing = standing.paid + standing.retention < standing.cost
+    needed = {
+        "application": "application" not in kinds,
+        "comparison": is_open and not is_under_way and "comparison" not in kinds,
+        "acceptance": is_open and is_under_way and not standing.accepted_on,
+        "payment": is_owing or (is_open and is_under_way and not standing.contracted),
+        "reimbursement": is_open and (is_small or "reimbursement" in kinds),
+        "account": is_open and bool(standing.done_on),
+        "release": bool(standing.retention) and (find_warranty_end(standing) or today) <= today,
+    }
+    return [kind for kind in FORMS if needed[kind]]
+
+
+def shorten(text: str, ending: str) -> str:
+    """Return as much of a proposal's text as lets a form fit two pages, with `ending` if that is not all."""
+    kept, room = [], _MOST_LINES
+    for line in filter(None, text.splitlines()):
+        kept.append(line[: room * _LINE_LENGTH])
+        room -= ceil(len(line) / _LINE_LENGTH)
+        if room < 0:
+            return "\n".join(kept) + ending
+    return "\n".join(kept)
+
+
+def sum_penalties(facts: Sequence[ProjectFact]) -> Money:
+    return Money.sum(fact.penalty for fact in facts if fact.kind in SPENDING)
+
+
+def propose_total(facts: Sequence[ProjectFact]) -> Money:
+    """Return the final total: what was spent or, while money is still owed, what was agreed."""
+    standing = add_up(facts)
+    reimbursed = Money.sum(fact.amount for fact in facts if fact.kind == "reimbursement")
+    refunded = Money.sum(fact.amount for fact in facts if fact.kind == "refund")
+    agreed = standing.contracted + standing.changes - sum_penalties(facts) + reimbursed - refunded
+    return max(agreed if standing.contracted else ZERO, standing.paid + standing.retention)
+
+
+def propose_payment(facts: Sequence[ProjectFact], retention_share: int) -> tuple[Money, Money] | None:
+    """Return what is left to pay and to withhold under a project's only contract, once the work is done."""
+    standing = add_up(facts)
+    if len(standing.deals) != 1 or not standing.done_on:
+        return None
+    agreed = standing.contracted + standing.changes
+    left = agreed - sum_penalties(facts) - standing.deals[0].spent
+    withheld = max(agreed * Fraction(retention_share, 10_000) - standing.retention, ZERO)
+    return (left - withheld, withheld) if left > withheld else None

@@ -1,0 +1,192 @@
+"""Fill in and download a form, and upload an office's own templates."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from difflib import get_close_matches
+
+from flask import Response, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
+
+from micro_projects.community.files.rules import WIDTHS
+from micro_projects.community.places import queries as place_queries
+from micro_projects.community.places.models import Place
+from micro_projects.execution.blueprint import bp
+from micro_projects.execution.papers import refusals
+from micro_projects.execution.papers.entry import Entry
+from micro_projects.execution.papers.fields import ENCLOSURES
+from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.papers.printing import actions, cleaning, contents, placeholders, queries, rules
+from micro_projects.execution.papers.printing.filling import Template
+from micro_projects.execution.papers.printing.forms import TemplateForm
+from micro_projects.execution.papers.queries import list_unconfirmed
+from micro_projects.execution.project import queries as project_queries
+from micro_projects.execution.project.models import Project
+from micro_projects.kernel.refusal import N_, Refused, require, require_found
+from micro_projects.web.access import allow, may, permit
+from micro_projects.web.concurrency_limit import acquire_slot
+from micro_projects.web.context import get_actor
+from micro_projects.web.downloads import WORD, save_as
+from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.optimistic_lock import CHANGED
+from micro_projects.web.preview import ask_first
+
+_FORM = f"/projects/<code>/papers/forms/<any({', '.join(rules.FORMS)}):kind>"
+_TEMPLATE = f"/c/<place>/form-templates/<any({', '.join(rules.TEMPLATES)}):kind>"
+
+
+@bp.route(_FORM, methods=["GET", "POST"])
+@allow("project.enter_papers")
+def prepare_form(code: str, kind: str) -> ResponseReturnValue:
+    """Ask for what only this sheet knows, and save it as a draft. ``?draft=`` prints a draft again."""
+    project = _get_project(code)
+    is_posted = request.method == "POST"
+    draft = None if is_posted else _find_draft(project, kind)
+    entry = Entry(project, [draft] if draft else [], is_posted=is_posted)
+    part = entry.keep_for_printing(kind)
+    if not (draft or is_posted):
+        for name, value in contents.Register(project).propose_values(kind).items():
+            part[name].data = value
+
+    def render(refused: Refused | None, opened: str = "") -> str:
+        return render_template(
+            "execution/papers/printing/prepare.html",
+            project=project,
+            entry=entry,
+            extra=format_refusal_lines(refused),
+            opened=opened,
+            kind=kind,
+            part=part,
+            saved=draft if "ready" in request.args and draft and queries.find_code(draft) else None,
+            FORMS=rules.FORMS,
+            ENCLOSURES=ENCLOSURES,
+            scan_width=WIDTHS[-1],
+            template_kind=rules.get_template_kind(kind),
+        )
+
+    if is_posted and entry.form.button.data != "print":
+        entry.form.validate()
+        return render(None, entry.add_fields(part.key))
+
+    def save(now: datetime) -> int:
+        (paper,) = entry.build_papers(get_actor(), now, None)
+        require(not paper.corrects_id, CHANGED)
+        actions.save_for_printing(get_actor(), project, paper, now)
+        return paper.id
+
+    return handle_form(
+        entry.form,
+        save,
+        render,
+        lambda saved: url_for("projects.prepare_form", code=code, kind=kind, draft=saved, ready=1),
+    )
+
+
+@bp.get(f"{_FORM}/file")
+@allow("project.enter_papers")
+def download_form(code: str, kind: str) -> ResponseReturnValue:
+    project = _get_project(code)
+    draft = _find_draft(project, kind)
+    if not draft or not (sheet_code := queries.find_code(draft)):
+        return redirect(url_for("projects.prepare_form", code=code, kind=kind, draft=draft and draft.id))
+    with acquire_slot():
+        template = Template(queries.read_template(project.path, rules.get_template_kind(kind)))
+        body = placeholders.fill(template, contents.gather(project, draft), sheet_code)
+    return _send(body, f"{project.code}-{rules.FORMS[kind]}")
+
+
+@bp.route(_TEMPLATE, methods=["GET", "POST"])
+@allow("project.set_form_template")
+def edit_form_template(place: str, kind: str) -> ResponseReturnValue:
+    """Show the template in use, filled with an example, and take another."""
+    area, form = _get_area(place), TemplateForm()
+
+    def admit() -> bytes:
+        body = cleaning.clean(form.file.data.read(cleaning.MOST_BYTES + 1))
+        placeholders.check(body)
+        return body
+
+    return handle_form(
+        form,
+        lambda now, body: actions.set_template(get_actor(), area, kind, body, now),
+        lambda refused: _render_template_page(area, kind, form, refused),
+        url_for("projects.edit_form_template", place=place, kind=kind),
+        ahead=admit,
+    )
+
+
+@bp.post(f"{_TEMPLATE}/delete")
+@allow("project.set_form_template")
+@ask_first(N_("自己的模板将被删除。如需留底，请先下载。"))
+def delete_form_template(place: str, kind: str) -> ResponseReturnValue:
+    area = _get_area(place)
+    return handle_form(
+        None,
+        lambda now: actions.set_template(get_actor(), area, kind, None, now),
+        lambda refused: _render_template_page(area, kind, TemplateForm(formdata=None), refused),
+        url_for("projects.edit_form_template", place=place, kind=kind),
+    )
+
+
+@bp.get(f"{_TEMPLATE}/<any(example, current, standard):version>.docx")
+@allow("project.set_form_template")
+def download_form_template(place: str, kind: str, version: str) -> Response:
+    path = _get_area(place).path
+    body = queries.read_standard(kind) if version == "standard" else queries.read_template(path, kind)
+    if version == "example":
+        return _send(placeholders.fill_example(Template(body)), f"{rules.TEMPLATES[kind]}-示例")  # zh only
+    return _send(body, f"{rules.TEMPLATES[kind]}-模板")  # zh only
+
+
+def _get_project(code: str) -> Project:
+    project = project_queries.project(code)
+    permit(get_actor(), "project.enter_papers", project.place_id, project.path)
+    return project
+
+
+def _get_area(code: str) -> Place:
+    area = place_queries.place(code)
+    permit(get_actor(), "project.set_form_template", area.id, area.path)
+    return area
+
+
+def _find_draft(project: Project, kind: str) -> Paper | None:
+    """Return the draft that the request names or, of a form that is needed once, the one there is."""
+    is_draft = (Paper.kind == kind) & Paper.entered_at.is_(None)
+    drafts = {str(row.id): row for row in list_unconfirmed(project.id, is_draft) if not row.corrects_id}
+    if wanted := request.args.get("draft"):
+        return require_found(drafts.get(wanted), refusals.NO_DRAFT)
+    return None if kind in rules.REPEATED else next(iter(drafts.values()), None)
+
+
+def _send(body: bytes, name: str) -> Response:
+    response = Response(body, mimetype=WORD)
+    save_as(response, f"{name}.docx")
+    return response
+
+
+def _render_template_page(area: Place, kind: str, form: TemplateForm, refused: Refused | None) -> str:
+    used = queries.load_templates(area.path).get(kind)
+    template = Template(used.body if used else queries.read_standard(kind))
+    names = placeholders.list_names()
+    unknown = {name: get_close_matches(name, names, 1, 0.5) for name in placeholders.list_unknown(template)}
+    placeholders.fill_example(template)
+    above = place_queries.by_id(area.parent_id) if area.parent_id else None
+    return render_template(
+        "execution/papers/printing/template.html",
+        area=area,
+        above=above
+        if above and may(get_actor(), "project.set_form_template", above.id, above.path)
+        else None,
+        kind=kind,
+        form=form,
+        extra=format_refusal_lines(refused),
+        used=used,
+        owner=used and place_queries.by_id(used.place_id),
+        unknown=unknown,
+        blocks=template.read_body(),
+        catalogue=placeholders.load_catalogue(),
+        IN_CAPITALS=placeholders.IN_CAPITALS,
+        TEMPLATES=rules.TEMPLATES,
+    )

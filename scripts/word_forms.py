@@ -1,0 +1,309 @@
+"""Write the Word forms that ship with the application. Change them here, not in Word, so that changes can be read.
+
+.venv/bin/python scripts/word_forms.py
+"""
+
+from __future__ import annotations
+
+from pathlib import Path
+from xml.sax.saxutils import escape
+from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
+
+FOLDER = Path(__file__).resolve().parent.parent / "micro_projects/execution/papers/printing/standard"
+SCHEMAS = "http://schemas.openxmlformats.org"
+RELATIONSHIPS = f"{SCHEMAS}/officeDocument/2006/relationships"
+NAMESPACES = f'xmlns:w="{SCHEMAS}/wordprocessingml/2006/main" xmlns:r="{RELATIONSHIPS}"'
+COLUMNS, COLUMN_TWIPS, TWIPS_PER_MM = 24, 405, 57
+STYLES = {  # font, half-points, alignment, bold
+    "Normal": ("宋体", 21, "left", False),
+    "Title": ("黑体", 40, "center", True),
+    "Subtitle": ("宋体", 28, "center", False),
+    "Label": ("黑体", 21, "center", False),
+    "Centred": ("宋体", 21, "center", False),
+    "Right": ("宋体", 21, "right", False),
+    "Item": ("宋体", 18, "center", False),
+    "Figure": ("宋体", 18, "right", False),
+    "Note": ("宋体", 18, "left", False),
+}
+DAY = "年　　月　　日"
+
+
+def run(text: str) -> str:
+    return f'<w:r><w:t xml:space="preserve">{escape(text)}</w:t></w:r>' if text else ""
+
+
+def paragraph(text: str, style: str = "Normal", after: int = 0) -> str:
+    spacing = f'<w:spacing w:after="{after}"/>' if after else ""
+    return f'<w:p><w:pPr><w:pStyle w:val="{style}"/>{spacing}</w:pPr>{run(text)}</w:p>'
+
+
+def cell(span: int, text: str = "", style: str = "Normal", *, ending: str = "", align: str = "center") -> str:
+    lines = "".join(paragraph(line, style) for line in text.split("\n")) + ending
+    return (
+        f'<w:tc><w:tcPr><w:tcW w:w="{span * COLUMN_TWIPS}" w:type="dxa"/><w:gridSpan w:val="{span}"/>'
+        f'<w:vAlign w:val="{align}"/></w:tcPr>{lines}</w:tc>'
+    )
+
+
+def row(*cells: str, mm: int = 9, keep: bool = False, may_split: bool = False) -> str:
+    """Return a table row. With `keep`, it stays on the page of the next one."""
+    content = "".join(cells)
+    if keep:
+        for style in STYLES:
+            content = content.replace(
+                f'<w:pStyle w:val="{style}"/>', f'<w:pStyle w:val="{style}"/><w:keepNext/>'
+            )
+    settings = f'{"" if may_split else "<w:cantSplit/>"}<w:trHeight w:val="{mm * TWIPS_PER_MM}"/>'
+    return f"<w:tr><w:trPr>{settings}</w:trPr>{content}</w:tr>"
+
+
+def facts(*pairs: str, mm: int = 9, keep: bool = False, may_split: bool = False) -> str:
+    """Return a row of one or two labels, each followed by its value."""
+    span = 20 if len(pairs) == 2 else 8
+    cells = [cell(span, text) if index % 2 else cell(4, text, "Label") for index, text in enumerate(pairs)]
+    return row(*cells, mm=mm, keep=keep, may_split=may_split)
+
+
+def money(label: str, name: str, *, keep: bool = False) -> str:
+    capitals, figures = f"人民币（大写）{{{{{name}大写}}}}", f"¥{{{{{name}}}}}"
+    return row(cell(4, label, "Label"), cell(14, capitals), cell(6, figures, "Right"), mm=11, keep=keep)
+
+
+def listing(
+    name: str, *columns: tuple[int, str, str], mm: int = 6, styles: tuple[str, str] = ("Item", "Figure")
+) -> str:
+    """Return the headings and the repeating row of a list, from (span, heading, column)."""
+    headings = row(*(cell(span, heading, "Label") for span, heading, _column in columns), mm=8, keep=True)
+    cells = (
+        cell(span, f"{{{{{name}.{column}}}}}", styles[column == "金额"]) for span, _heading, column in columns
+    )
+    return headings + row(*cells, mm=mm)
+
+
+def signatures(*roles: str, mm: int = 24) -> str:
+    span = COLUMNS // len(roles)
+    cells = (cell(span, f"{role}（签字）：\n\n", ending=paragraph(DAY, "Right")) for role in roles)
+    return row(*cells, mm=mm, keep=True)
+
+
+def seals(*bodies: str, keep: bool = False) -> str:
+    """Return boxes that hold an official seal, which is 42 mm wide."""
+    ending = paragraph("负责人（签字）：") + paragraph("（盖章）　　", "Right") + paragraph(DAY, "Right")
+    cells = (cell(COLUMNS // len(bodies), f"{body}：\n\n\n\n", ending=ending) for body in bodies)
+    return row(*cells, mm=43, keep=keep)
+
+
+def table(*rows: str) -> str:
+    sides = ("top", "left", "bottom", "right", "insideH", "insideV")
+    borders = "".join(f'<w:{side} w:val="single" w:sz="{4 if "inside" in side else 8}"/>' for side in sides)
+    margins = "".join(
+        f'<w:{side} w:w="{twips}" w:type="dxa"/>'
+        for side, twips in zip(sides, (15, 85, 15, 85), strict=False)
+    )
+    grid = f'<w:gridCol w:w="{COLUMN_TWIPS}"/>' * COLUMNS
+    return (
+        f'<w:tbl><w:tblPr><w:tblW w:w="{COLUMNS * COLUMN_TWIPS}" w:type="dxa"/><w:jc w:val="center"/>'
+        f'<w:tblBorders>{borders}</w:tblBorders><w:tblLayout w:type="fixed"/><w:tblCellMar>{margins}</w:tblCellMar>'
+        f"</w:tblPr><w:tblGrid>{grid}</w:tblGrid>{''.join(rows)}</w:tbl>"
+    )
+
+
+def photos(*numbers: int) -> str:
+    cells = (cell(12, f"{{{{照片{number}}}}}\n{{{{照片{number}.说明}}}}", "Item") for number in numbers)
+    return row(*cells, mm=57)
+
+
+NAME = facts("项目名称", "{{项目名称}}")
+SEALS = seals("申报单位意见", "审批单位意见")
+RECEIPTS = listing(
+    "票据",
+    (2, "序号", "序号"),
+    (9, "开票单位", "单位"),
+    (3, "日期", "日期"),
+    (6, "票据号码", "号码"),
+    (4, "金额（元）", "金额"),
+) + facts("附票据（张）", "{{票据张数}}", "票据合计（元）", "{{票据合计}}", keep=True)
+FORMS = {  # title, rows, closing note
+    "application": (
+        "项目申报表",
+        NAME,
+        facts("申报社区", "{{街道名称}}{{社区名称}}", "项目类别", "{{项目类别}}"),
+        facts("提议人", "{{提议人}}", "社区电话", "{{联系电话}}"),
+        facts("实施地点", "{{实施地点}}"),
+        facts("受益人群", "{{受益人群}}"),
+        facts("申报理由", "{{申报理由}}", mm=22, may_split=True),
+        facts("项目内容", "{{项目内容}}", mm=22, may_split=True),
+        facts("议事和\n公示情况", "{{议事和公示情况}}", mm=18),
+        money("申报金额", "申报金额", keep=True),
+        facts("立项日期", "{{立项日期}}", "立项金额（元）", "{{立项金额}}", keep=True),
+        signatures("经办人", "议事会召集人"),
+        SEALS,
+        "",
+    ),
+    "comparison": (
+        "比价记录表",
+        NAME,
+        facts("项目类别", "{{项目类别}}", "立项金额（元）", "{{立项金额}}"),
+        facts("采购内容", "{{项目内容}}", mm=18, may_split=True),
+        listing(
+            "报价",
+            *((2, "序号", "序号"), (14, "报价单位", "单位"), (5, "报价（元）", "金额"), (3, "结果", "结果")),
+            mm=9,
+            styles=("Centred", "Right"),
+        ),
+        facts("中选单位", "{{对方名称}}", keep=True),
+        money("中选金额", "金额", keep=True),
+        facts("选定理由", "{{说明}}", mm=16, keep=True),
+        facts("比价人员\n（签字）", "", mm=20, keep=True),
+        signatures("经办人", "居民监督员"),
+        seals("申报单位意见"),
+        "附：各单位的报价单。与报价单位有利害关系的人员应当回避。",
+    ),
+    "acceptance": (
+        "项目验收单",
+        NAME,
+        facts("实施地点", "{{实施地点}}"),
+        facts("承接单位", "{{承接单位}}", "立项金额（元）", "{{立项金额}}"),
+        facts("合同金额（元）", "{{合同金额}}", "变更金额（元）", "{{变更金额}}"),
+        facts("约定完成日期", "{{约定完成日期}}", "实际完成日期", "{{实际完成日期}}"),
+        facts("质保期", "{{质保期}}", "管养单位", "{{管养单位}}"),
+        facts("项目内容", "{{项目内容}}", mm=18, may_split=True),
+        facts("完成情况", "{{完成情况}}", mm=14),
+        facts("验收意见", "{{说明}}", mm=20, keep=True),
+        facts("验收结论", "□ 合格　　□ 不合格", "验收日期", "　　　　" + DAY, mm=11, keep=True),
+        facts("验收人员\n（签字）", "", mm=18, keep=True),
+        signatures("经办人", "居民监督员"),
+        seals("承接单位（自办的不填）", "申报单位意见"),
+        "",
+    ),
+    "payment": (
+        "付款申请单",
+        NAME,
+        facts("收款单位", "{{对方名称}}"),
+        facts("开户银行", "", "银行账号", ""),
+        facts("付款单位", "{{付款单位}}", "单据编号", "{{单据编号}}"),
+        facts("立项金额（元）", "{{立项金额}}", "验收日期", "{{验收日期}}"),
+        facts("合同金额（元）", "{{合同金额}}", "变更金额（元）", "{{变更金额}}"),
+        facts("此前已付（元）", "{{已付金额}}", "付后累计（元）", "{{累计付款}}"),
+        facts("本次另扣\n质保金（元）", "{{本次暂扣质保金}}", "本次另扣\n违约金（元）", "{{违约金}}"),
+        facts("付款事由", "{{说明}}", mm=12),
+        RECEIPTS,
+        money("本次申请付款", "金额", keep=True),
+        signatures("经办人", "证明人", "财务审核"),
+        SEALS,
+        "须有三人签字，附发票。　　　　实际付款日期（付款后填写）：　　　　　" + DAY,
+    ),
+    "reimbursement": (
+        "费用报销单",
+        NAME,
+        facts("报销人", "{{对方名称}}", "单据编号", "{{单据编号}}"),
+        facts("开户银行", "", "银行账号", ""),
+        facts("付款单位", "{{付款单位}}", "立项金额（元）", "{{立项金额}}"),
+        facts("此前已付（元）", "{{已付金额}}", "付后累计（元）", "{{累计付款}}"),
+        facts("报销事由", "{{说明}}", mm=12),
+        RECEIPTS,
+        money("报销金额", "金额", keep=True),
+        signatures("报销人", "证明人", "财务审核"),
+        SEALS,
+        "须有三人签字，附全部票据。　　　　报销到账日期（付款后填写）：　　　　　" + DAY,
+    ),
+    "account": (
+        "项目决算表",
+        NAME,
+        facts("承接单位", "{{承接单位}}", "完成情况", "{{项目状态}}"),
+        facts("立项日期", "{{立项日期}}", "验收日期", "{{验收日期}}"),
+        facts("立项金额（元）", "{{立项金额}}", "追加资金（元）", "{{追加资金}}"),
+        facts("合同金额（元）", "{{合同金额}}", "变更金额（元）", "{{变更金额}}"),
+        listing(
+            "付款",
+            (2, "序号", "序号"),
+            (4, "日期", "日期"),
+            (10, "收款方", "收款方"),
+            (4, "类别", "类别"),
+            (4, "金额（元）", "金额"),
+        ),
+        facts("已付（元）", "{{已付金额}}", "待付（元）", "{{待付金额}}", keep=True),
+        facts("质保金（元）", "{{质保金}}", "已扣违约金（元）", "{{违约金}}", keep=True),
+        money("决算总额", "金额", keep=True),
+        money("结余", "结余金额", keep=True),
+        facts("说明", "{{说明}}", mm=12, keep=True),
+        signatures("经办人", "居民监督员", "财务审核"),
+        SEALS,
+        "决算总额＝已付＋待付＋质保金。结余＝立项金额＋追加资金－决算总额，负数为超支。",
+    ),
+}
+PHOTO_PAGE = (
+    paragraph("附件：现场照片", "Subtitle", 120).replace("<w:spacing", "<w:pageBreakBefore/><w:spacing")
+    + table(NAME, photos(1, 2), photos(3, 4))
+    + paragraph("空白处可粘贴照片。", "Note")
+)
+
+
+def build_parts(kind: str) -> dict[str, str]:
+    title, *rows, note = FORMS[kind]
+    body = (
+        paragraph("{{社区名称}}{{年度}}年度{{专项名称}}", "Subtitle")
+        + paragraph(title, "Title", 100)
+        + paragraph("项目编号：{{项目编号}}", "Right", 40)
+        + table(*rows)
+        + paragraph(note, "Note")
+        + (PHOTO_PAGE if kind == "acceptance" else "")
+        + '<w:sectPr><w:footerReference w:type="default" r:id="footer"/><w:pgSz w:w="11906" w:h="16838"/>'
+        '<w:pgMar w:top="1440" w:right="1093" w:bottom="1020" w:left="1093" w:header="567" w:footer="567" '
+        'w:gutter="0"/></w:sectPr>'
+    )
+    page, pages = (f'<w:fldSimple w:instr="{name}">{run("1")}</w:fldSimple>' for name in ("PAGE", "NUMPAGES"))
+    numbering = run(f"{{{{项目编号}}}} {title}　第 ") + page + run(" 页，共 ") + pages + run(" 页")
+    styles = "".join(
+        f'<w:style w:type="paragraph" w:styleId="{name}" w:default="{int(name == "Normal")}">'
+        f'<w:name w:val="{name}"/><w:qFormat/><w:pPr><w:jc w:val="{alignment}"/></w:pPr><w:rPr>'
+        f'<w:rFonts w:ascii="Times New Roman" w:hAnsi="Times New Roman" w:eastAsia="{font}" w:hint="eastAsia"/>'
+        f'<w:b w:val="{int(bold)}"/><w:sz w:val="{size}"/><w:lang w:eastAsia="zh-CN"/></w:rPr></w:style>'
+        for name, (font, size, alignment, bold) in STYLES.items()
+    )
+    word = {
+        "document": f"<w:body>{body}</w:body>",
+        "styles": styles,
+        "footer": paragraph("", "Item").replace("</w:p>", numbering + "</w:p>"),
+        "settings": '<w:compat><w:compatSetting w:name="compatibilityMode" '
+        'w:uri="http://schemas.microsoft.com/office/word" w:val="15"/></w:compat>',
+    }
+    types = "".join(
+        f'<Override PartName="/word/{name}.xml" ContentType="application/vnd.openxmlformats-officedocument.'
+        f'wordprocessingml.{name.replace("document", "document.main")}+xml"/>'
+        for name in word
+    )
+    return {
+        "[Content_Types].xml": f'<Types xmlns="{SCHEMAS}/package/2006/content-types"><Default Extension="rels" '
+        f'ContentType="application/vnd.openxmlformats-package.relationships+xml"/>{types}</Types>',
+        "_rels/.rels": relate(officeDocument="word/document.xml"),
+        "word/_rels/document.xml.rels": relate(
+            styles="styles.xml", footer="footer.xml", settings="settings.xml"
+        ),
+        **{
+            f"word/{name}.xml": f"<w:{tag} {NAMESPACES}>{content}</w:{tag}>"
+            for name, content in word.items()
+            for tag in [name.replace("footer", "ftr")]
+        },
+    }
+
+
+def relate(**targets: str) -> str:
+    links = "".join(
+        f'<Relationship Id="{kind}" Type="{RELATIONSHIPS}/{kind}" Target="{target}"/>'
+        for kind, target in targets.items()
+    )
+    return f'<Relationships xmlns="{SCHEMAS}/package/2006/relationships">{links}</Relationships>'
+
+
+def main() -> None:
+    for kind in FORMS:
+        with ZipFile(FOLDER / f"{kind}.docx", "w") as archive:
+            for name, content in build_parts(kind).items():
+                archive.writestr(
+                    ZipInfo(name), '<?xml version="1.0" encoding="UTF-8"?>\n' + content, ZIP_DEFLATED
+                )
+
+
+if __name__ == "__main__":
+    main()

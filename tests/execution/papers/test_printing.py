@@ -1,0 +1,151 @@
+"""Forms are filled from the project and its papers, and printing saves their draft."""
+
+from io import BytesIO
+
+import pytest
+
+from builders import invoices, papers
+from builders import word_files as word
+from builders.paper_pages import PaperPages
+from builders.pictures import picture
+from micro_projects.execution.papers import queries
+from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.papers.printing.queries import find_code
+from micro_projects.extensions import db
+from micro_projects.kernel.money import Money
+
+pytestmark = pytest.mark.founded
+TEMPLATE = "/c/FT-LH/form-templates/application"
+
+
+@pytest.fixture
+def staff(approved):
+    return PaperPages(approved)
+
+
+def stored(works, kind):
+    db.session.rollback()
+    return queries.list_papers(Paper.project_id == works.project.id, Paper.kind == kind)
+
+
+def offered(staff):
+    shown = staff.open().html.partition('id="print"')[2].partition("<details")[0]
+    return [link.partition('"')[0] for link in shown.split("/forms/")[1:]]
+
+
+def test_a_comparison_is_typed_once(approved, staff):
+    assert offered(staff) == ["application", "comparison"]
+    assert "中选单位：请填写此项" in staff.prepare("comparison", status=422).errors
+    bids = {"lines-0-seller": "北岭市政", "lines-0-amount": "91000", "lines-1-seller": "南山建设"}
+    form = staff.print(
+        "comparison", party=papers.FIRM, amount="88000.5", **bids, **{"lines-1-amount": "89500"}
+    )
+    (draft,) = stored(approved, "comparison")
+    assert (draft.day, draft.entered_at, word.read_codes(form)) == (None, None, [find_code(draft)])
+    text = word.read_text(form)
+    assert f"|1|{papers.FIRM}|88,000.50|中选|2|南山建设|89,500.00||3|北岭市政|91,000.00|" in text
+    assert "捌万捌仟元伍角整" in text
+    assert "小区无障碍坡道" in text
+
+    assert word.read_codes(staff.print("comparison")) == word.read_codes(form)
+    staff.type(staff.open(query=f"?draft={draft.id}"), comparison1={"day": approved.today()})
+    (entered,) = stored(approved, "comparison")
+    assert (entered.amount, len(entered.lines)) == (Money(88_000_50), 3)
+    assert (
+        staff.visits.sees("worker1", f"{staff.forms}/comparison/file?draft={draft.id}", 404).refusal
+        == "no_draft"
+    )
+
+
+def test_the_balance_and_the_final_account_follow_from_earlier_papers(approved, staff):
+    papers.record(approved, *papers.ramp(approved)[:-2])
+    assert offered(staff) == ["application", "payment", "account"]
+    text = word.read_text(staff.print("payment"))
+    (_advance, balance) = stored(approved, "payment")
+    assert (balance.party, balance.amount, balance.withheld) == (
+        papers.FIRM,
+        Money.yuan(64_780),
+        Money.yuan(2_820),
+    )
+    assert "|此前已付（元）|26,400.00|付后累计（元）|91,180.00|" in text
+
+    text = word.read_text(staff.print("account"))
+    assert f"|2|待付|{papers.FIRM}|付款|64,780.00|" in text
+    assert "|已付（元）|26,400.00|待付（元）|64,780.00|质保金（元）|2,820.00|" in text
+    assert "玖万肆仟元整|¥94,000.00" in text
+
+
+def test_an_uploaded_invoice_fills_in_a_reimbursement(staff):
+    text = word.read_text(
+        staff.print("reimbursement", party="李明", scans=(BytesIO(invoices.xml()), "发票.xml"))
+    )
+    assert f"|{invoices.NUMBER}|4,000.00|" in text
+    assert "肆仟元整" in text
+
+
+def test_photographs_are_printed_but_are_not_the_signed_acceptance(approved, staff):
+    form = staff.print(
+        "acceptance", scans=[(BytesIO(picture(size=(600, n))), "现场.jpg") for n in (400, 800)]
+    )
+    assert sum(name.endswith(".jpg") for name in word.read_parts(form)) == 2
+    page = staff.open(query=f"?draft={stored(approved, 'acceptance')[0].id}")
+    signed = {"day": approved.today(), "is_passed": "yes"}
+    assert "请上传单据" in staff.type(page, status=422, acceptance1=signed | {"scans": []}).errors
+    staff.type(page, acceptance1=signed)
+    assert len(stored(approved, "acceptance")[0].scans) == 3
+
+
+def test_printing_a_returned_paper_again_loses_nothing(approved, staff):
+    papers.enter(approved, papers.paper(approved, "acceptance", outsiders=["刘工"], is_passed=False))
+    staff.confirm(staff.open("finance"), reason="缺盖章", **{"return": "1"})
+    form = staff.print("acceptance")
+    (paper,) = stored(approved, "acceptance")
+    assert (paper.day, paper.is_passed, len(paper.signers), len(paper.scans)) == (
+        approved.today(),
+        False,
+        4,
+        1,
+    )
+    assert len([name for name in word.read_parts(form) if "/media/" in name]) == 1
+
+
+def test_a_draft_that_changed_is_not_printed_under_its_old_code(approved, staff):
+    staff.print("payment", party="街坊商店", amount="100")
+    query = f"?draft={stored(approved, 'payment')[0].id}"
+    staff.type(staff.open(query=query), "draft", payment1={"amount": "900", "scans": []})
+    staff.visits.sees("worker1", f"{staff.forms}/payment/file{query}", 302)
+
+
+def test_a_signed_application_changes_nothing_and_may_precede_approval(approved, staff):
+    day = approved.project.born_at.date().replace(year=2020)
+    papers.record(approved, papers.paper(approved, "application", day))
+    assert approved.project.state == "funded"
+    assert offered(staff) == ["comparison"]
+    assert "日期早于立项" not in staff.open().text
+
+
+def test_an_office_uses_its_own_template_and_returns_to_ours(staff):
+    def upload(who, path, title, status=200):
+        body = word.build(word.paragraph(title, "{{项目", "名称}}{{立项金额大写}}{{项目地点}}"))
+        return staff.visits.presses(who, path, path, status, file=(BytesIO(body), "申报表.docx"))
+
+    page = upload("officer", TEMPLATE.replace("FT-LH", staff.works.project.path.split("/")[-3]), "街道：")
+    assert "街道：幸福里小区加装无障碍坡道玖万元整" in page.text
+    assert "项目地点 是否应为：" in page.text
+    assert word.read_text(staff.print("application")) == "|街道：小区无障碍坡道玖万元整"
+
+    upload("worker1", TEMPLATE, "社区：")
+    refused = staff.visits.presses("worker1", TEMPLATE, TEMPLATE, 422, file=(BytesIO(b"text"), "表.doc"))
+    assert "另存为" in refused.errors
+    form = staff.print("application")
+    assert word.read_text(form).startswith("|社区：")
+    assert len(word.read_codes(form)) == 1
+    download = staff.visits.browser("worker1").get
+    assert "{{项目名称}}" in word.read_text(download(f"{TEMPLATE}/current.docx").data)
+    assert "项目申报表" in word.read_text(download(f"{TEMPLATE}/standard.docx").data)
+    assert "社区：幸福里" in word.read_text(download(f"{TEMPLATE}/example.docx").data)
+
+    staff.visits.presses("worker1", TEMPLATE, "/delete")
+    assert word.read_text(staff.print("application")).startswith("|街道：")
+    staff.visits.sees("worker1", page.path, 403)
+    staff.visits.sees("resident01", f"{staff.forms}/application/file", 403)
