@@ -21,8 +21,8 @@ STYLES = {  # font, half-points, alignment, bold
     "Label": ("黑体", 21, "center", False),
     "Centred": ("宋体", 21, "center", False),
     "Right": ("宋体", 21, "right", False),
-    "Item": ("宋体", 18, "center", False),
-    "Figure": ("宋体", 18, "right", False),
+    "Item": ("宋体", 17, "center", False),
+    "Amount": ("宋体", 17, "right", False),
     "Note": ("宋体", 18, "left", False),
 }
 DAY = "年　　月　　日"
@@ -45,7 +45,7 @@ def cell(span: int, text: str = "", style: str = "Normal", *, ending: str = "", 
     )
 
 
-def row(*cells: str, mm: int = 9, keep: bool = False, may_split: bool = False) -> str:
+def row(*cells: str, mm: int = 8, keep: bool = False, may_split: bool = False) -> str:
     """Return a table row. With `keep`, it stays on the page of the next one."""
     content = "".join(cells)
     if keep:
@@ -57,7 +57,7 @@ def row(*cells: str, mm: int = 9, keep: bool = False, may_split: bool = False) -
     return f"<w:tr><w:trPr>{settings}</w:trPr>{content}</w:tr>"
 
 
-def facts(*pairs: str, mm: int = 9, keep: bool = False, may_split: bool = False) -> str:
+def facts(*pairs: str, mm: int = 8, keep: bool = False, may_split: bool = False) -> str:
     """Return a row of one or two labels, each followed by its value."""
     span = 20 if len(pairs) == 2 else 8
     cells = [cell(span, text) if index % 2 else cell(4, text, "Label") for index, text in enumerate(pairs)]
@@ -70,7 +70,7 @@ def money(label: str, name: str, *, keep: bool = False) -> str:
 
 
 def listing(
-    name: str, *columns: tuple[int, str, str], mm: int = 6, styles: tuple[str, str] = ("Item", "Figure")
+    name: str, *columns: tuple[int, str, str], mm: int = 5, styles: tuple[str, str] = ("Item", "Amount")
 ) -> str:
     """Return the headings and the repeating row of a list, from (span, heading, column)."""
     headings = row(*(cell(span, heading, "Label") for span, heading, _column in columns), mm=8, keep=True)
@@ -80,17 +80,17 @@ def listing(
     return headings + row(*cells, mm=mm)
 
 
-def signatures(*roles: str, mm: int = 24) -> str:
+def signatures(*roles: str, mm: int = 20) -> str:
     span = COLUMNS // len(roles)
     cells = (cell(span, f"{role}（签字）：\n\n", ending=paragraph(DAY, "Right")) for role in roles)
     return row(*cells, mm=mm, keep=True)
 
 
-def seals(*bodies: str, keep: bool = False) -> str:
+def seals(*bodies: str) -> str:
     """Return boxes that hold an official seal, which is 42 mm wide."""
     ending = paragraph("负责人（签字）：") + paragraph("（盖章）　　", "Right") + paragraph(DAY, "Right")
     cells = (cell(COLUMNS // len(bodies), f"{body}：\n\n\n\n", ending=ending) for body in bodies)
-    return row(*cells, mm=43, keep=keep)
+    return row(*cells, mm=43, keep=True)
 
 
 def table(*rows: str) -> str:
@@ -110,7 +110,7 @@ def table(*rows: str) -> str:
 
 def photos(*numbers: int) -> str:
     cells = (cell(12, f"{{{{照片{number}}}}}\n{{{{照片{number}.说明}}}}", "Item") for number in numbers)
-    return row(*cells, mm=57)
+    return row(*cells, mm=57, keep=1 in numbers)
 
 
 NAME = facts("项目名称", "{{项目名称}}")
@@ -120,22 +120,22 @@ RECEIPTS = listing(
     (2, "序号", "序号"),
     (9, "开票单位", "单位"),
     (3, "日期", "日期"),
-    (6, "票据号码", "号码"),
-    (4, "金额（元）", "金额"),
-) + facts("附票据（张）", "{{票据张数}}", "票据合计（元）", "{{票据合计}}", keep=True)
+    (7, "票据号码", "号码"),
+    (3, "金额", "金额"),
+) + facts("附票据（张）", "{{票据张数}}", "票据合计", "{{票据合计}}", keep=True)
 FORMS = {  # title, rows, closing note
     "application": (
         "项目申报表",
         NAME,
         facts("申报社区", "{{街道名称}}{{社区名称}}", "项目类别", "{{项目类别}}"),
-        facts("提议人", "{{提议人}}", "社区电话", "{{联系电话}}"),
+        facts("项目年度", "{{年度}}年", "联系电话", "{{联系电话}}"),
         facts("实施地点", "{{实施地点}}"),
         facts("受益人群", "{{受益人群}}"),
         facts("申报理由", "{{申报理由}}", mm=22, may_split=True),
         facts("项目内容", "{{项目内容}}", mm=22, may_split=True),
         facts("议事和\n公示情况", "{{议事和公示情况}}", mm=18),
         money("申报金额", "申报金额", keep=True),
-        facts("立项日期", "{{立项日期}}", "立项金额（元）", "{{立项金额}}", keep=True),
+        facts("立项日期", "{{立项日期}}", "立项金额", "{{立项金额}}", keep=True),
         signatures("经办人", "议事会召集人"),
         SEALS,
         "",
@@ -143,11 +143,11 @@ FORMS = {  # title, rows, closing note
     "comparison": (
         "比价记录表",
         NAME,
-        facts("项目类别", "{{项目类别}}", "立项金额（元）", "{{立项金额}}"),
-        facts("采购内容", "{{项目内容}}", mm=18, may_split=True),
+        facts("项目类别", "{{项目类别}}", "立项金额", "{{立项金额}}"),
+        facts("采购内容", "{{项目概要}}", mm=16),
         listing(
             "报价",
-            *((2, "序号", "序号"), (14, "报价单位", "单位"), (5, "报价（元）", "金额"), (3, "结果", "结果")),
+            *((2, "序号", "序号"), (14, "报价单位", "单位"), (5, "报价", "金额"), (3, "结果", "结果")),
             mm=9,
             styles=("Centred", "Right"),
         ),
@@ -163,11 +163,11 @@ FORMS = {  # title, rows, closing note
         "项目验收单",
         NAME,
         facts("实施地点", "{{实施地点}}"),
-        facts("承接单位", "{{承接单位}}", "立项金额（元）", "{{立项金额}}"),
-        facts("合同金额（元）", "{{合同金额}}", "变更金额（元）", "{{变更金额}}"),
+        facts("承接单位", "{{承接单位}}", "立项金额", "{{立项金额}}"),
+        facts("合同金额", "{{合同金额}}", "变更金额", "{{变更金额}}"),
         facts("约定完成日期", "{{约定完成日期}}", "实际完成日期", "{{实际完成日期}}"),
         facts("质保期", "{{质保期}}", "管养单位", "{{管养单位}}"),
-        facts("项目内容", "{{项目内容}}", mm=18, may_split=True),
+        facts("项目内容", "{{项目概要}}", mm=16),
         facts("完成情况", "{{完成情况}}", mm=14),
         facts("验收意见", "{{说明}}", mm=20, keep=True),
         facts("验收结论", "□ 合格　　□ 不合格", "验收日期", "　　　　" + DAY, mm=11, keep=True),
@@ -182,50 +182,52 @@ FORMS = {  # title, rows, closing note
         facts("收款单位", "{{对方名称}}"),
         facts("开户银行", "", "银行账号", ""),
         facts("付款单位", "{{付款单位}}", "单据编号", "{{单据编号}}"),
-        facts("立项金额（元）", "{{立项金额}}", "验收日期", "{{验收日期}}"),
-        facts("合同金额（元）", "{{合同金额}}", "变更金额（元）", "{{变更金额}}"),
-        facts("此前已付（元）", "{{已付金额}}", "付后累计（元）", "{{累计付款}}"),
-        facts("本次另扣\n质保金（元）", "{{本次暂扣质保金}}", "本次另扣\n违约金（元）", "{{违约金}}"),
+        facts("立项金额", "{{立项金额}}", "验收日期", "{{验收日期}}"),
+        facts("合同金额", "{{合同金额}}", "变更金额", "{{变更金额}}"),
+        facts("此前已付", "{{已付金额}}", "付后累计", "{{累计付款}}"),
+        facts("本次另扣\n质保金", "{{本次暂扣质保金}}", "本次另扣\n违约金", "{{违约金}}"),
         facts("付款事由", "{{说明}}", mm=12),
         RECEIPTS,
         money("本次申请付款", "金额", keep=True),
         signatures("经办人", "证明人", "财务审核"),
         SEALS,
-        "须有三人签字，附发票。　　　　实际付款日期（付款后填写）：　　　　　" + DAY,
+        facts("实际付款日期", f"　　　　{DAY}　（付款后填写）"),
+        "须有三人签字，附发票。",
     ),
     "reimbursement": (
         "费用报销单",
         NAME,
         facts("报销人", "{{对方名称}}", "单据编号", "{{单据编号}}"),
         facts("开户银行", "", "银行账号", ""),
-        facts("付款单位", "{{付款单位}}", "立项金额（元）", "{{立项金额}}"),
-        facts("此前已付（元）", "{{已付金额}}", "付后累计（元）", "{{累计付款}}"),
+        facts("付款单位", "{{付款单位}}", "立项金额", "{{立项金额}}"),
+        facts("此前已付", "{{已付金额}}", "付后累计", "{{累计付款}}"),
         facts("报销事由", "{{说明}}", mm=12),
         RECEIPTS,
         money("报销金额", "金额", keep=True),
         signatures("报销人", "证明人", "财务审核"),
         SEALS,
-        "须有三人签字，附全部票据。　　　　报销到账日期（付款后填写）：　　　　　" + DAY,
+        facts("报销到账日期", f"　　　　{DAY}　（付款后填写）"),
+        "须有三人签字，附全部票据。",
     ),
     "account": (
         "项目决算表",
         NAME,
         facts("承接单位", "{{承接单位}}", "完成情况", "{{项目状态}}"),
         facts("立项日期", "{{立项日期}}", "验收日期", "{{验收日期}}"),
-        facts("立项金额（元）", "{{立项金额}}", "追加资金（元）", "{{追加资金}}"),
-        facts("合同金额（元）", "{{合同金额}}", "变更金额（元）", "{{变更金额}}"),
+        facts("立项金额", "{{立项金额}}", "追加资金", "{{追加资金}}"),
+        facts("合同金额", "{{合同金额}}", "变更金额", "{{变更金额}}"),
         listing(
             "付款",
             (2, "序号", "序号"),
             (4, "日期", "日期"),
             (10, "收款方", "收款方"),
             (4, "类别", "类别"),
-            (4, "金额（元）", "金额"),
+            (4, "金额", "金额"),
         ),
-        facts("已付（元）", "{{已付金额}}", "待付（元）", "{{待付金额}}", keep=True),
-        facts("质保金（元）", "{{质保金}}", "已扣违约金（元）", "{{违约金}}", keep=True),
+        facts("已付", "{{已付金额}}", "待付", "{{待付金额}}", keep=True),
+        facts("质保金", "{{质保金}}", "已扣违约金", "{{违约金}}", keep=True),
         money("决算总额", "金额", keep=True),
-        money("结余", "结余金额", keep=True),
+        money("结余", "结余金额", keep=True).replace("¥", ""),
         facts("说明", "{{说明}}", mm=12, keep=True),
         signatures("经办人", "居民监督员", "财务审核"),
         SEALS,
@@ -233,8 +235,8 @@ FORMS = {  # title, rows, closing note
     ),
 }
 PHOTO_PAGE = (
-    paragraph("附件：现场照片", "Subtitle", 120).replace("<w:spacing", "<w:pageBreakBefore/><w:spacing")
-    + table(NAME, photos(1, 2), photos(3, 4))
+    paragraph("附件：现场照片", "Subtitle", 120).replace("<w:spacing", "<w:keepNext/><w:spacing")
+    + table(facts("项目名称", "{{项目名称}}", keep=True), photos(1, 2), photos(3, 4))
     + paragraph("空白处可粘贴照片。", "Note")
 )
 
@@ -244,7 +246,9 @@ def build_parts(kind: str) -> dict[str, str]:
     body = (
         paragraph("{{社区名称}}{{年度}}年度{{专项名称}}", "Subtitle")
         + paragraph(title, "Title", 100)
-        + paragraph("项目编号：{{项目编号}}", "Right", 40)
+        + paragraph(
+            f"项目编号：{{{{项目编号}}}}　　　　填表日期：　　　{DAY}　　　金额单位：元", "Centred", 40
+        )
         + table(*rows)
         + paragraph(note, "Note")
         + (PHOTO_PAGE if kind == "acceptance" else "")

@@ -67,11 +67,11 @@ def test_the_balance_and_the_final_account_follow_from_earlier_papers(approved, 
         Money.yuan(64_780),
         Money.yuan(2_820),
     )
-    assert "|此前已付（元）|26,400.00|付后累计（元）|91,180.00|" in text
+    assert "|此前已付|26,400.00|付后累计|91,180.00|" in text
 
     text = word.read_text(staff.print("account"))
     assert f"|2|待付|{papers.FIRM}|付款|64,780.00|" in text
-    assert "|已付（元）|26,400.00|待付（元）|64,780.00|质保金（元）|2,820.00|" in text
+    assert "|已付|26,400.00|待付|64,780.00|质保金|2,820.00|" in text
     assert "玖万肆仟元整|¥94,000.00" in text
 
 

@@ -139,7 +139,7 @@ def _explain(paper: Paper) -> str:
 
 def _describe_project(project: Project) -> dict[str, Any]:
     place = place_queries.by_id(project.place_id)
-    described = dict.fromkeys(("author", "beneficiaries", "problem", "wish", "procedure"), "")
+    described = dict.fromkeys(("author", "beneficiaries", "problem", "wish", "outline", "procedure"), "")
     for version in proposal_queries.versions(list(filter(None, [project.proposal_id]))).values():
         assert project.author_id is not None
         text, ending = redact_version(version), f"……（全文见提案{project.code}）"  # zh only
@@ -148,6 +148,7 @@ def _describe_project(project: Project) -> dict[str, Any]:
             "beneficiaries": text.beneficiaries,
             "problem": rules.shorten(text.problem, ending),
             "wish": rules.shorten(text.wish, ending),
+            "outline": rules.shorten(text.wish, ending, 3),
             "procedure": "\n".join(line for _at, line in sorted(_list_steps(version.proposal_id))),
         }
     assert project.subject.cycle_id is not None

@@ -24,7 +24,7 @@ FORMS = TEMPLATES | {"release": N_("退还质保金申请单")}
 """By the kind of paper that it becomes. A release is requested like any payment."""
 REPEATED = (*SPENDING, "release")
 """A project can have several drafts of these. Another form is printed from its one draft again."""
-_LINE_LENGTH, _MOST_LINES = 36, 24
+_LINE_LENGTH = 36
 
 
 def get_template_kind(kind: str) -> str:
@@ -48,9 +48,9 @@ def list_needed(standing: Standing, kinds: Collection[str], today: date, *, is_s
     return [kind for kind in FORMS if needed[kind]]
 
 
-def shorten(text: str, ending: str) -> str:
+def shorten(text: str, ending: str, lines: int = 24) -> str:
     """Return as much of a proposal's text as lets a form fit two pages, with `ending` if that is not all."""
-    kept, room = [], _MOST_LINES
+    kept, room = [], lines
     for line in filter(None, text.splitlines()):
         kept.append(line[: room * _LINE_LENGTH])
         room -= ceil(len(line) / _LINE_LENGTH)
