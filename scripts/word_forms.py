@@ -70,7 +70,7 @@ def money(label: str, name: str, *, keep: bool = False) -> str:
 
 
 def listing(
-    name: str, *columns: tuple[int, str, str], mm: int = 5, styles: tuple[str, str] = ("Item", "Amount")
+    name: str, *columns: tuple[int, str, str], mm: int = 6, styles: tuple[str, str] = ("Item", "Amount")
 ) -> str:
     """Return the headings and the repeating row of a list, from (span, heading, column)."""
     headings = row(*(cell(span, heading, "Label") for span, heading, _column in columns), mm=8, keep=True)

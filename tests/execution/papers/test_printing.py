@@ -1,5 +1,7 @@
 """Forms are filled from the project and its papers, and printing saves their draft."""
 
+import re
+from dataclasses import replace
 from io import BytesIO
 
 import pytest
@@ -8,11 +10,14 @@ from builders import invoices, papers
 from builders import word_files as word
 from builders.paper_pages import PaperPages
 from builders.pictures import picture
+from builders.proposals import TEXT
 from micro_projects.execution.papers import queries
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.printing.queries import find_code
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
+from micro_projects.proposals.hookspecs import proposal_approved
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 TEMPLATE = "/c/FT-LH/form-templates/application"
@@ -114,6 +119,16 @@ def test_a_draft_that_changed_is_not_printed_under_its_old_code(approved, staff)
     query = f"?draft={stored(approved, 'payment')[0].id}"
     staff.type(staff.open(query=query), "draft", payment1={"amount": "900", "scans": []})
     staff.visits.sees("worker1", f"{staff.forms}/payment/file{query}", 302)
+
+
+def test_an_application_has_the_proposal_and_its_notices(works):
+    proposal = works.selected(replace(TEXT, problem="台阶太高。" * 600))
+    with begin_write() as now:
+        proposal_approved.emit(proposal, works.as_("officer"), now)
+    works.code = proposal.code
+    text = word.read_text(PaperPages(works).print("application"))
+    assert f"台阶太高……（全文见提案{proposal.code}）|项目内容|{TEXT.wish}|" in text
+    assert re.search(r"日提议公开。.*日商议公开。", text)
 
 
 def test_a_signed_application_changes_nothing_and_may_precede_approval(approved, staff):

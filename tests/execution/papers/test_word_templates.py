@@ -1,7 +1,9 @@
 """Admitting and filling a Word file."""
 
 import runpy
+from io import BytesIO
 
+import docx
 import pytest
 
 from builders import word_files as word
@@ -84,6 +86,14 @@ def test_the_code_goes_into_the_headers_unless_it_has_a_place():
     assert "word/header1.xml" not in placed
     assert b"<w:drawing" in placed["word/document.xml"]
     assert b'lineRule="exact"' not in placed["word/document.xml"]
+
+
+def test_a_header_with_text_starts_below_the_code():
+    distances = [
+        docx.Document(BytesIO(fill(TITLE, header=text))).sections[0].header_distance.mm
+        for text in ("", "附件")
+    ]
+    assert distances[0] < 25 == round(distances[1])
 
 
 def test_links_and_fields_become_text_but_page_numbers_stay():

@@ -29,14 +29,16 @@ _UNSEEN = re.compile(
 )
 """Elements that refer to another file, and without which the page looks the same."""
 _DROPPED = (
-    *("mailMerge", "updateFields", "docVars", "dataBinding", "ffData"),
+    *("mailMerge", "updateFields", "docVars", "dataBinding", "entryMacro", "exitMacro"),
     *("commentRangeStart", "commentRangeEnd", "commentReference"),
 )
-_HARMLESS_FIELD = re.compile(r"\s*(PAGE|NUMPAGES|SECTIONPAGES|EQ)(\s|\\|$)", re.IGNORECASE)
+_HARMLESS_FIELD = re.compile(
+    r"\s*(PAGE|NUMPAGES|SECTIONPAGES|EQ|SYMBOL|FORMCHECKBOX)(\s|\\|$)", re.IGNORECASE
+)
 
 
 def clean(body: bytes) -> bytes:
-    """Return the file without links, comments, properties and fields other than page numbers.
+    """Return the file without links, comments, properties and fields other than page numbers and symbols.
 
     Raises `Refused` for a file that is unreadable or too large, or would visibly lose something.
     """

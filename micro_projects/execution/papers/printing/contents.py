@@ -176,6 +176,8 @@ def _list_steps(proposal_id: int) -> Iterator[tuple[date, str]]:
         step = "决议" if purpose == "proposal.resolve" else "商议"  # zh only
         votes = f"赞成{motion.ayes}票，反对{motion.noes}票，弃权{motion.abstentions}票"  # zh only
         yield at, f"{day(at)}议事会{step}通过：{votes}。"  # zh only
+    for at, ends_at, count in queries.list_polls(proposal_id):
+        yield at, f"{day(at)}至{day(ends_at - timedelta(seconds=1))}居民表决，得{count}票，入选。"  # zh only
     for kind, notice in queries.load_notices(proposal_id).items():
         until = f"至{day(notice.ends_at - timedelta(seconds=1))}" if notice.ends_at else ""  # zh only
         yield notice.posted_at, f"{day(notice.posted_at)}{until}{_NOTICES.get(kind, '公示')}。"  # zh only

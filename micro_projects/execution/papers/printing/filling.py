@@ -69,12 +69,12 @@ class Template:
         self._sections = list(self._document.sections)
         require(0 < len(self._sections) <= 20, refusals.NOT_WORD)
         parts = self._document.part.package.iter_parts()
-        stories = [
+        self._stories = [
             self._document.part,
             *(part for part in parts if isinstance(part, HeaderPart | FooterPart)),
         ]
-        self._broken = [piece for part in stories for piece in _join_placeholders(part.element)]
-        self._slots = {text: part for part in stories for text in _find_slots(part.element)}
+        self._broken = [piece for part in self._stories for piece in _join_placeholders(part.element)]
+        self._slots = {text: part for part in self._stories for text in _find_slots(part.element)}
         self._names = [name for text in self._slots for name in _list_names(text)]
         require(self._names, refusals.NO_PLACEHOLDER)
         require(len(self._names) <= MOST_PLACEHOLDERS, refusals.TOO_BIG)
@@ -165,11 +165,20 @@ class Template:
         return drawing
 
     def _add_to_headers(self, code: Picture) -> None:
-        """Float the picture in the top margin, where it moves no text."""
+        """Float the picture in the top margin, above any header."""
         from docx.shared import Mm
 
+        below = Mm(4 + code.height)
+        has_content = any(
+            one.text or one.tag != W + "t"
+            for part in self._stories
+            if part.element.tag == W + "hdr"
+            for one in part.element.iter(W + "t", W + "drawing", W + "pict")
+        )
         for index, section in enumerate(self._sections):
-            section.top_margin = max(section.top_margin or 0, Mm(4 + code.height))
+            section.top_margin = max(section.top_margin or 0, below)
+            if has_content:  # in older files, a header's text does not make way for a picture
+                section.header_distance = max(section.header_distance or 0, below)
             for header in (section.header, section.first_page_header, section.even_page_header):
                 if header.is_linked_to_previous and index:
                     continue
@@ -179,7 +188,7 @@ class Template:
                 drawing = self._draw(header.part, code)
                 extent, *rest = inline = drawing[0]
                 anchor = etree.fromstring(_ANCHOR)
-                anchor.extend([extent, etree.Element(_DRAWING + "wrapSquare", wrapText="bothSides"), *rest])
+                anchor.extend([extent, etree.Element(_DRAWING + "wrapNone"), *rest])
                 drawing.replace(inline, anchor)
                 (header.paragraphs or [header.add_paragraph()])[0].add_run().element.append(drawing)
 

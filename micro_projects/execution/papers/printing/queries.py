@@ -19,6 +19,7 @@ from micro_projects.execution.papers.printing.models import FormTemplate
 from micro_projects.execution.papers.sheet_models import PrintedSheet
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import DisclosedText
+from micro_projects.voting.rounds.models import Allocation, Round, RoundProject, Tally
 
 
 def load_templates(path: str) -> dict[str, FormTemplate]:
@@ -50,6 +51,19 @@ def list_votes(proposal_id: int) -> Sequence[Row[datetime, str, Motion]]:
         .join(Motion, Motion.item_id == AgendaItem.id)
         .where(AgendaItem.subject_id == proposal_id, Motion.kind == "main", Motion.state == "carried")
         .where(AgendaItem.purpose.in_(("proposal.advance", "proposal.resolve")))
+    )
+    return db.session.execute(query).all()
+
+
+def list_polls(proposal_id: int) -> Sequence[Row[datetime, datetime, int]]:
+    """Return the start, end and votes of each residents' vote that funded a proposal."""
+    query = (
+        select(Round.opens_at, Round.closes_at, Tally.votes)
+        .join_from(RoundProject, Round, Round.id == RoundProject.round_id)
+        .join(Tally, Tally.project_id == RoundProject.id)
+        .join(Allocation, Allocation.project_id == RoundProject.id)
+        .where(RoundProject.proposal_id == proposal_id, Round.state == "adopted")
+        .where(Allocation.funded, Allocation.explanation != "")
     )
     return db.session.execute(query).all()
 
