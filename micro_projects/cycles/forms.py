@@ -31,6 +31,7 @@ from micro_projects.cycles.ruleset.display import format_fault
 from micro_projects.cycles.ruleset.groups import ENTRIES
 from micro_projects.cycles.ruleset.rule_spec import LINES, MONEY, ONE, SEVERAL, SHARE, TEXT, YES, RuleSpec
 from micro_projects.cycles.ruleset.validation import Fault
+from micro_projects.kernel.clock import YEARS
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.forms import Form, MoneyField, reject_personal_numbers
@@ -191,10 +192,22 @@ class PlanCycle(Form):
         """Build the cycle rules (`Ruleset`) from the submitted planning form."""
         return Ruleset(**{entry.name: self._rule(entry) for entry in CHOICES}).for_new_batch()
 
+    def _read_suggested_rules(self) -> Ruleset:
+        suggested = {field.name: field.object_data for field in self}
+        return PlanCycle(formdata=None, data=suggested, meta={"csrf": False}).pack()
+
+    def follow_cut_off(self) -> None:
+        """Move the dates that were left at their earliest to suit the cut-off and the rules as submitted."""
+        suggested = schedule.find_later_days(self.proposing_to.object_data, self._read_suggested_rules(), {})
+        chosen = {name: self[name].data for name in suggested if self[name].data != suggested[name]}
+        if all(day.year in YEARS for day in (self.proposing_to.data, *chosen.values())):
+            # The page sends the suggestion back, so that the dates also follow a second change.
+            for name, day in schedule.find_later_days(self.proposing_to.data, self.pack(), chosen).items():
+                self[name].data = day
+
     def follow_budget(self) -> None:
         """After the budget or a reserve was changed, refit the limits that were left as suggested."""
-        suggested = {field.name: field.object_data for field in self}
-        earlier = PlanCycle(formdata=None, data=suggested, meta={"csrf": False}).pack()
+        earlier = self._read_suggested_rules()
         planned = self.pack()
         if planned.round_budget() == earlier.round_budget():
             return
@@ -248,15 +261,10 @@ class OpenCycle(Form):
     submit = SubmitField(_l("预览将公开的内容"))
 
 
-def build_initial_data(
-    year: int, today: date, pack: Ruleset | None = None, earliest: date = date.min
-) -> dict[str, Any]:
-    """Return the planning form's initial data: typical phase dates and the rules of `pack` (default rules if None)."""
-    return {
-        "year": year,
-        **schedule.suggest_days(year, today, earliest),
-        **dict(ruleset_to_form_data(pack or Ruleset())),
-    }
+def build_initial_data(year: int, earliest: date, pack: Ruleset | None = None) -> dict[str, Any]:
+    """Return the planning form's initial data: the earliest dates and the rules of `pack` (default rules if None)."""
+    pack = pack or Ruleset()
+    return {"year": year, **schedule.suggest_days(year, earliest, pack), **dict(ruleset_to_form_data(pack))}
 
 
 def ruleset_to_form_data(pack: Ruleset) -> Iterator[tuple[str, Any]]:

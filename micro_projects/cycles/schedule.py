@@ -2,53 +2,54 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from datetime import date, datetime, timedelta
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.calendar_rules import notice_period
-from micro_projects.cycles.rules import LEAST_LEFT
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.kernel.clock import midnight
 from micro_projects.web.formatting import ZONE
 
 LEAD = timedelta(days=14)
-"""The default minimum time between planning a cycle and the start of proposing."""
-_USUAL_OFFSETS = {
-    "proposing_from": 0,
-    "proposing_to": 29,
-    "deliberating_from": 44,
-    "voting_from": 86,
-    "executing_from": 120,
-}
+"""A plan made less than this before the year's end is for the next year."""
+USUAL_WINDOW = timedelta(days=29)
+"""From the first to the last day for proposals."""
+LATER_PHASES = {"deliberating_from": "D1", "voting_from": "D2", "executing_from": "D3"}
+"""The planning form's dates after the cut-off, each with the notice that must take effect first."""
+_DAY = timedelta(days=1)
 
 
 def find_earliest_start(planned: Ruleset, in_force: Ruleset, now: datetime) -> date:
     """Return the first day on which residents could propose if the council were convened now."""
-    adopted_at = now + timedelta(days=in_force.convene_days)
-    period = notice_period(adopted_at, planned.notice_days["C1"], place_queries.calendar())
-    return period.gate_confirmed.astimezone(ZONE).date()
+    return _find_effective_day(now + timedelta(days=in_force.convene_days), planned.notice_days["C1"])
 
 
-def suggest_days(year: int, today: date, earliest: date) -> dict[str, date]:
-    """Return typical dates for a plan, by the planning form's field names."""
-    first = max(today + LEAD, date(year, 1, 1), earliest)
-    return _place_days(first, timedelta(0))
-
-
-def suggest_shortest_days(year: int, earliest: date) -> dict[str, date]:
-    """Return a plan's dates with the earliest, shortest proposing window. Later phases keep their spacing."""
-    saved = timedelta(days=_USUAL_OFFSETS["proposing_to"]) - LEAST_LEFT
-    return _place_days(max(date(year, 1, 1), earliest), saved)
-
-
-def _place_days(first: date, saved: timedelta) -> dict[str, date]:
-    """Return the usual dates from `first`, with proposing shorter by `saved`, and none in a holiday."""
+def suggest_days(
+    year: int, earliest: date, ruleset: Ruleset, window: timedelta = USUAL_WINDOW
+) -> dict[str, date]:
+    """Return a plan's earliest dates, by the planning form's field names. Proposing avoids holidays."""
     skip_holidays = place_queries.calendar().skip_holidays
-    first = skip_holidays(first)
-    days = {
-        name: skip_holidays(first + timedelta(days=offset) - saved) for name, offset in _USUAL_OFFSETS.items()
-    }
-    return days | {"proposing_from": first}
+    first = skip_holidays(max(date(year, 1, 1), earliest))
+    cut_off = skip_holidays(first + window)
+    return {"proposing_from": first, "proposing_to": cut_off, **find_later_days(cut_off, ruleset, {})}
+
+
+def find_later_days(cut_off: date, ruleset: Ruleset, chosen: Mapping[str, date]) -> dict[str, date]:
+    """Return the first day on which the notices allow each later phase, unless somebody has `chosen` its day."""
+    days = {}
+    day = cut_off + _DAY
+    for name, notice in LATER_PHASES.items():
+        if notice == "D3" and ruleset.resolve_by == "residents":
+            day += timedelta(days=ruleset.round_days) + _DAY
+        day = chosen.get(name) or _find_effective_day(midnight(day, ZONE), ruleset.notice_days[notice])
+        days[name] = day
+    return days
+
+
+def _find_effective_day(posted_at: datetime, notice_days: int) -> date:
+    period = notice_period(posted_at, notice_days, place_queries.calendar())
+    return period.gate_confirmed.astimezone(ZONE).date()
 
 
 def build_phases(days: dict[str, date]) -> dict[str, tuple[datetime, datetime | None]]:

@@ -74,7 +74,7 @@ def _build_plan_form(community: Place) -> PlanCycle:
         ruleset = next((cycle.pack for cycle in earlier), preset)
     ruleset = offer_new_rules(ruleset, community.preset or DEFAULT_PRESET, (cycle.pack for cycle in cycles))
     earliest = schedule.find_earliest_start(ruleset, queries.ruleset_of(community.id), now())
-    return PlanCycle(data=build_initial_data(year, today, ruleset, earliest))
+    return PlanCycle(data=build_initial_data(year, earliest, ruleset))
 
 
 def _read_plan(cycle: Cycle) -> dict[str, Any]:
@@ -142,6 +142,7 @@ def plan_post(place: str) -> ResponseReturnValue:
     form.follow_budget()
     if form.take(validation.faults(form.pack())):
         return _render_plan_page(form, community), 422
+    form.follow_cut_off()
     earliest = schedule.find_earliest_start(form.pack(), queries.ruleset_of(community.id), now())
     if (
         now().astimezone(ZONE).date() <= form.proposing_to.data < earliest

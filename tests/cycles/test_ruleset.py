@@ -50,7 +50,7 @@ def test_every_rule_can_be_set_in_planning_form(app: Flask, name: str) -> None:
     if name != "channels":
         sent["channels"] = standard.channels.split()
     with app.test_request_context(method="POST", data=sent):
-        form = PlanCycle(data=build_initial_data(2026, date(2026, 3, 2)))
+        form = PlanCycle(data=build_initial_data(2026, date(2026, 3, 16)))
         form.validate()
         assert not form[field.name].errors
         ruleset = form.pack()

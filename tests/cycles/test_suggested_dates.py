@@ -6,6 +6,7 @@ import pytest
 
 from builders.page_navigation import Person
 from micro_projects.community.places.queries import calendar
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.cycles.schedule import suggest_days
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -19,8 +20,8 @@ def test_only_a_holiday_moves_a_day(founded, inside):
 
 
 def test_a_plan_neither_starts_nor_closes_in_a_holiday(founded, inside):
-    assert suggest_days(2026, date(2026, 2, 3), date.min)["proposing_from"] == date(2026, 2, 24)
-    assert suggest_days(2026, date(2026, 8, 20), date.min)["proposing_to"] == date(2026, 10, 8)
+    assert suggest_days(2026, date(2026, 2, 17), Ruleset())["proposing_from"] == date(2026, 2, 24)
+    assert suggest_days(2026, date(2026, 9, 3), Ruleset())["proposing_to"] == date(2026, 10, 8)
 
 
 def test_the_suggested_meeting_follows_the_holiday(app, clock, founded, inside):

@@ -195,6 +195,11 @@ class Ruleset:
         """Return whether a project of this cost qualifies for the simplified procedure."""
         return self.procedure == "simplified" and 0 < cost.fen <= self.simplified_limit
 
+    def lets_residents_vote(self) -> bool:
+        """Return whether residents, not only the council, decide on some projects."""
+        small_ones = self.for_procedure(self.procedure == "simplified")
+        return "residents" in (self.resolve_by, small_ones.resolve_by)
+
     def for_procedure(self, simplified: bool) -> Ruleset:
         """Return the rules with the notice periods and the vote of the simplified or the standard procedure."""
         if not simplified:

@@ -20,6 +20,7 @@ from micro_projects.cycles import actions as cycle_actions
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles import schedule
 from micro_projects.cycles.presets import build_ruleset
+from micro_projects.cycles.rules import LEAST_LEFT
 from micro_projects.deliberation.council.seats import actions as seat_actions
 from micro_projects.deliberation.council.seats import member_actions
 from micro_projects.extensions import db
@@ -87,11 +88,8 @@ def _prepare_plan(by: Actor, place: Place, setup: Setup, now: datetime) -> None:
         ruleset = replace(ruleset, carry_over=10_000)
     earliest = schedule.find_earliest_start(ruleset, cycle_queries.ruleset_of(place.id), now)
     year = (today + schedule.LEAD).year
-    if ruleset.procedure == "simplified":
-        days = schedule.suggest_shortest_days(year, earliest)
-    else:
-        days = schedule.suggest_days(year, today, earliest)
-    phases = schedule.build_phases(days)
+    window = LEAST_LEFT if ruleset.procedure == "simplified" else schedule.USUAL_WINDOW
+    phases = schedule.build_phases(schedule.suggest_days(year, earliest, ruleset, window))
     cycle_actions.save_plan(
         by, place, year, batch=1, pack_json=ruleset.frozen().decode(), dates=phases, now=now
     )
