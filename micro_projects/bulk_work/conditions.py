@@ -112,7 +112,7 @@ class ConditionRow(RowForm):
     validate_maintainer = validate_consent
 
 
-def _shares_risk(form: RowForm) -> bool:
+def shares_risk(form: RowForm) -> bool:
     """Return whether a row adopts the shared assessment."""
     hazard = form.data.get("hazard")
     return bool(hazard == "shared" if hazard else form.data.get("risk"))
@@ -143,18 +143,15 @@ class BaseConditionTable(ProposalTable):
         self.texts = proposal_queries.versions([proposal.id for proposal in proposals])
 
     def list_unsaved(self, codes: Collection[str]) -> list[Unsaved]:
-        """Name the conditions that each proposal still lacks, and where or when they can be recorded."""
-        proposals = [
-            self.records[code] for code in codes if self.records[code].state in ("screened_in", *rules.OPEN)
-        ]
+        """Name the conditions that each proposal still lacks, and where they can be recorded."""
+        proposals = [self.records[code] for code in codes if rules.can_record(self.records[code].state)]
         conditions = queries.load_conditions(proposals)
         unsaved = []
         for proposal in proposals:
             if names := [
                 rules.CONDITIONS[kind] for kind in rules.unmet(conditions[proposal.id]) if kind in ROW_FIELDS
             ]:
-                is_open = rules.can_record(proposal.state, proposal.simplified)
-                url = url_for("proposals.conditions", code=proposal.code) if is_open else ""
+                url = url_for("proposals.conditions", code=proposal.code)
                 unsaved.append(Unsaved(proposal.title, names, url))
         return unsaved
 
@@ -187,7 +184,7 @@ class BaseConditionTable(ProposalTable):
             require(activities.is_activity(record, self.cycle.pack), _NOT_AN_ACTIVITY)
             aspects = rules.build_activity_aspects(data["hazard"], data["precaution"] or "")
             assess_risk(self.by, record, self.risk.who.data or suggest_assessor(self.by), aspects, now)
-        elif "risk" in data and _shares_risk(form):
+        elif "risk" in data and shares_risk(form):
             assess_risk(self.by, record, self.risk.who.data, self.risk.aspects(), now)
         # The preview leaves out suggestions that the chosen answer does not use.
         if data.get("consent") != "signed":
@@ -256,7 +253,7 @@ class ConditionTable(BaseConditionTable):
     def list_needed_sections(self) -> Iterable[Form]:
         """Require the risk assessment only if a ticked row adopts it."""
         yield from self.documents.values()
-        if any(_shares_risk(row.form) for row in self.selected):
+        if any(shares_risk(row.form) for row in self.selected):
             yield self.risk
 
     def load_details(self, proposals: Sequence[Proposal]) -> None:
@@ -273,7 +270,7 @@ class ConditionTable(BaseConditionTable):
 
     def is_waiting(self, record: Proposal) -> bool:
         """Return whether a condition is missing and can be recorded now."""
-        return rules.can_record(record.state, record.simplified) and bool(self.missing[record.id])
+        return rules.can_record(record.state) and bool(self.missing[record.id])
 
     def get_version(self, record: Proposal) -> str:
         """Also notice a condition that a colleague has recorded meanwhile."""

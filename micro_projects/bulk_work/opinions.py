@@ -83,7 +83,7 @@ class OpinionTable(ProposalTable):
     def list_missing(self, proposal: Proposal) -> set[str]:
         """Return the kinds of opinion that the proposal lacks and the user may give now."""
         opinions = self.given.get(proposal.id) or queries.CurrentOpinions(proposal.version)
-        is_open = takes_opinions(proposal.state, proposal.simplified)
+        is_open = takes_opinions(proposal.state)
         if is_open and self.is_officer and opinions.assessed is None:
             return rules.KINDS.keys() - opinions.of.keys()
         return {"legality"} - opinions.of.keys() if is_open or proposal.state == "advanced" else set()

@@ -1,4 +1,4 @@
-"""The screening table (P4). Under the simplified procedure it also records feasibility, price and conditions."""
+"""The screening table (P4). It also records opinions and conditions."""
 
 from __future__ import annotations
 
@@ -13,13 +13,14 @@ from sqlalchemy import select
 from wtforms import SelectChoice, SelectField, StringField
 from wtforms.validators import Optional
 
-from micro_projects.bulk_work.conditions import ROW_FIELDS, BaseConditionTable, ConditionRow
+from micro_projects.bulk_work.conditions import ROW_FIELDS, BaseConditionTable, ConditionRow, shares_risk
 from micro_projects.bulk_work.table import NOT_SAVED, Column, Row, RowForm, Unsaved, build_choices
 from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.deliberation.discussion.amendments.actions import suggest_merge
+from micro_projects.deliberation.discussion.opinions.forms import ItemsField
 from micro_projects.deliberation.discussion.opinions.review_actions import Review, review_proposal
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import N_, Refused, require
+from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.proposals.conditions.rules import ASPECTS, HAZARDS, can_record
 from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.proposal.forms import EstimateField, ScreenForm, offer_grounds, yes_no
@@ -29,6 +30,7 @@ from micro_projects.proposals.proposal.redacted_text import redact_versions
 from micro_projects.proposals.proposal.rules import list_open_fields
 from micro_projects.proposals.proposal.text_fields import LONGEST_TEXT
 from micro_projects.proposals.screening.forms import USUAL_REASON
+from micro_projects.web import slips
 from micro_projects.web.access import may
 from micro_projects.web.errors import format_refusal
 from micro_projects.web.forms import (
@@ -36,8 +38,16 @@ from micro_projects.web.forms import (
     at_most,
     reject_personal_numbers,
 )
+from micro_projects.web.i18n.messages import build_message
 
-_CONDITION_FIELDS = [name for names in ROW_FIELDS.values() for name in names]
+_CONDITION_FIELDS = tuple(name for names in ROW_FIELDS.values() for name in names)
+RISK_BLANK = Refusal(
+    "bulk_risk_blank",
+    N_("有提案采用共同的风险评估，但该评估尚未填写。已填写的内容仍保留在页面中。"),
+    N_("请在表格下方逐项填写，或勾选“未填写的各项均不涉及”。如日后再评估，请在对应行取消采用。"),
+    422,
+)
+_RISK_LEFT = N_("“%(title)s”的风险评估尚未填写，表决前须补录。如现在填写，请返回修改。")
 
 
 class SharedScreeningForm(Form):
@@ -67,6 +77,27 @@ class ScreeningRow(ConditionRow):
     feasible = SelectField(
         _l("是否可行"), choices=build_choices({"yes": N_("可行"), "no": N_("不可行")}), default="yes"
     )
+    items = ItemsField(
+        _l("分项价格：名称，单位，数量，单价"),
+        [at_most(20_000)],
+        description=_l("每行一项。填写后一并公开合法、可行和价格意见；留空则日后出具。"),
+    )
+
+    shown_when = {
+        "ground": ("passed=no",),
+        "feasible": ("passed=yes",),
+        "price": ("passed=yes",),
+        "items": ("passed=yes",),
+        "precaution": ("hazard=minor",),
+        "consent_note": ("consent=none",),
+        "site": ("consent=signed",),
+        "maintainer_note": ("maintainer=none",),
+        "yearly_cost": ("maintainer=signed",),
+    }
+
+
+def _goes_on(form: RowForm) -> bool:
+    return bool(form["passed"].data == "yes" and form["feasible"].data != "no")
 
 
 class ScreeningTable(BaseConditionTable):
@@ -81,29 +112,15 @@ class ScreeningTable(BaseConditionTable):
     columns = (
         Column(
             N_("初审"),
-            ("passed", "feasible", "kind", "estimate", "price"),
+            ("passed", "feasible", "kind", "estimate", "price", "items"),
             ("ground", "reason", "merge_into"),
             N_("不通过、不可行或重复"),
             needed_when=("passed=no", "feasible=no"),
         ),
         Column(
             N_("风险、场地和维护"),
-            ("risk", "hazard", "consent", "maintainer"),
-            (
-                "precaution",
-                "site",
-                "consent_note",
-                "yearly_cost",
-                "maintainer_note",
-            ),
-            N_("场地、维护和其他说明"),
-            needed_when=(
-                "consent=signed",
-                "consent=none",
-                "maintainer=signed",
-                "maintainer=none",
-                "hazard=minor",
-            ),
+            _CONDITION_FIELDS,
+            shown_when=("passed=yes",),
         ),
     )
     rows_first = True
@@ -116,18 +133,27 @@ class ScreeningTable(BaseConditionTable):
     def build_sections(self) -> Mapping[str, Form]:
         """Create the forms for the shared reason and, if the user may record them now, the conditions."""
         self.shared = SharedScreeningForm()
-        self.has_conditions = self.cycle.pack.procedure == "simplified" and may(
-            self.by, "proposal.condition", self.cycle.place_id, self.cycle.path
-        )
+        self.has_conditions = may(self.by, "proposal.condition", self.cycle.place_id, self.cycle.path)
         if not self.has_conditions:
             return {_("共用内容"): self.shared}
         self.open_sections = 2
         return {_("共用内容"): self.shared, **super().build_sections()}
 
-    def list_offered_sections(self) -> list[tuple[str, Form]]:
-        """Leave out the conditions unless a row is small enough to record them."""
-        is_used = any("risk" in row.form for row in self.rows)
-        return [(heading, form) for heading, form in self.sections.items() if is_used or form is self.shared]
+    def list_answers_needing(self, section: Form) -> list[str]:
+        """The shared assessment is required by any row that adopts it."""
+        if self.has_conditions and section is self.risk:
+            adoptions = ("risk=y", "hazard=shared")
+            return [answer for row in self.rows for answer in row.form.qualify_answers(adoptions)]
+        return super().list_answers_needing(section)
+
+    def validate(self) -> None:
+        """Also refuse to save a row's other conditions without the assessment that it adopts."""
+        super().validate()
+        if self.has_conditions and not self._is_risk_entered():
+            for row in self.selected:
+                data = row.form.data
+                is_answered = data["consent"] or data["maintainer"]
+                require(not (_goes_on(row.form) and is_answered and shares_risk(row.form)), RISK_BLANK)
 
     def list_needed_sections(self) -> Iterable[Form]:
         """Require the whole risk assessment only once a part of it is filled in."""
@@ -192,7 +218,7 @@ class ScreeningTable(BaseConditionTable):
         )
 
     def build_form(self, proposal: Proposal) -> RowForm:
-        """Ask for what the author left open, and for what the simplified procedure adds to screening."""
+        """Ask for what the author left open, and for a total or an itemised price."""
         form = ScreeningRow(prefix=proposal.code)
         open_fields = list_open_fields(proposal)
         ruleset = self.cycle.pack
@@ -211,13 +237,14 @@ class ScreeningTable(BaseConditionTable):
             "kind": "kind" in open_fields,
             "estimate": "estimate" in open_fields,
             "price": may_be_small and "estimate" not in open_fields,
-            "feasible": may_be_small,
+            "items": not may_be_small and "estimate" not in open_fields,
         }
         form.drop(*(name for name, is_wanted in wanted.items() if not is_wanted))
-        if may_be_small and self.has_conditions:
+        if self.has_conditions:
             self.suggest_answers(form, proposal, ROW_FIELDS)
             # With a row's own documents, a full page would exceed the limit on form parts.
             form.drop("consent_document", "maintainer_document")
+            form.consent_note.label.text = form.maintainer_note.label.text = _("不适用的理由")
         else:
             form.drop(*_CONDITION_FIELDS)
         return form
@@ -244,10 +271,14 @@ class ScreeningTable(BaseConditionTable):
         feasible = data.get("feasible") != "no"
         reason = data["reason"] or (self.shared.reason.data if passed and feasible else "")
         price = data.get("price", data.get("estimate"))
-        review = Review(passed, reason or "", price, feasible, data["ground"] or None, data.get("kind") or "")
+        items = form["items"].items if "items" in form and _goes_on(form) else ()
+        review = Review(
+            passed, reason or "", price, feasible, data["ground"] or None, data.get("kind") or "", items
+        )
         review_proposal(self.by, record, review, now)
-        if not (self.has_conditions and feasible and can_record(record.state, record.simplified)):
+        if not (self.has_conditions and feasible and can_record(record.state)):
             form.skipped = _CONDITION_FIELDS
         elif not self._is_risk_entered() and data.get("hazard") not in HAZARDS:
             form.skipped = ROW_FIELDS["risk"]
+            slips.warn(build_message(_RISK_LEFT, title=record.title))
         self.save_conditions(record, form, now)

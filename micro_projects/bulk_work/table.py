@@ -55,6 +55,8 @@ class RowForm(Form):
     """Fields whose answer is known. The page leaves them out."""
     unfolded: Sequence[str] = ()
     """Fields that their column folds, but that this row probably needs."""
+    shown_when: ClassVar[Mapping[str, Sequence[str]]] = {}
+    """Fields that apply only after one of these answers, given as ``field=value``."""
 
     def drop(self, *names: str) -> None:
         """Remove fields that do not apply to this row's record."""
@@ -105,10 +107,12 @@ class Column:
     fold_label: str = N_("单独说明")
     needed_when: Sequence[str] = ()
     """The answers, as ``field=value``, that require a folded field."""
+    shown_when: Sequence[str] = ()
+    """The answers without which none of its fields applies."""
 
 
 class Unsaved(NamedTuple):
-    """What a saved row still lacks, as message ids, and where to add it; no `url` before deliberation begins."""
+    """What a saved row still lacks, as message ids, and where to add it."""
 
     title: str
     names: Sequence[str]
@@ -188,10 +192,6 @@ class BulkTable(ABC, Generic[Record]):
     def selected(self) -> list[Row[Record]]:
         """The ticked rows."""
         return [row for row in self.rows if row.selected]
-
-    def list_offered_sections(self) -> list[tuple[str, Form]]:
-        """Return the shared forms to show, each with its heading."""
-        return list(self.sections.items())
 
     def list_needed_sections(self) -> Iterable[Form]:
         """Return the shared forms that the ticked rows use."""

@@ -83,7 +83,7 @@ def test_screening_has_one_preview_and_one_audit_entry_per_proposal(app, seconde
     assert "初审结果：不通过" in preview.text
     assert [p.state for p in seconded] == ["seconded"] * 2
     preview = officer.press(officer.send(preview, **{"preview-back": "1"}), SUBMIT)
-    assert "已办理2件" in officer.press(preview, "确认公开").text
+    assert "已保存2件" in officer.press(preview, "确认公开").text
     officer.press(preview, "确认公开")  # a second click changes nothing
     assert list_audited("proposal.screen_in") + list_audited("proposal.screen_out") == [
         p.id for p in seconded
@@ -146,7 +146,7 @@ def test_simplified_screening_also_prices_and_fills_open_fields(app, story):
 
 
 @pytest.mark.each_database
-def test_screening_records_conditions_of_proposals_that_stay_simplified(app, story):
+def test_screening_records_conditions_under_either_procedure(app, story):
     story.begin(Ruleset(procedure="simplified", by_kind=True))
     small, repriced = story.seconded(), story.seconded(replace(TEXT, title="买音响"), "resident02")
     officer = Person(app, "officer")
@@ -154,12 +154,12 @@ def test_screening_records_conditions_of_proposals_that_stay_simplified(app, sto
     typed = {"risk-who": "工作站", f"{SECOND}-price": "25000", **NOT_APPLICABLE}
     page = officer.press(URL + "screening", SUBMIT, 422, **typed)
     preview = officer.press(page, SUBMIT, **{f"risk-{aspect}-likelihood": "0" for aspect in ASPECTS})
-    assert preview.text.count("采用共同的风险评估") == 1
+    assert preview.text.count("采用共同的风险评估") == 2
     assert "“买音响”的价格超过简易程序限额¥20,000.00，将按一般程序办理" in preview.text
-    assert preview.text.count("表决条件不予保存") == 1
+    assert preview.text.count("须另行出具分项价格") == 1
     officer.press(preview, "确认公开")
     assert condition_queries.unmet(small) == []
-    assert condition_queries.unmet(repriced) == ["risk", "legality", "consent", "maintainer"]
+    assert condition_queries.unmet(repriced) == ["legality", "consent", "maintainer"]
 
 
 @pytest.mark.integration

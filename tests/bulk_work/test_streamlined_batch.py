@@ -50,14 +50,33 @@ def agree_to_merge(batch, login):
     author.press(author.follow("/desk", "答复是否同意合并"), "同意合并")
 
 
-def test_screening_asks_for_no_conditions_that_no_row_would_record(inside, clock, founded):
-    batch = DiscussedBatch(inside, clock, founded).begin()
-    large = batch.seconded(replace(TEXT, estimate=Money(batch.cycle.pack.simplified_limit + 100)))
+def test_a_large_proposal_gets_opinions_at_screening_only_with_an_itemised_price(batch):
+    priced = batch.seconded(replace(TEXT, estimate=Money.yuan(90_000)))
+    unpriced = batch.seconded(replace(TEXT, title="加装电梯雨棚", estimate=Money.yuan(70_000)), "resident02")
+    typed = {f"{priced.code}-items": "坡道，米，20，4000\n扶手，米，40，200", "risk-none_else": "y"}
+    Person(batch.app, "officer").press(URL + "screening", SUBMIT, **typed)
+    assert (price(priced.id), unmet(priced)) == (Money.yuan(88_000), ["consent", "maintainer"])
+    assert (price(unpriced.id), unmet(unpriced)) == (None, ["legality", "consent", "maintainer"])
+
+
+def test_a_large_proposals_own_screening_page_leads_to_its_opinions(batch):
+    large = batch.seconded(replace(TEXT, estimate=Money.yuan(90_000)))
     officer = Person(batch.app, "officer")
-    page = officer.open(URL + "screening")
-    assert 'name="risk-who"' not in page.html
-    officer.press(page, SUBMIT)
-    assert large.state == "screened_in"
+    page = officer.press(f"/proposals/{large.code}/screening", "保存并出具专业意见", passed="yes")
+    assert f'href="/proposals/{large.code}/opinion/price"' in page.html
+
+
+@pytest.mark.parametrize(("days", "lists"), [(3, 2), (5, 1)])
+def test_a_batch_has_a_second_list_only_for_a_shorter_notice(inside, clock, founded, days, lists):
+    rules = replace(build_ruleset("standalone"), simplified_notice_days=days)
+    batch = DiscussedBatch(inside, clock, founded).begin(rules)
+    tea = batch.review()
+    large = batch.review(replace(TEXT, estimate=Money.yuan(90_000)), "resident02")
+    batch.close_window()
+    assert len({latest_notice(proposal, "D1").id for proposal in (tea, large)}) == lists
+    assert "小额提案正在公开讨论" in Person(batch.app, "moderator").open("/letters").text
+    batch.clear_notice(tea, "D1")
+    assert batch.list_statuses() == ["ready"]
 
 
 def test_an_activity_has_one_question_and_a_site_needs_no_typing(batch):

@@ -9,8 +9,8 @@ from builders.page_navigation import Person
 from builders.proposals import TEXT
 from builders.simplified import TEA
 from micro_projects.cycles.presets import build_ruleset
-from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions.queries import promises, unmet
+from support.client import read_refusal
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 URL = "/bulk/FT-LH-2026/"
@@ -33,10 +33,21 @@ def test_unchanged_screening_claims_nothing_and_names_what_is_missing(batch):
     assert f'href="/proposals/{slide.code}/conditions"' in page.html
 
 
-def test_a_row_priced_out_of_the_simplified_procedure_is_told_when_to_add_its_conditions(batch):
-    slide = batch.seconded(replace(TEXT, kind="goods", estimate=Money.yuan(19_000)))
-    typed = {f"{slide.code}-price": "56000", "risk-none_else": "y"}
-    assert "商议开始后再登记" in Person(batch.app, "officer").press(URL + "screening", SUBMIT, **typed).text
+def test_a_missed_tick_loses_neither_the_risk_assessment_nor_the_other_answers(batch):
+    slide = batch.seconded(replace(TEXT, kind="goods"))
+    officer = Person(batch.app, "officer")
+    typed = {f"{slide.code}-consent": "none", f"{slide.code}-maintainer": "none"}
+    page = officer.press(URL + "screening", SUBMIT, 422, **typed)
+    assert read_refusal(page) == "bulk_risk_blank"
+    officer.press(page, SUBMIT, **{"risk-none_else": "y"})
+    assert unmet(slide) == []
+
+
+def test_the_preview_names_a_proposal_that_goes_on_without_an_assessment(batch):
+    slide = batch.seconded(replace(TEXT, kind="goods"))
+    officer = Person(batch.app, "officer")
+    officer.client.confirms = False
+    assert f"“{slide.title}”的风险评估尚未填写" in officer.press(URL + "screening", SUBMIT).text
 
 
 def test_the_conditions_table_says_done_only_once_the_row_is_complete(batch):

@@ -117,5 +117,5 @@ def _render_assessments(
 
 def _may_record(actor: Actor | None, proposal: Proposal) -> bool:
     """Return whether the actor may record ballot conditions for the proposal in its current state."""
-    recording = condition_rules.can_record(proposal.state, proposal.simplified)
+    recording = condition_rules.can_record(proposal.state)
     return recording and may(actor, "proposal.condition", proposal.place_id, proposal.path)

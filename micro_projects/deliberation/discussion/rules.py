@@ -139,6 +139,6 @@ def may_speak(state: str, speaking: Collection[str] = ("deliberating", "deferred
     return state in speaking
 
 
-def takes_opinions(state: str, simplified: bool) -> bool:
-    """Return whether every kind of opinion can be given. A simplified proposal need not wait for deliberation."""
-    return may_speak(state) or (simplified and state == "screened_in")
+def takes_opinions(state: str) -> bool:
+    """Return whether every kind of opinion can be given. They need not wait for deliberation."""
+    return may_speak(state) or state == "screened_in"

@@ -57,7 +57,7 @@ def record_promise(by: Actor, proposal: Proposal, given: Promise, now: datetime)
     version, and publish it without signatures.
     """
     permit(by, "proposal.condition", proposal.place_id, proposal.path)
-    require(condition_rules.can_record(proposal.state, proposal.simplified), condition_rules.CONDITIONS_FIXED)
+    require(condition_rules.can_record(proposal.state), condition_rules.CONDITIONS_FIXED)
     _require_complete_promise(given, now)
     if given.party == "none":
         assert proposal.cycle_id is not None
@@ -110,7 +110,7 @@ def withdraw_promise(by: Actor, proposal: Proposal, row: WrittenPromise, reason:
     and notify the author.
     """
     permit(by, "proposal.withdraw_condition", proposal.place_id, proposal.path)
-    require(condition_rules.can_record(proposal.state, proposal.simplified), condition_rules.CONDITIONS_FIXED)
+    require(condition_rules.can_record(proposal.state), condition_rules.CONDITIONS_FIXED)
     require(row.withdrawn_at is None, condition_rules.WITHDRAWN)
     reason = clean_paragraphs(reason)[:LONGEST]
     require(reason, rules.REASON_NEEDED)

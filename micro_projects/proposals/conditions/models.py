@@ -132,9 +132,7 @@ class WrittenPromise(Base):
 for table in ("risk_assessment", "risk_aspect"):
     append_only(table)
 never_deleted("written_promise")
-_CAN_RECORD = (
-    "(p.state IN ('deliberating','deferred','advanced') OR (p.simplified AND p.state = 'screened_in'))"
-)
+_CAN_RECORD = "p.state IN ('screened_in','deliberating','deferred','advanced')"
 for table in ("risk_assessment", "written_promise"):
     add_check_trigger(
         f"{table}_on_version",

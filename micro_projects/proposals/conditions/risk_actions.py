@@ -120,7 +120,7 @@ def hearing_of(proposal: Proposal, *, anew: bool = False) -> str:
 
 def _require_can_assess(by: Actor, proposal: Proposal) -> None:
     """Raise `Refused` if the proposal's conditions are frozen or the actor has a conflict of interest."""
-    require(condition_rules.can_record(proposal.state, proposal.simplified), condition_rules.CONDITIONS_FIXED)
+    require(condition_rules.can_record(proposal.state), condition_rules.CONDITIONS_FIXED)
     require_no_interest(by, proposal)
 
 

@@ -82,13 +82,13 @@ HAZARDS = {"none": N_("没有明显风险"), "minor": N_("可能有磕碰等轻�
 """The answers that replace an activity's six ratings."""
 WRITTEN = ("consent", "maintainer")
 OPEN = ("deliberating", "deferred", "advanced")
-"""Proposal states in which conditions can be recorded, confirmed and revoked."""
+"""Proposal states in which missing conditions are somebody's task."""
 
 NO_CONDITION = Refusal("no_condition", N_("该条件不存在。"), N_("请从提案页的表决条件一栏进入。"), 404)
 CONDITIONS_FIXED = Refusal(
     "conditions_fixed",
     N_("当前无法登记或修改该提案的表决条件。"),
-    N_("表决条件须在商议开始后、投票名单确定前登记。"),
+    N_("表决条件须在初审通过后、投票名单确定前登记。"),
 )
 ASPECT_MISSING = Refusal(
     "aspect_missing",
@@ -168,9 +168,9 @@ class Aspect:
         return self.likelihood * self.severity
 
 
-def can_record(state: str, simplified: bool) -> bool:
-    """Return whether a proposal's conditions can be recorded. Simplified proposals need not wait for deliberation."""
-    return state in OPEN or (simplified and state == "screened_in")
+def can_record(state: str) -> bool:
+    """Return whether a proposal's conditions can be recorded: from screening until the ballot."""
+    return state in (*OPEN, "screened_in")
 
 
 def may_not_apply(condition: str, kind: str, by_kind: bool) -> bool:

@@ -89,7 +89,7 @@ def conditions(code: str) -> str:
     proposal = details.proposal
     require(proposal.number is not None, rules.NO_PROPOSAL)
     deferred = deferrals.explain_deferral(details)
-    is_open = condition_rules.can_record(proposal.state, proposal.simplified)
+    is_open = condition_rules.can_record(proposal.state)
     may_judge = is_open and not details.stands_aside
     area = proposal.place_id, proposal.path
     return render_template(
@@ -121,7 +121,7 @@ def _render_risk_page(code: str, extra: Any = ()) -> str:
     details = page_queries.load_proposal_page(code, judge_id=actor.id if actor and actor.roles else 0)
     proposal = details.proposal
     require(proposal.number is not None, rules.NO_PROPOSAL)
-    is_open = condition_rules.can_record(proposal.state, proposal.simplified) and may(
+    is_open = condition_rules.can_record(proposal.state) and may(
         actor, "proposal.assess_risk", proposal.place_id, proposal.path
     )
     line = next(
@@ -387,7 +387,7 @@ def _render_condition_form(
     details = page_queries.load_proposal_page(code)
     proposal = details.proposal
     require(may(get_actor(), act_name, proposal.place_id, proposal.path), NOT_ALLOWED)
-    is_open = condition_rules.can_record(proposal.state, proposal.simplified)
+    is_open = condition_rules.can_record(proposal.state)
     if "site" in form and details.version and not form.is_submitted():
         form.site.data = details.version.location
     labels = {**WORDS, **SHOWN}

@@ -79,7 +79,8 @@ SUPPLEMENT_OF_SEVERAL = {
 def post_d1(by: Actor, cycle: Cycle, now: datetime) -> Notice:
     """Post and return the notice listing every submitted proposal with its screening outcome (D1, P5).
 
-    Eligible ones wait for it to end. If both procedures are in use, the simplified ones get a second, shorter notice.
+    Eligible ones wait for it to end. If both procedures are in use, the simplified ones get a second notice, but only
+    if theirs is shorter.
     """
     permit(by, "proposal.disclose", cycle.place_id, cycle.path)
     require(queries.first_notice(cycle.id, "D1") is None, WRONG_STATE)
@@ -100,7 +101,8 @@ def post_d1(by: Actor, cycle: Cycle, now: datetime) -> Notice:
     all_small = {
         proposal.simplified for proposal in received if proposal.state in ("screened_in", "screened_out")
     } == {True}
-    separate = [] if all_small else [proposal for proposal in passed if proposal.simplified]
+    is_shorter = cycle.pack.simplified_notice_days < cycle.pack.notice_days["D1"]
+    separate = [proposal for proposal in passed if proposal.simplified and is_shorter and not all_small]
     notice = post_notice(
         by,
         "D1",

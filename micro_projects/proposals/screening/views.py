@@ -118,6 +118,8 @@ def _read_findings(row: Screening | None) -> Values:
 
 def _lead_on(proposal: Proposal, step_name: str) -> str:
     """Return where a saved form leads. After "Save and next", that page confirms it and counts what is left."""
+    if "assess" in request.form and proposal.state == "screened_in":
+        return url_for("deliberation.opinions", code=proposal.code)
     if "go_on" not in request.form:
         return address(proposal.code)
     codes = queue.list_waiting_codes(get_actor(), step_name, proposal, now())

@@ -13,6 +13,7 @@ from micro_projects.disclosure.log.models import Notice
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Subject
 from micro_projects.proposals.proposal import procedure
+from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.web.i18n.messages import build_message
 
 OPENED = N_("%(cycle)s的小额提案正在公开讨论，之后由召集人撰写小结。如需开会商议，请在小结公开前提出。")
@@ -29,7 +30,10 @@ def send_about_cycle(person_ids: Iterable[int], msgid: str, cycle: Cycle, now: d
 
 def announce_discussion(notice: Notice, subjects: Sequence[Subject], now: datetime) -> None:
     """Tell the council, when notice D1 is published, that it has to ask if it wants to deliberate in a session."""
-    if notice.kind == "D1" and notice.simplified and subjects:
+    if notice.kind != "D1" or not subjects:
+        return
+    ids = [subject.id for subject in subjects]
+    if notice.simplified or any(proposal.simplified for proposal in proposal_queries.by_ids(ids)):
         cycle = cycle_queries.by_id(notice.cycle_id)
         if procedure.closes_by_summary(cycle):
             council = queries.load_council(cycle, now)

@@ -52,7 +52,7 @@ def load_outdated(by: Actor, proposals: Sequence[Proposal]) -> dict[int, Outdate
     amended = [
         proposal
         for proposal in proposals
-        if proposal.version > 1 and condition_rules.can_record(proposal.state, proposal.simplified)
+        if proposal.version > 1 and condition_rules.can_record(proposal.state)
     ]
     ids = [proposal.id for proposal in amended]
     texts = {
@@ -91,7 +91,7 @@ def _list_own_opinions(by: Actor, proposal: Proposal, newest: dict[str, Opinion]
     """Return the kinds that an officer may repeat: the office's own, and none after an unfavourable one."""
     may_repeat = (
         opinion_rules.gives_all(by, proposal.path)
-        and takes_opinions(proposal.state, proposal.simplified)
+        and takes_opinions(proposal.state)
         and all(opinion.favourable for opinion in newest.values())
     )
     return {kind for kind, opinion in newest.items() if may_repeat and opinion.capacity == "officer"}

@@ -118,6 +118,7 @@ def commission_quotation(
     """
     permit(by, "deliberation.quotation", proposal.place_id, proposal.path)
     _require_may_give_opinion(by, proposal, "price")
+    require(proposal.simplified or rules.may_speak(proposal.state), rules.NOT_DELIBERATING)
     require(queries.get_current_opinions(proposal).assessed is None, rules.OPINION_THERE)
     until = queries.get_deadline(proposal)
     require(now >= until, rules.OPINION_NOT_DUE, until=until)
@@ -161,9 +162,7 @@ def _require_may_give_opinion(by: Actor, proposal: Proposal, kind: str) -> None:
 
     Only a legality opinion is accepted during a council vote on the proposal, or after the council has advanced it.
     """
-    open_ = rules.takes_opinions(proposal.state, proposal.simplified) or (
-        kind == "legality" and proposal.state == "advanced"
-    )
+    open_ = rules.takes_opinions(proposal.state) or (kind == "legality" and proposal.state == "advanced")
     require(open_, rules.NOT_DELIBERATING)
     require(not condition_queries.interested(proposal, by.id), proposal_rules.OWN_INTEREST)
     if kind != "legality":  # the motion being voted on states the price

@@ -95,8 +95,7 @@ class _AssessedRecord(Correctable):
                 given_by=earlier.given_by_told,
                 file_ids=[file.id for file in queries.files([earlier.id])[earlier.id]],
             )
-        if self.proposal.simplified or self.proposal.state != "screened_in":
-            actions.give_opinion(officer, self.proposal, opinion, now)
+        actions.give_opinion(officer, self.proposal, opinion, now)
 
 
 @dataclass

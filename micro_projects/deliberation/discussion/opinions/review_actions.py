@@ -1,7 +1,8 @@
-"""Screening, feasibility and price as one entry, for the simplified procedure (P4, P7)."""
+"""Screening, feasibility and price as one entry (P4, P7)."""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
@@ -21,8 +22,8 @@ from micro_projects.web.i18n.messages import build_message
 
 PRICE_NEEDED = Refusal("price_needed", N_("核定价格须大于零。"), N_("如按估算金额办理，请将价格留空。"), 422)
 OVER_LIMIT = N_(
-    "%(code)s“%(title)s”的价格超过简易程序限额%(limit)s，将按一般程序办理。本次填写的表决条件不予保存，"
-    "须另行登记。如价格有误，请返回修改。"
+    "%(code)s“%(title)s”的价格超过简易程序限额%(limit)s，将按一般程序办理。"
+    "须另行出具分项价格。如价格有误，请返回修改。"
 )
 WITHIN_LIMIT = N_("%(code)s“%(title)s”原按估算金额适用一般程序，现按此价格改用简易程序。")
 LUMP_SUM = ("全部费用", "项")  # zh only
@@ -40,6 +41,8 @@ class Review:
     ground: str | None = None
     kind: str = ""
     """The category, if the author left it open."""
+    items: Sequence[Item] = ()
+    """An itemised price, which replaces `price`."""
 
 
 def review_proposal(by: Actor, proposal: Proposal, review: Review, now: datetime) -> None:
@@ -56,14 +59,23 @@ def review_proposal(by: Actor, proposal: Proposal, review: Review, now: datetime
         estimate=review.price,
     )
     if review.passed:
-        assess_screened(by, proposal, review.price, review.feasible, review.reason, now)
+        price = rules.total(review.items) if review.items else review.price
+        assess_screened(by, proposal, price, review.feasible, review.reason, now, items=review.items)
 
 
 def assess_screened(
-    by: Actor, proposal: Proposal, price: Money | None, feasible: bool, reason: str, now: datetime
+    by: Actor,
+    proposal: Proposal,
+    price: Money | None,
+    feasible: bool,
+    reason: str,
+    now: datetime,
+    *,
+    items: Sequence[Item] = (),
 ) -> None:
-    """Choose a newly screened proposal's procedure by its price, and publish the opinions if it is simplified.
+    """Choose a newly screened proposal's procedure by its price, and publish the opinions.
 
+    The standard procedure needs an itemised price, so without `items` a feasible proposal's opinions wait.
     Passing implies a favourable legality opinion, because the negative list excludes what is unlawful. The district,
     standing in for an overdue officer, gives no opinions.
     """
@@ -84,11 +96,12 @@ def assess_screened(
             slips.warn(build_message(OVER_LIMIT, code=proposal.code, title=proposal.title, limit=limit))
     elif proposal.simplified and not ruleset.is_small(proposal.estimate):
         slips.warn(build_message(WITHIN_LIMIT, code=proposal.code, title=proposal.title))
-    if not proposal.simplified or not rules.gives_all(by, proposal.path):
+    is_assessed = proposal.simplified or items or not feasible
+    if not is_assessed or not rules.gives_all(by, proposal.path):
         return
     opinions = [OpinionInput("legality"), OpinionInput("feasibility", feasible, reason)]
     if feasible:
-        opinions.append(OpinionInput("price", items=[Item(*LUMP_SUM, 1000, price)]))
+        opinions.append(OpinionInput("price", items=items or [Item(*LUMP_SUM, 1000, price)]))
     for opinion in opinions:
         actions.give_opinion(by, proposal, opinion, now)
     waive_maintenance(by, proposal, now)

@@ -88,7 +88,7 @@ def _get_permitted_kinds(actor: Actor | None, proposal: Proposal) -> dict[str, b
 
 def _get_open_kinds(proposal: Proposal) -> dict[str, bool]:
     """Return, for each kind of opinion, whether the proposal's state allows it now."""
-    is_deliberating = rules.takes_opinions(proposal.state, proposal.simplified)
+    is_deliberating = rules.takes_opinions(proposal.state)
     return {
         kind: is_deliberating or (kind == "legality" and proposal.state == "advanced")
         for kind in opinion_rules.KINDS
