@@ -33,7 +33,9 @@ def list_administrators(now: datetime) -> set[int]:
 @built_once
 def _select_barred_signers(since: datetime, today: date, person_id: int, *, of_one: bool) -> Executable:
     passwords = select(AuditEntry.on_behalf_of, func.max(AuditEntry.at)).where(
-        AuditEntry.at > since, AuditEntry.act.in_(SET_BY_OTHERS)
+        AuditEntry.on_behalf_of.is_not(None),  # selects the small index
+        AuditEntry.at > since,
+        AuditEntry.act.in_(SET_BY_OTHERS),
     )
     administrators = select(RoleHolding.person_id, null()).where(RoleHolding.role == "admin", in_force(today))
     if of_one:
