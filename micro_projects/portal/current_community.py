@@ -20,6 +20,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.deliberation.forums.models import Forum
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.web import sole_community
 from micro_projects.web.context import get_actor_or_none
 
 log = logging.getLogger(__name__)
@@ -54,11 +55,19 @@ def load_communities() -> Mapping[str, Place]:
             current_app.extensions[_FILLED] = {
                 endpoint: set(session.scalars(place_ids.execution_options(fills_process_cache=True)))
                 for endpoint, place_ids in _CONTENTS.items()
-            }
+            } | _find_voting_communities(session)
     except SQLAlchemyError:
         log.warning("could not refresh the menu's list of communities; check the database")
     current_app.extensions[_CACHE] = (time.monotonic() + CACHE_SECONDS, communities)
     return communities
+
+
+def _find_voting_communities(session: Session) -> dict[str, set[int]]:
+    """Return whether any rules of a standalone council let residents vote, as an entry of `_FILLED`."""
+    if not sole_community.get().standalone:
+        return {}
+    cycles = session.scalars(select(Cycle).execution_options(fills_process_cache=True))
+    return {"front.list_votes": {cycle.place_id for cycle in cycles if cycle.pack.lets_residents_vote()}}
 
 
 def is_page_empty(endpoint: str, place: Place) -> bool:
@@ -69,6 +78,7 @@ def is_page_empty(endpoint: str, place: Place) -> bool:
 
 @event.listens_for(PlaceMap, "after_insert")
 @event.listens_for(Forum, "after_insert")
+@event.listens_for(Cycle, "after_insert")
 @event.listens_for(Cycle, "after_update")
 @event.listens_for(Place, "after_insert")
 @event.listens_for(Place, "after_update")

@@ -12,6 +12,8 @@ from micro_projects.kernel.tasks import TaskItem
 
 PRINT = N_("%(place)s：%(number)s 位居民无法接收通知，请打印通知条并送达")
 UNDELIVERED = N_("%(place)s：部分居民的个人通知未送达，请打印并发放通知条")
+MOST_TO_VISIT = 50
+"""Nobody calls at more doors than this. A larger announcement goes by chat group and poster."""
 FAILING = N_("通知无法发送，请查看原因")
 
 label_task(PRINT, NC_("task", "送达通知条"), Button.PRINT, N_("%(place)s：%(number)s位居民收不到线上通知"))
@@ -22,12 +24,14 @@ label_task(sms_warnings.BLOCKED, NC_("task", "检查短信发送"), Button.VIEW)
 
 
 def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
-    """Return a task list item for each of the worker's communities with paper notice slips to print, due when the
+    """Return a task list item for each of the worker's communities with a few notice slips to print, due when the
     earliest announcement expires, and one for administrators while a channel is failing or some SMS are refused.
     """
     paths = [holding.path for holding in actor.holdings if holding.role == "worker"]
     items_by_place: dict[str, TaskItem] = {}
     for pending in notice_slip_queries.list_pending_slips(paths, now):
+        if pending.people > MOST_TO_VISIT:
+            continue
         facts = {"place": pending.place.name, "number": pending.people}
         item = TaskItem(
             PRINT, "delivery.slips", {"place": pending.place.code}, pending.announcement.until, facts

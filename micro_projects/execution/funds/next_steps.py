@@ -23,6 +23,7 @@ from micro_projects.execution.funds.models import Posting
 from micro_projects.execution.funds.step_people import Assigner, is_wanted
 from micro_projects.execution.funds.top_ups.models import TopUp
 from micro_projects.execution.funds.two_person_rule import OFFICES
+from micro_projects.execution.funds.year.lag_steps import list_lag_steps
 from micro_projects.execution.funds.year.next_steps import list_account_steps
 from micro_projects.execution.funds.year.queries import list_unspent
 from micro_projects.execution.next_steps.queries import load_relations
@@ -61,6 +62,7 @@ def list_funds_steps(scope: Scope) -> list[NextStep]:
         *_list_reversal_steps(scope),
         *list_account_steps(scope),
         *_list_return_steps(scope),
+        *list_lag_steps(scope),
     ]
 
 

@@ -19,9 +19,7 @@ class Lesson(Form):
     lesson = TextAreaField(
         _l("经验"),
         [required(_l("请简要填写项目经验。")), at_most(LONGEST_LESSON)],
-        description=_l(
-            "请写明可供其他社区借鉴的经验，如容易超支或耗时最长的环节。内容将公开，请勿填写个人信息。"
-        ),
+        description=_l("请写明可供借鉴的经验，如容易超支或耗时最长的环节。内容将公开，请勿填写个人信息。"),
     )
     what = StringField(_l("实施内容"), [Optional(), at_most(30)], description=_l("例如：带靠背座椅。"))
     quantity = DecimalField(

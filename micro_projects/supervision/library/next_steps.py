@@ -19,6 +19,7 @@ from micro_projects.kernel.refusal import N_, NC_
 from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.kernel.tasks import MOST
 from micro_projects.supervision.library.models import PastProject
+from micro_projects.web import sole_community
 
 LESSON = N_("简要总结经验，供其他社区参考")
 _WORKER = frozenset({"worker"})
@@ -28,7 +29,8 @@ label_task("library.write_lesson", NC_("task", "总结项目经验"), Button.WRI
 
 def list_steps(scope: Scope) -> list[NextStep]:
     """Return a worker's evaluated projects that have no lesson. They are finished, so no board lists them."""
-    if scope.viewer is None or "worker" not in scope.viewer.roles:
+    has_readers = not sole_community.get().code  # a lesson is for other communities
+    if not has_readers or scope.viewer is None or "worker" not in scope.viewer.roles:
         return []
     return [
         NextStep(

@@ -23,7 +23,7 @@ NOT_LISTED = Refusal(
     "no_past_project", N_("资料库中未找到该项目。"), N_("项目决算后才会收录，请在资料库中搜索。"), 404
 )
 LESSON_NEEDED = Refusal(
-    "lesson_needed", N_("请简要填写项目经验。"), N_("请写明其他社区办理类似项目时最需注意的事项。"), 422
+    "lesson_needed", N_("请简要填写项目经验。"), N_("请写明办理类似项目时最需注意的事项。"), 422
 )
 LESSON_HIDDEN = Refusal("lesson_hidden", N_("该经验已被隐藏，无法修改。"), N_("请在恢复显示后再修改。"))
 NO_CYCLE = Refusal(

@@ -67,6 +67,14 @@ def pdf_text(answer):
     return "".join(page.extract_text() for page in PdfReader(BytesIO(answer.data)).pages).replace("\n", "")
 
 
+def test_more_slips_than_anybody_would_deliver_are_no_task(client, story, monkeypatch):
+    monkeypatch.setattr("micro_projects.community.messaging.tasks.MOST_TO_VISIT", 2)
+    tick_and_send(story)
+    client.post("/sign-in", data={"login": "worker1", "password": PASSWORD})
+    assert "送达通知条" not in client.get("/desk").text
+    assert f'href="{AT}"' in client.get("/c/FT-LH/roll").text
+
+
 @pytest.mark.each_database
 def test_each_household_gets_one_slip(client, story):
     tick_and_send(story)

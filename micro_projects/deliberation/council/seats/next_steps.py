@@ -20,13 +20,14 @@ from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.recusals import interest_queries
 from micro_projects.deliberation.council.seats import queries
 from micro_projects.deliberation.council.seats.rules import bar_certifiers
+from micro_projects.deliberation.council.step_queries import load_sessions
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
 from micro_projects.kernel.refusal import N_, NC_
 from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.web.formatting import ZONE
 
-DECLARE = N_("申报利害关系（公开名单目前显示“尚未申报”）")
+DECLARE = N_("会议将就具体项目表决，请在会前申报利害关系")
 BY_ELECTION = N_("公告补选")
 COUNT = N_("录入补选结果")
 CERTIFY = N_("确认补选结果")
@@ -42,7 +43,7 @@ label_task("seat.end", NC_("task", "登记成员离任"), Button.RECORD)
 
 def list_steps(scope: Scope) -> list[NextStep]:
     """Return the steps of vacant seats, and the viewer's own duties about membership."""
-    return [*_iter_by_election_steps(scope), *_iter_membership_steps(scope)]
+    return [*_iter_by_election_steps(scope), *_iter_declaration_steps(scope), *_iter_departure_steps(scope)]
 
 
 def _build_seat_record(place: Place, number: int) -> OpenRecord:
@@ -88,32 +89,45 @@ def _iter_by_election_steps(scope: Scope) -> Iterator[NextStep]:
             )
 
 
-def _iter_membership_steps(scope: Scope) -> Iterator[NextStep]:
+def _iter_declaration_steps(scope: Scope) -> Iterator[NextStep]:
+    """Ask a member who has declared nothing, but only before a meeting at which an interest could matter."""
     viewer = scope.viewer
-    if viewer is None or viewer.roles.isdisjoint(("council_member", "admin")):
+    if viewer is None or "council_member" not in viewer.roles:
+        return
+    council_ids = {holding.place_id for holding in viewer.holdings if holding.role == "council_member"}
+    next_sessions = {
+        row.session.place_id: row
+        for row in reversed(scope.load_once(load_sessions))
+        if row.session.place_id in council_ids
+        and row.session.state == "convened"
+        and scope.now < row.session.starts_at
+        and any(item.subject_code and not item.purpose.startswith("cycle.") for item in row.items)
+    }
+    undeclared = interest_queries.undeclared(viewer.id, list(next_sessions)) if next_sessions else []
+    for place_id, row in next_sessions.items():
+        if (code := get_place_code(scope, place_id)) in undeclared:
+            yield offer_to_viewer(
+                scope,
+                build_community_record(scope, place_id, _("居民议事会"), N_("议事会成员")),
+                role="council_member",
+                name="seat.declare",
+                what=DECLARE,
+                page=Link("council.interests", {"place": code}),
+                due=row.session.starts_at,
+            )
+
+
+def _iter_departure_steps(scope: Scope) -> Iterator[NextStep]:
+    viewer = scope.viewer
+    if viewer is None or "admin" not in viewer.roles:
         return
     place_ids = {get_place_code(scope, place_id): place_id for place_id in scope.paths}
-    build_record = partial(build_community_record, scope, title=_("居民议事会"), stage=N_("议事会成员"))
-    council_ids = [
-        holding.place_id
-        for holding in viewer.holdings
-        if holding.role == "council_member" and holding.place_id in scope.paths
-    ]
-    for code in interest_queries.undeclared(viewer.id, council_ids) if council_ids else ():
-        yield offer_to_viewer(
-            scope,
-            build_record(place_ids[code]),
-            role="council_member",
-            name="seat.declare",
-            what=DECLARE,
-            page=Link("council.interests", {"place": code}),
-        )
     for code, token, name in queries.off_roll(viewer.paths("admin"), scope.now.astimezone(ZONE).date()):
         if code in place_ids:
             page = Link("council.end_member", {"place": code, "token": token})
             yield offer_to_viewer(
                 scope,
-                build_record(place_ids[code]),
+                build_community_record(scope, place_ids[code], _("居民议事会"), N_("议事会成员")),
                 role="admin",
                 name="seat.end",
                 what=OFF_ROLL,
