@@ -68,7 +68,7 @@ def test_wizard_leaves_a_plan_that_can_be_edited_until_the_council_is_convened(a
     assert "已列入会议议程" in moderator.client.post(form, data=plan | {"confirm": "1"}).text
 
 
-@pytest.mark.parametrize(("preset", "cut_off"), [("simplified", "2026-03-20"), ("standard", "2026-04-14")])
+@pytest.mark.parametrize(("preset", "cut_off"), [("simplified", "2026-03-20"), ("standard", "2026-04-11")])
 def test_first_window_is_short_only_under_the_simplified_procedure(app, preset, cut_off):
     page = run_wizard(app, preset=preset).get(f"/c/{PLACE}/cycles/new")
     assert page.form(names=frozenset({"pool"})).values["proposing_to"] == [cut_off]

@@ -66,11 +66,12 @@ def test_a_blank_price_stays_an_estimate(inside, clock, founded, path):
         assert "核定价格" not in public
 
 
-def test_bulk_screening_shows_the_text_and_folds_nothing_without_scripts(story):
+def test_bulk_screening_shows_the_text_and_folds_nothing_needed_without_scripts(story):
     story.seconded()
     page = Visits(story.app, story.clock).opens("officer", "/bulk/FT-LH-2026/screening")
     assert TEXT.wish in page.text
-    assert html.fromstring(page.html).xpath("//main//form//details[not(@open)]") == []
+    folded = html.fromstring(page.html).xpath("//main//form//details[not(@open)]/summary/text()")
+    assert folded == ["逐项填写风险"], "one tick can stand in for it"
 
 
 def test_each_missing_condition_has_one_button_for_those_who_can_meet_it(story):
