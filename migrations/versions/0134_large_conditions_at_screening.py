@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from micro_projects.ops.migration_triggers import TriggerFile
 
-revision = "0133"
-down_revision = "0132"
+revision = "0134"
+down_revision = "0133"
 branch_labels = None
 depends_on = None
 
