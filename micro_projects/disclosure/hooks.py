@@ -25,7 +25,7 @@ from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import Notice, RandomDraw
 from micro_projects.disclosure.masks.redacted_records import sync_masks
 from micro_projects.disclosure.notices import actions, preview_page, ruleset_reuse, titles
-from micro_projects.disclosure.notices.correctable import list_notice_records
+from micro_projects.disclosure.notices.correctable import list_notice_records, list_quoting_notices
 from micro_projects.disclosure.objections import handler_assignment
 from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections.models import Objection, ObjectionAppeal
@@ -106,6 +106,7 @@ def erase_objections(person_id: int) -> None:
 BINDINGS = (
     people_hookspecs.person_erased.bind(erase_objections),
     hookspecs.list_correctable_in_notice.bind(list_notice_records),
+    hookspecs.list_quoting_records.bind(list_quoting_notices),
     hookspecs.redaction_changed.bind(follow_redaction),
     hookspecs.redaction_changed.bind(sync_masks),
     next_step_hookspecs.list_next_steps.bind("corrections", list_correction_steps),

@@ -3,8 +3,9 @@
 # mypy: disable-error-code="empty-body"
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import datetime
+from typing import Any
 
 from sqlalchemy import ColumnElement, Select, SQLColumnExpression
 
@@ -144,6 +145,21 @@ def list_correctable(subject: SubjectRow, /) -> Sequence[Correctable]:
 @Event
 def list_correctable_in_notice(notice: Notice, /) -> Sequence[Correctable]:
     """Return the correctable records of a notice."""
+
+
+@Event
+def list_quoting_records(subject: SubjectRow, /) -> Sequence[Correctable]:
+    """Return the notices or minutes that may quote a subject, to be rebuilt after its correction."""
+
+
+@KindEvent
+def rebuild_notice(notice: Notice, facts: dict[str, Any], arguments: dict[str, Any], /) -> None:
+    """Build a package's part of a notice's facts and summary arguments again, in place. The kind is the notice's."""
+
+
+@KindEvent
+def find_void_subjects(notice: Notice, subject_ids: Sequence[int], /) -> Mapping[int, bool]:
+    """Return the subjects for which a notice's basis is void, and whether a new vote may yet restore it."""
 
 
 @KindEvent

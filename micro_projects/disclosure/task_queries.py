@@ -24,7 +24,7 @@ from micro_projects.kernel.tasks import MOST
 class BoardTask(NamedTuple):
     """A notice and the worker's task for it.
 
-    `what` is `post` (post it), `new` (replace it after an extension), `look` (check it is still there) or `box`
+    `what` is `post` (post it), `new` (replace it after a change), `look` (check it is still there) or `box`
     (empty the letter box).
     """
 
@@ -65,12 +65,11 @@ def select_board_chore(now: datetime) -> ColumnElement[str | None]:
 
 
 def _is_printout_outdated() -> ColumnElement[bool]:
-    """Return the SQL condition that a `Notice` was extended after its last posting, so the paper is out of date."""
+    """Return the SQL condition that a `Notice` was extended, corrected or voided after its last posting."""
     last_posted_at = select(func.max(PostingReport.at)).where(PostingReport.notice_id == Notice.id)
-    return exists().where(
-        NoticeExtension.notice_id == Notice.id,
-        NoticeExtension.at >= last_posted_at.correlate(Notice).scalar_subquery(),
-    )
+    posted_at = last_posted_at.correlate(Notice).scalar_subquery()
+    is_extended = exists().where(NoticeExtension.notice_id == Notice.id, NoticeExtension.at >= posted_at)
+    return is_extended | (Notice.corrected_at > posted_at) | (Notice.void_changed_at > posted_at)
 
 
 def is_draw_needed() -> ColumnElement[bool]:

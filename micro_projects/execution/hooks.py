@@ -34,7 +34,7 @@ from micro_projects.execution.contractors.next_steps import list_steps as list_s
 from micro_projects.execution.contractors.tasks import list_tasks
 from micro_projects.execution.contracts import actions as contract_actions
 from micro_projects.execution.contracts import variation_actions
-from micro_projects.execution.correctable import list_project_records
+from micro_projects.execution.correctable import list_project_records, rebuild_project_notice
 from micro_projects.execution.imported.next_steps import list_steps as list_opening_steps
 from micro_projects.execution.imported.review_actions import apply_upheld_objection
 from micro_projects.execution.imported.review_queries import describe_subjects, find_interested_people
@@ -335,6 +335,10 @@ ENDED = {
 
 
 BINDINGS = (
+    *(
+        disclosure_hookspecs.rebuild_notice.bind(f"E{number}", rebuild_project_notice)
+        for number in range(1, 8)
+    ),
     disclosure_hookspecs.list_correctable.bind("project", list_project_records),
     inbox_hookspecs.describe_subjects.bind("project", describe),
     inbox_hookspecs.find_milestones.bind("project", find_milestones),

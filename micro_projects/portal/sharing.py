@@ -178,7 +178,8 @@ def _summarize_notice(code: str, now: datetime) -> ShareContent:
     title = headings.format_title(
         notice, entry, page.place, {entry.subject_id or 0: subject} if subject else {}
     )
-    items = [item for item in digest.items if item.advances] or digest.items
+    standing = [item for item in digest.items if not notice.is_void_for(item.code)]
+    items = [item for item in standing if item.advances] or standing
     # A picture cannot be recalled, so it takes the current titles: a signed one may have been hidden since.
     titles = proposal_queries.titles([item.code for item in items if not item.redacted])
     address = url_for("notices.notice", code=notice.code)
@@ -186,7 +187,7 @@ def _summarize_notice(code: str, now: datetime) -> ShareContent:
         title, page.place, shorten_amounts(digest.headline), address, notice.posted_at
     )._replace(
         projects=_format_projects([(titles.get(item.code, item.title), item.amount) for item in items]),
-        deadline=_format_deadline(page, now),
+        deadline="" if notice.is_void else _format_deadline(page, now),
     )
 
 

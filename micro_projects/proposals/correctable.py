@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any
@@ -22,7 +22,6 @@ from micro_projects.disclosure.corrections.rules import (
     get_recorded_place,
 )
 from micro_projects.disclosure.masks.rules import HIDDEN, has_placeholder
-from micro_projects.disclosure.notices.correctable import list_retitled_notices
 from micro_projects.disclosure.redactions.redacted_columns import WITHHELD
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -103,11 +102,6 @@ class Title(_SharedRecord):
         require_no_vote(self._proposal)
         return Assessment([build_message(ANNOTATED)])
 
-    def list_copies(self, edit: Edit) -> Sequence[tuple[Correctable, Mapping[str, Any]]]:
-        """Return the notices that print the title."""
-        title = edit.values["title"]
-        return [copy for row in self.rows for copy in list_retitled_notices(row.subject, row.title, title)]
-
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
         """Store a new version or the annotation, and tell the author."""
         proposal = self._proposal
@@ -187,14 +181,6 @@ class _Location(_SharedNote):
         if self._proposal:
             require_no_vote(self._proposal)
         return replace(super().assess(edit, now), derived={"location": place})
-
-    def list_copies(self, edit: Edit) -> Sequence[tuple[Correctable, Mapping[str, Any]]]:
-        """Return the notices that print the place."""
-        old = self.list_fields()[0].value
-        new = annotate_place(edit.values["location"], self._recorded)
-        return [
-            copy for row in self.rows for copy in list_retitled_notices(row.subject, old, new, "location")
-        ]
 
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
         """Give the project its place."""

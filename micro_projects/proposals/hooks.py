@@ -42,6 +42,7 @@ from micro_projects.proposals.proposal import (
     co_authors,
     deferrals,
     disclosure_actions,
+    notice_facts,
     page_queries,
     procedure,
     queries,
@@ -239,6 +240,11 @@ def cycle_ended(cycle: Cycle, by: Actor, now: datetime) -> None:
 BINDINGS = (
     disclosure_hookspecs.mask_changed.bind("proposal", similar_actions.reindex),
     cycle_hookspecs.reopen_decision.bind("proposal.advance", disclosure_actions.reopen_advance),
+    *(
+        disclosure_hookspecs.rebuild_notice.bind(kind, notice_facts.rebuild_texts)
+        for kind in ("D1", "D2", "D3", "E8")
+    ),
+    disclosure_hookspecs.find_void_subjects.bind("D2", notice_facts.find_returned),
     disclosure_hookspecs.list_correctable.bind("proposal", list_proposal_records),
     disclosure_hookspecs.select_proposal_lineage.bind(author_queries.select_lineage),
     hookspecs.proposal_transitioned.bind(hand_over_notes),

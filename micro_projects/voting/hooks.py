@@ -396,6 +396,7 @@ def lot_wanted() -> ColumnElement[bool]:
 BINDINGS = (
     council_hookspecs.describe_backgrounds.bind(describe_backgrounds),
     cycle_hookspecs.reopen_decision.bind("proposal.resolve", reopen_resolution),
+    disclosure_hookspecs.find_void_subjects.bind("D3", notice_queries.find_void_round),
     disclosure_hookspecs.select_lot_needed.bind("tie", lot_wanted),
     inbox_hookspecs.describe_subjects.bind("round", describe),
     audit_trail_hookspecs.find_interested_people.bind("round", interested),

@@ -40,8 +40,7 @@ ALLOWED_PATCHES = {
     "builders/council.py": {"hook.functions"},
     "deliberation/council/test_referred_items.py": {"collect_awaited_motions.functions"},
     # these leave the signed log as earlier releases did, which editing its rows afterwards would break:
-    # a correction without a recount, and a masked copy without its entry
-    "disclosure/corrections/test_batch_corrections.py": {"AttendanceList._list_counts"},
+    # a masked copy without its entry
     "disclosure/redactions/test_masked_downloads.py": {"db.session.info[shown_parts.REFRESHED]"},
     # compares one site's policy in both wordings, though a real installation never changes its kind
     "community/site/test_privacy_notice.py": {"sole_community.get"},

@@ -2,11 +2,17 @@
 
 import io
 
+from sqlalchemy import select
+
 from builders.purchases import ProjectForms
+from micro_projects.disclosure.corrections import actions
+from micro_projects.disclosure.corrections.models import Correction
+from micro_projects.disclosure.corrections.records import Assessment, Edit
 from micro_projects.extensions import db
 from micro_projects.server.scheduler import tick
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import verify
+from micro_projects.web.transactions import begin_write
 from support.integrity_checks import findings
 
 
@@ -35,12 +41,20 @@ class CorrectionForms(ProjectForms):
         db.session.expire_all()
         return page
 
+    def correct_halfway(self, record, values, fields=()):
+        """Publish a correction by two people, as earlier releases did: without rebuilding anything."""
+        with begin_write() as now:
+            edit = Edit(values, "写错了", self.works.as_("officer"), is_clerical=False, rebuilt=fields)
+            correction = actions._store_correction(record, edit, Assessment(), now)
+            actions._publish_and_apply(self.works.as_("finance"), correction, record, edit, Assessment(), now)
+
     def assert_sound(self, folder, scope="FT-LH/2026"):
-        """Neither `doctor` nor `verify` finds a fault."""
+        """Neither `doctor` nor `verify` finds a fault, and nothing waits to be rebuilt."""
         db.session.rollback()
         tick(self.works.app)
         problems = findings()
         assert not problems, problems
+        assert not db.session.scalar(select(Correction.code).filter_by(kind="rebuilding", decided_at=None))
         path = folder / "bundle.zip"
         path.write_bytes(b"".join(bundle.make(scope)))
         faults = verify(str(path), to=io.StringIO()).faults

@@ -10,8 +10,10 @@ from micro_projects.api.blueprint import v1
 from micro_projects.api.v1 import queries
 from micro_projects.api.v1.paging import CommunityQuery, build_page, define_page
 from micro_projects.api.v1.schemas import Choice, Notes, PageUrl, StateLabel, describe
+from micro_projects.deliberation.council.minutes.current_text import show_paragraphs
 from micro_projects.deliberation.council.sessions import queries as session_queries
 from micro_projects.deliberation.council.sessions import rules, stored_messages
+from micro_projects.deliberation.council.sessions.quotations import correct_quotations
 from micro_projects.web.access import allow
 
 
@@ -65,10 +67,12 @@ def get_session(code: str) -> dict[str, Any]:
     agenda = [
         {
             "number": item.number,
-            "title": stored_messages.format_stored_message(item.title, item.title_facts),
+            "title": stored_messages.format_stored_message(
+                item.title, correct_quotations(item.title_facts, item)
+            ),
             "subject": item.subject_code,
             "state": item.state,
         }
         for item in queries.list_agenda(row["id"])
     ]
-    return row | {"agenda": agenda, "minutes": stored_messages.paragraphs_shown(minutes) if minutes else []}
+    return row | {"agenda": agenda, "minutes": show_paragraphs(minutes) if minutes else []}

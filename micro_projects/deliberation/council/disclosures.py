@@ -54,7 +54,6 @@ KINDS = (
         N_("会议休会"),
         N_("会议因到会人数不足休会，或超过一天仍未结束而自动休会时公开。"),
         "session.adjourn",
-        facts={"present": Fact(N_("到会人数"))},
     ),
     DisclosureKind(
         "session.unrecorded",

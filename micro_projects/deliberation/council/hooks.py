@@ -23,8 +23,9 @@ from micro_projects.deliberation.council.committee import rules as committee_rul
 from micro_projects.deliberation.council.disputes import next_steps as dispute_next_steps
 from micro_projects.deliberation.council.disputes.approval_holds import check_vote_reversed, select_hold_ends
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
+from micro_projects.deliberation.council.minutes import notice_facts
 from micro_projects.deliberation.council.minutes.actions import LOT_PURPOSE
-from micro_projects.deliberation.council.minutes.correctable import list_session_records
+from micro_projects.deliberation.council.minutes.correctable import list_quoting_records, list_session_records
 from micro_projects.deliberation.council.minutes.models import Minutes
 from micro_projects.deliberation.council.motions import repeat_votes, vote_effects
 from micro_projects.deliberation.council.motions.queries import select_with_office
@@ -35,6 +36,7 @@ from micro_projects.deliberation.council.sessions import actions, queries
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
 from micro_projects.deliberation.council.summaries import next_steps as summary_next_steps
 from micro_projects.deliberation.council.summaries.notifications import announce_discussion
+from micro_projects.deliberation.discussion import hookspecs as discussion_hookspecs
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.extensions import db
@@ -148,6 +150,13 @@ def _compose_minutes(session_id: int) -> str:
 BINDINGS = (
     disclosure_hookspecs.compose_minutes.bind(_compose_minutes),
     disclosure_hookspecs.list_correctable.bind("session", list_session_records),
+    disclosure_hookspecs.list_quoting_records.bind(list_quoting_records),
+    disclosure_hookspecs.rebuild_notice.bind("D2", notice_facts.rebuild_votes),
+    *(
+        disclosure_hookspecs.find_void_subjects.bind(kind, repeat_votes.find_fallen_votes)
+        for kind in repeat_votes.BASES
+    ),
+    discussion_hookspecs.get_meeting_facts.bind(notice_facts.build_meeting_facts),
     file_hookspecs.check_file_owner.bind("session", may_open_scan),
     disclosure_hookspecs.select_lot_needed.bind(LOT_PURPOSE, is_draw_needed),
     inbox_hookspecs.describe_subjects.bind("session", describe),

@@ -9,8 +9,8 @@ from micro_projects.community.people.leave.duty_roster import load_roster
 from micro_projects.deliberation.council.convening.agenda_additions import items_of
 from micro_projects.deliberation.council.live import queries as live_queries
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
-from micro_projects.deliberation.council.minutes.correctable import RECOUNT_JOB
 from micro_projects.deliberation.council.minutes.models import Minutes
+from micro_projects.deliberation.council.motions import repeat_votes
 from micro_projects.deliberation.council.paper_records.queries import find_record
 from micro_projects.deliberation.council.paper_records.rules import TIME_TO_RECORD
 from micro_projects.deliberation.council.paper_records.timing_queries import (
@@ -136,7 +136,7 @@ def destroy_key(due: Due, now: datetime) -> None:
 JOBS = (
     Job("secret_vote.key", keys_left, destroy_key),
     *seat_jobs.JOBS,
-    RECOUNT_JOB,
+    repeat_votes.JOB,
     Job("session.forgotten", list_abandoned_sessions, adjourn, among=CouncilSession.state.in_(queries.LIVE)),
     Job(
         "session.unrecalled",

@@ -18,6 +18,7 @@ from micro_projects.deliberation.discussion.opinions.actions import facts as opi
 from micro_projects.deliberation.discussion.opinions.queries import CurrentOpinions
 from micro_projects.disclosure.facts import redactable_parts
 from micro_projects.disclosure.log import queries as log_queries
+from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices.actions import post_notice
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
@@ -27,8 +28,9 @@ from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal import authorship
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal import rules as proposal_rules
-from micro_projects.proposals.proposal.disclosure_actions import build_title_facts, text_facts
+from micro_projects.proposals.proposal.disclosure_actions import text_facts
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.notice_facts import build_title_facts, list_corrected_rows
 from micro_projects.proposals.proposal.redacted_text import withheld_words
 from micro_projects.proposals.proposal.transitions import transition_proposal
 from micro_projects.web.i18n.messages import build_message
@@ -124,8 +126,9 @@ def _post_deliberation_notice(
         else build_message(D2_TEXT, **counts),
         now,
         facts={
+            **hookspecs.get_meeting_facts(session.id),
             "session": session.code,
-            "proposals": [facts[proposal.id] | _build_vote_facts(motions[proposal.id]) for proposal in rows],
+            "proposals": [facts[proposal.id] | build_vote_facts(motions[proposal.id]) for proposal in rows],
         },
         supersedes=find_superseded_notice(rows),
         simplified=rows[0].simplified,
@@ -140,7 +143,7 @@ def find_superseded_notice(rows: Sequence[Proposal]) -> Any:
     return older[0] if older else None
 
 
-def _build_vote_facts(motion: Motion) -> dict[str, Any]:
+def build_vote_facts(motion: Motion) -> dict[str, Any]:
     """Return the council's vote counts as notice facts; empty if the proposal advanced without a vote."""
     if motion.choice == "to_residents":
         return {}
@@ -198,6 +201,16 @@ def disclosed_facts(ids: Sequence[int]) -> dict[int, dict[str, Any]]:
         }
         for proposal in rows
     }
+
+
+def rebuild_prices(notice: Notice, facts: dict[str, Any], arguments: dict[str, Any]) -> None:
+    """Build the prices in a notice of deliberation again, from the opinions that corrected them."""
+    for proposal, row in list_corrected_rows(facts):
+        if opinion := opinion_queries.find_corrected_price(proposal.id, row.get("price")):
+            row["price"] = _get_price_fen(opinion)
+            built = opinion_facts(opinion, opinion_queries.items([opinion.id])[opinion.id], ())
+            for quoted in (quoted for quoted in row["opinions"] if quoted["kind"] == "price"):
+                quoted |= {"price": built["price"], "items": built["items"]}
 
 
 def _build_card_facts(card: Any) -> dict[str, Any]:

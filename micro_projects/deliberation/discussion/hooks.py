@@ -103,6 +103,7 @@ def motion_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> No
 
 
 BINDINGS = (
+    disclosure_hookspecs.rebuild_notice.bind("D2", council_actions.rebuild_prices),
     disclosure_hookspecs.list_correctable.bind("proposal", list_price_records),
     proposal_hookspecs.select_legality_opinions.bind(page_queries.legality_rows),
     proposal_hookspecs.get_estimated_price.bind(opinion_queries.price),

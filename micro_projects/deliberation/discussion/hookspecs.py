@@ -82,6 +82,11 @@ def list_hidden_card_passages(proposal_ids: Sequence[int], /) -> dict[int, list[
     """
 
 
+@Hook
+def get_meeting_facts(session_id: int, /) -> Mapping[str, object]:
+    """Return a meeting's day and attendance as facts for the notice of deliberation."""
+
+
 @Event
 def minutes_finalized(session: IsSubject, motions: Sequence[Motion], by: Actor, now: datetime, /) -> None:
     """The minutes of a council session became final."""

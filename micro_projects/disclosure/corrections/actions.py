@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
 from typing import Any
@@ -19,7 +19,12 @@ from micro_projects.community.people.household_queries import with_households
 from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.corrections import clerical_rules, queries, rules
 from micro_projects.disclosure.corrections.models import Correction
-from micro_projects.disclosure.corrections.records import Assessment, Correctable, Edit, Field
+from micro_projects.disclosure.corrections.rebuilding import (
+    Rebuilding,
+    find_differences,
+    list_offered_records,
+)
+from micro_projects.disclosure.corrections.records import Assessment, Correctable, Difference, Edit, Field
 from micro_projects.disclosure.corrections.values import decode_value, describe_change, encode_value
 from micro_projects.disclosure.facts.redactable_parts import mark_person_name, mark_user_text
 from micro_projects.disclosure.log.models import LogEntry
@@ -75,14 +80,18 @@ def request_correction(
         _apply_correction(by, correction, record, edit, assessment, now)
         return correction
     slips.warn(*assessment.effects)
-    holders = people_queries.holders(record.subject.path, now, sorted(assessment.confirmers))
+    _ask_to_confirm(correction, record, now)
+    return correction
+
+
+def _ask_to_confirm(correction: Correction, record: Correctable, now: datetime) -> None:
+    holders = people_queries.holders(record.subject.path, now, sorted(correction.confirming_roles))
     inbox.send_notification(
         {holder.person_id for holder in holders if holder.role != "district"} - correction.barred_ids,
         build_message(PLEASE_CONFIRM, code=record.code, record=record.label),
         f"/corrections/{record.code}",
         now,
     )
-    return correction
 
 
 def require_second_person(by: Actor, correction: Correction, path: str, now: datetime) -> None:
@@ -121,7 +130,8 @@ def load_edit(correction: Correction, record: Correctable, now: datetime) -> Edi
         require(name in fields and encode_value(fields[name].value) == old, rules.OUTDATED)
         values[name] = decode_value(fields[name], new)
     requester = require_found(people_queries.actor(correction.requested_by, now), rules.OUTDATED)
-    require(requester.holds(record.roles, record.subject.path), rules.OUTDATED)
+    is_entitled = isinstance(record, Rebuilding) or requester.holds(record.roles, record.subject.path)
+    require(is_entitled, rules.OUTDATED)
     return Edit(values, correction.reason, requester, is_clerical=False)
 
 
@@ -141,18 +151,11 @@ def decline_correction(by: Actor, correction: Correction, note: str, now: dateti
     _write_audit_entry(by, "correction.decline", correction, now)
 
 
-def complete_correction(source: Correction, record: Correctable, now: datetime) -> None:
-    """Publish what follows from a confirmed correction and is still missing, in the names of its two people."""
-    requester, confirmer = (
-        require_found(people_queries.actor(person_id or 0, now), rules.OUTDATED)
-        for person_id in (source.requested_by, source.decided_by)
-    )
-    edit = Edit({}, "", requester, is_clerical=False, follows_source=True)
-    assessment = record.assess(edit, now)
-    if assessment.derived:
-        correction = _store_correction(record, edit, assessment, now)
-        correction.barred = source.barred
-        _apply_correction(confirmer, correction, record, edit, assessment, now)
+def propose_rebuilding(source: Correction, record: Rebuilding, now: datetime) -> None:
+    """Ask staff to confirm what a published correction failed to bring about. Its requester stays the requester."""
+    requester = require_found(people_queries.actor(source.requested_by, now), rules.OUTDATED)
+    edit = Edit({record.BOX: True}, "", requester, is_clerical=False)
+    _ask_to_confirm(_store_correction(record, edit, record.assess(edit, now), now), record, now)
 
 
 def follow_redaction(log_id: int, index: int) -> None:
@@ -166,10 +169,12 @@ def _find_record(correction: Correction) -> Correctable | None:
     code = correction.code
     if correction.kind in {"title", *rules.NOTE_RECORDS}:  # its proposal may have left the pool since
         code = db.session.get_one(SubjectRow, correction.subject_id).code
-    return queries.pick_record(queries.list_records(code), correction.kind, correction.record_number)
+    return queries.pick_record(list_offered_records(code), correction.kind, correction.record_number)
 
 
-def _load_fields(record: Correctable) -> dict[str, Field]:
+def _load_fields(record: Correctable, rebuilt: Sequence[Field] = ()) -> dict[str, Field]:
+    if rebuilt:
+        return {field.name: field for field in rebuilt}
     if obstacle := record.find_obstacle():
         raise Refused(obstacle)
     return {field.name: field for field in record.list_fields()}
@@ -188,7 +193,7 @@ def _is_clerical(record: Correctable, fields: Mapping[str, Field], values: Mappi
 
 
 def _store_correction(record: Correctable, edit: Edit, assessment: Assessment, now: datetime) -> Correction:
-    fields = _load_fields(record)
+    fields = _load_fields(record, edit.rebuilt)
     last_number = db.session.scalar(select(func.max(Correction.number)).filter_by(code=record.code))
     barred = {edit.requester.id, *with_households([edit.requester.id]), *record.list_interested()}
     changes = {
@@ -219,9 +224,32 @@ def _store_correction(record: Correctable, edit: Edit, assessment: Assessment, n
 def _apply_correction(
     by: Actor, correction: Correction, record: Correctable, edit: Edit, assessment: Assessment, now: datetime
 ) -> None:
-    """Publish a correction, change the record and then correct its copies."""
-    fields = _load_fields(record)
-    copies = record.list_copies(edit)
+    """Publish and apply a correction, then publish what it changes in the records that are built from it."""
+    # What differed already waits for a task of its own, since these two people were not asked about it.
+    earlier = [] if isinstance(record, Rebuilding) else find_differences(record)
+    known = {
+        (other.kind, other.code, field.name, str(new)) for other, found in earlier for field, new in found
+    }
+    _publish_and_apply(by, correction, record, edit, assessment, now)
+    for other, found in find_differences(record):
+        caused = [row for row in found if (other.kind, other.code, row.field.name, str(row.new)) not in known]
+        if caused:
+            _publish_differences(by, other, caused, edit, now)
+
+
+def _publish_differences(
+    by: Actor, record: Correctable, differences: Sequence[Difference], cause: Edit, now: datetime
+) -> None:
+    values = {field.name: new for field, new in differences}
+    edit = replace(cause, values=values, rebuilt=[field for field, _new in differences])
+    assessment = record.assess(edit, now)
+    _publish_and_apply(by, _store_correction(record, edit, assessment, now), record, edit, assessment, now)
+
+
+def _publish_and_apply(
+    by: Actor, correction: Correction, record: Correctable, edit: Edit, assessment: Assessment, now: datetime
+) -> None:
+    fields = _load_fields(record, edit.rebuilt)
     edit = replace(edit, values={**edit.values, **assessment.derived})
     entry = _disclose_correction(by, record, edit, assessment, now)
     correction.accepted = True
@@ -240,16 +268,12 @@ def _apply_correction(
     correction.changes = json.dumps(kept)
     correction.reason = ""
     db.session.flush()
-    for copy, values in (*copies, *record.list_outdated(edit)):
-        copy_edit = replace(edit, values=values, follows_source=True)
-        outcome = copy.assess(copy_edit, now)
-        _apply_correction(by, _store_correction(copy, copy_edit, outcome, now), copy, copy_edit, outcome, now)
 
 
 def _disclose_correction(
     by: Actor, record: Correctable, edit: Edit, assessment: Assessment, now: datetime
 ) -> LogEntry:
-    fields = _load_fields(record)
+    fields = _load_fields(record, edit.rebuilt)
     superseded = record.find_entry()
     vault = people_queries.vault()
     people = [edit.requester] if edit.is_clerical else [edit.requester, by]

@@ -15,6 +15,7 @@ from wtforms import (
     SelectChoice,
     StringField,
     TextAreaField,
+    TimeField,
 )
 from wtforms.validators import NumberRange
 
@@ -69,6 +70,8 @@ def _build_input(field: Field) -> Any:
             return IntegerField(label, [required(), NumberRange(1, rules.MAX_COUNT)], default=field.value)
         case "date":
             return DateField(label, [required()], default=field.value)
+        case "time":
+            return TimeField(label, [required()], default=field.value)
         case "money":  # an optional amount may be zero
             return MoneyField(label, [required(allow_zero=field.optional)], default=field.value)
     validators: list[Any] = [] if field.optional else [required()]

@@ -6,7 +6,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import Any, ClassVar, Literal
+from typing import Any, ClassVar, Literal, NamedTuple
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.disclosure.corrections.rules import STAFF
@@ -22,13 +22,13 @@ FILE_TYPES = ("photo", "file")
 
 @dataclass(frozen=True, slots=True)
 class Field:
-    """A correctable value: a string, `Money`, a count, a date, a bool or a file's id."""
+    """A correctable value: a string, `Money`, a count, a date, a time, a bool or a file's id."""
 
     name: str
     """What follows a colon is not published."""
     label: str
     """A message id."""
-    type: Literal["line", "text", "code", "money", "count", "date", "flag", "choice", "photo", "file"]
+    type: Literal["line", "text", "code", "money", "count", "date", "time", "flag", "choice", "photo", "file"]
     value: Any
     about: str = ""
     """Whose value it is, where several fields share a label."""
@@ -44,6 +44,13 @@ class Field:
     """Each option's value and message id."""
 
 
+class Difference(NamedTuple):
+    """A published field, and the value that its builder gives now."""
+
+    field: Field
+    new: Any
+
+
 @dataclass(frozen=True, slots=True)
 class Edit:
     """The changed values by field name, and who asked for them."""
@@ -52,8 +59,8 @@ class Edit:
     reason: str
     requester: Actor
     is_clerical: bool
-    follows_source: bool = False
-    """Whether it only carries over the correction of another record."""
+    rebuilt: Sequence[Field] = ()
+    """The fields that a builder changed, if nobody typed the values."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -125,17 +132,9 @@ class Correctable(ABC):
         """Return the log entry that a correction supersedes; it must be filed under the same code."""
         return None
 
-    def list_copies(self, edit: Edit) -> Sequence[tuple[Correctable, Mapping[str, Any]]]:
-        """Return the records that repeat the wrong value, each with its new values."""
+    def rebuild(self) -> Sequence[Difference]:
+        """Build it again from its sources, as of its own date but with their corrections, and return what differs."""
         return ()
-
-    def list_outdated(self, edit: Edit) -> Sequence[tuple[Correctable, Mapping[str, Any]]]:
-        """Return, once the edit is applied, the records that were computed from the wrong value."""
-        return ()
-
-    def describe_disagreement(self) -> Sentence | None:
-        """Return how an earlier correction left it at odds with its source, if one did."""
-        return None
 
     def follow_redaction(self, now: datetime) -> None:
         """Refresh text stored outside the log, after a correction's entry was redacted or restored."""

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from micro_projects.kernel.refusal import N_, Refusal
 
 ENTRY_KIND = "correction"
 SUMMARY = "summary"
-"""The field name of a notice's opening sentence. Its other fields are named by their path in its facts."""
+"""The field name of a notice's opening sentence, and the prefix of its arguments. Facts go by their path."""
 MAX_REASON = 500
 MAX_COUNT = 1_000_000
 CONFIRM_DAYS = 3
@@ -19,6 +19,7 @@ NOTE_RECORDS = frozenset({"note", "location"})
 """No record backs them, so that they are worth only as much as their second person."""
 NOTE = N_("补充说明")
 _RECORDED = "（原记录："  # zh only
+_PROCEEDINGS = frozenset("price unit_price amount estimate kind held_on present".split())
 STAFF = frozenset({"worker", "officer", "moderator", "finance", "affairs", "district"})
 
 NO_RECORD = Refusal(
@@ -55,8 +56,14 @@ def get_recorded_place(place: str) -> str:
 
 
 def is_copied(change: Mapping[str, Any]) -> bool:
-    """Return whether a change in a notice only carries over a proposal's title or the note on its place."""
-    return change["field"].endswith("title") or _RECORDED in f"{change['old_value']}{change['new_value']}"
+    """Return whether a change in a notice only follows the correction of a proposal or a meeting."""
+    is_noted = _RECORDED in f"{change['old_value']}{change['new_value']}"
+    return is_noted or change["field"].endswith("title") or is_proceeding(change["field"])
+
+
+def is_proceeding(path: str) -> bool:
+    """Return whether a notice's fact gives a price, a category or the council's vote, which have their own remedies."""
+    return "-vote-" in path or path.rpartition("-")[2] in _PROCEEDINGS
 
 
 def read_new_values(changes: Iterable[Mapping[str, Any]]) -> dict[str, Any]:
@@ -71,3 +78,16 @@ def patch_facts(facts: Any, values: Mapping[str, Any], path: str = "") -> Any:
     if isinstance(facts, list):
         return [patch_facts(item, values, f"{path}{index}-") for index, item in enumerate(facts)]
     return facts if facts == "" else values.get(path[:-1], facts)
+
+
+def flatten_facts(facts: Any, path: str = "", about: str = "") -> Iterator[tuple[str, str, Any]]:
+    """Yield (path, code of the listed proposal, value) for each single value, with paths as in `patch_facts`."""
+    if isinstance(facts, Mapping):
+        about = facts.get("proposal") or facts.get("code") or about if path else ""
+        for key, item in facts.items():
+            yield from flatten_facts(item, f"{path}{key}-", about)
+    elif isinstance(facts, list):
+        for index, item in enumerate(facts):
+            yield from flatten_facts(item, f"{path}{index}-", about)
+    else:
+        yield path[:-1], about, facts

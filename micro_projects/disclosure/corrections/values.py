@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import date
+from datetime import date, time
 from typing import Any
 
 from micro_projects.community.files.models import File
@@ -16,13 +16,15 @@ def encode_value(value: Any) -> Any:
     """Return a value in its JSON form."""
     if isinstance(value, Money):
         return value.fen
-    return value.isoformat() if isinstance(value, date) else value
+    return value.isoformat() if isinstance(value, date | time) else value
 
 
 def decode_value(field: Field, stored: Any) -> Any:
     """Return the value that `encode_value` stored."""
     if field.type == "money":
         return Money(stored)
+    if field.type == "time":
+        return time.fromisoformat(stored)
     return date.fromisoformat(stored) if field.type == "date" else stored
 
 
@@ -43,4 +45,6 @@ def _describe_value(field: Field, value: Any) -> Any:
         return mark_user_text(value)
     if field.type in FILE_TYPES:
         return db.session.get_one(File, value).sha256.hex() if value else ""
+    if field.type == "time":
+        return f"{value:%H:%M}"
     return str(value) if field.type == "money" else encode_value(value)

@@ -21,6 +21,7 @@ from micro_projects.disclosure.blueprint import bp
 from micro_projects.disclosure.corrections import actions, queries, rules
 from micro_projects.disclosure.corrections.forms import PREFIX, DecideCorrectionForm, build_correction_form
 from micro_projects.disclosure.corrections.models import Correction
+from micro_projects.disclosure.corrections.rebuilding import list_offered_records
 from micro_projects.disclosure.corrections.records import (
     FILE_TYPES,
     TEXT_TYPES,
@@ -77,7 +78,7 @@ def show_corrections(code: str) -> ResponseReturnValue:
 @allow("correction.request")
 def correct_record(code: str, kind: str, number: int) -> ResponseReturnValue:
     """Show the correction form, or make or request the correction after a preview."""
-    records = queries.list_records(code)
+    records = list_offered_records(code)
     by = get_actor()
     record = require_found(queries.pick_record(records, kind, number), rules.NO_RECORD)
     require(by.holds(record.roles, record.subject.path), NOT_ALLOWED, roles=record.roles)
@@ -89,9 +90,12 @@ def correct_record(code: str, kind: str, number: int) -> ResponseReturnValue:
         fields, is_draft=is_draft or not record.needs_reason, allows_clerical=record.allows_clerical
     )
 
-    @guard_edit(form, lambda: _read_inputs(_list_inputs(queries.get_record(code, kind, number))))
+    def reload() -> Correctable:
+        return require_found(queries.pick_record(list_offered_records(code), kind, number), rules.NO_RECORD)
+
+    @guard_edit(form, lambda: _read_inputs(_list_inputs(reload())))
     def save(at: datetime) -> str:
-        current = queries.get_record(code, kind, number)  # as it is under the write lock
+        current = reload()  # as it is under the write lock
         values = {field.name: _read_value(current, field, form[PREFIX + field.name], at) for field in fields}
         reason = form.data.get("reason") or ""
         is_material = bool(form.data.get("is_material"))
@@ -233,12 +237,12 @@ def _assess_pending(correction: Correction, record: Correctable | None) -> tuple
 
 
 def _render_history(code: str, form: DecideCorrectionForm, refused: Refused | None = None) -> str:
-    records = queries.list_records(code)
+    records = list_offered_records(code)
     viewer = get_actor_or_none()
     waiting = queries.list_pending(code)
     history = queries.list_published(code)
-    if records and records[-1].subject.kind == "proposal":
-        history += queries.list_published_in_notices(records[-1].subject)
+    if proposal := next((row.subject for row in records if row.subject.kind == "proposal"), None):
+        history += queries.list_published_in_notices(proposal)
     is_staff = records and may(
         viewer, "correction.decide", records[0].subject.place_id, records[0].subject.path
     )
@@ -248,7 +252,6 @@ def _render_history(code: str, form: DecideCorrectionForm, refused: Refused | No
         records=records,
         subject_title=_find_title(records),
         offered=_filter_offered(records),
-        disagreements=[found for record in records if history and (found := record.describe_disagreement())],
         waiting=waiting,
         pending={row.number: _present_pending(row, records) for row in waiting if is_staff},
         history=sorted(history, key=lambda row: (row.entry.log_id, row.entry.index), reverse=True),

@@ -187,6 +187,20 @@ class Notice(Base):
     """When a worker confirmed emptying the letter box after the period ended."""
     corrected_at: Mapped[datetime | None] = mapped_column(default=None)
     """When its text was last corrected; see `notices.current_text`."""
+    void_codes: Mapped[str] = mapped_column(default="", server_default="")
+    """The subjects whose basis is void, separated by spaces, or its own code for all; see `notices.voiding`."""
+    void_changed_at: Mapped[datetime | None] = mapped_column(default=None)
+    awaits_vote: Mapped[bool] = mapped_column(default=False, server_default=false())
+    """Whether it releases nothing until the council has repeated a void vote."""
+
+    @property
+    def is_void(self) -> bool:
+        """Whether all of it has lost its basis."""
+        return self.void_codes == self.code
+
+    def is_void_for(self, code: str) -> bool:
+        """Return whether it has lost its basis for the subject with this code."""
+        return self.is_void or code in self.void_codes.split()
 
     @hybrid_property
     def has_box(self) -> bool:

@@ -162,7 +162,7 @@ def select_releasable(now: Moment) -> Select[int, int, datetime]:
     return (
         select(NoticeSubject.notice_id, NoticeSubject.subject_id, gate)
         .join(Notice, Notice.id == NoticeSubject.notice_id)
-        .where(NoticeSubject.waits(), gate <= now, ~held, ~_is_notice_replaced())
+        .where(NoticeSubject.waits(), gate <= now, ~held, ~Notice.awaits_vote, ~_is_notice_replaced())
         .order_by(gate, NoticeSubject.notice_id, NoticeSubject.subject_id)
     )
 

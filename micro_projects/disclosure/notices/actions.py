@@ -251,6 +251,8 @@ def release(by: Actor, notice: Notice, subject: Subject, now: datetime) -> None:
     was_waiting = not disclosure_hookspecs.check_waits_for_notice.is_implemented(
         subject.kind
     ) or disclosure_hookspecs.check_waits_for_notice(subject.kind, subject.id, notice)
+    if notice.void_codes and notice.is_void_for(queries.codes([subject.id])[subject.id]):
+        was_waiting = False
     if was_waiting and objectors(notice.id):  # an unopposed notice ends without news
         notifications.released(notice, subject, inbox_queries.titles([subject])[subject.id], now)
     _disclose_release(notice, subject, RELEASED if was_waiting else rules.ONLY_OVER, now)

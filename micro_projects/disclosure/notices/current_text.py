@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
-from typing import Any
+import json
+from typing import Any, NamedTuple
 
+from flask_babel import gettext as _
 from sqlalchemy import select
 
 from micro_projects.disclosure.corrections import queries as correction_queries
@@ -12,21 +14,62 @@ from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.disclosure.log.models import LogEntry, Notice
 from micro_projects.disclosure.notices import display
 from micro_projects.extensions import db
+from micro_projects.web.i18n.locale import language, translate_signed
+from micro_projects.web.i18n.messages import format_message
 
 KIND = "notice"
+
+
+class Published(NamedTuple):
+    """What a notice's entry and its corrections say. `facts` is None and `arguments` empty if they are redacted."""
+
+    facts: dict[str, Any] | None
+    arguments: dict[str, Any]
+    wording: str = ""
+    """The Chinese summary, if a correction made it other than its arguments give it."""
+
+
+def read_published(notice: Notice, entry: LogEntry, facts: dict[str, Any] | None) -> Published:
+    """Apply a notice's corrections to the `facts` of its entry. Only a corrected notice costs a query."""
+    values = correction_queries.load_new_values(notice.code, KIND) if notice.corrected_at else {}
+    facts = correction_rules.patch_facts(facts, values) if values else facts
+    if not entry.shown_facts:
+        return Published(facts, {})
+    prefix = f"{correction_rules.SUMMARY}-"
+    arguments = correction_rules.patch_facts(json.loads(entry.shown_facts), values, prefix)
+    wording = values.get(correction_rules.SUMMARY, "")
+    if wording and wording == format_message(entry.sentence, arguments, "zh"):
+        wording = ""
+    return Published(facts, arguments, wording)
 
 
 def read_notice(
     notice: Notice, entry: LogEntry, facts: dict[str, Any] | None
 ) -> tuple[str, dict[str, Any] | None]:
-    """Return a notice's summary and `facts` as corrected. Only a corrected notice costs a query."""
-    summary = display.sentence(entry)
-    if notice.corrected_at is None:
-        return summary, facts
-    values = correction_queries.load_new_values(notice.code, KIND)
-    if entry.shown_facts:  # otherwise it is redacted
-        summary = values.get(correction_rules.SUMMARY, summary)
-    return summary, correction_rules.patch_facts(facts, values)
+    """Return a notice's summary and `facts` as corrected, with `void` set in whatever has lost its basis."""
+    facts, arguments, summary = read_published(notice, entry, facts)
+    void_codes = [] if notice.is_void else notice.void_codes.split()
+    if void_codes and "count" in arguments:
+        arguments["count"] -= len(void_codes)
+    if not entry.shown_facts:
+        summary = display.sentence(entry)
+    summary = summary or format_message(translate_signed(entry.sentence), arguments, language())
+    if notice.is_void:
+        summary = _("本公示的依据已失效，不予生效。原内容：%(summary)s", summary=summary)
+    elif void_codes:
+        codes = _("、").join(void_codes)
+        summary = _("%(summary)s%(codes)s的依据已失效，不随本公示生效。", summary=summary, codes=codes)
+    return summary, _mark_void(notice, facts) if facts and notice.void_codes else facts
+
+
+def _mark_void(notice: Notice, facts: dict[str, Any]) -> dict[str, Any]:
+    marked = {**facts, "void": True} if notice.is_void else dict(facts)
+    for key in facts.keys() & {"proposals", "projects"}:
+        marked[key] = [
+            {**row, "void": True} if notice.is_void_for(row.get("proposal") or row["code"]) else row
+            for row in facts[key]
+        ]
+    return marked
 
 
 def read_summary(notice: Notice, entry: LogEntry) -> str:

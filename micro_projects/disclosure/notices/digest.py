@@ -20,7 +20,7 @@ _Facts = Mapping[str, Any]
 
 _KEY_FACTS = {
     "C1": ("phases",),
-    "D2": ("discussion_summary", "summarised_by"),
+    "D2": ("held_on", "present", "discussion_summary", "summarised_by"),
     "D3": ("differences",),
     "E1": ("withdrawn_awards", "reason", "method", "quotations", "independent", "winner_written_off"),
     "E2": ("month", "paid", "late", "last_entered_on"),
@@ -62,6 +62,8 @@ class Item:
     votes: str
     reason: str
     reduction: str = field(default="", kw_only=True)
+    amount_label: str = field(default="", kw_only=True)
+    """Says so if the amount is only the author's estimate."""
     redacted: bool
     """Whether the title is redacted."""
 
@@ -85,6 +87,8 @@ def build_digest(kind: str, facts: _Facts | None) -> Digest:
     facts = {key: value for key, value in (facts or {}).items() if key not in stand_ins}
     items = sorted(map(_build_item, _list_rows(facts)), key=lambda item: not item.advances)
     headline = _summarize_items(kind, facts, items) if items else _summarize_facts(kind, facts)
+    if facts.get("void"):
+        headline = _("本公示的依据已失效，不予生效")
     keys = [key for key in ("correction", *_KEY_FACTS.get(kind, ())) if facts.get(key)]
     if "independent" in keys and facts["independent"] == facts.get("quotations"):
         keys.remove("independent")  # news only when some bidders are linked
@@ -93,7 +97,7 @@ def build_digest(kind: str, facts: _Facts | None) -> Digest:
     key_facts = {key: facts[key] for key in keys}
     if kind == "E1" and facts.get("tied"):  # the grounds stay in the full text
         key_facts["tied"] = list(dict.fromkeys(map(_describe_tie, facts["tied"])))
-    is_unusual = bool(facts.get("supplement") or facts.get("method") or facts.get("resolve_by") == "council")
+    is_unusual = any(map(facts.get, ("supplement", "method", "void"))) or facts.get("resolve_by") == "council"
     return Digest(
         headline=headline or _(KINDS[kind].name),
         items=items,
@@ -131,9 +135,10 @@ def _build_item(row: _Facts) -> Item:
         title=_("%(title)s（居委会提案）", title=title) if row.get("by_committee") else title,
         location=_read_text(row, "location"),
         amount=Money(fen) if fen else None,
-        advances=row.get("funded", row.get("outcome", "screened_in") in _ADVANCING),
+        amount_label=_("提案人估算") if fen and not (row.get("cost") or row.get("price")) else "",
+        advances=not row.get("void") and row.get("funded", row.get("outcome", "screened_in") in _ADVANCING),
         outcome=_format_outcome(row),
-        votes=_format_votes(row),
+        votes="" if row.get("void") else _format_votes(row),
         reason=_("：").join(filter(None, reasons)),
         reduction=_(
             "原申请%(cost)s，缩减为：%(scope)s",
@@ -153,6 +158,10 @@ def _read_text(facts: _Facts, key: str) -> str:
 
 def _format_outcome(row: _Facts) -> str:
     """Return what became of a listed proposal."""
+    if row.get("void"):
+        return str(_("依据已失效"))
+    if row.get("merged_into"):
+        return str(_("已并入%(code)s", code=row["merged_into"]))
     if "funded" in row:
         return str(_("入选") if row["funded"] else _("未入选"))
     return str(_("前置审议退回")) if row.get("ground") == "prior_review" else _read_text(row, "outcome")

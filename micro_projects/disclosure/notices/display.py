@@ -84,7 +84,8 @@ def state(notice: Notice, subjects: Sequence[ListedSubject], reported: bool, now
         notice.posted_at, 1, place_queries.edition(notice.calendar_version)
     )
     unposted = notice.ends_at is not None and not reported and now >= first_day
-    waiting = [subject for subject in subjects if subject.released_at is None]
+    void_codes = notice.void_codes.split()
+    waiting = [row for row in subjects if row.released_at is None and row.code not in void_codes]
     if notice.ends_at is None:
         status = "none"
     elif now < notice.ends_at:

@@ -30,7 +30,7 @@ from micro_projects.kernel.task_labels import Button, label_task
 
 POST = N_("张贴公示%(code)s并登记")
 INSPECT = N_("查看公示%(code)s是否仍在张贴")
-REPLACE = N_("公示%(code)s截止时间已顺延，请撤下原公示并重新张贴")
+REPLACE = N_("公示%(code)s的内容或截止时间有变，请撤下原公示并重新张贴")
 CHECK_BOX = N_("核对公示%(code)s的意见箱")
 RUNS = N_("等待公示期满，公示期间居民可提出异议")
 TAKES_EFFECT = N_("等待公示生效；如有异议，须先办结")
@@ -38,7 +38,9 @@ RUNNING = N_("公示中")
 ENDED = N_("公示期满，尚未生效")
 
 label_task("notice.post", NC_("task", "张贴公示并登记"), Button.RECORD)
-label_task("notice.replace", NC_("task", "重新张贴公示"), Button.RECORD, N_("截止时间已顺延，请撤下原公示"))
+label_task(
+    "notice.replace", NC_("task", "重新张贴公示"), Button.RECORD, N_("内容或截止时间有变，请撤下原公示")
+)
 label_task("notice.inspect", NC_("task", "查看公示是否在贴"), Button.RECORD)
 label_task("notice.check_box", NC_("task", "核对意见箱"), Button.RECORD)
 
@@ -99,7 +101,7 @@ def _list_steps_of(notice: Notice, record: OpenRecord, chore: str | None, scope:
         yield build_step("notice.check_box", record, CHECK_BOX, due=notice.gate_confirmed_at)
     elif record.stage == RUNNING:
         yield NextStep("notice.run", record, RUNS, not_before=notice.ends_at)
-    else:
+    elif not notice.awaits_vote:  # otherwise the council's new vote is the next step
         gate = gate_at(notice.gate_confirmed_at, notice.gate_unconfirmed_at, notice.letter_box_at is not None)
         yield NextStep("notice.take_effect", record, TAKES_EFFECT, not_before=gate)
 

@@ -42,17 +42,14 @@ def notice(
     notice_row = posted.notice
     place = posted.place
     parts = page_queries.parts(posted.entry)
-    facts = page_queries.facts_of(parts)
-    summary = notice_display.sentence(posted.entry)
+    summary, facts = current_text.read_notice(notice_row, posted.entry, page_queries.facts_of(parts))
     proved = correction or posted
-    if correction:
-        summary, facts = current_text.read_notice(notice_row, posted.entry, facts)
     content = _build_notice_content(posted, facts)
     subject = page_queries.subject_of(posted.entry) if correction else None
     links = {posted.entry.subject_id or 0: subject} if subject else {}
     title = headings.format_title(notice_row, posted.entry, place, links)
     proof = _build_proof(proved.log.code, proved.entry, head, base_url)
-    has_period = notice_row.ends_at is not None
+    has_period = notice_row.ends_at is not None and not notice_row.is_void
     return frame(title, place.name, notice_row.code) | dict(
         paper=form,
         subtitle=notice_display.format_kind(notice_row)

@@ -118,9 +118,11 @@ def typeset_corrected(notice: Notice, form: str) -> bytes:
 
 
 def is_outdated(notice: Notice) -> bool:
-    """Return whether a correction or a change of address has outdated a notice's stored PDFs, which must exist."""
+    """Return whether a correction, voiding or new address has outdated a notice's stored PDFs, which must exist."""
     base_url = current_app.extensions["settings"].base_url
-    return bool(notice.corrected_at) or printout_queries.bears_other_address(notice, base_url)
+    return bool(notice.corrected_at or notice.void_codes) or printout_queries.bears_other_address(
+        notice, base_url
+    )
 
 
 def load_current_pdf(code: str, form: str) -> bytes | None:

@@ -126,7 +126,7 @@ def build_proposal_table(items: Sequence[Item]) -> Data:
             f"{item.title}\n{item.code}",
             item.location,
             "\n".join(filter(None, (item.outcome, item.votes, "" if item.advances else item.reason))),
-            str(item.amount or ""),
+            f"{item.amount_label} {item.amount or ''}".strip(),
         ]
         for item in items
     ]

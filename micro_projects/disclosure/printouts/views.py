@@ -49,7 +49,7 @@ def _serve_notice_pdf(code: str, form: str, name: str) -> Response:
     assert row is not None
     require(row.pdf is not None or printout_queries.forms_made(notice.id)[form], rules.WITHHELD)
     # earlier posting reports cite the stored file's hash, so it stays available after a move
-    wants_stored = "stored" in request.args and not notice.corrected_at
+    wants_stored = "stored" in request.args and not (notice.corrected_at or notice.void_codes)
     if row.pdf is not None and (wants_stored or not is_outdated(notice)):
         return pdf(row.pdf, name, row.sha256)
     with acquire_slot():

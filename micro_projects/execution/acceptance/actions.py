@@ -18,6 +18,7 @@ from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.acceptance.queries import find_skip_reasons
 from micro_projects.execution.activities import delivery_record
 from micro_projects.execution.activities.project_changes import cancel_coming_activities
+from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.milestones import actions as milestone_actions
 from micro_projects.execution.project import parties, queries, refusals, rules, task_actions
 from micro_projects.execution.project.actions import get_ruleset, get_warranty_months
@@ -199,7 +200,13 @@ def _validate_for_project_kind(project: Project, acceptance: Acceptance, hand_ov
         require(hand_over.reason.strip(), goods_rules.POOR_FEEDBACK)
 
 
-def _describe_acceptance(project: Project, acceptance: Acceptance) -> Sentence:
+def build_delivery_figures(contract: Contract, at: datetime) -> dict[str, int]:
+    """Return the figures of an acceptance notice that follow from correctable records."""
+    total = sum(line.quantity for line in list_lines(contract))
+    return {"days_late": settlement_queries.delay(contract, at).days, "total": total}
+
+
+def _describe_acceptance(project: Project, acceptance: Acceptance, total: int) -> Sentence:
     params = {"code": project.code, "title": project.title}
     if project.paperwork == "works":
         if acceptance.in_use_on is None:
@@ -211,7 +218,6 @@ def _describe_acceptance(project: Project, acceptance: Acceptance) -> Sentence:
             maintainer=acceptance.maintainer,
         )
     lines = list_lines(parties.contract_in_force(project))
-    total = sum(line.quantity for line in lines)
     if project.paperwork == "goods":
         return build_message(GOODS_ACCEPTED, **params, total=total, custodian=acceptance.maintainer)
     if not acceptance.participants_asked:
@@ -232,7 +238,8 @@ def _post_acceptance_notice(
 
     `corrects` is the earlier notice that this one corrects, if any.
     """
-    message = _describe_acceptance(project, acceptance)
+    figures = build_delivery_figures(parties.contract_in_force(project), now)
+    message = _describe_acceptance(project, acceptance, figures["total"])
     items = queries.check_items(acceptance.id)
     reasons = find_skip_reasons(items)
     facts = {
@@ -242,7 +249,7 @@ def _post_acceptance_notice(
             | ({"reason": mark_user_text(reasons[item.id])} if item.id in reasons else {})
             for item in items
         ],
-        "days_late": settlement_queries.delay(parties.contract_in_force(project), now).days,
+        "days_late": figures["days_late"],
         **settlement_queries.build_completion_facts(parties.contract_in_force(project), now),
         **({"in_use_on": acceptance.in_use_on.isoformat()} if acceptance.in_use_on else {}),
         "maintainer": acceptance.maintainer,

@@ -14,7 +14,7 @@ from micro_projects.community.inbox import actions as inbox
 from micro_projects.disclosure.corrections.records import Assessment, Correctable, Edit, Field
 from micro_projects.execution.contracts.actions import require_plan
 from micro_projects.execution.contracts.models import Contract, Variation
-from micro_projects.execution.contracts.published_delay import RECOUNT, list_delay_records
+from micro_projects.execution.contracts.published_delay import list_delay_records
 from micro_projects.execution.contracts.template import PlannedMilestone, Terms
 from micro_projects.execution.funds import project_actions
 from micro_projects.execution.milestones.models import Milestone
@@ -160,10 +160,6 @@ class SignedContract(Correctable):
         if penalty != before.stands:
             effects.append(build_message(PENALTY_CHANGES, old=before.stands, new=penalty))
         return effects
-
-    def list_outdated(self, edit: Edit) -> Sequence[tuple[Correctable, Mapping[str, Any]]]:
-        """Return the published days of delay, if the new dates change them."""
-        return [(record, {RECOUNT: True}) for record in list_delay_records(self.project, self.contract)]
 
     def _fit_plan(self, old: Mapping[str, Any], typed: Mapping[str, Any]) -> dict[str, Any]:
         """Let the last milestone follow a new total or end, unless the plan was corrected too."""

@@ -1,63 +1,51 @@
-"""Bringing the published days of delay into line with a contract's corrected dates."""
+"""Rebuilding the milestones' published days of delay from a contract's corrected dates."""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
-from functools import cached_property
-from typing import Any
 
 from sqlalchemy import select
 
 from micro_projects.disclosure.corrections import queries as correction_queries
-from micro_projects.disclosure.corrections.records import Assessment, Correctable, Edit, Field
+from micro_projects.disclosure.corrections.records import Assessment, Correctable, Difference, Edit, Field
 from micro_projects.disclosure.corrections.rules import ENTRY_KIND, read_new_values
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.disclosure.notices import page_queries
-from micro_projects.disclosure.notices.correctable import find_notice_field
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.milestones.timeline import count_days_late
-from micro_projects.execution.project import hook_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.next_steps import Link
 from micro_projects.kernel.refusal import N_
-from micro_projects.web import context
-from micro_projects.web.i18n.messages import Sentence, build_message
+from micro_projects.web.i18n.messages import build_message
 
-RECOUNT = "recounted"
 DAYS_LATE = N_("逾期天数")
 RECOUNTED = N_("逾期天数按更正后的合同日期重新计算。")
-OUTDATED = N_("已公开的逾期天数仍按更正前的合同日期计算，需要重新计算。")
 
 
 @dataclass
 class PublishedDelay(Correctable):
-    """The days of delay in the acceptance notice and the milestones' entries. Pages compute theirs afresh."""
+    """The days of delay in the milestones' entries. Pages compute theirs afresh."""
 
     kind = "delay"
-    roles = frozenset({"officer", "finance"})
-    hint = N_("无需填写数字，勾选后系统将重新计算。")
+    roles = frozenset()
 
     contract: Contract
 
-    @cached_property
-    def outdated(self) -> list[tuple[Field, int]]:
-        """Each published figure that no longer follows from the dates, with the one that does."""
-        figures = []
-        if found := find_notice_field(self.subject.id, "E3", "days_late"):
-            figures.append((found[1], settlement_queries.delay(self.contract, context.now()).days))
+    def rebuild(self) -> Sequence[Difference]:
+        """Count each completed milestone's days again."""
         published = self._load_milestone_delays()
+        differences = []
         for row in project_queries.milestones(self.contract.id):
             name = f"milestones-{row.number - 1}-days_late"
             if row.completed_at and name in published:
-                field = Field(name, DAYS_LATE, "count", published[name], row.title, derived=True)
-                figures.append((field, count_days_late(row.due_on, row.completed_at)))
-        return [(field, days) for field, days in figures if field.value != days]
+                field = Field(name, DAYS_LATE, "count", published[name], row.title)
+                differences.append(Difference(field, count_days_late(row.due_on, row.completed_at)))
+        return [row for row in differences if row.field.value != row.new]
 
     def _load_milestone_delays(self) -> dict[str, int]:
         query = (
@@ -78,42 +66,22 @@ class PublishedDelay(Correctable):
         return delays
 
     def list_fields(self) -> Sequence[Field]:
-        """Return the one box to tick, and the figures that follow from it."""
-        box = Field(RECOUNT, N_("按更正后的合同重新计算"), "flag", False)
-        return [box, *(field for field, _days in self.outdated)]
-
-    def list_interested(self) -> Collection[int]:
-        """Return those recused from the project."""
-        return hook_queries.list_recused_people(self.subject.id)
-
-    def describe_disagreement(self) -> Sentence:
-        """Say that the figures are outdated; the record is listed only while they are."""
-        return build_message(OUTDATED)
+        """Return nothing: no figure is typed."""
+        return ()
 
     def assess(self, edit: Edit, now: datetime) -> Assessment:
-        """Count the days again."""
-        recounted = {field.name: days for field, days in self.outdated}
-        return Assessment(
-            [build_message(RECOUNTED)], recounted, frozenset({"officer", "finance", "district"})
-        )
+        """Say where the figures come from."""
+        return Assessment([build_message(RECOUNTED)])
 
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
         """Store nothing: open data and dossiers read the new figures from the log."""
 
-    def list_outdated(self, edit: Edit) -> Sequence[tuple[Correctable, Mapping[str, Any]]]:
-        """Return the acceptance notice, if its figure has changed."""
-        found = find_notice_field(self.subject.id, "E3", "days_late")
-        if found is None or "days_late" not in edit.values:
-            return []
-        return [(found[0], {"days_late": edit.values["days_late"]})]
-
 
 def list_delay_records(project: Project, contract: Contract) -> list[Correctable]:
-    """Return the published delay, if a correction of the contract has outdated it."""
+    """Return the published delay, once the contract has been corrected."""
     if not (project.subject.is_corrected and correction_queries.list_published(project.code, "contract")):
         return []
     page = Link("projects.project", {"code": project.code})
-    record = PublishedDelay(
-        project.subject, project.code, contract.id, build_message(DAYS_LATE), page, contract
-    )
-    return [record] if record.outdated else []
+    return [
+        PublishedDelay(project.subject, project.code, contract.id, build_message(DAYS_LATE), page, contract)
+    ]

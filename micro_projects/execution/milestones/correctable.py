@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-import re
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Any
 
 from sqlalchemy import select
 
@@ -14,8 +12,6 @@ from micro_projects.community.files.actions import replace_file
 from micro_projects.community.files.models import File
 from micro_projects.community.people.household_queries import with_households
 from micro_projects.disclosure.corrections.records import Assessment, Correctable, Edit, Field
-from micro_projects.disclosure.corrections.rules import SUMMARY
-from micro_projects.disclosure.notices.correctable import find_notice_field
 from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.activities import delivery_record
 from micro_projects.execution.contracts.models import Contract
@@ -33,7 +29,6 @@ from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.web.i18n.messages import build_message
 
 _CONFIRMERS = frozenset({"officer", "finance", "affairs", "district"})
-_ACCEPTED_TOTAL = re.compile(r"(?<=验收合格：到货)\d+|(?<=场，)\d+(?=人次参加；)")  # zh only
 NEW_TOTAL = N_("合计由%(old)d更正为%(new)d，应付和已付的金额不变。")
 BELOW_FEEDBACK = N_("更正后的参加人次少于已登记的反馈人数（%(asked)d人）。")
 ALREADY_CHECKED = N_("监督员验收时依据的是更正前的记录。")
@@ -153,15 +148,6 @@ class DeliveredQuantities(_DeliveryRecord):
         """Store the quantities."""
         for name, line in self._name_lines().items():
             line.quantity = edit.values.get(name, line.quantity)
-
-    def list_outdated(self, edit: Edit) -> Sequence[tuple[Correctable, Mapping[str, Any]]]:
-        """Return the acceptance notice, which prints the total."""
-        found = find_notice_field(self.project.id, "E3", SUMMARY)
-        if found is None:
-            return []
-        notice, field = found
-        summary = _ACCEPTED_TOTAL.sub(str(sum(line.quantity for line in self.lines)), field.value)
-        return [] if summary == field.value else [(notice, {SUMMARY: summary})]
 
 
 def _list_photos(project_id: int) -> Sequence[File]:

@@ -8,6 +8,7 @@ from typing import NamedTuple
 from micro_projects.disclosure.facts.redactable_parts import mark_person_name, mark_user_text
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.notices.actions import post_notice, shut_gates
+from micro_projects.disclosure.notices.voiding import mark_void
 from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.papers import facts, marks, queries, rules
 from micro_projects.execution.papers.models import Paper
@@ -80,6 +81,7 @@ def post_notices(
         untrue = newest[0] if newest else None
         if untrue:
             shut_gates([untrue], [project.id])
+            mark_void(untrue, [untrue.code], now)
         if new is None or not (is_due[kind] or untrue):
             continue
         paper = new.paper

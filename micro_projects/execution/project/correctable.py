@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Any
 
 from sqlalchemy import select
 
@@ -16,7 +15,6 @@ from micro_projects.disclosure.corrections.records import Assessment, Correctabl
 from micro_projects.disclosure.masks import queries as mask_queries
 from micro_projects.disclosure.masks.cells import Record
 from micro_projects.disclosure.masks.rules import REDACTED, contains_copy, has_placeholder
-from micro_projects.disclosure.notices.correctable import list_retitled_notices
 from micro_projects.execution.project import description_queries, hook_queries
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -79,11 +77,6 @@ class Description(Correctable):
                 field=translate_message(build_message(field.label)),
             )
         return Assessment([build_message(STANDS_IN)])
-
-    def list_copies(self, edit: Edit) -> Sequence[tuple[Correctable, Mapping[str, Any]]]:
-        """Return the project's notices that print the title of an earlier description."""
-        old = self.project.title
-        return list_retitled_notices(self.subject, old, edit.values.get("title", old))
 
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
         """Rename the project and tell the author. The content is read from the log."""

@@ -14,11 +14,11 @@ from micro_projects.community.inbox import actions as inbox
 from micro_projects.cycles.models import Cycle
 from micro_projects.db import bulk
 from micro_projects.db.query_cache import built_once
-from micro_projects.disclosure.corrections.notes import read_location
 from micro_projects.disclosure.facts.redactable_parts import mark_user_text
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices.actions import post_notice, require_gate, shut_gates
+from micro_projects.disclosure.notices.voiding import review_notices
 from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.redactions.redacted_columns import WITHHELD
 from micro_projects.extensions import db
@@ -47,6 +47,7 @@ from micro_projects.proposals.proposal.models import (
     Rerun,
     Screening,
 )
+from micro_projects.proposals.proposal.notice_facts import build_title_facts
 from micro_projects.proposals.proposal.redacted_text import OWN_WORDS, withheld_words
 from micro_projects.proposals.proposal.transitions import transition_each, transition_proposal
 from micro_projects.web.access import permit
@@ -159,6 +160,8 @@ def _build_proposal_facts(
 def _build_local_facts(proposal: Proposal, screening: Screening | None) -> dict[str, Any]:
     """Return what local rules add to a proposal's facts, or replace in them."""
     facts: dict[str, Any] = {**authorship.build_author_facts(proposal), **build_title_facts(proposal)}
+    if proposal.merged_into_id:
+        facts["merged_into"] = queries.by_id(proposal.merged_into_id).code
     if proposal.prior_review in RESULTS:
         facts["prior_review"] = proposal.prior_review
     if screening and screening.ground:
@@ -372,12 +375,14 @@ def _return_to_deliberation(
         proposal_hookspecs.decisions_voided.emit(staying, by, now)
         proposals = [proposal for proposal in proposals if proposal not in staying]
     transition_each(proposals, "return", by=by, at=now, notice=notice.code, outcome=outcome)
+    review_notices(ids, now)
 
 
 def reopen_deliberation(by: Actor, proposal: Proposal, now: datetime) -> None:
     """Return a proposal to deliberation, because what its outcome rested on was corrected."""
     shut_gates(log_queries.newest_of_each([proposal.id], "D2").values(), [proposal.id])
     transition_proposal(proposal, "return", by=by, at=now, outcome="corrected")
+    review_notices([proposal.id], now)
 
 
 def reopen_advance(proposal_id: int, by: Actor, now: datetime) -> bool:
@@ -392,17 +397,6 @@ def reopen_advance(proposal_id: int, by: Actor, now: datetime) -> bool:
     ):
         reopen_deliberation(by, proposal, now)
     return proposal.state in ("deliberating", "withdrawn", "lapsed")
-
-
-def build_title_facts(proposal: Proposal) -> dict[str, str]:
-    """Return a corrected title and place for a notice, where they stand beside the hashed text."""
-    if not proposal.subject.is_corrected:
-        return {}
-    recorded = queries.version(proposal.id, proposal.version).location
-    place = read_location(proposal.subject, recorded)
-    return {"title": mark_user_text(proposal.title)} | (
-        {} if place == recorded else {"location": mark_user_text(place)}
-    )
 
 
 def _filter_still_deferred(proposals: Sequence[Proposal]) -> list[Proposal]:

@@ -15,6 +15,7 @@ from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.log.queries import entries_of
 from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.disclosure.notices import actions as notice_actions
+from micro_projects.disclosure.notices.voiding import review_notices
 from micro_projects.disclosure.objections.queries import upheld_answer
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -247,6 +248,7 @@ def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
     disclose_about(round_, "round.voided", message, at=now, facts=facts)
     if unrewritten:
         disclose_not_voted_again(unrewritten, now)
+    review_notices([round_.id], now)
     voting_hookspecs.round_voided.emit(round_, by, now)
 
 

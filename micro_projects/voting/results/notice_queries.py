@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import NamedTuple
 
 from sqlalchemy import Nullable, Select, and_, select
@@ -59,3 +60,9 @@ def _select_result_notices(round_id: int) -> Select[Notice, str | None, Outage |
 def require_public(round_: Round, part: str) -> None:
     """Raise `Refused` (410) if the attachment named `part` is redacted in the round's result notice."""
     require(part not in load_result_notice(round_).withheld, WITHHELD)
+
+
+def find_void_round(notice: Notice, subject_ids: Sequence[int]) -> dict[int, bool]:
+    """Return the round of a result notice if it is void, which no vote takes back."""
+    query = select(Round.id).where(Round.id.in_(subject_ids), Round.state == "void")
+    return dict.fromkeys(db.session.scalars(query), False)

@@ -1,5 +1,6 @@
 """Correcting notices, titles, prices, attendance and minutes."""
 
+from dataclasses import fields
 from datetime import timedelta
 from hashlib import sha256
 
@@ -23,6 +24,7 @@ from micro_projects.deliberation.discussion.opinions import queries as opinion_q
 from micro_projects.demo.checking import confirm_voters
 from micro_projects.demo.visitor import Stuck
 from micro_projects.disclosure.corrections import queries as correction_queries
+from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.notices import page_queries as notice_page_queries
 from micro_projects.disclosure.printouts.pdf_generation import make_due
@@ -127,14 +129,25 @@ def test_recount_reaches_the_running_notice_without_restarting_it(batch, forms, 
     forms.assert_sound(tmp_path)
 
 
-def test_attendance_corrected_without_a_recount_is_recounted_once(batch, forms, proposal, tmp_path):
+class Unrecounted(AttendanceList):
+    def apply(self, by, edit, now):
+        """Releases before 1.5.0 stored no recount."""
+
+
+def test_attendance_corrected_without_a_recount_is_recounted_once_staff_confirm(
+    batch, forms, proposal, tmp_path
+):
     carry_by_eleven_to_six(batch, proposal)
     session = db.session.scalars(select(CouncilSession).order_by(CouncilSession.id.desc())).first()
     path = f"/notices/{latest_notice(proposal, 'D2').code}"
-    with pytest.MonkeyPatch.context() as patch:  # as releases before 1.5.0 did
-        patch.setattr(AttendanceList, "_list_counts", lambda self, edit: {})
-        minutes = mark_absent(forms, batch, 2).link("/minutes")
-    assert "赞成11票" in forms.read(minutes).text
+    record = correction_queries.get_record(session.code, "attendance")
+    record = Unrecounted(*(getattr(record, field.name) for field in fields(record) if not field.kw_only))
+    forms.correct_halfway(record, {f"present:{batch.council.member(2).id}": False})
+    minutes = f"/sessions/{session.code}/minutes"
+    batch.go_to(batch.now + timedelta(minutes=5))
+    assert "赞成11、反对6" in forms.read(path).text
+    assert f"/corrections/{session.code}#" in forms.read("/desk", "worker1").html
+    forms.confirm("worker1", session.code)
     forms.assert_sound(tmp_path)
     assert "赞成10票" in forms.read(minutes).text
     assert "赞成11票" not in forms.read(minutes).text
@@ -142,10 +155,6 @@ def test_attendance_corrected_without_a_recount_is_recounted_once(batch, forms, 
     assert ",10,6,0," in forms.download("/open-data/FT-LH/2026/proposals.csv")
     motion = db.session.scalars(select(Motion).where(Motion.corrected_json.is_not(None))).first()
     assert (motion.ayes, motion.counts) == (11, (10, 6, 0))
-    assert "重新计算了" in forms.read(f"/corrections/{session.code}").text
-    mark_absent(forms, batch, 12)
-    forms.assert_sound(tmp_path)
-    assert len(correction_queries.list_published(session.code)) == 3
 
 
 def redact_correction(batch, code, kind, parts):
@@ -288,8 +297,6 @@ def test_changed_meaning_needs_a_second_person_and_restarts_the_notice(batch, fo
     notice = latest_notice(proposal, "D1")
     ends_at = notice.ends_at
     batch.go_to(ends_at - timedelta(hours=5))
-    with pytest.raises(Stuck, match="不能仅在公示"):
-        forms.correct("officer", notice.code, "notice", {"summary": "提议公开：2026年度共收到9件提案。"})
     forms.correct("officer", notice.code, "notice", {REASON: "未询价。"})
     assert (
         "未询价"
@@ -368,6 +375,7 @@ def test_price_corrected_after_d2_returns_the_proposal_to_deliberation(batch, fo
     forms.correct("officer", proposal.code, "price", {"price": "600"})
     forms.confirm("finance", proposal.code)
     assert (proposal.state, opinion_queries.price(proposal.id)) == ("deliberating", Money.yuan(600))
+    assert "依据已失效" in forms.read(f"/notices/{latest_notice(proposal, 'D2').code}").text
     page = forms.read(f"/proposals/{proposal.code}").html
     assert read_cycle(page) == "past past now next next next next"
     assert list(read_cycle_links(page)) == ["提案清单"], "its old shortlist no longer counts"
@@ -572,15 +580,18 @@ def test_approval_waits_for_a_fallen_adoption_to_be_repeated(inside, clock, foun
     batch.pass_days(7)
     confirm_voters(inside, vote.code)
     batch.carry_all()
-    batch.clear_notice(proposal, "D3")
-    path = f"/rounds/{vote.code}"
+    path, notice = f"/rounds/{vote.code}", latest_notice(proposal, "D3")
     assert "结果已确认" in forms.read(path).text
 
     mark_absent(forms, batch, 14)
     assert "结果已确认" not in forms.read(path).text
-    with pytest.raises(Refused) as refused:
+    assert "重新表决：确认居民投票的结果" in forms.read("/desk", "moderator").text
+    batch.pass_days(14)
+    assert log_queries.newest(proposal.id, "D3")[1].released_at is None
+    assert "议事会重新表决前，本公示不生效" in forms.read(f"/notices/{notice.code}").text
+    assert findings() == []
+    with pytest.raises(Refused):
         batch.approve(proposal)
-    assert refused.value.refusal.code == "vote_disputed"
 
     council.convene()
     council.open(14)
@@ -589,7 +600,10 @@ def test_approval_waits_for_a_fallen_adoption_to_be_repeated(inside, clock, foun
     council.vote(**{"yes" if carried else "no": range(1, 15)})
     council.declare()
     close_and_sign_minutes(council)
+    batch.pass_days(1)
     assert ("结果已确认" in forms.read(path).text) == carried
+    page = forms.read(f"/notices/{notice.code}").text
+    assert ("已生效" in page, "依据已失效" in page) == (carried, not carried)
     if carried:
         batch.approve(proposal)
     else:

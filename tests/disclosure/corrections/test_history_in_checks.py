@@ -18,11 +18,9 @@ from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.demo.invoices import build_invoice_pdf, draw_receipt
 from micro_projects.demo.pictures import picture
 from micro_projects.demo.visitor import Stuck
-from micro_projects.disclosure.corrections import actions as correction_actions
 from micro_projects.disclosure.corrections import queries as correction_queries
-from micro_projects.disclosure.corrections.records import Assessment, Edit
+from micro_projects.disclosure.corrections.records import Field
 from micro_projects.disclosure.open_data import export
-from micro_projects.execution.contracts.correctable import SignedContract
 from micro_projects.execution.invoices.identity import Identity
 from micro_projects.execution.invoices.use_queries import list_uses
 from micro_projects.execution.project import queries as project_queries
@@ -31,7 +29,6 @@ from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits.exceptions.queries import list_exceptions
 from micro_projects.supervision.audits.flags.catalogue import evaluate_flags
 from micro_projects.supervision.audits.flags.peers import queries as peer_queries
-from micro_projects.web.transactions import begin_write
 from support.plain_sql import assert_sql_rejected
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -120,21 +117,6 @@ def read_delays(forms, code):
     return [int(row["days_late"]) for row in rows]
 
 
-class OlderContract(SignedContract):
-    def list_outdated(self, edit):
-        return ()
-
-
-def correct_as_in_1_2_0(works, record, values):
-    """Publish a correction by two people, without the checks and consequences that were added later."""
-    with begin_write() as now:
-        edit = Edit(values, "写错了", works.as_("officer"), is_clerical=False)
-        correction = correction_actions._store_correction(record, edit, Assessment(), now)
-        correction_actions._apply_correction(
-            works.as_("finance"), correction, record, edit, Assessment(), now
-        )
-
-
 def test_a_later_end_date_states_the_lost_penalty_and_all_delays_agree(works, forms, tmp_path):
     code = accept_ten_days_late(works)
     end = str(works.today() + timedelta(days=1))
@@ -151,30 +133,25 @@ def test_a_later_end_date_states_the_lost_penalty_and_all_delays_agree(works, fo
     report = Document(BytesIO(forms.read("/reports/QH/2026/annual.docx", "auditor").file))
     rows = [[cell.text for cell in row.cells] for table in report.tables for row in table.rows]
     assert ["记录更正", "1", "80.00"] in rows
-    summary = correction_queries.get_record(f"{code}-E1", "notice").list_fields()[0].value
-    for change in ({"summary": summary.replace("青禾", "白云")}, {"reason": "改由白云公司承接"}):
-        with pytest.raises(Stuck, match="不能单独修改"):
-            forms.correct("worker1", f"{code}-E1", "notice", change)
+    with pytest.raises(Stuck, match="不能单独修改"):
+        forms.correct("worker1", f"{code}-E1", "notice", {"reason": "改由白云公司承接"})
     forms.assert_sound(tmp_path, code)
-    assert "与原始记录不一致" not in forms.read("/letters", "officer").text
 
 
-def test_disagreements_left_by_older_corrections_are_reported_and_repaired(works, forms, tmp_path):
+def test_what_older_corrections_left_inconsistent_is_rebuilt_once_staff_confirm(works, forms, tmp_path):
     code = accept_ten_days_late(works)
-    contract = OlderContract(**vars(correction_queries.get_record(code, "contract")))
-    correct_as_in_1_2_0(works, contract, dict.fromkeys(("ends_on", "milestones-1-due_on"), works.today()))
+    contract = correction_queries.get_record(code, "contract")
+    forms.correct_halfway(contract, dict.fromkeys(("ends_on", "milestones-1-due_on"), works.today()))
     notice = correction_queries.get_record(f"{code}-E1", "notice")
-    summary = notice.list_fields()[0].value
-    correct_as_in_1_2_0(works, notice, {"summary": summary.replace("青禾", "白云")})
+    summary = forms.connect().get(f"/api/v1/notices/{notice.code}").json()["summary"]
+    typed = Field("summary", "公示正文", "text", summary)
+    forms.correct_halfway(notice, {"summary": summary.replace("青禾", "白云")}, [typed])
     works.pass_days(1)
-    assert forms.read("/letters", "officer").text.count("与原始记录不一致") == 2
+    assert f"/corrections/{code}#" in forms.read("/desk", "finance").html
     assert read_delays(forms, code)[:2] == [10, 10]
-    for corrected, kind, values, warning in (
-        (code, "delay", {"recounted": "y"}, "需要重新计算"),
-        (notice.code, "notice", {"summary": summary}, "与原始记录不符"),
-    ):
-        assert warning in forms.correct("officer", corrected, kind, values).text
-        assert warning not in forms.confirm("finance", corrected).text
+    assert "白云" in forms.read(f"/notices/{notice.code}").text
+    for corrected in (notice.code, code):
+        forms.confirm("finance", corrected)
     assert read_delays(forms, code) == [0, 0, 0]
     assert "白云" not in forms.read(f"/notices/{notice.code}").text
     forms.assert_sound(tmp_path, code)

@@ -9,12 +9,14 @@ from micro_projects.deliberation.council import hookspecs
 from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.convening.obstacles import find_item_obstacles
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
+from micro_projects.deliberation.council.minutes import current_text
 from micro_projects.deliberation.council.minutes.attendance import describe_attendance
 from micro_projects.deliberation.council.minutes.models import Minutes
 from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.sessions import outcomes, queries, stored_messages
 from micro_projects.deliberation.council.sessions import state as session_state
 from micro_projects.deliberation.council.sessions.models import CouncilSession
+from micro_projects.deliberation.council.sessions.quotations import correct_quotations
 from micro_projects.disclosure.corrections.links import describe_history
 from micro_projects.disclosure.corrections.queries import list_notes
 from micro_projects.disclosure.departures.queries import list_departures
@@ -62,7 +64,10 @@ def _build_session_facts(session: CouncilSession, members: int = 0) -> Data:
 def _build_agenda(code: str) -> Document:
     session, place = queries.session_and_place(code)
     items = session_state.load_session_state(session).items
-    texts = [stored_messages.format_stored_message(item.title, item.title_facts) for item in items]
+    texts = [
+        stored_messages.format_stored_message(item.title, correct_quotations(item.title_facts, item))
+        for item in items
+    ]
     obstacles = find_item_obstacles(session, items, now())
     backgrounds = hookspecs.describe_backgrounds([item.subject_code for item in items])
     motions = [
@@ -72,7 +77,9 @@ def _build_agenda(code: str) -> Document:
                 [
                     _(
                         "将表决的动议：%(text)s",
-                        text=stored_messages.format_stored_message(item.text, item.text_facts),
+                        text=stored_messages.format_stored_message(
+                            item.text, correct_quotations(item.text_facts, item)
+                        ),
                     )
                 ]
                 if item.purpose != "free"
@@ -131,7 +138,8 @@ def build_minutes(code: str) -> Document:
     """Build the printable minutes of a session, with corrections and signatures."""
     session, place = queries.session_and_place(code)
     minutes = minutes_actions.minutes_of(session)
-    paragraphs = stored_messages.paragraphs_shown(minutes)
+    version = current_text.read_minutes(minutes)
+    paragraphs = [paragraph.shown for paragraph in version]
     corrections = [] if minutes.is_withheld else queries.suggestions(session.id)
     notes = [
         [_format_correction(correction) for correction in corrections if correction.row.paragraph == number]
@@ -140,7 +148,7 @@ def build_minutes(code: str) -> Document:
     signers = member_queries.signers(session, minutes.round)
     drafted = session.state == "minutes_drafted"
     late = [documents.prose(_("未按期签署"))] if stored_messages.is_late(minutes, drafted) else []
-    attendance = describe_attendance(minutes, paragraphs, [correction.row for correction in corrections])
+    attendance = describe_attendance(version, [correction.row for correction in corrections])
     pieces = [
         documents.facts([(_("时间"), moment(session.opened_at)), (_("地点"), session.venue), *attendance]),
         *([] if minutes.is_withheld else _build_decisions(session)),

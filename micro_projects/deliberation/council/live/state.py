@@ -10,6 +10,7 @@ from typing import Any
 
 from micro_projects.deliberation.council.sessions import rules
 from micro_projects.deliberation.council.sessions.models import AgendaItem, Motion
+from micro_projects.deliberation.council.sessions.quotations import correct_quotations
 from micro_projects.deliberation.council.sessions.state import SessionState
 from micro_projects.deliberation.council.speeches.models import Speech
 from micro_projects.deliberation.council.speeches.queries import Floor
@@ -82,7 +83,7 @@ def _serialize_item(session_state: SessionState, item: AgendaItem) -> dict[str, 
         "number": item.number,
         "state": item.state,
         "title": item.title,
-        "title_facts": item.title_facts,
+        "title_facts": correct_quotations(item.title_facts, item),
         "url": item.url,
         "recused": recused,
         "count": _serialize_count(session_state.count(item)),

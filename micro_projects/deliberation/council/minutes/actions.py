@@ -5,7 +5,6 @@ from __future__ import annotations
 import hashlib
 import json
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any
 
@@ -19,6 +18,7 @@ from micro_projects.deliberation.council.minutes import drafting, drafting_recor
 from micro_projects.deliberation.council.minutes import rules as minutes_rules
 from micro_projects.deliberation.council.minutes.member_records import notify_members
 from micro_projects.deliberation.council.minutes.models import Minutes, Signature, Signer, Suggestion
+from micro_projects.deliberation.council.minutes.notice_facts import describe_decision
 from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.sessions import queries, rules, state
 from micro_projects.deliberation.council.sessions.models import CouncilSession
@@ -69,20 +69,6 @@ _IN_TURN = {
     ),
 }
 SOON = timedelta(minutes=5)
-
-
-@dataclass(frozen=True, slots=True)
-class FinalizedMotion:
-    """A session's decision on one subject, as passed to `minutes_finalized` listeners."""
-
-    purpose: str
-    subject_id: int | None
-    choice: str
-    """``carry``, ``lose``, ``defer``, ``refer``, ``to_residents``, ``to_office``."""
-    yes: int
-    no: int
-    abstain: int
-    text: str
 
 
 def draft(by: Actor, session: CouncilSession, now: datetime) -> Minutes:
@@ -441,7 +427,7 @@ def _finalize_minutes(by: Actor, session: CouncilSession, minutes: Minutes, act:
     """
     minutes.stood_at = now
     session_state = state.load_session_state(session)
-    decided = _list_finalized_motions(session_state)
+    decided = [describe_decision(*decision) for decision in session_state.decisive()]
     corrections = queries.suggestions(session.id)
     audit_trail.apply_transition(session, rules.SESSION, act, by=by, at=now, reservation=minutes.reservation)
     counts = {
@@ -490,20 +476,6 @@ def _build_rotation_facts(
         "signers": [mark_person_name(name) for name, signed in has_signed.items() if signed],
         "unsigned_by": [mark_person_name(name) for name, signed in has_signed.items() if not signed],
     }
-
-
-def _list_finalized_motions(session_state: state.SessionState) -> list[FinalizedMotion]:
-    """Return the outcome and vote counts of each motion that decided an agenda item."""
-    return [
-        FinalizedMotion(
-            item.purpose,
-            item.subject_id,
-            choice,
-            *motion.counts,
-            text=item.text_zh,
-        )
-        for item, motion, choice in session_state.decisive()
-    ]
 
 
 def _build_correction_facts(correction: queries.Correction) -> dict[str, Any]:

@@ -1,14 +1,14 @@
-"""Who chaired and attended, read from the minutes so that the heading agrees with the signed text."""
+"""Who chaired and attended, read from the minutes so that the heading agrees with their text."""
 
 from __future__ import annotations
 
-import json
 from collections.abc import Collection, Sequence
 
 from flask_babel import gettext as _
 
 from micro_projects.deliberation.council.minutes import rules, sentence_templates
-from micro_projects.deliberation.council.minutes.models import Minutes, Suggestion
+from micro_projects.deliberation.council.minutes.current_text import CurrentParagraph
+from micro_projects.deliberation.council.minutes.models import Suggestion
 from micro_projects.deliberation.council.sessions import stored_messages
 
 _ATTENDANCE = 2
@@ -16,12 +16,12 @@ _ATTENDANCE = 2
 
 
 def describe_attendance(
-    minutes: Minutes, paragraphs: Sequence[str], suggestions: Sequence[Suggestion]
+    paragraphs: Sequence[CurrentParagraph], suggestions: Sequence[Suggestion]
 ) -> list[tuple[str, str]]:
-    """Return labelled lines of names. `paragraphs` are as displayed; a corrected attendance is quoted whole."""
-    stored = json.loads(minutes.paragraphs)
-    if minutes.is_withheld or len(stored) < _ATTENDANCE:
+    """Return labelled lines of names. An attendance that members reworded before signing is quoted whole."""
+    if len(paragraphs) < _ATTENDANCE:
         return []
+    stored = [paragraph.sentences for paragraph in paragraphs]
 
     def list_names(msgids: Collection[str]) -> list[str]:
         sentences = (
@@ -32,9 +32,10 @@ def describe_attendance(
         )
 
     lines = [(_("主持人"), stored[0][0]["facts"].get("chair", ""))]
-    drafted = stored_messages.paragraph_shown(stored[_ATTENDANCE - 1])
-    current = paragraphs[_ATTENDANCE - 1]
-    if current == drafted:
+    attendance = paragraphs[_ATTENDANCE - 1]
+    drafted = stored_messages.paragraph_shown(attendance.sentences)
+    current = attendance.shown
+    if not attendance.is_corrected:
         readable = [row for row in suggestions if row.paragraph == _ATTENDANCE and row.text == row.text_told]
         current = rules.paragraph_text_at(drafted, readable)
     if current != drafted or not list_names(sentence_templates.CAME.values()):

@@ -1,49 +1,58 @@
-"""Correcting who attended a meeting, its scan, miscopied votes and the wording of its final minutes."""
+"""Correcting a meeting's time, venue, attendance, votes and scan, and the wording of its final minutes."""
 
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
-from datetime import datetime
+from datetime import datetime, timedelta
 from functools import cached_property
 from typing import Any
 
-from sqlalchemy import func, select
+from sqlalchemy import select
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.inbox import actions as inbox
-from micro_projects.deliberation.council.minutes import actions, rules, sentence_templates
+from micro_projects.deliberation.council.minutes import (
+    current_text,
+    drafting_record,
+    recount,
+    rules,
+)
 from micro_projects.deliberation.council.minutes.member_records import notify_members
 from micro_projects.deliberation.council.minutes.models import Minutes
+from micro_projects.deliberation.council.minutes.recount import Count, read_figures
 from micro_projects.deliberation.council.motions import repeat_votes
+from micro_projects.deliberation.council.paper_records import rules as paper_record_rules
 from micro_projects.deliberation.council.paper_records.models import PaperRecord
-from micro_projects.deliberation.council.paper_records.queries import find_record, require_unused_scan
+from micro_projects.deliberation.council.paper_records.queries import (
+    NOTICE_BEFORE,
+    find_record,
+    require_unused_scan,
+)
 from micro_projects.deliberation.council.sessions import queries, state
-from micro_projects.deliberation.council.sessions.models import CouncilSession, Motion, QuorumCheck
+from micro_projects.deliberation.council.sessions.models import (
+    AgendaItem,
+    CouncilSession,
+    Motion,
+    QuorumCheck,
+)
 from micro_projects.deliberation.council.sessions.outcomes import is_decision
-from micro_projects.deliberation.council.sessions.rules import VOTES, yes_needed
+from micro_projects.deliberation.council.sessions.rules import VOTES
 from micro_projects.disclosure.corrections import clerical_rules
-from micro_projects.disclosure.corrections import queries as correction_queries
-from micro_projects.disclosure.corrections.actions import complete_correction
-from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.disclosure.corrections.notes import Note
-from micro_projects.disclosure.corrections.records import Assessment, Correctable, Edit, Field
+from micro_projects.disclosure.corrections.records import Assessment, Correctable, Difference, Edit, Field
 from micro_projects.disclosure.corrections.rules import NOTE
+from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.masks.rules import has_placeholder
-from micro_projects.disclosure.notices.correctable import list_recounted_notices
+from micro_projects.disclosure.notices.correctable import list_notices_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.jobs import Due, Job
 from micro_projects.kernel.next_steps import Link
 from micro_projects.kernel.refusal import N_, Refusal, require
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 
-ATTENDANCE_PARAGRAPH = "paragraph-2"
-ATTENDED = N_("经更正，应到%(base)d人，实到%(count)d人。到会：%(present)s。缺席：%(absent)s。")
-NOT_CAST = N_("%(names)s没有到会，原来记在其名下的票不作数，票数已重新计算。")
-_CAST_SECRETLY = N_("%(names)s没有到会，但无记名的票无法剔除，无记名表决保留原来的票数。")
 NEW_VOTE = N_("第%(item)d项的法定人数或多数因此改变，原表决无效，重新表决。")
 RESULTS_STAND = N_("按更正后的名单，各项表决的结果不变。")
 SCAN_KEPT = N_("到会名单和表决结果不变。纪要所载的校验值属于原扫描件，原件留存备查。")
@@ -65,29 +74,14 @@ _RESULT_CHANGES = Refusal(
     N_("请到会成员在会议页反映纸面记录不实，经核查后重新表决。"),
     422,
 )
-_VOTE_SENTENCES = re.compile(
-    r"在场有表决权\d+人，赞成达到\d+票为通过。赞成\d+票，反对\d+票，弃权\d+票。"  # zh only
-    r"(?:(?:赞成|反对|弃权|在场未表态|两次唱名没有应答)：[^。]*。)*"  # zh only
-    r"(?P<others>(?:表决时不在场：|在场没有投票的有)[^。]*。)?(?:(?:票数相同，)?未?通过。)?"  # zh only
+_HELD_TOO_EARLY = Refusal(
+    "meeting_before_notice",
+    N_("按更正后的时间，开会时公示%(notice)s尚未期满，表决不能成立。"),
+    N_("请到会成员在会议页反映纸面记录不实，经核查后重新表决。"),
+    422,
 )
 _CONFIRMERS = frozenset({"council_member", "moderator", "officer"})
-_THRESHOLDS = "在场有表决权%(entitled)d人，赞成达到%(needed)d票为通过。"  # zh only
-_VOID = "表决无效，须重新表决。"  # zh only
 _FIGURES = {**VOTES, "entitled": N_("有表决权人数"), "needed": N_("通过所需赞成票")}
-_ABSENT = "absent:"
-"""Put before the choice of a member who was not there, so that it returns if that was wrong too."""
-
-
-@dataclass(frozen=True, slots=True)
-class _Count:
-    """A vote as it reads with the corrected attendance and choices."""
-
-    choices: dict[int, str]
-    figures: dict[str, int]
-    """By the keys of `_FIGURES`. A secret vote keeps its own, as nobody knows which ballot to remove."""
-    silent: set[int]
-    stands: bool
-    """Whether its result holds, however the added members or secret voters may have voted."""
 
 
 @dataclass
@@ -102,28 +96,34 @@ class _SessionRecord(Correctable):
         return state.load_session_state(self.session)
 
     @cached_property
-    def _paragraphs(self) -> dict[str, Field]:
-        """The paragraphs as they read now; none if the minutes are redacted."""
-        corrected = correction_queries.load_new_values(self.code)
-        suggestions = [suggestion.row for suggestion in queries.suggestions(self.session.id)]
-        readable = [row for row in suggestions if row.text == row.text_told]
-        fields = {}
-        for number, draft in enumerate(
-            [] if self.minutes.is_withheld else actions.drafts_of(self.minutes), 1
-        ):
-            name = f"paragraph-{number}"
-            signed = rules.paragraph_text_at(draft, [row for row in readable if row.paragraph == number])
-            fields[name] = Field(
-                name,
-                N_("纪要段落"),
-                "text",
-                corrected.get(name, signed),
-                f"{number}.",
-                max_length=5000,
-                names=list(self._state.named.values()),
-                derived=name == ATTENDANCE_PARAGRAPH,
+    def _record(self) -> drafting_record.Record:
+        return drafting_record.read(self.session, self._state)
+
+    def _rebuild_paragraphs(
+        self, values: Mapping[str, Any], fallen: Sequence[Motion] = ()
+    ) -> list[Difference]:
+        """Return each paragraph as last published, and as it reads after `values`; none if they are redacted."""
+        if self.minutes.is_withheld:
+            return []
+        paragraphs = current_text.rebuild_minutes(
+            self.minutes, self._record, self._find_present(values), values, [row.id for row in fallen]
+        )
+        names = list(self._state.named.values())
+        return [
+            Difference(
+                Field(
+                    f"paragraph-{number}",
+                    N_("纪要段落"),
+                    "text",
+                    row.published,
+                    f"{number}.",
+                    5000,
+                    names=names,
+                ),
+                row.text,
             )
-        return fields
+            for number, row in enumerate(paragraphs, 1)
+        ]
 
     @cached_property
     def _motions(self) -> list[Motion]:
@@ -140,49 +140,17 @@ class _SessionRecord(Correctable):
             person for person in self._state.named if values.get(f"present:{person}", person in self._present)
         }
 
-    def _read_choices(self, motion: Motion) -> dict[int, str]:
-        votes = self._state.votes.get(motion.id, ())
-        return motion.corrected_choices or {vote.person_id: vote.choice for vote in votes}
+    def _count_votes(self, motion: Motion, values: Mapping[str, Any]) -> Count:
+        return recount.count_votes(self._record, motion, self._find_present(values), values)
 
-    def _count_votes(self, motion: Motion, values: Mapping[str, Any]) -> _Count:
-        """Count a vote after the corrections so far, and after `values`."""
-        session_state = self._state
-        present = self._find_present(values)
-        at = motion.declared_at
-        assert at is not None
-        aside = session_state.aside(session_state.item_of(motion), motion)
-        counted = session_state.voted(motion) | {
-            row.person_id
-            for row in session_state.attendance
-            if row.came_at <= at and (row.left_at is None or row.left_at > at) and not self.minutes.on_paper
-        }
-        removed = counted - aside - present
-        added = present - session_state.there - aside
-        entitled = (motion.entitled or 0) - len(removed) + len(added)
-        needed = yes_needed(entitled, self.session.majority_share) if removed or added else motion.needed or 0
-        choices = {
-            person: ("" if person in present else _ABSENT)
-            + values.get(f"cast:{motion.id}:{person}", choice.removeprefix(_ABSENT))
-            for person, choice in self._read_choices(motion).items()
-        }
-        if motion.form == "secret":
-            figures = _read_figures(motion)
-            fewest = figures["yes"] - len(removed)
-        else:
-            figures = {key: list(choices.values()).count(key) for key in VOTES}
-            figures |= {"entitled": entitled, "needed": needed}
-            fewest = figures["yes"]
-        holds = fewest >= needed if motion.state == "carried" else figures["yes"] + len(added) < needed
-        silent = (counted & present) - aside - choices.keys()
-        return _Count(choices, figures, silent, holds and entitled >= (motion.quorum or 0))
-
-    def _list_counts(self, edit: Edit) -> dict[Motion, _Count]:
+    def _list_counts(self, values: Mapping[str, Any]) -> dict[Motion, Count]:
         """Return the new counts that differ from what the pages show."""
-        counts = {motion: self._count_votes(motion, edit.values) for motion in self._motions}
+        counts = {motion: self._count_votes(motion, values) for motion in self._motions}
         return {
             motion: count
             for motion, count in counts.items()
-            if (count.choices, count.figures) != (self._read_choices(motion), _read_figures(motion))
+            if (count.choices, count.figures)
+            != (recount.read_choices(self._state, motion), read_figures(motion))
         }
 
     @cached_property
@@ -199,73 +167,45 @@ class _SessionRecord(Correctable):
             )
             for item in self._state.items
             for position, motion in enumerate(filter(is_decision, self._state.motions_on(item)))
-            for key, figure in _read_figures(motion).items()
+            for key, figure in read_figures(motion).items()
         }
 
     def _list_derived(self) -> list[Field]:
-        paragraphs = [replace(field, derived=True) for field in self._paragraphs.values()]
+        paragraphs = [replace(field, derived=True) for field, _text in self._rebuild_paragraphs({})]
         return [*self._figure_fields.values(), *paragraphs]
+
+    def _find_differences(self, values: Mapping[str, Any], fallen: Sequence[Motion] = ()) -> list[Difference]:
+        """Return the figures and paragraphs that come out differently. Publishing a mask would make it permanent."""
+        counts = self._list_counts(values)
+        figures = [
+            Difference(field, counts[motion].figures[key])
+            for (motion, key), field in self._figure_fields.items()
+            if motion in counts
+        ]
+        paragraphs = [row for row in self._rebuild_paragraphs(values, fallen) if not has_placeholder(row.new)]
+        return [row for row in (*figures, *paragraphs) if row.new != row.field.value]
 
     def _assess_counts(
         self, edit: Edit, confirmers: frozenset[str], fallen: Sequence[Motion] = ()
     ) -> Assessment:
-        """Announce the new counts, and reword the minutes."""
-        counts = self._list_counts(edit)
+        """Announce the new counts, and rebuild the minutes."""
         effects = [
             build_message(
                 _RECOUNTED,
                 item=self._state.item_of(motion).number,
                 **{key: count.figures[key] for key in VOTES},
             )
-            for motion, count in counts.items()
+            for motion, count in self._list_counts(edit.values).items()
             if motion not in fallen and motion.state != "voided"
         ]
-        derived: dict[str, Any] = {
-            field.name: counts[motion].figures[key]
-            for (motion, key), field in self._figure_fields.items()
-            if motion in counts and counts[motion].figures[key] != field.value
-        }
-        texts = {name: field.value for name, field in self._paragraphs.items()}
-        places = [(name, match) for name, text in texts.items() for match in _VOTE_SENTENCES.finditer(text)]
-        located = list(zip(self._motions, places, strict=True)) if len(places) == len(self._motions) else []
-        for motion, (name, match) in reversed(located):  # so that earlier offsets hold
-            text = derived.get(name, texts[name])
-            if (motion in counts or motion in fallen) and not has_placeholder(text):
-                words = self._describe_count(motion, self._count_votes(motion, edit.values))
-                is_void = motion in fallen or motion.state == "voided"
-                result = _VOID if is_void else sentence_templates.RESULT[motion.state]
-                rest = text[match.end() :].removeprefix(_VOID)
-                derived[name] = f"{text[: match.start()]}{words}{match['others'] or ''}{result}{rest}"
+        derived = {field.name: new for field, new in self._find_differences(edit.values, fallen)}
         return Assessment(effects, derived, confirmers)
-
-    def _describe_count(self, motion: Motion, count: _Count) -> str:
-        votes = self._state.votes.get(motion.id, ())
-        groups = {
-            template: [vote.name for vote in votes if count.choices[vote.person_id] == key]
-            for key, template in sentence_templates.BY_NAME.items()
-        }
-        if template := sentence_templates.SILENT.get(motion.form):
-            groups[template] = [name for person, name in self._state.named.items() if person in count.silent]
-        return (_THRESHOLDS + sentence_templates.COUNTED) % count.figures + "".join(
-            build_message(template, names={"names": names}).chinese()
-            for template, names in groups.items()
-            if names
-        )
 
     def _store_counts(self, edit: Edit) -> None:
         """Keep the corrected choices beside the votes as entered."""
-        for motion, count in self._list_counts(edit).items():
+        for motion, count in self._list_counts(edit.values).items():
             thresholds = {key: count.figures[key] for key in ("entitled", "needed")}
             motion.corrected_json = json.dumps({**count.choices, **thresholds})
-
-    def list_outdated(self, edit: Edit) -> Sequence[tuple[Correctable, Mapping[str, Any]]]:
-        """Return the notices that print the counts."""
-        counts = {
-            item.subject_id: _read_figures(motion)
-            for item, motion, _choice in self._state.decisive()
-            if item.subject_id and motion.corrected_json
-        }
-        return list_recounted_notices(self.code, counts)
 
     def _tell_members(self, edit: Edit, now: datetime) -> None:
         """Tell everybody. Those whose attendance or vote changed get their new record, which they can dispute."""
@@ -276,26 +216,22 @@ class _SessionRecord(Correctable):
             notify_members(self._state, now, only=concerned, recorder_id=edit.requester.id)
 
 
-def _read_figures(motion: Motion) -> dict[str, int]:
-    return dict(zip(_FIGURES, (*motion.counts, *motion.thresholds), strict=True))
-
-
 class MinutesText(_SessionRecord):
     """The final minutes. The signed text stays in the log."""
 
     kind = "minutes"
-    hint = N_("票数和表决结果不能在此更正。")
+    hint = N_("此处仅更正文字。时间、地点、到会名单和投票请分别更正，纪要将随之重新生成。")
 
     def list_fields(self) -> Sequence[Field]:
-        """Return the paragraphs, except those with hidden text: a correction would make its mask permanent."""
-        return [field for field in self._paragraphs.values() if not has_placeholder(field.value)]
+        """Return the paragraphs on the agenda's items, unless they have hidden text. The others hold only values."""
+        paragraphs = self._rebuild_paragraphs({})[2:-1]
+        return [replace(field, value=text) for field, text in paragraphs if not has_placeholder(text)]
 
     def assess(self, edit: Edit, now: datetime) -> Assessment:
         """Refuse an edit to what the minutes say of a vote."""
-        for name, text in edit.values.items():
-            field = self._paragraphs[name]
+        for field in (field for field in self.list_fields() if field.name in edit.values):
             old = rules.extract_results(field.value)
-            new = rules.extract_results(text)
+            new = rules.extract_results(edit.values[field.name])
             require(clerical_rules.keeps_meaning(old, new, field.names), RESULT_FIXED)
         return Assessment(confirmers=_CONFIRMERS)
 
@@ -322,29 +258,13 @@ class AttendanceList(_SessionRecord):
 
     def assess(self, edit: Edit, now: datetime) -> Assessment:
         """Say which votes fall. Only those who can void a vote confirm such a correction."""
-        present = self._find_present(edit.values)
-        names = self._state.named
-        paragraph = build_message(
-            ATTENDED,
-            base=len(names),
-            count=len(present),
-            present={"names": [name for person, name in names.items() if person in present] or ["—"]},
-            absent={"names": [name for person, name in names.items() if person not in present] or ["—"]},
-        ).chinese()
-        for template, voters in (
-            (NOT_CAST, {vote.person_id for votes in self._state.votes.values() for vote in votes}),
-            (_CAST_SECRETLY, set().union(*self._state.marks.values())),
-        ):
-            if absent := [name for person, name in names.items() if person in voters - present]:
-                paragraph += build_message(template, names={"names": absent}).chinese()
         fallen = self._list_fallen(edit)
         counted = self._assess_counts(
             edit, frozenset({"officer", "district"}) if fallen else _CONFIRMERS, fallen
         )
         items = sorted({self._state.item_of(motion).number for motion in fallen})
         effects = [build_message(NEW_VOTE, item=number) for number in items] or [build_message(RESULTS_STAND)]
-        derived = {ATTENDANCE_PARAGRAPH: paragraph} if self._paragraphs else {}
-        return Assessment([*effects, *counted.effects], {**derived, **counted.derived}, counted.confirmers)
+        return replace(counted, effects=[*effects, *counted.effects])
 
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
         """Count again, and send the items whose votes fall to a new vote."""
@@ -367,18 +287,89 @@ class AttendanceList(_SessionRecord):
         return [motion for motion in declared if motion.item_id in item_ids and state.choice_of(motion)]
 
 
-class _Recount(AttendanceList):
-    """The counts that follow from the attendance as already corrected. Fallen votes were repeated at the time."""
+class _Proceedings(_SessionRecord):
+    """The counts and minutes that follow from other corrections. Nobody types them."""
 
-    announcement = N_("系统按此前更正并确认的%(record)s，重新计算了%(code)s的票数。%(effects)s")
+    kind = "proceedings"
+    roles = frozenset()
+    announcement = N_("%(code)s的%(record)s已按更正后的记录重新生成，原来的和更正后的内容附后。%(effects)s")
 
-    def assess(self, edit: Edit, now: datetime) -> Assessment:
-        """Count again."""
-        return self._assess_counts(edit, _CONFIRMERS)
+    def list_fields(self) -> Sequence[Field]:
+        """Return nothing to type."""
+        return ()
+
+    def rebuild(self) -> Sequence[Difference]:
+        """Count and draft again."""
+        return self._find_differences({})
 
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
-        """Store the counts, and tell the members."""
+        """Store the counts."""
         self._store_counts(edit)
+
+
+class _TimeAndVenue(_SessionRecord):
+    """When and where it was held. The clock recorded the times of a meeting on screen."""
+
+    kind = "meeting"
+    hint = N_("请按签字记录或实际情况填写，纪要和公示将随之重新生成。")
+
+    def list_fields(self) -> Sequence[Field]:
+        """Return the venue and, for a paper record, the day and hours."""
+        venue = Field("venue", N_("地点"), "line", self.session.venue)
+        if not self.minutes.on_paper:
+            return [venue]
+        start, end = self._read_times({})
+        return [
+            Field("day", N_("日期"), "date", start.date()),
+            Field("start", N_("开始时间"), "time", start.time()),
+            Field("end", N_("结束时间"), "time", end.time()),
+            venue,
+            Field("starts_at", N_("实际开始时间"), "choice", start.isoformat(), derived=True),
+        ]
+
+    def _read_times(self, values: Mapping[str, Any]) -> tuple[datetime, datetime]:
+        assert self.session.opened_at and self.session.ended_at
+        start, end = (at.astimezone(ZONE) for at in (self.session.opened_at, self.session.ended_at))
+        day = values.get("day", start.date())
+        start, end = (
+            datetime.combine(day, values.get(name, at.time().replace(second=0, microsecond=0)), ZONE)
+            for name, at in (("start", start), ("end", end))
+        )
+        return start, end if end >= start else end + timedelta(days=1)
+
+    def assess(self, edit: Edit, now: datetime) -> Assessment:
+        """Refuse a time at which these members could not have decided these items."""
+        if edit.values.keys() == {"venue"}:
+            return Assessment(confirmers=_CONFIRMERS)
+        session, paper = self.session, self._record.paper
+        assert paper is not None
+        start, end = self._read_times(edit.values)
+        require(start >= session.convened_at, paper_record_rules.BEFORE_CALL, starts=session.convened_at)
+        require(start < end <= paper.entered_at, paper_record_rules.WRONG_END)
+        before, after = (
+            {member.person_id for member in queries.members(session.place_id, day)}
+            for day in (queries.day_of(session), start.date())
+        )
+        require(before == after, paper_record_rules.OTHER_MEMBERS)
+        for item, _motion, _choice in self._state.decisive():
+            running = select(Notice.code).join(NoticeSubject)
+            running = running.where(
+                NoticeSubject.subject_id == item.subject_id,
+                Notice.kind == NOTICE_BEFORE.get(item.purpose, ""),
+                Notice.ends_at > start,
+                Notice.ends_at <= session.opened_at,
+            )
+            code = db.session.scalar(running.limit(1))
+            require(code is None, _HELD_TOO_EARLY, notice=code)
+        return Assessment(derived={"starts_at": start.isoformat()}, confirmers=_CONFIRMERS)
+
+    def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
+        """Store the values, and tell the members."""
+        session = self.session
+        session.venue = edit.values.get("venue", session.venue)
+        if "starts_at" in edit.values:
+            session.opened_at, session.ended_at = self._read_times(edit.values)
+            session.starts_at = session.opened_at
         self._tell_members(edit, now)
 
 
@@ -389,26 +380,30 @@ class _NamedVotes(_SessionRecord):
     hint = N_("请按签字记录更正各成员的投票，票数将重新计算。如某位成员没有到会，请更正到会名单。")
 
     def list_fields(self) -> Sequence[Field]:
-        """Return each vote that stands, and what follows from them."""
-        votes = [
-            Field(
-                f"cast:{motion.id}:{vote.person_id}",
-                N_("投票"),
-                "choice",
-                self._read_choices(motion)[vote.person_id],
-                f"{self._state.item_of(motion).number}. {vote.name}",
-                choices=tuple(VOTES.items()),
-            )
-            for motion in self._motions
-            if motion.state in ("carried", "lost")
-            for vote in self._state.votes.get(motion.id, ())
-            if vote.person_id in self._present
-        ]
+        """Return each vote that stands or that an added attendee could cast, and what follows from them."""
+        hall = self._state
+        votes = []
+        for motion in (motion for motion in self._motions if motion.state in ("carried", "lost")):
+            item = hall.item_of(motion)
+            cast = recount.read_choices(hall, motion)
+            added = self._present - hall.there - hall.aside(item, motion)
+            votes += [
+                Field(
+                    f"cast:{motion.id}:{person}",
+                    N_("投票"),
+                    "choice",
+                    cast.get(person, recount.NO_VOTE),
+                    f"{item.number}. {name}",
+                    choices=(*VOTES.items(), *([(recount.NO_VOTE, N_("未表态"))] if person in added else [])),
+                )
+                for person, name in hall.named.items()
+                if person in added or person in cast.keys() & self._present
+            ]
         return [*votes, *self._list_derived()]
 
     def assess(self, edit: Edit, now: datetime) -> Assessment:
         """Count again, unless a result would change."""
-        for motion, count in self._list_counts(edit).items():
+        for motion, count in self._list_counts(edit.values).items():
             item = self._state.item_of(motion).number
             require(count.stands or motion.state == "voided", _RESULT_CHANGES, item=item)
         return self._assess_counts(edit, _CONFIRMERS)
@@ -455,7 +450,7 @@ class _SessionNote(Note):
 
 
 def list_session_records(subject: SubjectRow) -> list[Correctable]:
-    """Return a session's note, its attendance once it has minutes, and those once final. Drafts take suggestions."""
+    """Return a session's note, its values once it has minutes, and those once final. Drafts take suggestions."""
     owner = (subject, subject.code, subject.id)
     note = _SessionNote(*owner, build_message(NOTE), Link("council.session", {"code": subject.code}))
     minutes = queries.minutes(subject.id)
@@ -464,7 +459,9 @@ def list_session_records(subject: SubjectRow) -> list[Correctable]:
     session = db.session.get_one(CouncilSession, subject.id)
     page = Link("council.minutes", {"code": subject.code})
     records: list[Correctable] = [
-        AttendanceList(*owner, build_message(N_("到会名单")), page, session, minutes)
+        AttendanceList(*owner, build_message(N_("到会名单")), page, session, minutes),
+        _TimeAndVenue(*owner, build_message(N_("会议时间和地点")), page, session, minutes),
+        _Proceedings(*owner, build_message(N_("会议经过")), page, session, minutes),
     ]
     if minutes.stood_at and not minutes.is_withheld:
         records.append(MinutesText(*owner, build_message(N_("会议纪要")), page, session, minutes))
@@ -474,19 +471,14 @@ def list_session_records(subject: SubjectRow) -> list[Correctable]:
     return [*records, note]
 
 
-def _list_corrected_sessions(now: datetime) -> list[Due]:
-    query = select(Correction.code, func.min(Correction.requested_at)).where(_IS_OF_ATTENDANCE)
-    return [Due(code, at) for code, at in db.session.execute(query.group_by(Correction.code))]
-
-
-def _recount(due: Due, now: datetime) -> None:
-    source = correction_queries.list_published(due.key, AttendanceList.kind)[-1].correction
-    record = correction_queries.get_record(due.key, AttendanceList.kind)
-    assert isinstance(record, AttendanceList)
-    owner = (record.subject, record.code, record.record_id, record.label, record.page)
-    complete_correction(source, _Recount(*owner, record.session, record.minutes), now)
-
-
-_IS_OF_ATTENDANCE = Correction.accepted & (Correction.kind == AttendanceList.kind)
-RECOUNT_JOB = Job("session.recount", _list_corrected_sessions, _recount, among=_IS_OF_ATTENDANCE)
-"""Releases before 1.5.0 corrected attendance without counting the votes again."""
+def list_quoting_records(subject: SubjectRow) -> list[Correctable]:
+    """Return the notices of a session's items, or the minutes of the sessions that took up another subject."""
+    if subject.kind == "session":
+        return list_notices_about(
+            db.session.scalars(select(AgendaItem.subject_id).filter_by(session_id=subject.id)).all()
+        )
+    session_ids = select(AgendaItem.session_id).filter_by(subject_id=subject.id)
+    sessions = db.session.scalars(select(SubjectRow).where(SubjectRow.id.in_(session_ids))).all()
+    return [
+        record for row in sessions for record in list_session_records(row) if isinstance(record, _Proceedings)
+    ]

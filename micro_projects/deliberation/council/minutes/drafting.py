@@ -30,6 +30,11 @@ def draft(record: Record) -> list[Paragraph]:
     """Return the paragraphs of the minutes: time and venue, attendance, arrivals and departures, items, and
     closing.
     """
+    return [paragraph for paragraph in draft_with_gaps(record) if paragraph]
+
+
+def draft_with_gaps(record: Record) -> list[Paragraph]:
+    """Return the paragraphs with the empty ones, so that two versions of a record can be compared."""
     # A paper record says who missed each vote, but not when they came or left.
     course = (
         _describe_entry(record, record.paper) if record.paper else _describe_arrivals_and_departures(record)
@@ -38,7 +43,7 @@ def draft(record: Record) -> list[Paragraph]:
     if not record.hall.items:
         paragraphs.append([build_message(sentence_templates.NOTHING)])
     paragraphs.append(_describe_closing(record))
-    return [serialize_paragraph(*sentences) for sentences in paragraphs if sentences]
+    return [serialize_paragraph(*sentences) for sentences in paragraphs]
 
 
 def _describe_opening(record: Record) -> list[Sentence]:
@@ -75,6 +80,8 @@ def _describe_attendance(record: Record) -> list[Sentence]:
     session_state = record.hall
     opening = next(check for check in record.checks if check.occasion == "opening")
     quorum = sentence_templates.PAPER_QUORUM if record.paper else sentence_templates.QUORUM
+    if opening.present < opening.needed:  # after a correction
+        quorum = sentence_templates.NO_QUORUM
     sentences = [build_message(quorum, base=opening.base, needed=opening.needed, present=opening.present)]
     at_opening = _list_present_at_opening(record)
     for channel, text in sentence_templates.CAME.items():
@@ -97,6 +104,7 @@ def _describe_attendance(record: Record) -> list[Sentence]:
         build_message(sentence_templates.OBSERVERS, count=observers)
         if observers
         else build_message(sentence_templates.NO_OBSERVERS),
+        *record.remarks,
     ]
 
 
@@ -106,7 +114,7 @@ def _list_present_at_opening(record: Record) -> list[Attendance]:
     opened = record.hall.session.opened_at
     assert opened is not None
     if record.paper:
-        return [session_state.came[person] for person in record.paper.proceedings.attendance]
+        return [session_state.came[person] for person in record.paper_attendees]
     present = {
         attendance.person_id: attendance
         for attendance in session_state.attendance
@@ -191,7 +199,7 @@ def _describe_closing(record: Record) -> list[Sentence]:
     closing_checks = [check for check in record.checks if check.occasion == "closing"]
     if closing_checks and not record.paper:
         last = closing_checks[-1]
-        short = last.present < last.needed
+        short = last.present < last.needed and not record.remarks
         if short and session.quorum_lost_at is not None and record.quorum and not record.quorum[-1].met:
             waited = (last.at - record.quorum[-1].at).total_seconds() // 60
             sentences += (

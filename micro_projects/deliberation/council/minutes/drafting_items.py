@@ -181,7 +181,7 @@ def _describe_motion(record: Record, item: AgendaItem, motion: Motion) -> list[S
                 sentence_templates.SECONDED, seconder=session_state.named.get(motion.seconded_by, "")
             )
         )
-    if motion.state in ("carried", "lost"):
+    if motion.ayes is not None:
         sentences += _describe_vote(record, item, motion)
     elif motion.state in sentence_templates.RESULT:
         sentences.append(build_message(sentence_templates.RESULT[motion.state]))
@@ -264,14 +264,14 @@ def _describe_named_votes(record: Record, item: AgendaItem, motion: Motion) -> l
         {vote.person_id for vote in votes} | {recusal.person_id for recusal in recusals} | {motion.target_id}
     )
     if record.paper:
-        away = [
-            session_state.named[person]
-            for person in record.paper.proceedings.attendance
-            if person not in excluded_ids
-        ]
-        return (
-            [*sentences, build_message(sentence_templates.AWAY, names={"names": away})] if away else sentences
-        )
+        missing = [person for person in record.paper_attendees if person not in excluded_ids]
+        for msgid, people in (
+            (sentence_templates.SILENT["open"], [person for person in missing if person in record.added]),
+            (sentence_templates.AWAY, [person for person in missing if person not in record.added]),
+        ):
+            names = [session_state.named[person] for person in people]
+            sentences += [build_message(msgid, names={"names": names})] if names else []
+        return sentences
     at = motion.declared_at
     assert at is not None
     silent = [

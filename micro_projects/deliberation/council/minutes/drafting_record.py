@@ -25,6 +25,7 @@ from micro_projects.deliberation.council.speeches import queries as speech_queri
 from micro_projects.deliberation.council.speeches.models import Speech
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.web.i18n.messages import Sentence
 
 QUORUM = {"session.quorum_lost": False, "session.quorum_back": True}
 
@@ -57,6 +58,21 @@ class Record:
     """The confirmed record of a session held on paper."""
     postponed_states: Mapping[int, str] = field(default_factory=dict)
     """The state of each postponed item's proposal, by item number."""
+    added: Sequence[int] = ()
+    """The attendees whom a correction added."""
+    remarks: Sequence[Sentence] = ()
+    """What became of the votes of those whom a correction removed."""
+
+    @property
+    def paper_attendees(self) -> list[int]:
+        """The attendees of a paper record, in its order."""
+        assert self.paper is not None
+        came = self.hall.came
+        return [
+            person
+            for person in dict.fromkeys([*self.paper.proceedings.attendance, *self.added])
+            if person in came
+        ]
 
 
 def read(session: CouncilSession, hall: session_state.SessionState | None = None) -> Record:

@@ -7,6 +7,7 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
 from micro_projects.db.user_text import CopiedJson, UserText
+from micro_projects.deliberation.council.motions.models import Motion
 from micro_projects.deliberation.council.paper_records.models import PaperRecord
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
@@ -34,6 +35,9 @@ class Minutes(Base):
     """Whether the members sign in turn, instead of being drawn."""
     is_withheld: Mapped[bool] = column_property(
         redacted_columns.is_withheld("session", session_id, "session.minutes", "minutes")
+    )
+    has_void_vote: Mapped[bool] = column_property(
+        exists().where(Motion.session_id == session_id, Motion.state == "voided").correlate_except(Motion)
     )
     on_paper: Mapped[bool] = column_property(
         exists()

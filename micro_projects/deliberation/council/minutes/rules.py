@@ -1,16 +1,18 @@
-"""Pure functions that present corrections to the minutes as tracked changes."""
+"""Pure functions that track, limit and replay rewordings of the minutes."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Sequence
 from datetime import datetime
+from difflib import SequenceMatcher
 from typing import NamedTuple, Protocol
 
 from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.kernel.word_diff import Change, changes
 
 _RESULT = re.compile(r"(赞成|反对|弃权|表决|不在场)[：\d]|通过$|通过\d|法定人数")  # zh only
+_SENTENCE = re.compile("[^。]*。|[^。]+")  # zh only
 UNCHANGED = Refusal("minutes_unchanged", N_("本段内容未作修改。"), N_("请在原文上修改后再提出更正。"), 422)
 
 
@@ -66,3 +68,22 @@ def diff_corrections(
 def extract_results(paragraph: str) -> str:
     """Return the sentences of a paragraph that give a vote's count, voters or outcome."""
     return "。".join(sentence for sentence in paragraph.split("。") if _RESULT.search(sentence))  # zh only
+
+
+def replay_rewording(text: str, *, old: str, new: str) -> str:
+    """Return a rebuilt paragraph with the edits that turned `old` into `new`, except in sentences that it lacks."""
+    if text == old:
+        return new
+    before, after = _SENTENCE.findall(old), _SENTENCE.findall(new)
+    for action, start, end, first, last in SequenceMatcher(None, before, after, autojunk=False).get_opcodes():
+        removed, added = before[start:end], after[first:last]
+        if action == "insert":
+            anchor = before[start - 1] if start else ""
+            addition = "".join(added)
+            text = text.replace(anchor, anchor + addition, 1) if anchor in text else text + addition
+        elif len(removed) == len(added):
+            for sentence, reworded in zip(removed, added, strict=True):
+                text = text.replace(sentence, reworded, 1)
+        else:
+            text = text.replace("".join(removed), "".join(added), 1)
+    return text

@@ -122,6 +122,7 @@ NOT_CAST = N_("在场没有投票的有%(count)d人。")
 RESULT = {
     "carried": N_("通过。"),
     "lost": N_("未通过。"),
+    "voided": N_("表决无效，须重新表决。"),
     "withdrawn": N_("动议人撤回。"),
     "fallen": N_("无人附议，不付表决。"),
     "split": N_("动议拆成几部分，分别表决。"),
@@ -149,4 +150,10 @@ AWAY = N_("表决时不在场：%(names)s。")
 JOINED = N_("本项没有人反对或回避，与第%(number)d项合并表决。")
 NOTED_WITHOUT_REASON = N_("%(name)s声明回避。")
 
+NO_QUORUM = N_(
+    "应到%(base)d人，法定人数%(needed)d人，实到%(present)d人。因人数不足，各项表决均无效，议题留待下次会议。"
+)
+STRUCK = N_("%(names)s没有到会，原来记在其名下的票不作数，票数已重新计算。")
+STRUCK_SECRETLY = N_("%(names)s没有到会，但无记名的票无法剔除，无记名表决保留原来的票数。")
+EMPTIED = N_("本段经更正后已无内容。")
 CORRECTION = N_("更正（%(name)s提出，召集人接受），本段改为：%(text)s")

@@ -13,7 +13,7 @@ from micro_projects.cycles import queries as cycle_queries
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.disputes.queries import list_disputes
-from micro_projects.deliberation.council.minutes import actions, progress, rotation, rules
+from micro_projects.deliberation.council.minutes import actions, current_text, progress, rotation, rules
 from micro_projects.deliberation.council.minutes.attendance import describe_attendance
 from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.sessions import outcomes, queries, stored_messages
@@ -23,6 +23,7 @@ from micro_projects.deliberation.council.sessions.forms import (
     DrawNumberForm,
     Suggest,
 )
+from micro_projects.deliberation.council.sessions.quotations import correct_quotations
 from micro_projects.disclosure.departures.queries import list_departures
 from micro_projects.disclosure.masks.queries import may_be_erased
 from micro_projects.kernel.refusal import require
@@ -35,6 +36,8 @@ from micro_projects.web.forms import format_errors
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_create
+
+bp.add_app_template_filter(correct_quotations, "corrected")
 
 
 @bp.get("/sessions/<code>/minutes")
@@ -80,7 +83,7 @@ def _render_minutes_page(code: str, extra: list[str] | None = None, **forms: Any
         for number, draft in enumerate(drafts, 1)
     ]
     draw = queries.find_draw(minutes_row.lot_id) if drafted else None
-    paragraphs = stored_messages.paragraphs_shown(minutes_row)
+    version = current_text.read_minutes(minutes_row)
     decisions = outcomes.load_outcomes([session.id])[session.id]
     context = {
         "name_lot": AnnounceDrawForm(),
@@ -94,10 +97,10 @@ def _render_minutes_page(code: str, extra: list[str] | None = None, **forms: Any
         session=session,
         place=place,
         minutes=minutes_row,
-        paragraphs=paragraphs,
+        paragraphs=[paragraph.shown for paragraph in version],
         decisions=decisions,
         headline=outcomes.summarise_outcomes(decisions),
-        attendance=describe_attendance(minutes_row, paragraphs, suggestions),
+        attendance=describe_attendance(version, suggestions),
         corrections=corrections,
         tracked=rules.diff_corrections(drafts, suggestions),
         current=current,

@@ -21,14 +21,20 @@ from micro_projects.cycles.hookspecs import AwaitedMotion
 from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.motions import vote_effects
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
+from micro_projects.deliberation.council.sessions.outcomes import Outcome, is_decision
+from micro_projects.disclosure.log.models import Notice
+from micro_projects.disclosure.notices.voiding import review_notices
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.jobs import Due, Job
 from micro_projects.kernel.next_steps import Link, OpenRecord
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.i18n.messages import AgendaDue, Sentence, build_message, translate_message
 
 PURPOSE = "motion.repeat"
+BASES = {"C1": ("cycle.open",), "D2": ("proposal.advance",), "D3": ("result.adopt", "proposal.resolve")}
+"""The purposes of the votes on which each kind of notice rests."""
 TITLE = N_("重新表决：%(title)s")
 CONVENE = N_("会议%(session)s的记录有误，部分表决因此无效，请列入下次会议议程。")
 REVERSED = N_("%(code)s重新表决的结果与原结果相反。如已按原结果执行，请申请终止或变更，或重新提出该事项。")
@@ -52,6 +58,7 @@ def send_to_new_vote(by: Actor, session: CouncilSession, motions: Sequence[Motio
         if motion.state != "voided":
             vote_effects.void(by, [motion], now)
         motion.awaits_repeat = not is_settled
+        review_notices([item.subject_id], now)
     _notify(session.subject, "moderator", build_message(CONVENE, session=session.code), now)
 
 
@@ -81,8 +88,8 @@ def list_due_repeats(place_id: int, now: datetime) -> list[AgendaDue]:
 def list_awaited_repeats(scope: Scope) -> list[AwaitedMotion]:
     """Return the subjects that need a new vote, so that the moderator is asked to call a session."""
     awaited = {}
-    for _motion, item, subject in db.session.execute(*_select_awaiting_in(scope.place_ids)):
-        title = build_message(TITLE, title=Sentence(item.title, json.loads(item.title_facts)))
+    for motion, item, subject in db.session.execute(*_select_awaiting_in(scope.place_ids)):
+        title = build_message(TITLE, title=Outcome(item, motion).title)
         record = OpenRecord(
             subject.kind,
             subject.code,
@@ -108,11 +115,58 @@ def apply_repeated_vote(subject_id: int, choice: str, by: Actor, now: datetime) 
         return
     motion, _item, subject = row
     motion.awaits_repeat = False
+    review_notices([subject_id], now)
     if (choice == "carry") != ((motion.ayes or 0) >= (motion.needed or 0)):
         session = db.session.get_one(SubjectRow, motion.session_id)
         _notify(session, "officer", build_message(REVERSED, code=subject.code), now)
 
 
+def find_fallen_votes(notice: Notice, subject_ids: Sequence[int]) -> dict[int, bool]:
+    """Return the subjects whose vote before a notice fell, and is yet to be repeated or went the other way."""
+    query = (
+        select(AgendaItem, Motion)
+        .join(Motion, Motion.item_id == AgendaItem.id)
+        .where(AgendaItem.subject_id.in_(subject_ids), Motion.kind == "main")
+        .order_by(Motion.id)
+    )
+    bases: dict[int, Motion] = {}
+    repeats: dict[tuple[int, str], Motion] = {}
+    for item, motion in db.session.execute(query):
+        if item.purpose == PURPOSE and is_decision(motion):
+            repeats[item.subject_id, motion.text] = motion
+        elif (
+            item.purpose in BASES[notice.kind]
+            and is_decision(motion)
+            and item.state_since <= notice.posted_at
+        ):
+            bases[item.subject_id] = motion
+    fallen = {}
+    for subject_id, motion in bases.items():
+        repeat = repeats.get((subject_id, motion.text)) if motion.state == "voided" else None
+        if motion.awaits_repeat or (repeat and repeat.awaits_repeat):
+            fallen[subject_id] = True
+        elif repeat and (repeat.state in ("carried", "granted")) != (
+            (motion.ayes or 0) >= (motion.needed or 0)
+        ):
+            fallen[subject_id] = False
+    return fallen
+
+
 def _notify(session: SubjectRow, role: str, message: Sentence, now: datetime) -> None:
     people = {holder.person_id for holder in people_queries.holders(session.path, now, (role,))}
     inbox.send_notification(people, message, f"/corrections/{session.code}", now)
+
+
+def _list_fallen_subjects(now: datetime) -> list[Due]:
+    query = select(AgendaItem.subject_id, Motion.state_since).join(Motion, Motion.item_id == AgendaItem.id)
+    rows = db.session.execute(query.where(_HAS_FALLEN, AgendaItem.subject_id.is_not(None)))
+    return [Due(str(subject_id), at) for subject_id, at in dict(rows.all()).items()]
+
+
+def _mark_notices(due: Due, now: datetime) -> None:
+    review_notices([int(due.key)], now)
+
+
+_HAS_FALLEN = (Motion.state == "voided") & Motion.awaits_repeat.is_not(None)
+JOB = Job("motion.mark_notices", _list_fallen_subjects, _mark_notices, among=_HAS_FALLEN)
+"""Releases before 1.6.0 did not mark the notices of a vote that fell."""

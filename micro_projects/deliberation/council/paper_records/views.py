@@ -18,6 +18,7 @@ from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.convening.obstacles import DELAYS, find_item_obstacles
 from micro_projects.deliberation.council.convening.pages import session_page
 from micro_projects.deliberation.council.convening.upcoming_motions import NOT_READY
+from micro_projects.deliberation.council.minutes.current_text import show_paragraphs
 from micro_projects.deliberation.council.minutes.sentence_templates import ENDED
 from micro_projects.deliberation.council.paper_records import actions, late_entry, queries, rules
 from micro_projects.deliberation.council.paper_records.departures import needs_box_statement
@@ -145,8 +146,10 @@ def _render_review(code: str, form: ReturnForm, refused: Refused | None = None) 
     record = queries.find_record(session.id)
     record_version(record.id if record else 0)
     session_state = load_session_state(session)
+    minutes = session_queries.minutes(session.id) if session.subject.is_corrected else None
     return render_template(
         "deliberation/council/paper/review.html",
+        corrected_minutes=show_paragraphs(minutes) if minutes else [],
         session=session,
         place=place,
         session_state=session_state,

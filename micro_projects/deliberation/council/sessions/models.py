@@ -3,7 +3,18 @@
 from datetime import datetime
 from fractions import Fraction
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, exists, false, select, text
+from sqlalchemy import (
+    CheckConstraint,
+    ForeignKey,
+    Index,
+    ScalarSelect,
+    SQLColumnExpression,
+    UniqueConstraint,
+    exists,
+    false,
+    select,
+    text,
+)
 from sqlalchemy.orm import Mapped, column_property, declared_attr, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState, IsSubject, SubjectRow
@@ -28,6 +39,7 @@ from micro_projects.deliberation.council.secret_votes.models import (
 )
 from micro_projects.deliberation.council.sessions import rules
 from micro_projects.deliberation.council.speeches import models as speech_models
+from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.disclosure.departures.rules import ENTRY_KIND
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import redacted_columns
@@ -136,6 +148,13 @@ class CouncilSession(IsSubject, HasState, Base):
         return column_property(disclosed.correlate_except(LogEntry), deferred=True)
 
 
+def _select_proposal_id(code: SQLColumnExpression[str]) -> ScalarSelect[int]:
+    """Select the proposal with a code, which its project shares."""
+    named = SubjectRow.__table__.alias("named")
+    query = select(named.c.id).where(named.c.kind == "proposal", named.c.code == code)
+    return query.correlate_except(named).scalar_subquery()
+
+
 class AgendaItem(HasState, Base):
     """An agenda item (议题). Its title and motion text are fixed when the papers are circulated."""
 
@@ -163,7 +182,14 @@ class AgendaItem(HasState, Base):
     """Whether a member objected to taking the item together with others."""
     taken_with: Mapped[int | None]
     """The number of the item whose vote also covers this one."""
-    corrected_title: Mapped[str | None] = column_property(select_corrected_title(subject_id, subject_code))
+    corrected_title: Mapped[str | None] = column_property(
+        select_corrected_title(_select_proposal_id(subject_code), subject_code)
+    )
+    has_corrected_price: Mapped[bool] = column_property(
+        exists()
+        .where(Correction.code == subject_code, Correction.kind == "price", Correction.accepted)
+        .correlate_except(Correction)
+    )
 
 
 class Attendance(Base):

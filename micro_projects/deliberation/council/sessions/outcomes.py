@@ -16,6 +16,7 @@ from micro_projects.deliberation.council.minutes.sentence_templates import ENDED
 from micro_projects.deliberation.council.motions import vote_rules
 from micro_projects.deliberation.council.sessions import rules, stored_messages
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
+from micro_projects.deliberation.council.sessions.quotations import correct_quotations
 from micro_projects.deliberation.council.sessions.state import DECISIVE, choice_of
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
@@ -69,7 +70,8 @@ class Outcome(NamedTuple):
         if self.question and self.item.corrected_title:
             return self.item.corrected_title
         subject = _format_fact(self.item.title_facts, "title" if self.question else "topic")
-        return subject or stored_messages.format_stored_message(self.item.title, self.item.title_facts)
+        quoted = correct_quotations(self.item.title_facts, self.item)
+        return subject or stored_messages.format_stored_message(self.item.title, quoted)
 
     @property
     def question(self) -> str:
@@ -85,12 +87,15 @@ class Outcome(NamedTuple):
     def detail(self) -> str:
         """The question and the sum for a proposal, otherwise the motion's words."""
         if self.question and not self.is_reduced:
-            sums = (_format_fact(self.item.text_facts, name) for name in ("price", "cost", "estimate"))
+            quoted = correct_quotations(self.item.text_facts, self.item)
+            sums = (_format_fact(quoted, name) for name in ("price", "cost", "estimate"))
             return " · ".join(filter(None, (self.question, *sums)))
         if self.motion is None and self.item.purpose == rules.FREE:
             return ""
         source = self.motion or self.item
-        return stored_messages.format_stored_message(source.text, source.text_facts)
+        return stored_messages.format_stored_message(
+            source.text, correct_quotations(source.text_facts, self.item)
+        )
 
     @property
     def result(self) -> str:

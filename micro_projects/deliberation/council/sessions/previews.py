@@ -6,6 +6,7 @@ from collections.abc import Sequence
 
 from flask_babel import gettext as _
 
+from micro_projects.deliberation.council.minutes.current_text import show_paragraphs
 from micro_projects.deliberation.council.minutes.models import Minutes
 from micro_projects.deliberation.council.sessions import outcomes, stored_messages
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
@@ -39,7 +40,7 @@ def build_minutes_page(session: CouncilSession, minutes: Minutes, corrections: S
         details=[moment(session.starts_at), session.venue, session.code],
         rows=[_build_row(decision) for decision in decisions],
         paragraphs=[
-            *stored_messages.paragraphs_shown(minutes),
+            *show_paragraphs(minutes),
             *(_("已采纳的更正：%(text)s", text=text) for text in corrections),
         ],
     )

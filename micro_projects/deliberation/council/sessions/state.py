@@ -183,6 +183,15 @@ class SessionState:
         """Return the person ids of those who have voted on a motion, by name or secretly."""
         return self.marks.get(motion.id, set()) | {vote.person_id for vote in self.votes.get(motion.id, ())}
 
+    def list_votes(self, motion: Motion) -> list[Vote]:
+        """Return a motion's named votes as corrected."""
+        if not motion.corrected_choices:
+            return self.votes.get(motion.id, [])
+        choices = motion.corrected_choices.items()
+        return [
+            Vote(person, self.named[person], choice, 0) for person, choice in choices if choice in rules.VOTES
+        ]
+
     def turn(self, motion: Motion) -> Member | None:
         """Return the member to call next in a roll call, or None if all have answered or been called twice."""
         voters = {member.person_id: member for member in self.voters(motion)}

@@ -8,11 +8,7 @@ from typing import Any
 
 from flask_babel import gettext as _
 
-from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.deliberation.council.minutes.models import Minutes
-from micro_projects.disclosure.corrections import queries as correction_queries
-from micro_projects.disclosure.redactions.redacted_columns import WITHHELD
-from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.errors import format_refusal_lines
@@ -61,18 +57,6 @@ def paragraph_shown(paragraph: Iterable[dict[str, Any]]) -> str:
     return ("" if lang == "zh" else " ").join(
         format_message(translate_signed(msgid), facts, lang) for msgid, facts in parts
     )
-
-
-def paragraphs_shown(minutes: Minutes) -> list[str]:
-    """Render the minutes' paragraphs as corrected, or a placeholder if they are redacted from the public log."""
-    if minutes.is_withheld:
-        return [WITHHELD]
-    session = db.session.get_one(SubjectRow, minutes.session_id)
-    corrected = correction_queries.load_new_values(session.code) if session.is_corrected else {}
-    return [
-        corrected.get(f"paragraph-{number}") or paragraph_shown(paragraph)
-        for number, paragraph in enumerate(json.loads(minutes.paragraphs), 1)
-    ]
 
 
 def serialize_paragraph(*sentences: Sentence) -> list[dict[str, Any]]:

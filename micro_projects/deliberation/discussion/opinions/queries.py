@@ -26,6 +26,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.proposals.due_queries import has_missed_vote
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion, Rerun
+from micro_projects.proposals.proposal.notice_facts import follow_corrections
 
 
 @dataclass(frozen=True, slots=True)
@@ -268,3 +269,13 @@ def unassessed() -> Select[Proposal, datetime, Cycle]:
         .where(Proposal.state == "deliberating", ~and_(*map(_has_opinion, opinion_rules.KINDS)))
         .order_by(Proposal.id)
     )
+
+
+def find_corrected_price(proposal_id: int, fen: int | None) -> Opinion | None:
+    """Return the price opinion that stands for a quoted price after its corrections, if that was corrected."""
+    query = select(Opinion).filter_by(proposal_id=proposal_id, kind="price").order_by(Opinion.id.desc())
+    opinions = list(db.session.scalars(query))
+    for position, quoted in enumerate(opinions):
+        if quoted.price and quoted.price.fen == fen:
+            return follow_corrections(proposal_id, [(row.at, row) for row in reversed(opinions[:position])])
+    return None

@@ -71,7 +71,12 @@ def _restate_quantities(entries: Sequence[Disclosure], values: Mapping[str, int]
     return restated
 
 
-_RESTATERS = {"delay": _restate_delays, "quantities": _restate_quantities}
+def _restate_meeting(entries: Sequence[Disclosure], values: Mapping[str, str]) -> list[Disclosure]:
+    """Return a meeting's entries with its corrected start and venue."""
+    return [replace(entry, facts=correction_rules.patch_facts(entry.facts, values)) for entry in entries]
+
+
+_RESTATERS = {"delay": _restate_delays, "quantities": _restate_quantities, "meeting": _restate_meeting}
 """For the corrections that reach several entries."""
 
 

@@ -23,6 +23,7 @@ _NEVER_CLERICAL = (
     "note",
     "photos",
     "quantities",
+    "rebuilding",
     "scan",
     "votes",
 )

@@ -1,0 +1,46 @@
+"""The title and price that an agenda item and its motions quote, after the proposal's corrections."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+from micro_projects.deliberation.council.sessions.models import AgendaItem
+from micro_projects.deliberation.discussion.opinions.queries import find_corrected_price
+from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import N_
+from micro_projects.web.i18n.messages import build_message, format_message
+
+_FORMER_PRICE = N_("%(old)s（已更正为%(new)s）")
+
+
+def correct_quotations(stored: str, item: AgendaItem) -> str:
+    """Return a message's stored arguments with the right title. The price that members voted on stays, as former."""
+    if not (item.corrected_title or item.has_corrected_price):
+        return stored
+    return json.dumps(_correct_arguments(json.loads(stored), item), ensure_ascii=False)
+
+
+def _correct_arguments(arguments: dict[str, Any], item: AgendaItem) -> dict[str, Any]:
+    for name, value in arguments.items():
+        if name == "title" and isinstance(value, str):
+            arguments[name] = item.corrected_title or value
+        elif name in ("price", "cost") and item.has_corrected_price and item.subject_id:
+            opinion = find_corrected_price(item.subject_id, value.get("money"))
+            if opinion and opinion.price != Money(value["money"]):
+                former = build_message(_FORMER_PRICE, old=Money(value["money"]), new=opinion.price)
+                arguments[name] = {"said": [{"msgid": former.msgid, "facts": former.kept()}]}
+        elif isinstance(value, dict):
+            for sentence in value.get("said", ()):
+                _correct_arguments(sentence["facts"], item)
+    return arguments
+
+
+def read_motion_text(item: AgendaItem) -> str:
+    """Return the Chinese text of an item's prescribed motion."""
+    corrected = correct_quotations(item.text_facts, item)
+    return (
+        item.text_zh
+        if corrected == item.text_facts
+        else format_message(item.text, json.loads(corrected), "zh")
+    )
