@@ -4,6 +4,7 @@ import json
 import re
 from dataclasses import replace
 from datetime import timedelta
+from types import SimpleNamespace
 
 import pytest
 from click.testing import CliRunner
@@ -22,8 +23,10 @@ from micro_projects.cycles.models import Phase
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
 from micro_projects.ops.stuck_records import check_stuck_records
+from micro_projects.portal import pages
 from micro_projects.portal.board import cache
 from micro_projects.portal.board.status import list_status
+from micro_projects.portal.cycle_diagram import draw_batch
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.web.transactions import begin_write
 from support.drawings import read_cycle
@@ -206,6 +209,12 @@ def test_batch_page_follows_both_procedures(batch, visits):
     with begin_write() as now:
         proposal_actions.withdraw(batch.as_("resident02"), large, now)
     assert "入选的项目正在审定和实施" in visits.sees("", BATCH)
+
+    with batch.app.test_request_context():
+        line = pages.cycle(batch.founded.place(), batch.cycle.slug, None, batch.now)["line"]
+        standard_result = SimpleNamespace(notice=SimpleNamespace(kind="D3", simplified=False))
+        diagrams = [draw_batch(line), draw_batch(replace(line, shown=[standard_result, *line.shown]))]
+    assert ["kind=D3" in diagram.steps[5].url for diagram in diagrams] == [False, True]
 
 
 def test_pages_between_batches_count_the_pool_and_do_not_restart_the_year(batch, visits):

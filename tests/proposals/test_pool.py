@@ -40,6 +40,7 @@ def test_late_proposal_is_public_in_pool_and_joins_next_batch(story, visits):
     receipt = visits.sends("resident01", form, **TEXT.columns() | {"estimate": "18000"}, send="1")
     assert "预计纳入2026年第2批办理" in visits.sees("resident01", receipt)
     assert TEXT.title in visits.sees("", "/c/FT-LH/pool")
+    assert "收到新提案1件" in visits.sees("", "/pass-on/week/FT-LH")
     visits.sees("", "/evidence/FT-LH-K1.zip", 404)
     for n in range(10, 16):
         visits.presses(f"resident{n}", "/proposals/FT-LH-K1", "/second")

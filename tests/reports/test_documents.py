@@ -272,6 +272,18 @@ def test_a_reimbursed_worker_is_no_contractor_and_the_archive_names_the_receipt(
     assert read_first_row(works, f"{REGISTER}.xlsx")["责任方"] == "社区工作者"
 
 
+def test_correction_of_no_amount_is_only_counted_in_the_annual_report(works):
+    forms = CorrectionForms(works.to_execution(amount=15_000))
+    forms.correct("officer", works.code, "contract", {"number": "HT-2026-009"})
+    forms.confirm("finance", works.code)
+    annual, audit = (
+        Document(BytesIO(download(works, f"/reports/QH/2026/{name}.docx", "auditor"))).element.xml
+        for name in ("annual", "audit")
+    )
+    assert "另有1处记录已公开更正" in annual
+    assert ["例外事项明细表" in report for report in (annual, audit)] == [False, True]
+
+
 def test_exports_show_a_corrected_contract_with_a_link_to_its_history(works, tmp_path):
     forms = CorrectionForms(works.to_execution(amount=15_000))
     history = f"http://127.0.0.1/corrections/{works.code}"

@@ -41,7 +41,7 @@ from micro_projects.execution.project import photo_queries
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.purchases.models import PurchaseReceipt
 from micro_projects.extensions import db
-from micro_projects.proposals.photos import queries as proposal_photo_queries
+from micro_projects.proposals.photos.queries import first as select_proposal_photo
 from micro_projects.web.converters import parse_integer
 
 FINISHED = ("accepted", "settling", "settled", "evaluating", "closed", "closed_with_reservations")
@@ -122,7 +122,7 @@ def select_photo() -> ColumnElement[str]:
         photo_queries.select_after(),
         photo_queries.select_latest(),
         photo_queries.select_before(),
-        proposal_photo_queries.first(Project.proposal_id).correlate(Project),
+        select_proposal_photo(Project.proposal_id).correlate(Project),
     )
 
 

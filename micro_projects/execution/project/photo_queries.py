@@ -15,7 +15,7 @@ from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.milestones.models import EvidenceFile, Milestone
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
-from micro_projects.proposals.photos import queries as proposal_photo_queries
+from micro_projects.proposals.photos.queries import first as select_proposal_photo
 
 _VISIBLE = File.public & File.width.is_not(None) & File.sealed_alt.is_(None)
 
@@ -34,7 +34,7 @@ def select_before() -> ColumnElement[str]:
     token = func.coalesce(
         hookspecs.select_posted_photo(Project.id, "before"),
         _select_accepted(Acceptance.before_file_id),
-        proposal_photo_queries.first(Project.proposal_id).where(_VISIBLE).correlate(Project),
+        select_proposal_photo(Project.proposal_id).where(_VISIBLE).correlate(Project),
     )
     return case((Project.kind != "service", token))
 

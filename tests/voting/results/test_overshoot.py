@@ -111,5 +111,5 @@ def test_a_rule_that_never_goes_beyond_the_budget_has_no_allowance(story: Voting
     story.advance({"长者饭堂": 50_000})
     round_ = story.freeze()
     assert (round_.overshoot, funds_queries.promised(story.cycle.id)) == (0, Money(0))
-    for address in ("/c/FT-LH/2026", f"/rounds/{round_.code}"):
+    for address in ("/c/FT-LH/2026/rules", f"/rounds/{round_.code}"):
         assert "最后一项可超出预算的比例" not in client.get(address).text
