@@ -49,7 +49,7 @@ class Item:
     session: str = ""
     """The code of the meeting whose minutes are the `document`."""
     notice: str = ""
-    """The code of a notice, which `edition` tells from its earlier texts."""
+    """The code of a notice, whose `edition` changes with its row, as on a correction."""
     edition: object = None
     scans: Sequence[Scan] = ()
     photos: Sequence[Scan] = ()
@@ -140,7 +140,7 @@ class _Shelf:
                 format_day(notice.posted_at),
                 "".join(notes if sheet_hash else [_("公示正在生成，请稍后重新下载。")]),
                 notice=notice.code if sheet_hash else "",
-                edition=(sheet_hash, notice.corrected_at),
+                edition=(sheet_hash, [getattr(notice, column.key) for column in notice.__table__.columns]),
                 photos=[photo for proof in proofs for photo in proof],
             )
 

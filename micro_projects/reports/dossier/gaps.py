@@ -31,6 +31,7 @@ class Gap(NamedTuple):
     name: Sentence
     url: str
     is_due: bool = True
+    permission: str = "project.enter_papers"
 
 
 def list_gaps(records: Records) -> list[Gap]:
@@ -51,7 +52,12 @@ def list_gaps(records: Records) -> list[Gap]:
     if not any(file.subject_id == project.id for file in photos) and not _has_stopped(project):
         is_due = rules.has_reached(project.state, "accepted")
         gaps.append(
-            Gap(build_message(N_("项目现场照片")), url_for("oversight.post_photo", code=code), is_due)
+            Gap(
+                build_message(N_("项目现场照片")),
+                url_for("oversight.post_photo", code=code),
+                is_due,
+                "inspection.post_photo",
+            )
         )
     sending = load_statuses(project.id) if records.payments else {}
     for request in (payment.request for payment in records.payments):

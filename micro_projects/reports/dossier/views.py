@@ -57,7 +57,10 @@ def _render_page(project: Project, form: Unmask | None = None, refused: Refused 
     return render_template(
         "reports/dossier.html",
         project=project,
-        gaps=[(translate_message(gap.name), gap) for gap in list_gaps(records)],
+        gaps=[
+            (translate_message(gap.name), gap, may(actor, gap.permission, *area))
+            for gap in list_gaps(records)
+        ],
         items=group_rows(list_items(records, with_scans=sees_scans), lambda item: item.chapter),
         chapters=rules.CHAPTERS,
         sees_scans=sees_scans,

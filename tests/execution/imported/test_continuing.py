@@ -73,6 +73,8 @@ def assert_records_and_pages_valid(works, folder):
     client = sign_in(works, "officer")
     page = client.get(f"/projects/{CODE}").text
     assert "未经本系统公示或核实" in page
+    assert "导入前的会议记录和公示" in client.get(f"/projects/{CODE}/dossier").text
+    assert client.get(f"/projects/{CODE}/dossier.pdf?scans=1").mimetype == "application/pdf"
     assert read_cycle(page).startswith("skipped " * 6)
     assert "从原有台账导入" in client.get("/c/FT-LH/projects").text
     for url in set(re.findall(r'href="(/[^"#?]*TZ001[^"#?]*)"', page)):
