@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import unicodedata
 from typing import Any
 
 from flask_babel import lazy_gettext as _l
@@ -18,7 +19,7 @@ from wtforms import (
     TelField,
     TextAreaField,
 )
-from wtforms.validators import Optional
+from wtforms.validators import Optional, Regexp
 from wtforms.widgets import CheckboxInput, ListWidget
 
 from micro_projects.community.files.forms import AltField, PhotoField
@@ -58,6 +59,20 @@ class ObjectionForm(Form):
         description=_l("您的身份仅办理人可以查看，每次查看均有记录。"),
     )
     submit = SubmitField(_l("提出异议"))
+
+
+class ReadingCodeForm(Form):
+    reading_code = StringField(
+        _l("保密码"),
+        [Regexp(r"[0-9]{6}\Z", message=_l("请填写6位数字。"))],
+        filters=[lambda typed: "".join(unicodedata.normalize("NFKC", typed or "").split())],
+        description=_l("由您自己定的6位数字。家人不知道它，就看不到您的异议。"),
+        render_kw={"inputmode": "numeric", "autocomplete": "off"},
+    )
+
+
+class SharedPhoneObjectionForm(ObjectionForm, ReadingCodeForm):
+    pass
 
 
 class AssistedObjectionForm(ObjectionForm):

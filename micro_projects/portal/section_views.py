@@ -8,6 +8,7 @@ from flask import redirect, render_template, url_for
 from flask.typing import ResponseReturnValue
 from flask_login import current_user
 
+from micro_projects.community.inbox.grouping import list_public_news
 from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
@@ -72,7 +73,8 @@ def show_me() -> str:
     staff_pages = menu.list_staff_pages(actor, current_community.find_current(actor))
     own = my_page.load_own_records(actor, now()) if actor else None
     tasks = _list_limited_tasks(actor, current_user.limit) if actor and current_user.limit else []
-    return render_template("portal/me.html", own=own, staff_pages=staff_pages, tasks=tasks)
+    news = list_public_news(actor.id) if actor and current_user.limit else []
+    return render_template("portal/me.html", own=own, staff_pages=staff_pages, tasks=tasks, news=news)
 
 
 def _list_limited_tasks(actor: Actor, limit: Limit) -> list[dict[str, Any]]:

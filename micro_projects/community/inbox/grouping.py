@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from datetime import datetime
 
 from flask_babel import gettext as _
 
-from micro_projects.community.inbox import rules
+from micro_projects.community.inbox import queries, rules
 from micro_projects.community.inbox.headings import build_headings
 from micro_projects.community.inbox.queries import InboxRow
 from micro_projects.web.i18n.locale import language
@@ -53,6 +55,16 @@ def group_by_subject(rows: Sequence[InboxRow]) -> list[Group]:
         if row.kind:
             group.followed = group.followed or row
     return sorted(groups.values(), key=lambda group: not group.unread)
+
+
+def list_public_news(person_id: int) -> list[tuple[datetime, str, str]]:
+    """Return the time, text and page of the latest news of proposals and projects, for a phone without an inbox."""
+    news = [
+        (row.at, format_message(_(row.msgid), row.facts, language()), row.url or f"/{row.kind}s/{row.code}")
+        for row in queries.inbox(person_id, 0, 100)
+        if re.fullmatch("/proposals/[^/]+", row.url) or (not row.url and row.kind in ("proposal", "project"))
+    ]
+    return news[:10]
 
 
 def _build_repeat_key(row: InboxRow) -> str:

@@ -59,6 +59,7 @@ class ObjectionInput:
     shielded: bool = False
     affected: str = ""
     """How an objector who is not on the roll is affected."""
+    reading_code: bytes | None = None
 
 
 def file_objection(by: Actor, notice: Notice, said: ObjectionInput, now: datetime) -> Objection:
@@ -201,7 +202,13 @@ def renew_objection(by: Actor, objection: Objection, now: datetime) -> Objection
     permit(by, "objection.file", notice.place_id, notice.path)
     require(by.id == objection.person_id, rules.NOT_OBJECTOR)
     require(is_renewable(objection), rules.NOT_RENEWABLE)
-    content = ObjectionInput(_get_subject(objection), objection.text, objection.shielded, objection.affected)
+    content = ObjectionInput(
+        _get_subject(objection),
+        objection.text,
+        objection.shielded,
+        objection.affected,
+        objection.reading_code,
+    )
     return _create_objection(
         by,
         notice,
@@ -304,8 +311,9 @@ def _create_objection(
     if content.subject and content.subject.kind == rules.WHOLE:
         subject_id = None
     require(legal_standing, rules.SAY_HOW)
-    # A refusal would tell a worker that this person has objected in confidence.
-    duplicate = filing_queries.open_of_person(notice.id, person_id, subject_id, only_named=by.id != person_id)
+    # A refusal would tell a worker or a housemate that this person has objected in confidence.
+    may_be_other = by.id != person_id or content.reading_code is not None
+    duplicate = filing_queries.open_of_person(notice.id, person_id, subject_id, only_named=may_be_other)
     require(duplicate is None, rules.ALREADY_OPEN, code=duplicate.code if duplicate else "")
     number = filing_queries.next_number(notice.id)
     objection = Objection(
@@ -318,6 +326,7 @@ def _create_objection(
         objector=SHIELDED if content.shielded else public_name,
         standing=legal_standing,
         affected=content.affected,
+        reading_code=content.reading_code,
         channel=channel,
         text=content.text,
         received_at=received_at,

@@ -23,7 +23,7 @@ from micro_projects.extensions import Base
 
 OPEN_STATES = OPEN
 _OPEN = ", ".join(f"'{state}'" for state in OPEN)
-_IS_UNIQUE = f"state IN ({_OPEN}) AND (NOT shielded OR channel = 'web')"
+_IS_UNIQUE = f"state IN ({_OPEN}) AND (NOT shielded OR (channel = 'web' AND reading_code IS NULL))"
 
 
 class Objection(HasState, Base):
@@ -47,7 +47,7 @@ class Objection(HasState, Base):
     __table_args__ = (
         Index("ix_objection_notice_id_state", "notice_id", "state"),
         UniqueConstraint("notice_id", "number"),
-        # One open objection per person and target, except that staff must not learn of a confidential one.
+        # One open objection per person and target, unless a refusal would reveal a confidential one.
         Index(
             "uq_objection_open_subject",
             "notice_id",
@@ -125,6 +125,8 @@ class Objection(HasState, Base):
     decided_at: Mapped[datetime | None]
     ended_by_staff: Mapped[bool] = mapped_column(default=False, server_default=false())
     """Whether a worker withdrew it, or accepted its rejection, in the objector's name."""
+    reading_code: Mapped[bytes | None]
+    """The hash of the code that opens it on a shared phone."""
 
     @property
     def is_late(self) -> bool:

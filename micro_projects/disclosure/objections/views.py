@@ -10,13 +10,21 @@ from typing import Any
 from flask import redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
+from flask_login import current_user
 from wtforms import SelectChoice
 
 from micro_projects.community.people import independence, rules
 from micro_projects.community.people.roll.assisted_resident import helped
+from micro_projects.community.people.sign_in import phone_limits
 from micro_projects.disclosure.blueprint import bp
 from micro_projects.disclosure.extensions.queries import awaits_extension
-from micro_projects.disclosure.forms import Appeal, AssistedObjectionForm, DecisionForm, ObjectionForm
+from micro_projects.disclosure.forms import (
+    Appeal,
+    AssistedObjectionForm,
+    DecisionForm,
+    ObjectionForm,
+    SharedPhoneObjectionForm,
+)
 from micro_projects.disclosure.log import queries
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import display, page_queries
@@ -26,6 +34,7 @@ from micro_projects.disclosure.objections import (
     decision_actions,
     filing_queries,
     handler_assignment,
+    reading_codes,
 )
 from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections import rules as objection_rules
@@ -54,7 +63,7 @@ ONLY_ONE = 3
 def object_form(code: str) -> ResponseReturnValue:
     """Show the form for objecting to a notice."""
     notice = queries.notice(code)
-    form = ObjectionForm()
+    form = SharedPhoneObjectionForm() if current_user.limit else ObjectionForm()
     offer_subjects(form, notice)
     if len(form.about.choices) == ONLY_ONE:
         form.about.data = form.about.choices[-1].value
@@ -66,13 +75,19 @@ def object_form(code: str) -> ResponseReturnValue:
 def object_post(code: str) -> ResponseReturnValue:
     """File an objection from the submitted form."""
     notice = queries.notice(code)
-    form = offer_subjects(ObjectionForm(), notice)
+    form = offer_subjects(SharedPhoneObjectionForm() if current_user.limit else ObjectionForm(), notice)
     return handle_form(
         form,
         lambda at: actions.file_objection(get_actor(), notice, read_objection(form, notice), at),
         lambda refused: _render_objection_form(notice, form, refused),
-        lambda created: url_for("notices.objection", code=created.code),
+        _open_filed,
     )
+
+
+def _open_filed(filed: Objection) -> str:
+    if current_user.limit:
+        phone_limits.open_objections([filed.code])
+    return url_for("notices.objection", code=filed.code)
 
 
 @bp.get("/notices/<code>/enter")
@@ -163,7 +178,10 @@ def read_objection(form: ObjectionForm, one: Notice) -> ObjectionInput:
     subject = None
     if form.about.data != PROCEDURE:
         subject = filing_queries.by_code_in_notice(one.id, form.about.data)
-    return ObjectionInput(subject, form.text.data, form.shielded.data, form.affected.data or "")
+    code = (
+        reading_codes.hash_code(get_actor().id, form["reading_code"].data) if "reading_code" in form else None
+    )
+    return ObjectionInput(subject, form.text.data, form.shielded.data, form.affected.data or "", code)
 
 
 def _render_objection_form(notice: Notice, form: ObjectionForm, refused: Refused | None = None) -> str:
@@ -315,8 +333,8 @@ def renew_objection(code: str) -> ResponseReturnValue:
     """File again the user's objection, which a worker ended for them."""
     case = objection_queries.find(code)
     with begin_form_write() as at:
-        new_code = actions.renew_objection(get_actor(), case.objection, at).code
-    return redirect(url_for("notices.objection", code=new_code), 303)
+        renewed = actions.renew_objection(get_actor(), case.objection, at)
+    return redirect(_open_filed(renewed), 303)
 
 
 @bp.post("/objections/<code>/decide")

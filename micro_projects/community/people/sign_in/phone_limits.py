@@ -3,9 +3,14 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from datetime import timedelta
+
+from flask import request, session
+from flask_login import current_user
 
 from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.web.access import Limit
+from micro_projects.web.context import now
 
 _TAKING_PART = frozenset(
     {
@@ -42,6 +47,16 @@ _PUBLIC_LIFE = frozenset(
         *("people.holders", "evidence.read", "open_data.read", "indicators.read", "uptime.read"),
     }
 )
+_OBJECTING = frozenset(
+    f"notices.{name}"
+    for name in "object_form object_post open_own_objections close_own_objections set_reading_code".split()
+)
+_OWN_OBJECTION = frozenset(
+    f"notices.{name}" for name in "objection withdraw accept appeal renew_objection".split()
+)
+_OPENED = "opened_objections"
+_OPEN_FOR = timedelta(minutes=20)
+_SETS_CODE = "sets_reading_code"
 _ENDPOINTS = frozenset({"people.account", "files.photo"})
 """The account page shows only who is on the phone. A draft's photos are its author's own files."""
 
@@ -50,12 +65,12 @@ SHARED = Limit(
         "shared_phone",
         N_("本机由家人共用，不能查看或办理保密事项，也不能设置密码、更改账号。"),
         N_(
-            "提异议、申请调解等，请到社区服务窗口办理，或在您自己的手机上打开群里的链接、找回账号。已有密码的，也可以用密码登录，不勾选“保持登录”。"
+            "申请调解等，请到社区服务窗口办理，或在您自己的手机上打开群里的链接、找回账号。已有密码的，也可以用密码登录，不勾选“保持登录”。"
         ),
         403,
     ),
     _TAKING_PART | _PUBLIC_LIFE,
-    _ENDPOINTS | {"oversight.call", "oversight.project"},
+    _ENDPOINTS | _OBJECTING | {"oversight.call", "oversight.project"},
 )
 NEW_ROLE = Limit(
     Refusal(
@@ -77,3 +92,38 @@ FORMER_ROLE = replace(
     ),
 )
 """A former role keeps some powers, such as issuing a handover's slips, which a phone alone must never get."""
+CODE_NEEDS_STAFF = Refusal(
+    "shared_phone",
+    N_("本机由家人共用，不能直接重设保密码。"),
+    N_("请打开群里的链接找回账号，经工作人员确认后重新设置。"),
+    403,
+)
+
+
+def open_objections(codes: list[str]) -> None:
+    """Open these objections, and no others, until a while has passed or the phone is handed over."""
+    session[_OPENED] = [int((now() + _OPEN_FOR).timestamp()), *codes]
+
+
+def list_opened() -> list[str]:
+    until, *codes = session.get(_OPENED, [0])
+    return codes if now().timestamp() < until else []
+
+
+def widen(limit: Limit) -> Limit:
+    """Also admit the objector's pages, if this request is for an opened objection."""
+    is_opened = (request.view_args or {}).get("code") in list_opened()
+    return replace(limit, endpoints=limit.endpoints | _OWN_OBJECTION) if is_opened else limit
+
+
+def allow_setting_code() -> None:
+    """Let the current person set their code once: staff just confirmed them, or until now the phone was theirs."""
+    session[_SETS_CODE] = True
+
+
+def end_setting_code() -> None:
+    session.pop(_SETS_CODE, None)
+
+
+def may_set_code() -> bool:
+    return not current_user.limit or _SETS_CODE in session

@@ -16,6 +16,7 @@ from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.forms import FirstPassword
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.sign_in import (
+    phone_limits,
     phones,
     resident_actions,
     resident_rules,
@@ -38,6 +39,7 @@ _CHECKING = frozenset({"people.change_phone", "people.two_step"})
 """Pages that ask for the current password."""
 
 bp.add_app_template_global(remembered_phone.is_shared, "is_shared_browser")
+bp.add_app_template_global(phone_limits.may_set_code, "may_set_reading_code")
 bp.add_app_template_global(sessions.explain_lost_sign_in)
 bp.add_app_template_global(phones.list_people, "list_phone_people")
 
@@ -51,6 +53,8 @@ def sign_in_resident(account: Account, now: datetime, *, shown_policy: str = "",
     is_in_use = account.password_hash or ties([account.person_id], now)[account.person_id].roles
     require(account.closed_at is None and is_in_use, rules.NO_ACCOUNT)
     two_step_views.start_session(account, remember_from=now, shown_policy=shown_policy, claimed=claimed)
+    if current_user.limit:
+        phone_limits.allow_setting_code()
 
 
 def remember_resident(account: Account, now: datetime, *, shown_policy: str = "", claimed: str = "") -> bool:
@@ -64,6 +68,8 @@ def remember_resident(account: Account, now: datetime, *, shown_policy: str = ""
             return True
         return False
     epoch = account.epoch
+    if not current_user.limit:
+        phone_limits.allow_setting_code()
     with begin_write() as at:
         members = [member for member in phones.load_phone().members if member.person_id != account.person_id]
         is_by_phone = current_user.until and phones.load_phone().current in members

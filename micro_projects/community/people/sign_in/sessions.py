@@ -151,9 +151,9 @@ def enter_phone_session(member: phones.Member) -> SignedIn | None:
     if actor.holdings or (member.awaits_activation and ties([actor.id], now())[actor.id].roles):
         user.limit = phone_limits.NEW_ROLE
     elif phones.load_phone().is_shared:
-        user.limit = phone_limits.SHARED
+        user.limit = phone_limits.widen(phone_limits.SHARED)
     elif member.awaits_activation:
-        user.limit = phone_limits.FORMER_ROLE
+        user.limit = phone_limits.widen(phone_limits.FORMER_ROLE)
     if _PHONE_USER not in session:
         session[_PHONE_USER] = member.person_id
     if user.limit:

@@ -136,6 +136,7 @@ def test_limited_phone_opens_no_case_and_changes_no_account(inside, family, limi
     assert list_open_pages(inside, phone) <= {
         *("people.account", "people.roll_check", "site.accept_policy"),
         *("voting.mine", "proposals.similar", "counter.review_own_actions", "letters.dispute_flat"),
+        *("notices.open_own_objections", "notices.close_own_objections", "notices.set_reading_code"),
     }
     assert phone.post("/account").status_code == 403
     assert find_reader(phone, "/matters/follow") is None

@@ -1,0 +1,110 @@
+"""People who share a phone can object, read the answer and appeal, and keep that from each other."""
+
+from datetime import timedelta
+
+import pytest
+from sqlalchemy import update
+
+from builders.objections import Objecting, latest_notice
+from builders.phones import admit_phone, read_cookie
+from builders.proposals import Story
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.models import RollEntry
+from micro_projects.community.people.sign_in import resident_actions
+from micro_projects.community.people.sign_in.resident_views import remember_resident
+from micro_projects.disclosure.log import queries as log_queries
+from micro_projects.extensions import db
+from micro_projects.web.transactions import begin_write
+
+pytestmark = pytest.mark.founded
+TEXT = "长椅挡住了我家的窗。"
+OWN = "/me/objections"
+
+
+@pytest.fixture
+def story(inside, clock, founded):
+    return Story(inside, clock, founded).begin()
+
+
+@pytest.fixture
+def notice(story):
+    proposal = story.screened()
+    while log_queries.newest(proposal.id, "D1") is None:
+        story.pass_days(1)
+    return latest_notice(proposal, "D1")
+
+
+@pytest.fixture
+def couple(notice):
+    """A wife and her husband. He is the last to be admitted, and so signed in."""
+    ids = [people_queries.account(login).person_id for login in ("resident02", "resident01")]
+    with begin_write():
+        db.session.execute(update(RollEntry).where(RollEntry.person_id.in_(ids)).values(household="9-901"))
+    return ids
+
+
+def file(phone, notice, **code):
+    typed = {"about": "procedure", "text": TEXT, "shielded": "y", **code}
+    return phone.post(f"/notices/{notice.code}/object", data=typed)
+
+
+def hand_over_and_back(phone, couple):
+    for person_id in couple:
+        phone.post("/account/switch", data={"person": person_id})
+
+
+@pytest.mark.each_database
+def test_objector_reads_the_answer_and_appeals_only_with_the_code(story, notice, couple):
+    phone = admit_phone(story.app, *couple)
+    assert file(phone, notice).status_code == 422
+    url = file(phone, notice, reading_code="２４６ ８１０").location
+    assert TEXT in phone.get(url).text
+    staff = Objecting(story)
+    staff.decides(staff.takes_up(url), "rejected")
+
+    hand_over_and_back(phone, couple)
+    assert TEXT not in phone.get(url).text
+    assert url.rpartition("/")[2] not in phone.get("/me").text + phone.get(OWN).text
+    assert phone.post(f"{url}/appeal", data={"text": "不服。"}).refusal == "shared_phone"
+    assert phone.post(OWN, data={"reading_code": "111111"}).status_code == 422
+
+    assert url in phone.post(OWN, data={"reading_code": "246810"}, follow_redirects=True).text
+    assert phone.post(f"{url}/appeal", data={"text": "不服。"}).status_code == 303
+    story.clock.forward(timedelta(minutes=20))
+    assert TEXT not in phone.get(url).text
+
+
+def test_housemate_cannot_reset_guess_or_provoke_the_code(story, notice, couple):
+    phone = admit_phone(story.app, *couple)
+    url = file(phone, notice, reading_code="246810").location
+    assert phone.post(f"{OWN}/close").status_code == 303
+    assert phone.post(f"{OWN}/code", data={"reading_code": "111111"}).refusal == "shared_phone"
+    assert file(phone, notice, reading_code="111111").location != url  # a refusal would reveal his
+    assert TEXT not in phone.get(url).text
+    guesses = [phone.post(OWN, data={"reading_code": f"00000{n}"}).status_code for n in range(6)]
+    assert guesses == [422] * 5 + [429]
+
+
+def test_objection_from_before_the_phone_was_shared_gets_its_code_before_the_handover(story, notice, couple):
+    wife, husband = couple
+    phone = admit_phone(story.app, husband)
+    url = file(phone, notice).location
+    cookies = {"Cookie": f"remembered={read_cookie(phone)}"}
+    with story.app.app_context(), story.app.test_request_context(headers=cookies):
+        with begin_write() as now:
+            account = resident_actions.open_without_password(wife, now)
+        assert remember_resident(account, now)
+        response = story.app.process_response(story.app.response_class())
+    for line in response.headers.getlist("Set-Cookie"):
+        phone.set_cookie(*line.split(";")[0].split("=", 1), domain=phone.get("/").request.host.split(":")[0])
+
+    assert TEXT not in phone.get(url).text
+    assert "请在换人前设置保密码" in phone.get("/me").text
+    assert phone.post(f"{OWN}/code", data={"reading_code": "246810"}).status_code == 303
+    hand_over_and_back(phone, couple)
+    phone.post(OWN, data={"reading_code": "246810"})
+    assert TEXT in phone.get(url).text
+
+
+def test_shared_phone_shows_news_of_its_proposals(story, couple):
+    assert "已收到，编号" in admit_phone(story.app, *couple).get("/me").text
