@@ -5,8 +5,8 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
-revision = "0132"
-down_revision = "0131"
+revision = "0136"
+down_revision = "0135"
 branch_labels = None
 depends_on = None
 
