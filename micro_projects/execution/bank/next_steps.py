@@ -173,10 +173,14 @@ def _list_payee_steps(
                 signs=True,
             )
             continue
+        page = _link_payment("projects.record_sending", payment) if payment else None
+        if page and row.on_paper:  # it cannot sign in to enter an account
+            step = replace(step, name="payment.record_sending", what=PAY_OTHERWISE, page=page)
+            yield assigner.assign(step, "project.record_sending", untied_from=row.contractor_id)
+            continue
         step = _assign_account_entry(assigner, replace(step, optional=payment is None), row)
-        if payment:
+        if page:
             finance = frozenset({"finance"})
-            page = _link_payment("projects.record_sending", payment)
             yield replace(
                 step, remedy=Remedy(PAY_OTHERWISE, page, finance, scope.find_people(finance, row.place_id))
             )
@@ -196,7 +200,7 @@ def _find_recused_by_seller(payees: Sequence[PayeeRow]) -> dict[int, set[int]]:
 
 def _assign_account_entry(assigner: Assigner, step: NextStep, row: PayeeRow) -> NextStep:
     step = assigner.assign(replace(step, what=ENTER, page=Link("bank.firm_account")), "bank.enter_account")
-    return replace(step, people=frozenset() if row.on_paper else step.people & {row.person_id})
+    return replace(step, people=step.people & {row.person_id})
 
 
 def _list_refund_sending_steps(assigner: Assigner, refunds: Sequence[RefundRow]) -> Iterator[NextStep]:
