@@ -151,7 +151,11 @@ def encode_picture(
 ) -> tuple[dict[str, Any], list[bytes]]:
     """Return the JSON header and one JPEG for each width."""
     widths = [min(width, picture.width) for width in widths]
-    encoded = {width: _encode_jpeg(picture, width) for width in set(widths)}
+    encoded, scaled = {}, picture
+    for width in sorted(set(widths), reverse=True):  # scaling each from the original would take twice as long
+        size = width, max(1, round(picture.height * width / picture.width))
+        scaled = scaled if size == scaled.size else scaled.resize(size, Image.Resampling.LANCZOS)
+        encoded[width] = _encode_jpeg(scaled)
     files = [encoded[width] for width in widths]
     lengths = [len(file) for file in files]
     return {"exif": exif, "size": picture.size, "lengths": lengths, "hash": hash_picture(picture)}, files
@@ -269,11 +273,8 @@ def _flatten_on_white(image: Image.Image) -> Image.Image:
     return image if image.mode == "RGB" else image.convert("RGB")  # converting would copy it
 
 
-def _encode_jpeg(picture: Image.Image, width: int) -> bytes:
-    """Return the picture scaled to `width` as a JPEG without metadata."""
-    size = width, max(1, round(picture.height * width / picture.width))
-    scaled = picture if size == picture.size else picture.resize(size, Image.Resampling.LANCZOS)
-    bare = Image.frombytes("RGB", scaled.size, scaled.tobytes())  # pixels only: no EXIF, profile or comment
+def _encode_jpeg(picture: Image.Image) -> bytes:
+    bare = Image.frombytes("RGB", picture.size, picture.tobytes())  # pixels only: no EXIF, profile or comment
     output = BytesIO()
     bare.save(output, "JPEG", quality=JPEG_QUALITY, optimize=True, progressive=True)
     return output.getvalue()
