@@ -145,10 +145,13 @@ def _compare(one: _Claim, other: _Claim) -> str | None:
         has_same_document = True  # paid in parts, or shared
         is_shared |= bool(mine.share and theirs.share) and one.project_id != other.project_id
     are_numbered = all(any(row.identity.number for row in claim.documents) for claim in (one, other))
+    # Finance pays many round sums on one day. Receipts of wholly different amounts tell them apart.
+    mine_totals, their_totals = ({row.identity.total for row in claim.documents} for claim in (one, other))
+    are_itemised = len(mine_totals) > 1 and len(their_totals) > 1 and mine_totals.isdisjoint(their_totals)
     if (
         (one.day, one.fen) == (other.day, other.fen)
         and not is_shared
-        and (has_same_document or not are_numbered)
+        and (has_same_document or not (are_numbered or are_itemised))
     ):
         return "amount"
     return "scan" if one.digests & other.digests and not has_same_document else None

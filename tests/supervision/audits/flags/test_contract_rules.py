@@ -84,7 +84,7 @@ CASES = {
     "¥59,200.00 / ¥60,200.00": {"rivals": quote(59_200, 60_200)},
     "¥59,946.00 / ¥61,110.00": {"rivals": quote(59_946, 61_110)},
     "最多只差¥250.00": {"rivals": quote(58_290, 58_450)},
-    "全部超出": {"approved": 60_000_00},
+    "全部超出": {"approved": 60_000_00, "rivals": quote(63_100, 63_250)},
     "一字不差": {"rivals": quote(63_100, 64_750, text=COPIED)},
     "电话或地址相同": {"has_tied_bidders": True},
     "人员有关联": {"has_tied_official": True},
@@ -182,6 +182,11 @@ def test_correcting_a_date_does_not_remove_its_lead():
 def test_patterns_in_exceptions_are_leads(words, exceptions):
     (sentence,) = read_leads(HONEST, exceptions=exceptions, handling={"A": Handling(relied_at=AT)})
     assert words in sentence
+
+
+def test_a_corrected_headcount_is_no_lead():
+    corrected = [make_exception("correction", topic="quantities", approver_id=8)]
+    assert not read_leads(HONEST, exceptions=corrected, handling={"A": Handling(relied_at=AT)})
 
 
 def test_one_real_emergency_is_no_lead_but_three_by_one_officer_are():

@@ -59,7 +59,7 @@ def find_arranged_bids(deal: Deal) -> Iterator[Observation]:
         )
     elif len(prices) > 2 and prices[-1] - prices[0] <= _CLUSTER * prices[0]:
         yield deal.observe(_CLUSTERED, count=len(prices), amount=format_fen(prices[-1] - prices[0]))
-    elif len(prices) > 2 and _NEAR_LIMIT * deal.approved <= deal.price <= deal.approved < prices[1]:
+    elif len(prices) > 2 and _is_covered(deal, prices):
         yield deal.observe(
             _COVERED, approved=format_fen(deal.approved), firm=deal.firm, amount=format_fen(deal.price)
         )
@@ -74,15 +74,22 @@ def find_arranged_bids(deal: Deal) -> Iterator[Observation]:
         yield deal.observe(_SAME_WORDS, shows_loss=True, first=same[0].firm, second=same[1].firm)
 
 
+def _is_covered(deal: Deal, prices: list[int]) -> bool:
+    """Return whether the losers bunch above the budget. Being above it is usual: budgets follow the best offer."""
+    is_only_one_within = _NEAR_LIMIT * deal.approved <= deal.price <= deal.approved < prices[1]
+    return is_only_one_within and prices[-1] - prices[1] <= _CLUSTER * prices[1]
+
+
 def _follow_pattern(prices: list[int]) -> bool:
     """Return whether rising prices keep one step or ratio, or are whole percentages of the lowest, to the yuan."""
     lowest, second, *_rest = prices
     return (
         all(high - low == second - lowest for low, high in pairwise(prices))
         or all(abs(high - low * second / lowest) <= 50 for low, high in pairwise(prices))
-        # Any round price is a whole percentage of ¥10,000.
+        # Round prices are often whole percentages of each other, and any is of ¥10,000.
         or (
             lowest % 5_000_00 != 0
+            and any(price % 100_00 for price in prices)
             and all(abs(price - lowest * round(price / lowest, 2)) < 100 for price in prices)
         )
     )
@@ -123,7 +130,7 @@ def find_weak_competition(deal: Deal) -> Iterator[Observation]:
         yield deal.observe(_TOO_FEW, amount=amount, needed=deal.needed, count=count)
     elif not deal.rivals and _NEAR_LIMIT * deal.limit <= deal.price < deal.limit:
         yield deal.observe(_UNDER_LIMIT, limit=format_fen(deal.limit), amount=amount, firm=deal.firm)
-    elif deal.rivals and _AT_BUDGET * deal.approved <= deal.price <= deal.approved:
+    elif len(deal.rivals) == 1 and _AT_BUDGET * deal.approved <= deal.price <= deal.approved:
         yield deal.observe(_NO_SAVING, amount=amount, approved=format_fen(deal.approved))
     if word := find_word("restrictive", deal.invitation):
         yield deal.observe(_RESTRICTED, word=word)

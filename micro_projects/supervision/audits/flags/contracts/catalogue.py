@@ -46,7 +46,7 @@ RULES: dict[Check, _Rule] = {
     Check(
         "arranged_bids",
         N_("报价可能事先串通"),
-        N_("各单位报价相同、过于接近或呈规律性差异，报价说明雷同，或落选报价全部超出预算。"),
+        N_("各单位报价相同、过于接近或呈规律性差异，报价说明雷同，或落选报价彼此接近且全部超出预算。"),
         COLUMNS,
         section="award",
     ): _apply_to_awards(award_rules.find_arranged_bids),

@@ -170,6 +170,9 @@ def _judge_project(
     by_kind = group_by(records, lambda record: record.kind)
     corrections = [record for record in by_kind.get("correction", ()) if record.topic in _PAID_ON]
     for record in corrections:
+        # A corrected count is judged by its figures, before and after: see `short_delivery` and `attendance`.
+        if record.topic == "quantities":
+            continue
         if record.approver_id and handling.relied_at and record.at >= handling.relied_at:
             yield _observe(record, _CORRECTED_LATE)
     for record in by_kind.get("substitute", ()):

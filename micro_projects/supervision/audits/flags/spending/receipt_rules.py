@@ -183,9 +183,12 @@ def find_weak_receipts(claim: Claim) -> Iterator[Observation]:
 def find_arranged_amounts(claim: Claim) -> Iterator[Observation]:
     """Yield receipts that look split, or made up to reach a sum."""
     totals = [expense.total for expense in claim.expenses]
-    if len(totals) >= SEVERAL and not any(total % ROUND for total in totals):
+    # Agreed fees of different sellers are round, and add up to the budget that was made of them.
+    has_seller_twice = len({expense.seller_key for expense in claim.expenses}) < len(totals)
+    is_telling = len(totals) >= SEVERAL and (has_seller_twice or any(total % 100_00 for total in totals))
+    if is_telling and not any(total % ROUND for total in totals):
         yield claim.observe(ROUND_AMOUNTS, {"count": len(totals)}, claim.expenses)
-    elif len(totals) >= SEVERAL and sum(totals) == claim.approved:
+    elif is_telling and sum(totals) == claim.approved:
         yield claim.observe(EXACT_TOTAL, {"count": len(totals)}, claim.expenses)
     for limit in USUAL_LIMITS if len(totals) >= SEVERAL else ():
         if len(near := [row for row in claim.expenses if 0.95 * limit <= row.total < limit]) >= SEVERAL:
