@@ -17,7 +17,7 @@ from micro_projects.execution.sending.rules import STATES as SENDING_STATES
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Decision, Proposal
 from micro_projects.reports.dossier.payment_queries import PaymentRecord
-from micro_projects.supervision.audits.exceptions.queries import ExceptionRecord
+from micro_projects.supervision.audits.exceptions.rows import ExceptionRecord
 from micro_projects.web.formatting import day, moment, money
 from micro_projects.web.pdf.documents import Data
 

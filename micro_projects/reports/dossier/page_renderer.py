@@ -31,12 +31,13 @@ _CHINESE_CHARSETS = (134, 136)
 def encode_page(picture: Image.Image, side: int) -> bytes:
     """Return a one-page PDF of the picture, in the best quality that fits its allowance."""
     picture.thumbnail((side, side), Image.Resampling.HAMMING, reducing_gap=1)
+    page = b""
     for quality in _QUALITIES:
         output = BytesIO()
         picture.save(output, "PDF", quality=quality)
-        if output.tell() * _PIXELS_PER_BYTE <= side * side:
+        if len(page := output.getvalue()) * _PIXELS_PER_BYTE <= side * side:
             break
-    return output.getvalue()
+    return page
 
 
 def render_file(body: bytes, side: int, most: int) -> tuple[list[bytes], int]:

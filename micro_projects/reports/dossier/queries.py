@@ -112,7 +112,7 @@ def list_photos(project: Project) -> list[Photo]:
     ]
 
 
-def load_signed_files(project: Project) -> dict[int, str]:
+def load_signed_files(project: Project) -> dict[int | None, str]:
     """Return the chapter of each document that a step on screen holds, by file id. A replaced upload has none."""
     ids = _list_subject_ids(project)
     own = [(model.file_id, model.proposal_id.in_(ids)) for model in (PriorReview, Decision, WrittenPromise)]

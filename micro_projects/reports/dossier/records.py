@@ -11,7 +11,8 @@ from micro_projects.execution.papers.rules import Standing, add_up
 from micro_projects.execution.project.models import Project
 from micro_projects.reports.dossier import queries
 from micro_projects.reports.dossier.payment_queries import PaymentRecord, list_payments
-from micro_projects.supervision.audits.exceptions.queries import ExceptionRecord, list_exceptions
+from micro_projects.supervision.audits.exceptions.queries import list_exceptions
+from micro_projects.supervision.audits.exceptions.rows import ExceptionRecord
 
 
 @dataclass(frozen=True, slots=True)

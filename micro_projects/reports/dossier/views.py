@@ -155,6 +155,7 @@ def _may_see_scans(path: str) -> bool:
 
 
 def _load_pdf(project: Project, with_scans: bool) -> bytes:
+    assert project.cycle_id is not None
     scope = load_scope(place_queries.by_id(project.place_id).code, cycle_queries.by_id(project.cycle_id).year)
     at = now()
     row = next(row for row in load_report(scope, at).rows if row.code == project.code)
