@@ -56,7 +56,7 @@ def test_interests_are_asked_for_before_a_meeting_on_proposals(inside, clock, fo
     batch.clear_notice(tea, "D1")
     assert "申报利害关系" not in Person(inside, "council21").open("/desk").text
     batch.council.convene()
-    assert "申报利害关系" in Person(inside, "council22").open("/desk").text
+    assert "申报利害关系" in Person(inside, "council21").open("/desk").text
 
 
 @pytest.mark.parametrize(("decided_by", "has_tab"), [("council", False), ("residents", True)])
