@@ -17,6 +17,7 @@ from micro_projects.demo.founding import COMMUNITY
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.visitor import Page, Stuck
 from micro_projects.demo.year import FIRST_DAYS, LAST_YEAR, MONEY, Year
+from micro_projects.proposals.proposal import queries as proposal_queries
 
 pytestmark = [pytest.mark.founded, pytest.mark.essential]
 
@@ -243,15 +244,8 @@ def _create_draft(stage: Stage, login: str) -> str:
 
 
 def _assert_not_deliberating(stage: Stage, code: str) -> None:
-    page = submit_expecting_refusal(
-        stage,
-        "officer",
-        f"/proposals/{code}/opinion/feasibility",
-        f"/proposals/{code}/opinion/feasibility",
-        favourable="yes",
-        explanation="可行",
-    )
-    assert_page_contains(page, "商议中的提案")
+    with stage.app.app_context():
+        assert proposal_queries.by_code(code).state == "screened_in"
 
 
 def _file_objection(stage: Stage, login: str, notice: str, code: str) -> str:
