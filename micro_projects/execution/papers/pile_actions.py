@@ -73,6 +73,7 @@ def _find_last_sheet(by: Actor, place: Place, now: datetime) -> PrintedSheet | N
 
 def add_scans(by: Actor, project: Project, paper: Paper, files: Sequence[File], now: datetime) -> None:
     """Add loose pages to a new or unconfirmed paper, which is then a draft."""
+    permit(by, "project.enter_papers", project.place_id, project.path)
     typists = {typist.person_id for typist in paper.typists}
     paper.typists += [PaperTypist(person_id=key) for key in {file.by_id for file in files} - typists]
     paper.scans += [PaperScan(file_id=file.id) for file in files]

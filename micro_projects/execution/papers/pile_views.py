@@ -183,6 +183,7 @@ def _render_page(
         loose=loose[:MOST_PAGES],
         loose_count=len(loose),
         notes=_explain_loose(loose[:MOST_PAGES], form.projects),
+        coded={row.file.id for row in filed if row.sheet},
         followers={row.file.id for row in filed if row.page.follows_id},
         outdated={
             row.file.id
