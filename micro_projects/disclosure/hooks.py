@@ -133,6 +133,7 @@ BINDINGS = (
     people_hookspecs.role_granted.bind(event_listeners.role_given),
     people_hookspecs.substitute_named.bind(event_listeners.publish_substitution),
     people_hookspecs.substitute_named.bind(handler_assignment.hand_to_substitute),
+    inbox_hookspecs.disclose_examination.bind(event_listeners.disclose_examination),
     people_hookspecs.role_ended.bind(event_listeners.role_ended),
     people_hookspecs.password_reset.bind(event_listeners.password_reset),
     hookspecs.lot_drawn.bind("panel", handler_assignment.seat_panel),

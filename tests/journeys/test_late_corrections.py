@@ -22,12 +22,18 @@ def correct_vote(year, session):
     path = f"/corrections/{session}/votes/1"
     page = year.staff["moderator"].get(path)
     votes = [name for name, choices in page.form().choices.items() if "abstain" in choices]
-    year.submit("worker", f"/sessions/{session}/disputes", "/new", reason="我投的是反对票。")
+    year.submit("worker", f"/sessions/{session}/disputes", "/new", about="others", reason="有一张反对票。")
     year.submit("moderator", path, reason="录入有误。", **{votes[0]: "no"})
     year.submit("affairs", f"/corrections/{session}", "/1")
-    year.submit(
-        "district", f"/sessions/{session}/disputes", "/decide", outcome="corrected", answer="查阅记录。"
-    )
+    for login in list_examiners(year, session)[:2]:
+        year.submit(
+            login, f"/sessions/{session}/disputes", "/decide", outcome="corrected", answer="查阅记录。"
+        )
+
+
+def list_examiners(year, session):
+    path = f"/sessions/{session}/disputes"
+    return [login for login, person in year.staff.items() if f"{path}/decide" in person.get(path).html]
 
 
 def correct_claim(year, amount):
@@ -110,7 +116,9 @@ def correct_attendance(year, session):
     submit_box(boxes[-1], "y", 3)
     assert "赞成5票，反对1票" in reader.get(f"/proposals/{TEA}").text
 
-    year.submit("affairs", f"/sessions/{session}/disputes", "/new", reason="会议不在活动室。")
+    year.submit(
+        "affairs", f"/sessions/{session}/disputes", "/new", about="setting", reason="会议不在活动室。"
+    )
     year.submit("moderator", f"{history}/note/1", **{"new-note": "会议因停电改在凉亭召开。"})
     year.submit("officer", history, "/4")
     for path in (
@@ -122,7 +130,7 @@ def correct_attendance(year, session):
         response = reader.client.get(path)
         assert "改在凉亭" in (str(response.json()) if "api" in path else response.text)
     with pytest.raises(Stuck, match="记录尚未更正"):
-        Visitor(year.staff["district"].client).submit(
+        Visitor(year.staff[list_examiners(year, session)[0]].client).submit(
             f"/sessions/{session}/disputes", "/decide", outcome="corrected", answer="见说明。"
         )
 

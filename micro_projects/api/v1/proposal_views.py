@@ -80,7 +80,9 @@ MAX_ESTIMATE_FEN = 10**10
 def _label_state(row: dict[str, Any]) -> str:
     """Return the state as the pages name it, which tells a return at prior review from a failed screening."""
     label = get_state_label(row["state"], row["prior_review"], row["provisional"])
-    return str(_(STEPS["proposal.stop"] if row["stopped"] else label))
+    if row["stopped"]:
+        label = STEPS["proposal.stop"]
+    return str(_(label))
 
 
 class ProposalQuery(BatchQuery):

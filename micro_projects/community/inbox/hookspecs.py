@@ -3,8 +3,9 @@
 # mypy: disable-error-code="empty-body"
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime
+from typing import Any
 
 from sqlalchemy import ColumnElement, ScalarSelect, SQLColumnExpression
 
@@ -13,6 +14,7 @@ from micro_projects.community.inbox.rules import Milestone
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import Event, Hook, KindHook
 from micro_projects.kernel.subject import SubjectLink
+from micro_projects.web.i18n.messages import Sentence
 
 
 @KindHook
@@ -36,8 +38,20 @@ def reinstate_seat(by: Actor, holding_id: int, term_until: str, now: datetime, /
 
 
 @Event
-def paper_examined(dispute: OwnDispute, role: str, by: Actor, now: datetime, /) -> None:
-    """Emitted when the dispute of a paper has been answered in the examining `role`."""
+def paper_examined(dispute: OwnDispute, by: Actor, now: datetime, /) -> None:
+    """Emitted when the dispute of a paper has been answered."""
+
+
+@KindHook
+def has_record_changed(person_id: int, code: str, told: Mapping[str, Any], /) -> bool:
+    """Return whether a meeting's or project's record now differs from the facts and ``msgid`` that were `told`."""
+
+
+@Hook
+def disclose_examination(
+    message: Sentence, place_id: int, code: str, examiner_ids: Sequence[int], now: datetime, /
+) -> None:
+    """Publish what examiners found about a record in somebody's name, with the subject `code` if there is one."""
 
 
 @Hook

@@ -1,4 +1,4 @@
-"""The scheduled job that turns queued mailings into notifications."""
+"""Scheduled jobs that turn queued mailings into notifications, and close disputes whose record was put right."""
 
 from __future__ import annotations
 
@@ -7,9 +7,14 @@ from datetime import datetime
 
 from sqlalchemy import func, select
 
+from micro_projects.community.audit_trail.queries import newest_act
 from micro_projects.community.inbox import actions
-from micro_projects.community.inbox.models import Mailing
+from micro_projects.community.inbox.disputes.actions import close_dispute
+from micro_projects.community.inbox.disputes.models import AWAITS_REPAIR
+from micro_projects.community.inbox.disputes.repairs import is_settled, list_unrepaired
+from micro_projects.community.inbox.models import Mailing, Notification
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job
 
 
@@ -26,7 +31,25 @@ def finish_mailings(due: Due, now: datetime) -> None:
     """
 
 
+def list_settled_disputes(now: datetime) -> Iterator[Due]:
+    for record in list_unrepaired():
+        if is_settled(record):
+            yield Due(str(record.letter.id), now)
+
+
+def close_settled_dispute(due: Due, now: datetime) -> None:
+    for record in list_unrepaired(Notification.id == int(due.key)):
+        close_dispute(CLOCK_ACTOR, record, now)
+
+
 JOBS = (
+    Job(
+        "letters.close_dispute",
+        list_settled_disputes,
+        close_settled_dispute,
+        among=AWAITS_REPAIR,
+        turns_on=newest_act,
+    ),
     Job(
         "letters.mailing",
         mailings,

@@ -49,6 +49,13 @@ KINDS = (
         facts={"name": Fact(N_("姓名"))},
     ),
     DisclosureKind(
+        "people.record_examined",
+        N_("核实个人记录"),
+        N_("以个人名义所作的记录由两位成员核实，或查实有误但无法更正时，公开结果和核查人，不公开反映人。"),
+        "letters.answer_dispute",
+        facts={"examined_by": Fact(N_("核查人"))},
+    ),
+    DisclosureKind(
         "people.death_confirmed",
         N_("任职人员去世"),
         N_("任职人员去世经确认后，公开其姓名、登记人和确认人。"),

@@ -41,7 +41,8 @@ ACTS = {
     "session.review_record": role("council_member"),
     "session.read_record": role("moderator", "council_member", "worker", "officer", "district", "auditor"),
     "session.dispute_record": SIGNED_IN,  # a member who has since left can still dispute
-    "session.decide_dispute": role("officer", "district"),
+    "session.decide_dispute": role("officer", "district", "council_member"),
+    "session.close_dispute": THE_CLOCK,
     "session.separate_item": role("moderator", "council_member"),
     "item.open": role("moderator"),
     "item.put_off": role("moderator"),
@@ -142,6 +143,7 @@ AUDIT_LABELS = {
     "session.come_after_all": N_("撤销会议请假"),
     "session.confirm_record": N_("确认纸质会议记录"),
     "session.convene": N_("通知开会"),
+    "session.close_dispute": N_("办结查实的反映"),
     "session.decide_dispute": N_("核查纸面记录"),
     "session.dispute_record": N_("对纸质记录提出质疑"),
     "session.draft": N_("起草纪要"),

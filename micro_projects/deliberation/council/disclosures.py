@@ -34,7 +34,11 @@ KINDS = (
         N_("纸面记录核查结果"),
         N_("纸面记录核查完毕后，公开核查结果和核查人。"),
         "session.decide_dispute",
-        facts={"dispute_outcome": Fact(N_("核查结果"))},
+        facts={
+            "dispute_outcome": Fact(N_("核查结果")),
+            "agreed_by": Fact(N_("共同核查人")),
+            "still_disputed": Fact(N_("是否仍有意见未办结"), "flag"),
+        },
     ),
     DisclosureKind(
         "session.supplemented",

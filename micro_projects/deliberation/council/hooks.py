@@ -26,6 +26,7 @@ from micro_projects.deliberation.council.minutes import actions as minutes_actio
 from micro_projects.deliberation.council.minutes import notice_facts
 from micro_projects.deliberation.council.minutes.actions import LOT_PURPOSE
 from micro_projects.deliberation.council.minutes.correctable import list_quoting_records, list_session_records
+from micro_projects.deliberation.council.minutes.member_records import has_record_changed
 from micro_projects.deliberation.council.minutes.models import Minutes
 from micro_projects.deliberation.council.motions import repeat_votes, vote_effects
 from micro_projects.deliberation.council.motions.queries import select_with_office
@@ -174,6 +175,7 @@ BINDINGS = (
     next_step_hookspecs.list_next_steps.bind("council", next_steps.list_steps),
     next_step_hookspecs.list_next_steps.bind("council_seats", seat_next_steps.list_steps),
     next_step_hookspecs.list_next_steps.bind("council_summaries", summary_next_steps.list_steps),
+    inbox_hookspecs.has_record_changed.bind("meeting", has_record_changed),
     next_step_hookspecs.list_next_steps.bind("council_disputes", dispute_next_steps.list_steps),
     disclosure_hookspecs.notice_posted.bind(announce_discussion),
     cycle_hookspecs.list_due_motions.bind(committee_rules.SET, committee_actions.list_due_establishment),

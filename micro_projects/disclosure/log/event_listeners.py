@@ -6,9 +6,13 @@ exists nothing is published; `publish_opening_entries` then records the current 
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import datetime
 from typing import Any
 
+from sqlalchemy import select
+
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people import office_queries
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.leave import rules as leave_rules
@@ -24,8 +28,9 @@ from micro_projects.disclosure.log.writer import disclose, disclose_about, has_l
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.subject import Subject
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 CALENDAR = N_("启用第%(version)s版工作日历，包括%(years)s年；公示期和办理期限都按它推算。")
 ROLL = N_("%(place)s的居民名册现有%(size)d人；只公开人数，本人可以登录核对自己在不在册。")
@@ -139,6 +144,28 @@ def publish_substitution(holding: RoleHolding, cause: str, by: Actor, now: datet
     office = office_queries.Office(name, holding.role, place.code, holding.from_on, holding.until_on)
     facts = _build_holder_facts(office) | {"decided_by": mark_person_name(by.name)}
     disclose("people.substitute_named", message, place_id=place.id, path=place.path, at=now, facts=facts)
+
+
+def disclose_examination(
+    message: Sentence, place_id: int, code: str, examiner_ids: Sequence[int], now: datetime
+) -> None:
+    facts = {
+        "examined_by": [mark_person_name(db.session.get_one(Person, key).public_name) for key in examiner_ids]
+    }
+    # A project shares its code with its proposal, and comes later.
+    about = db.session.scalars(select(SubjectRow).filter_by(code=code).order_by(SubjectRow.id.desc())).first()
+    ref = about and Subject(about.kind, about.id)
+    path = db.session.get_one(Place, place_id).path
+    disclose(
+        "people.record_examined",
+        message,
+        place_id=place_id,
+        path=path,
+        at=now,
+        ref=ref,
+        code=code or None,
+        facts=facts,
+    )
 
 
 def role_ended(holding: RoleHolding, now: datetime) -> None:

@@ -271,7 +271,7 @@ def _match_entries(scope: Scope) -> ColumnElement[bool]:
 
 def _is_disputed() -> ColumnElement[bool]:
     """Return the condition that the record of an agenda item's session is disputed or was found untrue."""
-    in_doubt = or_(RecordDispute.outcome.is_(None), RecordDispute.outcome == "void")
+    in_doubt = or_(RecordDispute.outcome.is_(None), RecordDispute.outcome.in_(("void", "marked")))
     return AgendaItem.session_id.in_(select(RecordDispute.session_id).where(in_doubt))
 
 

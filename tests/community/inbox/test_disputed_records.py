@@ -17,7 +17,9 @@ from micro_projects.community.people.integrity import check_transition_roles
 from micro_projects.community.people.models import Person, RoleHolding, RollEntry
 from micro_projects.community.people.roll.restore_actions import restore_resident
 from micro_projects.community.places.models import Place
+from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
+from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
 from support.client import read_refusal
 
@@ -169,8 +171,51 @@ def test_removal_passes_over_a_reviewer_who_was_just_reset_and_leads_to_its_repa
     supervisor.submit(open_task(supervisor), outcome="upheld", answer="仍住在本楼")
     assert "核查人李监答复" in phone.get("/letters/own").text
     assert "请更正，涉及：郑** 5栋501" in admin.get("/letters").text
+    assert "dispute.correct" in admin.get("/desk").text
     by = people_queries.actor(find_person("陈一").id, clock.now())
     with begin_write() as now:
         entry = db.session.scalars(select(RollEntry).filter_by(household="5栋501")).one()
         restore_resident(by, db.session.get_one(Place, entry.place_id), entry, now)
     assert "您已重新列入名册" in phone.get("/").text
+
+
+def test_upheld_dispute_closes_when_the_role_is_given_back(app, admin, clock):
+    reviewer, supervisor = activate(app, "钱复"), activate(app, "李监")
+    holding = db.session.scalars(select(RoleHolding).filter_by(role="district")).one()
+    by, ends_on = (
+        people_queries.actor(find_person("陈一").id, clock.now()),
+        clock.now().date() + timedelta(days=9),
+    )
+    with begin_write() as now:
+        people_actions.end_role(by, db.session.get_one(Place, holding.place_id), holding, ends_on, now)
+    reviewer.submit("/letters", "/dispute")
+    supervisor.submit(open_task(supervisor), outcome="upheld", answer="本人未辞任")
+    tick(app)
+    assert "等待更正" in reviewer.get("/letters/own").text
+    with begin_write() as now:
+        people_actions.add_role_holding(
+            by, holding.place_id, holding.person_id, "district", ends_on, None, now
+        )
+    tick(app)
+    assert "已经更正" in reviewer.get("/letters/own").text
+    assert list_examiners(clock) == []
+
+
+def test_two_members_decide_openly_and_what_cannot_be_corrected_is_marked(app, admin, clock):
+    members = [activate(app, name) for name in ("林二", "黄三")]
+    phone = joining.admit(app, admin, "郑桂英", "5栋501")
+    remove(admin, "5栋501", "迁出本社区")
+    phone.submit("/", "/dispute")
+    assert list_examiners(clock) == [["林二", "黄三"]]
+    for member in members:
+        task = open_task(member)
+        member.submit(task, outcome="upheld", answer="仍住在本楼")
+    assert "dispute.correct" in admin.get("/desk").text
+    members[0].submit(task.path, mark="y")
+    assert list_examiners(clock) == []
+    assert "无法更正" in phone.get("/letters/own").text
+    entries = db.session.scalars(select(LogEntry).filter_by(kind="people.record_examined").order_by("index"))
+    assert [[name in entry.shown_facts for name in ("林二", "黄三", "郑")] for entry in entries] == [
+        [True, True, False],
+        [True, False, False],
+    ]

@@ -127,7 +127,7 @@ def test_arranged_quotations_on_paper_raise_a_lead(approved):
 def test_an_upheld_dispute_marks_the_paper_and_opens_a_finding_that_a_refund_answers(approved):
     (payment,) = record(approved, paper(approved, "payment", yuan=9_000))
     row = dispute(approved, "officer")
-    assert find_examiners(approved, row)[0] == "affairs"
+    assert find_examiners(approved, row).roles == {"affairs"}
     with begin_write() as at:
         disputes.answer_dispute(approved.as_("affairs"), row, "upheld", "本人没有签过", at)
     finding = db.session.scalars(select(Finding)).one()
@@ -145,7 +145,7 @@ def test_two_members_decide_when_every_examiner_had_a_hand_in_the_paper(approved
     record(approved, payment)
     row = dispute(approved, "officer")
     role, member_ids = find_examiners(approved, row)
-    assert role == "council_member"
+    assert role == {"council_member"}
     scope = Scope({row.place_id: approved.project.path}, now())
     first, second = (scope.actors[key] for key in sorted(member_ids)[:2])
     with begin_write() as at:

@@ -1,4 +1,4 @@
-"""Dispute what was recorded in one's name, and answer the dispute. Only an upheld one gives a seat back."""
+"""Dispute what was recorded in one's name, answer the dispute, and close an upheld one."""
 
 from __future__ import annotations
 
@@ -12,6 +12,12 @@ from micro_projects.community.inbox.actions import send_notification
 from micro_projects.community.inbox.disputes import queries, rules
 from micro_projects.community.inbox.disputes.models import OwnDispute
 from micro_projects.community.inbox.disputes.queries import OwnRecord
+from micro_projects.community.inbox.disputes.repairs import (
+    describe_person,
+    has_changed,
+    is_settled,
+    list_unrepaired,
+)
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.next_steps.scope import Scope
 from micro_projects.community.people import queries as people_queries
@@ -21,6 +27,7 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.jobs import require_due
 from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import NOT_ON_ROLL, permit
 from micro_projects.web.i18n.messages import build_message
@@ -30,13 +37,8 @@ _ANSWERED = N_("您反映的“%(what)s”已有答复：%(outcome)s。")
 _FLAT = N_("名册中%(flat)s登记有%(count)d位成年人。")
 _UPHELD = N_("%(name)s已查实一项记录有误：%(what)s。")
 _TO_REPAIR = N_("%(upheld)s请更正，涉及：%(who)s。")
-_REPAIRS = {
-    "flat": (("worker", "admin"), "/c/{place}/roll"),
-    "roll": (("worker", "admin"), "/c/{place}/roll"),
-    "role": (("admin",), "/people/{place}"),
-    "meeting": (("moderator",), "/corrections/{topic}"),
-}
-"""Who can put each kind of record right, and where."""
+_BY_MEMBERS = N_("一项记录（%(what)s）没有可不回避的核查人，经两位议事会成员核实：%(outcome)s。")
+_MARKED = N_("一项记录（%(what)s）经核实有误，且无法更正，特此标注。")
 DISPUTER = Actor(None, "居民")  # zh only
 """The audit trail names nobody, because a dispute can show who voted."""
 
@@ -62,7 +64,7 @@ def dispute_record(by: Actor, record: OwnRecord, now: datetime, *, is_unreached:
     db.session.flush()
     audit_trail.write_audit_entry(by, "letters.dispute", None, now, place=dispute.place_id)
     message = build_message(_TO_EXAMINE, due=dispute.due_at)
-    send_notification(_find_examiners(dispute, now)[1], message, f"/disputes/{dispute.id}", now)
+    send_notification(_find_examiners(dispute, now).people, message, f"/disputes/{dispute.id}", now)
 
 
 def dispute_flat(by: Actor, now: datetime) -> None:
@@ -95,23 +97,20 @@ def require_examiner(by: Actor, dispute: OwnDispute, now: datetime) -> None:
     """Raise `Refused` unless the actor examines this dispute, or answered it."""
     permit(by, "letters.answer_dispute", dispute.place_id, db.session.get_one(Place, dispute.place_id).path)
     has_answered = by.id in (dispute.answered_by, dispute.proposed_by)
-    require(has_answered or by.id in _find_examiners(dispute, now, by)[1], rules.NOT_EXAMINER)
+    require(has_answered or by.id in _find_examiners(dispute, now, by).people, rules.NOT_EXAMINER)
 
 
 def answer_dispute(by: Actor, dispute: OwnDispute, outcome: str, answer: str, now: datetime) -> None:
     """Record what the examiner found, and tell the person. A member's answer waits for a second who agrees."""
     require_examiner(by, dispute, now)
     require(dispute.answered_at is None, rules.ANSWERED)
-    role, examiners = _find_examiners(dispute, now, by)
+    roles, examiners = _find_examiners(dispute, now, by)
     require(by.id in examiners, rules.NOT_EXAMINER)
     audit_trail.write_audit_entry(
         by, "letters.answer_dispute", None, now, place=dispute.place_id, outcome=outcome
     )
     dispute.answer = answer
-    if role != rules.MEMBER:
-        dispute.proposed_by = dispute.proposed_outcome = None
-    elif outcome != dispute.proposed_outcome:
-        dispute.proposed_by, dispute.proposed_outcome = by.id, outcome
+    if not dispute.agree(roles, by.id, outcome):
         return
     dispute.outcome = outcome
     dispute.answered_by = by.id
@@ -121,16 +120,55 @@ def answer_dispute(by: Actor, dispute: OwnDispute, outcome: str, answer: str, no
     if not dispute.is_unreached:
         message = mark_disputable(message, rules.ANSWER, dispute.place_id)
         send_notification([dispute.person_id], message, "/letters/own", now)
-    if outcome == "upheld":
-        _pass_on_upheld(by, dispute, now)
+    record = queries.list_records(OwnDispute.id == dispute.id)[0]
     if dispute.paper_id:
-        hookspecs.paper_examined.emit(dispute, role, by, now)
+        hookspecs.paper_examined.emit(dispute, by, now)
+    elif dispute.proposed_by:
+        message = build_message(_BY_MEMBERS, what=what, outcome=build_message(rules.OUTCOMES[outcome]))
+        hookspecs.disclose_examination(
+            message, dispute.place_id, record.code, [dispute.proposed_by, by.id], now
+        )
+    if outcome == "upheld":
+        _pass_on_upheld(by, record, dispute, now)
+        _close_if_settled(by, record, dispute, now)
 
 
-def _pass_on_upheld(by: Actor, dispute: OwnDispute, now: datetime) -> None:
+def mark_record(by: Actor, dispute: OwnDispute, now: datetime) -> None:
+    """End an upheld dispute by publishing that its record cannot be corrected."""
+    require_examiner(by, dispute, now)
+    record = require_found(next(iter(list_unrepaired(OwnDispute.id == dispute.id)), None), rules.ANSWERED)
+    _close(by, record, dispute, now, marked_by=None if has_changed(record) else by.id)
+
+
+def close_dispute(by: Actor, record: OwnRecord, now: datetime) -> None:
+    """End an upheld dispute if its record has been put right. Called by the scheduler."""
+    assert record.dispute is not None
+    permit(by, "letters.close_dispute", record.dispute.place_id, "")
+    require_due(is_settled(record))
+    _close_if_settled(by, record, record.dispute, now)
+
+
+def _close_if_settled(by: Actor, record: OwnRecord, dispute: OwnDispute, now: datetime) -> None:
+    if is_settled(record):
+        _close(by, record, dispute, now, marked_by=dispute.answered_by if record.kind == "ballot" else None)
+
+
+def _close(
+    by: Actor, record: OwnRecord, dispute: OwnDispute, now: datetime, *, marked_by: int | None
+) -> None:
+    dispute.closed_at = now
+    dispute.is_marked = marked_by is not None
+    audit_trail.write_audit_entry(
+        by, "letters.close_dispute", None, now, place=dispute.place_id, marked=dispute.is_marked
+    )
+    if marked_by:
+        message = build_message(_MARKED, what=build_message(rules.KINDS[dispute.kind]))
+        hookspecs.disclose_examination(message, dispute.place_id, record.code, [marked_by], now)
+
+
+def _pass_on_upheld(by: Actor, record: OwnRecord, dispute: OwnDispute, now: datetime) -> None:
     """Tell the members and the auditor, without naming the person, and start the repair."""
     place = db.session.get_one(Place, dispute.place_id)
-    record = queries.list_records(OwnDispute.id == dispute.id)[0]
     holders = people_queries.holders(place.path, now)
     message = build_message(_UPHELD, name=by.name, what=build_message(rules.KINDS[dispute.kind]))
     overseers = {holder.person_id for holder in holders if holder.role in ("council_member", "auditor")}
@@ -138,19 +176,13 @@ def _pass_on_upheld(by: Actor, dispute: OwnDispute, now: datetime) -> None:
     send_notification(overseers - {by.id}, message, url, now, at_once=True)
     if dispute.kind == "seat" and "holding_id" in record.facts:
         hookspecs.reinstate_seat(by, record.facts["holding_id"], record.facts["term_until"], now)
-    if repair := _REPAIRS.get(dispute.kind):
-        roles, page = repair
-        who = people_queries.names([dispute.person_id])[dispute.person_id]
-        flat = queries.find_last_flat(dispute.person_id) or ""
-        message = build_message(_TO_REPAIR, upheld=message, who=f"{who} {flat}".strip())
-        repairers = {holder.person_id for holder in holders if holder.role in roles}
+    if dispute.kind in rules.REPAIRS and (who := describe_person(dispute)):
+        repairers = {holder.person_id for holder in holders if holder.role in rules.REPAIRS[dispute.kind][0]}
         send_notification(
-            repairers, message, page.format(place=place.code, topic=record.letter.topic), now, at_once=True
+            repairers, build_message(_TO_REPAIR, upheld=message, who=who), "/desk", now, at_once=True
         )
 
 
-def _find_examiners(
-    dispute: OwnDispute, now: datetime, viewer: Actor | None = None
-) -> tuple[str, frozenset[int]]:
+def _find_examiners(dispute: OwnDispute, now: datetime, viewer: Actor | None = None) -> queries.Examiners:
     place = db.session.get_one(Place, dispute.place_id)
     return queries.find_examiners(Scope({place.id: place.path}, now, viewer), dispute)

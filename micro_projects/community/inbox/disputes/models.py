@@ -2,15 +2,33 @@
 
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey
+from sqlalchemy import CheckConstraint, ForeignKey, false
 from sqlalchemy.orm import Mapped, mapped_column
 
+from micro_projects.community.inbox.disputes.rules import MEMBERS
 from micro_projects.db.indexes import index_where
 from micro_projects.db.triggers import never_deleted
 from micro_projects.extensions import Base
 
 
-class OwnDispute(Base):
+class TwoMembers:
+    """A dispute that two members decide, if nobody else may examine it."""
+
+    proposed_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    """The first of them."""
+    proposed_outcome: Mapped[str | None]
+
+    def agree(self, roles: frozenset[str], person_id: int, outcome: str) -> bool:
+        """Note what an examiner in these roles found, and return whether that decides the dispute."""
+        if roles != MEMBERS:
+            self.proposed_by = self.proposed_outcome = None
+        elif outcome != self.proposed_outcome:
+            self.proposed_by, self.proposed_outcome = person_id, outcome
+            return False
+        return True
+
+
+class OwnDispute(TwoMembers, Base):
     """A person's statement that a notification about them is untrue. Only they and its examiner read it."""
 
     __tablename__ = "own_dispute"
@@ -37,9 +55,16 @@ class OwnDispute(Base):
     answer: Mapped[str] = mapped_column(default="")
     answered_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     answered_at: Mapped[datetime | None]
-    proposed_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    """Where two members decide, the first of them."""
-    proposed_outcome: Mapped[str | None]
+    closed_at: Mapped[datetime | None]
+    """When an upheld one ended, because the record was put right or `is_marked`."""
+    is_marked: Mapped[bool] = mapped_column(default=False, server_default=false())
+    """Whether it was published that the record is wrong and cannot be corrected."""
 
+    @property
+    def awaits_repair(self) -> bool:
+        return self.outcome == "upheld" and self.closed_at is None
+
+
+AWAITS_REPAIR = (OwnDispute.outcome == "upheld") & OwnDispute.closed_at.is_(None)
 
 never_deleted("own_dispute")

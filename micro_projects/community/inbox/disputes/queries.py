@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Any
+from typing import Any, NamedTuple
 
 from flask_babel import gettext as _
 from sqlalchemy import ColumnElement, select
@@ -19,6 +20,11 @@ from micro_projects.community.people.models import Person, RollEntry
 from micro_projects.extensions import db
 from micro_projects.web.i18n.locale import language
 from micro_projects.web.i18n.messages import format_message
+
+
+class Examiners(NamedTuple):
+    roles: frozenset[str]
+    people: frozenset[int]
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,6 +52,24 @@ class OwnRecord:
             return ""
         ids = filter(None, (self.dispute.proposed_by, self.dispute.answered_by))
         return str(_("、")).join(db.session.get_one(Person, person_id).public_name for person_id in ids)
+
+    @property
+    def code(self) -> str:
+        """The meeting, project or round that it is about; else empty."""
+        return self.letter.url.split("/")[2] if self.kind in ("meeting", "paper", "ballot") else ""
+
+    @property
+    def repair(self) -> str:
+        """How an upheld dispute stands, as a message id; else empty."""
+        if not self.dispute or self.dispute.outcome != "upheld":
+            return ""
+        return (
+            rules.MARKED
+            if self.dispute.is_marked
+            else rules.REPAIRED
+            if self.dispute.closed_at
+            else rules.AWAITS_REPAIR
+        )
 
     @property
     def text(self) -> str:
@@ -77,20 +101,34 @@ def find_last_flat(person_id: int) -> str | None:
     return db.session.scalar(query.limit(1))
 
 
-def find_examiners(scope: Scope, dispute: OwnDispute) -> tuple[str, frozenset[int]]:
+def find_examiners(scope: Scope, dispute: OwnDispute) -> Examiners:
     """Return the examining role and its people. Whoever keeps the roll or the accounts could be behind any record."""
-    excluded = {dispute.person_id, dispute.recorder_id, *map(int, dispute.involved.split())}
-    excluded |= scope.load_once(_load_doubted)
+    barred = {dispute.person_id, dispute.recorder_id, *map(int, dispute.involved.split())}
+    barred |= scope.load_once(_load_doubted)
     for keeper in ("worker", "admin"):
-        excluded |= scope.find_holders(keeper, dispute.place_id)
-    roles = rules.list_examining_roles(dispute.kind)
-    for role in roles:
-        people = scope.find_people([role], dispute.place_id, excluding=excluded)
-        if role == rules.MEMBER:
-            people -= {dispute.proposed_by}
-        if people:
-            return role, people
-    return roles[0], frozenset()
+        barred |= scope.find_holders(keeper, dispute.place_id)
+    offices = [frozenset({role}) for role in rules.list_examining_roles(dispute.kind)]
+    proposer_id = None if dispute.outcome else dispute.proposed_by
+    return choose_examiners(scope, dispute.place_id, offices, barred, barred, proposer_id)
+
+
+def choose_examiners(
+    scope: Scope,
+    place_id: int,
+    offices: Sequence[frozenset[str]],
+    barred: Collection[int | None],
+    barred_members: Collection[int | None],
+    proposer_id: int | None,
+) -> Examiners:
+    """Return the first of `offices` in which somebody may examine a dispute or, failing all, two or more members."""
+    for roles in offices:
+        if people := scope.find_people(roles, place_id, excluding=barred):
+            return Examiners(roles, people)
+    members = scope.find_people(rules.MEMBERS, place_id, excluding={*barred_members, proposer_id})
+    members -= scope.load_once(_load_doubted)
+    if len(members) >= (1 if proposer_id else 2):
+        return Examiners(rules.MEMBERS, members)
+    return Examiners(offices[0], frozenset())
 
 
 def _load_doubted(scope: Scope) -> set[int]:

@@ -22,8 +22,20 @@ ENDINGS = ("seat", "role", "roll")
 AFTER_SIGN_OUT = (*ENDINGS, "account", ANSWER)
 """What a phone is still told about somebody whom it no longer signs in."""
 OUTCOMES = {"stands": N_("反映的情况不属实，原记录无误"), "upheld": N_("反映的情况属实，原记录有误")}
-MEMBER = "council_member"
+MEMBERS = frozenset({"council_member"})
 """The examining role of last resort. It takes two who agree."""
+REPAIRS = {
+    "flat": (("worker", "admin"), "people.roll"),
+    "roll": (("worker", "admin"), "people.roll"),
+    "role": (("admin",), "people.place_roles"),
+    "account": (("worker",), "counter.counter"),
+    "meeting": (("moderator",), "notices.show_corrections"),
+    "paper": (("worker",), "projects.papers"),
+}
+"""Who puts each kind of record right, and where. A seat is given back at once; a ballot can only be marked."""
+AWAITS_REPAIR = N_("记录有误，等待更正")
+REPAIRED = N_("记录有误，已经更正")
+MARKED = N_("记录有误，无法更正，特此标注")
 ANSWER_DAYS = 3
 SHOWN_FOR = timedelta(days=90)
 MOST_BY_LETTER = 5
@@ -36,6 +48,4 @@ NOT_EXAMINER = Refusal(
 
 def list_examining_roles(kind: str) -> tuple[str, ...]:
     """Return who examines a dispute. A later role does so only if nobody in an earlier one can."""
-    if kind == "paper":
-        return ("affairs", "district", "auditor", MEMBER)
     return ("district", "affairs", "auditor") if kind in ENDINGS else ("affairs", "district", "auditor")

@@ -87,7 +87,7 @@ def dispute_flat() -> ResponseReturnValue:
 @bp.route("/disputes/<int:number>", methods=["GET", "POST"])
 @allow("letters.answer_dispute")
 def answer_dispute(number: int) -> ResponseReturnValue:
-    """Show an examiner whom to ask about what, and take their answer."""
+    """Show an examiner whom to ask about what, and take their answer or their mark on what cannot be corrected."""
     dispute = require_found(db.session.get(OwnDispute, number), NO_LETTER)
     actions.require_examiner(get_actor(), dispute, now())
     form = _AnswerForm()
@@ -107,9 +107,14 @@ def answer_dispute(number: int) -> ResponseReturnValue:
             extra=format_refusal_lines(refused),
         )
 
+    marks = "mark" in request.form
     return handle_form(
-        form,
-        lambda at: actions.answer_dispute(get_actor(), dispute, form.outcome.data, form.answer.data, at),
+        None if marks else form,
+        lambda at: (
+            actions.mark_record(get_actor(), dispute, at)
+            if marks
+            else actions.answer_dispute(get_actor(), dispute, form.outcome.data, form.answer.data, at)
+        ),
         render_page,
         url_for("letters.answer_dispute", number=number),
         within=publish,

@@ -1,4 +1,4 @@
-"""Dispute a confirmed paper record, and decide the dispute."""
+"""Dispute a confirmed paper record, decide the dispute, and close it once the record is corrected."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ from datetime import datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.inbox import actions as inbox
+from micro_projects.community.next_steps.scope import Scope
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places import queries as place_queries
@@ -16,11 +17,11 @@ from micro_projects.deliberation.council.motions.repeat_votes import send_to_new
 from micro_projects.deliberation.council.paper_records.queries import find_record
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.deliberation.council.sessions.state import load_session_state
-from micro_projects.disclosure.corrections.queries import list_published
 from micro_projects.disclosure.facts.redactable_parts import mark_person_name
 from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.jobs import require_due
 from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
@@ -29,10 +30,12 @@ DISPUTED = N_("会议%(session)s到会名单中的一位成员反映纸面记录
 _DISPUTED_WITH_HOLD = N_("一位成员对提前或改日召开的会议%(session)s提出意见，最迟%(due)s核查，其间暂停审定。")
 _DISPUTED_LATE = N_("一位成员对会议%(session)s逾期补录的记录提出意见，最迟%(due)s核查，其间暂停审定。")
 DECIDED = N_("会议%(session)s的纸面记录核查完毕：%(outcome)s。")
-_DECIDED_WITHIN = N_("会议%(session)s的纸面记录核查完毕：%(outcome)s。核查人参加了该次会议。")
+_BY_MEMBERS = N_("会议%(session)s的纸面记录没有可不回避的核查人，经两位其他成员核查：%(outcome)s。")
 
 
-def dispute_record(by: Actor, session: CouncilSession, reason: str, now: datetime) -> None:
+def dispute_record(
+    by: Actor, session: CouncilSession, reason: str, now: datetime, about: str = "own"
+) -> None:
     """Publish that a member disputes the record, and tell those who examine it and the other attendees."""
     permit(by, "session.dispute_record", session.place_id, session.path)
     record = require_found(find_record(session.id), rules.NOT_LISTED)
@@ -48,6 +51,8 @@ def dispute_record(by: Actor, session: CouncilSession, reason: str, now: datetim
             at=now,
             due_at=due,
             holds_approval=record.is_off_plan,
+            about=about,
+            fact_hash=queries.hash_fact(session, about, by.id),
         )
     )
     audit_trail.write_audit_entry(by, "session.dispute_record", session.ref, now, record=record.id)
@@ -61,37 +66,71 @@ def dispute_record(by: Actor, session: CouncilSession, reason: str, now: datetim
     inbox.send_notification(recipients, message, f"/sessions/{session.code}/disputes", now)
 
 
-def decide_disputes(by: Actor, session: CouncilSession, outcome: str, answer: str, now: datetime) -> None:
-    """Decide a record's open disputes together. An untrue record sends all its decisions to a new vote."""
+def decide_dispute(by: Actor, session: CouncilSession, outcome: str, answer: str, now: datetime) -> None:
+    """Decide a record's next dispute. An upheld one waits for its correction; `void` ends all with a new vote."""
     permit(by, "session.decide_dispute", session.place_id, session.path)
-    disputes = [dispute for dispute in queries.list_disputes(session.id) if dispute.outcome is None]
-    require(disputes and outcome in rules.OUTCOMES, rules.DECIDED)
+    disputes = queries.list_disputes(session.id)
+    dispute = require_found(queries.find_next(disputes), rules.DECIDED)
     record = require_found(find_record(session.id), rules.DECIDED)
-    disputer_ids = [dispute.person_id for dispute in disputes]
-    require(outcome in queries.list_outcomes(record, by, disputer_ids), rules.INVOLVED)
     people_actions.require_own_password(by, now)
+    scope = Scope({session.place_id: session.path}, now, by)
+    roles, examiners = queries.find_examiners(scope, session.place_id, record, dispute)
+    require(by.id in examiners, rules.INVOLVED)
     require(answer.strip(), refusals.EMPTY_REASON)
-    if outcome == "corrected":
-        corrections = (published.correction for published in list_published(session.code))
-        times = [row.decided_at for row in corrections if row.kind != "note"]  # a note mends nothing
-        require(any(at and at >= disputes[0].at for at in times), rules.NOT_CORRECTED)
-    for dispute in disputes:
-        dispute.outcome = outcome
-        dispute.answer = answer
-        dispute.decided_by = by.id
-        dispute.decided_at = now
+    has_changed = queries.has_changed(session, dispute)
+    require(outcome != "corrected" or has_changed, rules.NOT_CORRECTED)
+    require(
+        outcome in rules.list_outcomes(is_upheld=bool(dispute.upheld_at), has_changed=has_changed),
+        rules.DECIDED,
+    )
     audit_trail.write_audit_entry(by, "session.decide_dispute", session.ref, now, outcome=outcome)
-    msgid = DECIDED if queries.is_uninvolved(record, by) or record.is_off_plan else _DECIDED_WITHIN
-    message = build_message(msgid, session=session.code, outcome=build_message(rules.OUTCOMES[outcome]))
-    facts = {"decided_by": mark_person_name(by.name), "dispute_outcome": outcome, "session": session.code}
-    disclose_about(session, "session.dispute_decided", message, at=now, facts=facts)
+    if has_changed and dispute.proposed_outcome == "upheld":
+        dispute.proposed_outcome = "corrected"
+    if not dispute.agree(roles, by.id, outcome):
+        return
+    first_id = dispute.proposed_by
+    for ended in (row for row in disputes if row is dispute or (outcome == "void" and row.outcome is None)):
+        ended.answer = answer
+        ended.decided_by = by.id if by.id != ended.person_id else None
+        if outcome == "upheld":
+            ended.upheld_at = now
+            ended.proposed_by = ended.proposed_outcome = None
+        else:
+            ended.outcome, ended.decided_at = outcome, now
+    _publish_outcome(session, outcome, by.id, first_id, now)
     if outcome == "void":
         decisions = load_session_state(session).decisive()
         if motions := [motion for _item, motion, _choice in decisions if motion.state in ("carried", "lost")]:
             send_to_new_vote(by, session, motions, now)
-    inbox.send_notification(
-        {record.entered_by, *record.proceedings.attendance, *disputer_ids},
-        message,
-        f"/sessions/{session.code}/disputes",
-        now,
-    )
+
+
+def close_dispute(by: Actor, session: CouncilSession, dispute: RecordDispute, now: datetime) -> None:
+    """End an upheld dispute whose fact has changed. Called by the scheduler."""
+    permit(by, "session.close_dispute", session.place_id, session.path)
+    require_due(dispute.outcome is None and queries.has_changed(session, dispute))
+    assert dispute.decided_by is not None
+    dispute.outcome, dispute.decided_at = "corrected", now
+    audit_trail.write_audit_entry(by, "session.close_dispute", session.ref, now)
+    _publish_outcome(session, "corrected", dispute.decided_by, None, now)
+
+
+def _publish_outcome(
+    session: CouncilSession, outcome: str, decider_id: int, first_member_id: int | None, now: datetime
+) -> None:
+    record = require_found(find_record(session.id), rules.DECIDED)
+    disputes = queries.list_disputes(session.id)
+    names = people_queries.names([decider_id, first_member_id or decider_id])
+    facts: dict[str, object] = {
+        "decided_by": mark_person_name(names[decider_id]),
+        "dispute_outcome": outcome,
+        "session": session.code,
+    }
+    if first_member_id:
+        facts["agreed_by"] = mark_person_name(names[first_member_id])
+    if queries.find_next(disputes):
+        facts["still_disputed"] = True
+    msgid = _BY_MEMBERS if first_member_id else DECIDED
+    message = build_message(msgid, session=session.code, outcome=build_message(rules.OUTCOMES[outcome]))
+    disclose_about(session, "session.dispute_decided", message, at=now, facts=facts)
+    told = {record.entered_by, *record.proceedings.attendance, *(dispute.person_id for dispute in disputes)}
+    inbox.send_notification(told, message, f"/sessions/{session.code}/disputes", now)

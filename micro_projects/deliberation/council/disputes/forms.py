@@ -1,4 +1,4 @@
-"""The form for deciding disputes."""
+"""The forms for raising and deciding disputes."""
 
 from __future__ import annotations
 
@@ -8,8 +8,17 @@ from flask_babel import lazy_gettext as _l
 from wtforms import RadioField, TextAreaField
 from wtforms.fields import SelectChoice
 
-from micro_projects.deliberation.council.disputes.rules import OUTCOMES
+from micro_projects.deliberation.council.disputes.rules import OUTCOMES, SUBJECTS
+from micro_projects.deliberation.council.paper_records.forms import ReturnForm
 from micro_projects.web.forms import Form, at_most, reject_personal_numbers, require_choice, required
+
+
+class DisputeForm(ReturnForm):
+    about = RadioField(
+        _l("哪项记录不实"),
+        choices=[SelectChoice(key, _l(label)) for key, label in SUBJECTS.items()],
+        default="own",
+    )
 
 
 class DisputeDecisionForm(Form):

@@ -10,19 +10,20 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import Mapped, mapped_column
 
+from micro_projects.community.inbox.disputes.models import TwoMembers
 from micro_projects.db.indexes import index_where
 from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.deliberation.council.disputes.rules import OPEN, OUTCOMES
 from micro_projects.extensions import Base
 
 
-class RecordDispute(Base):
+class RecordDispute(TwoMembers, Base):
     """A member's statement that a paper record is untrue. Its texts and author are not public."""
 
     __tablename__ = "record_dispute"
     __table_args__ = (
         UniqueConstraint("session_id", "person_id"),
-        CheckConstraint("outcome IN ('stands','corrected','void')", name="outcome"),
+        CheckConstraint("outcome IN ('stands','corrected','marked','void')", name="outcome"),
         CheckConstraint("decided_by <> person_id", name="two_people"),
         index_where("ix_record_dispute_open", "decided_at IS NULL", "session_id"),
     )
@@ -39,11 +40,16 @@ class RecordDispute(Base):
     decided_at: Mapped[datetime | None]
     holds_approval: Mapped[bool] = mapped_column(default=False, server_default=false())
     """Whether the meeting was held early or on another day, so that its proposals wait for the outcome."""
+    about: Mapped[str] = mapped_column(default="own", server_default="others")
+    """A key of `rules.SUBJECTS`."""
+    fact_hash: Mapped[bytes | None]
+    """Of what was disputed, as it then stood. None for wording, which only an examiner can judge."""
+    upheld_at: Mapped[datetime | None]
 
     @property
     def label(self) -> str:
         """Where it stands, as a message id."""
-        return OUTCOMES[self.outcome] if self.outcome else OPEN
+        return OUTCOMES[self.outcome] if self.outcome else OUTCOMES["upheld"] if self.upheld_at else OPEN
 
 
 never_deleted("record_dispute")

@@ -2,20 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+import json
+from collections.abc import Sequence
+from hashlib import sha256
 
 from sqlalchemy import (
     select,
 )
 
+from micro_projects.community.inbox.disputes.models import OwnDispute
+from micro_projects.community.inbox.disputes.queries import Examiners, choose_examiners, list_records
+from micro_projects.community.next_steps.scope import Scope
+from micro_projects.community.people.office_queries import list_administrators, load_reset_waits
 from micro_projects.deliberation.council.disputes.models import RecordDispute
-from micro_projects.deliberation.council.disputes.rules import OUTCOMES
 from micro_projects.deliberation.council.paper_records.models import PaperRecord
 from micro_projects.deliberation.council.seats.member_queries import names_in
 from micro_projects.deliberation.council.sessions.models import CouncilSession
+from micro_projects.deliberation.council.sessions.rules import VOTES
+from micro_projects.deliberation.council.sessions.state import load_session_state
+from micro_projects.disclosure.corrections.queries import list_published
 from micro_projects.extensions import db
-from micro_projects.kernel.actor import Actor
-from micro_projects.web import sole_community
 
 
 def list_disputes(session_id: int) -> Sequence[RecordDispute]:
@@ -37,25 +43,64 @@ def may_dispute(session: CouncilSession, record: PaperRecord | None, person_id: 
     return is_listed(record, person_id) or (record.is_off_plan and person_id in names_in(session))
 
 
-def list_outcomes(record: PaperRecord, person: Actor, disputer_ids: Collection[int]) -> list[str]:
-    """Return the outcomes that an officer may give to the open disputes.
-
-    In a small council every officer may have attended. They can still end a hold on approval, by conceding. A
-    standalone council has nobody above it, so there attendees decide other disputes, but none upholds their own entry.
-    """
-    if person.id in disputer_ids or person.is_bound_by(frozenset({"admin"})):
-        return []
-    if is_uninvolved(record, person):
-        return list(OUTCOMES)
-    if record.is_off_plan:
-        return ["void"]
-    if not sole_community.get().standalone:
-        return []
-    return ["corrected", "void"] if person.id in (record.entered_by, record.reviewed_by) else list(OUTCOMES)
+def find_next(disputes: Sequence[RecordDispute]) -> RecordDispute | None:
+    """Return the open dispute to decide: the oldest, those that wait for a correction last."""
+    waiting = (dispute for dispute in disputes if dispute.outcome is None)
+    return min(waiting, key=lambda dispute: (dispute.upheld_at is not None, dispute.id), default=None)
 
 
-def is_uninvolved(record: PaperRecord, person: Actor) -> bool:
-    """Return whether a person had no part in the record, and could not have had one under another name."""
-    return person.id not in {record.entered_by, *record.proceedings.attendance} and not person.is_bound_by(
-        frozenset({"admin"})
+def find_examiners(scope: Scope, place_id: int, record: PaperRecord, dispute: RecordDispute) -> Examiners:
+    """Return the officers who had no part in the meeting or else the members who had none in its record."""
+    barred = {
+        dispute.person_id,
+        record.entered_by,
+        record.reviewed_by,
+        *scope.load_once(_load_suspect_accounts),
+    }
+    officers = frozenset({"officer", "district"})
+    attended = barred.union(record.proceedings.attendance)
+    return choose_examiners(scope, place_id, [officers], attended, barred, dispute.proposed_by)
+
+
+def _load_suspect_accounts(scope: Scope) -> set[int]:
+    """Return who could have had a part under another name, and whose password somebody else has just set."""
+    return list_administrators(scope.now) | set(load_reset_waits(scope.actors, scope.now))
+
+
+def hash_fact(session: CouncilSession, about: str, person_id: int) -> bytes | None:
+    """Return the hash of what the record now says on one of `rules.SUBJECTS`."""
+    if about == "text":
+        return None
+    fact: list[object] = [
+        session.venue,
+        *(at and at.timestamp() for at in (session.opened_at, session.ended_at)),
+    ]
+    if about != "setting":
+        state = load_session_state(session)
+        rows = [(0, key, "present") for key in state.load_attendees()]
+        for motion in state.motions:
+            cast = {vote.person_id: vote.choice for vote in state.votes.get(motion.id, ())}
+            choices = motion.corrected_choices or cast
+            rows += [(motion.id, key, choice) for key, choice in choices.items() if choice in VOTES]
+        fact = [row for row in sorted(rows) if (row[1] == person_id) == (about == "own")]
+    return sha256(json.dumps(fact).encode()).digest()
+
+
+def has_changed(session: CouncilSession, dispute: RecordDispute) -> bool:
+    """Return whether the disputed fact has changed or, without its hash, may have. A note mends nothing."""
+    if dispute.fact_hash:
+        return hash_fact(session, dispute.about, dispute.person_id) != dispute.fact_hash
+    ignored = ("note",) if dispute.about == "text" else ("note", "minutes", "scan")
+    corrections = (published.correction for published in list_published(session.code))
+    return any(
+        row.kind not in ignored and row.decided_at and row.decided_at >= dispute.at for row in corrections
     )
+
+
+def list_marks(session: CouncilSession, *, on_paper: bool) -> list[str]:
+    """Return what the minutes must say about their disputes, as message ids."""
+    is_wrong = (OwnDispute.kind == "meeting") & (OwnDispute.outcome == "upheld")
+    own = list_records(is_wrong, OwnDispute.place_id == session.place_id)
+    marks = [record.repair for record in own if record.code == session.code]
+    marks += [dispute.label for dispute in (list_disputes(session.id) if on_paper else ())]
+    return list(dict.fromkeys(marks))

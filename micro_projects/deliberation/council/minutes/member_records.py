@@ -3,16 +3,18 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from datetime import datetime
+from typing import Any
 
 from micro_projects.community.inbox.actions import batch_notifications, send_notification
 from micro_projects.community.people.own_records import mark_disputable
 from micro_projects.deliberation.council.disputes.queries import may_dispute
 from micro_projects.deliberation.council.motions.models import Motion
 from micro_projects.deliberation.council.paper_records.queries import find_record
+from micro_projects.deliberation.council.sessions import queries as session_queries
 from micro_projects.deliberation.council.sessions.rules import VOTES
-from micro_projects.deliberation.council.sessions.state import SessionState
+from micro_projects.deliberation.council.sessions.state import SessionState, load_session_state
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.i18n.messages import Sentence, build_message
 
@@ -39,6 +41,17 @@ def notify_members(
             )
             message = mark_disputable(message, "meeting", session.place_id, recorder_id or session.chair_id)
             send_notification([person_id], message, f"/sessions/{session.code}/minutes", now)
+
+
+def has_record_changed(person_id: int, code: str, told: Mapping[str, Any]) -> bool:
+    """Return whether a member's attendance or an open vote now differs from what `notify_members` told them."""
+    state = load_session_state(session_queries.session(code))
+    votes = [vote for motion in state.motions if (vote := _describe_vote(state, motion, person_id))]
+    choices = [
+        [(vote["facts"]["number"], vote["facts"]["choice"]) for vote in facts["votes"]["said"]]
+        for facts in (told, Sentence("", {"votes": votes}).kept())
+    ]
+    return choices[0] != choices[1] or (person_id in state.load_attendees()) != (told["msgid"] != _ABSENT)
 
 
 def _describe_vote(state: SessionState, motion: Motion, person_id: int) -> Sentence | None:

@@ -12,8 +12,8 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.blueprint import bp
-from micro_projects.deliberation.council.disputes.queries import list_disputes
 from micro_projects.deliberation.council.minutes import actions, current_text, progress, rotation, rules
+from micro_projects.deliberation.council.disputes.queries import list_marks
 from micro_projects.deliberation.council.minutes.attendance import describe_attendance
 from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.sessions import outcomes, queries, stored_messages
@@ -119,7 +119,7 @@ def _render_minutes_page(code: str, extra: list[str] | None = None, **forms: Any
         else False,
         moderates=may(actor, "minutes.name_lot", place.id, place.path),
         may_enter_number=may(actor, "minutes.enter_number", place.id, place.path),
-        disputes=list_disputes(session.id) if minutes_row.on_paper else (),
+        disputes=list_marks(session, on_paper=minutes_row.on_paper),
         departures=list_departures(session.ref) if session.has_departures else (),
         reads_record=may(actor, "session.read_record", place.id, place.path),
         may_suggest=bool(actor and drafted and actions.may_suggest(actor, session)),

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.inbox.disputes import rules as dispute_rules
 from micro_projects.community.inbox.disputes.models import OwnDispute
 from micro_projects.community.people.queries import names
 from micro_projects.disclosure.facts.redactable_parts import mark_person_name
@@ -26,9 +25,9 @@ _BY_MEMBERS = {
 _FINDING = "第%d号单据经向本人核实，签字或内容不实。请说明情况，并撤回或更正该单据。"  # zh only
 
 
-def publish_examination(dispute: OwnDispute, role: str, by: Actor, now: datetime) -> None:
+def publish_examination(dispute: OwnDispute, by: Actor, now: datetime) -> None:
     """Disclose an upheld dispute, and any that two members decided. An upheld one marks the paper and is a finding."""
-    is_upheld, by_members = dispute.outcome == "upheld", role == dispute_rules.MEMBER
+    is_upheld, by_members = dispute.outcome == "upheld", dispute.proposed_by is not None
     if not (is_upheld or by_members):
         return
     paper = db.session.get_one(Paper, dispute.paper_id)

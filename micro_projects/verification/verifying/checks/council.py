@@ -81,12 +81,14 @@ def council(case: VerificationRun) -> Iterator[ReportLine]:
 
 
 def _find_disputed(case: VerificationRun) -> set[str]:
-    """Return the sessions whose record was voided, or whose last dispute has no known outcome."""
+    """Return the sessions whose record was voided or marked as wrong, or whose last dispute has no known outcome."""
     outcomes: dict[str, object] = {}
     for entry in case.of("session.disputed", "session.dispute_decided"):
-        if outcomes.get(entry.code) != "void":
-            outcomes[entry.code] = (entry.facts or {}).get("dispute_outcome")
-    return {code for code, outcome in outcomes.items() if outcome in (None, "void")}
+        facts = entry.facts or {}
+        if outcomes.get(entry.code) not in ("void", "marked"):
+            outcome = facts.get("dispute_outcome")
+            outcomes[entry.code] = None if facts.get("still_disputed") and outcome != "marked" else outcome
+    return {code for code, outcome in outcomes.items() if outcome in (None, "void", "marked")}
 
 
 def _read_share(ruleset: Any, key: str) -> Fraction:

@@ -12,10 +12,15 @@ from builders.objections import Objecting
 from builders.open_discussion import DiscussedBatch
 from builders.page_navigation import Person
 from builders.paper_meetings import Meeting
+from micro_projects.community.inbox.disputes.models import OwnDispute
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.cycles.presets import build_ruleset
+from micro_projects.deliberation.council.minutes.correctable import list_session_records
+from micro_projects.disclosure.corrections.actions import confirm_correction, request_correction
 from micro_projects.disclosure.departures.queries import list_departures
+from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.disclosure.notices.display import sentence
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.ops.doctor import examine
@@ -105,7 +110,7 @@ def test_meeting_on_an_earlier_day_needs_a_reason_and_an_absent_members_dispute_
     assert meeting.proposal.state == "approved"
 
 
-def test_officer_who_attended_a_late_meeting_can_only_concede_a_new_vote(batch):
+def test_two_other_members_decide_if_every_officer_attended(batch):
     meeting = Meeting(batch)
     batch.clear_notice(meeting.proposal, "D2")
     batch.go_to(meeting.announced + 8 * DAY)
@@ -117,10 +122,19 @@ def test_officer_who_attended_a_late_meeting_can_only_concede_a_new_vote(batch):
         for holder in people_queries.holders(meeting.session.path, now, ("officer", "district")):
             for holding in db.session.query(RoleHolding).filter_by(person_id=holder.person_id):
                 holding.person_id = batch.as_("council03").id
-    assert "session.decide_dispute" in meeting.list_steps("council03")
-    meeting.send("council03", "/disputes/decide", 403, outcome="stands", answer="我在场。")
-    meeting.send("council03", "/disputes/decide", outcome="void", answer="确实漏了。")
-    assert meeting.proposal.state == "on_ballot"
+    assert "session.decide_dispute" in meeting.list_steps("council04")
+    for login in ("council20", "moderator", "council02"):
+        meeting.send(login, "/disputes/decide", 403, outcome="stands", answer="我在场。")
+    meeting.send("council04", "/disputes/decide", outcome="void", answer="确实漏了。")
+    meeting.send("council04", "/disputes/decide", 403, outcome="void", answer="再说一遍。")
+    meeting.send("council05", "/disputes/decide", outcome="stands", answer="群里有本人的回复。")
+    assert "session.decide_dispute" in meeting.list_steps("council06")
+    meeting.send("council06", "/disputes/decide", outcome="stands", answer="看过聊天记录。")
+    assert "session.decide_dispute" not in meeting.list_steps("council04")
+    assert meeting.proposal.state == "selected"
+    entry = db.session.query(LogEntry).filter_by(kind="session.dispute_decided").one()
+    assert "经两位其他成员核查" in sentence(entry)
+    assert all(batch.as_(login).name in entry.shown_facts for login in ("council05", "council06"))
 
 
 def test_objection_found_in_the_box_after_the_meeting_cancels_its_vote(batch):
@@ -163,3 +177,23 @@ def test_members_are_told_their_own_vote_and_dispute_a_paper_record_with_one_but
     absentee.press("/letters", "这不属实，我要反映")
     assert "dispute.answer" in meeting.list_steps("affairs")
     assert "dispute.answer" not in meeting.list_steps("moderator")
+
+    def correct(login, is_present):
+        with begin_write() as now:
+            records = list_session_records(meeting.session.subject)
+            attendance = next(record for record in records if record.kind == "attendance")
+            values = {f"present:{batch.as_(login).id}": is_present}
+            correction = request_correction(batch.as_("moderator"), attendance, values, "记错了", now)
+            confirm_correction(batch.as_("officer"), correction, now)
+        batch.council.tick()
+
+    minutes = f"{meeting.url}/minutes"
+    examiner, dispute = Person(batch.app, "affairs"), db.session.query(OwnDispute).one()
+    examiner.press(f"/disputes/{dispute.id}", "提交答复", outcome="upheld", answer="签到表上有本人")
+    assert "dispute.correct" in meeting.list_steps("moderator")
+    assert "记录有误，等待更正" in absentee.open(minutes).text
+    correct("council19", True)
+    assert "dispute.correct" in meeting.list_steps("moderator")
+    correct("council20", True)
+    assert "dispute.correct" not in meeting.list_steps("moderator")
+    assert "记录有误，已经更正" in absentee.open(minutes).text

@@ -329,3 +329,38 @@ def test_member_listed_as_present_disputes_a_confirmed_record(council, waiting, 
     assert [motion.state for motion in council.hall.motions] == [result]
     assert not find_task_lines(council.as_("officer"), council.now, "session.decide_dispute")
     assert [*run_checks(), *check_transition_roles()] == []
+
+
+@pytest.mark.parametrize("ending", ["已经更正", "无法更正"])
+def test_upheld_dispute_stays_open_until_its_own_fact_changes_or_is_marked(council, waiting, ending):
+    def record_absent(number):
+        with begin_write() as now:
+            attendance = list_session_records(council.session.subject)[0]
+            absent = {f"present:{council.member(number).id}": False}
+            correction = request_correction(council.as_("moderator"), attendance, absent, "记错了", now)
+            confirm_correction(council.as_("officer"), correction, now)
+        council.tick()
+
+    def has_task():
+        return bool(find_task_lines(council.as_("moderator"), council.now, "dispute.correct"))
+
+    hold_on_paper(council, "楼道照明")
+    enter(council, {"item-1-motion": "none", "item-2-motion": "main", "item-2-text": "换灯"})
+    confirm(council)
+    visits, url = Visits(council.app, council.clock), f"/sessions/{council.code}/disputes"
+    minutes = f"/sessions/{council.code}/minutes"
+    visits.presses("council02", url, "/new", reason="那天我在住院")
+    record_absent(5)
+    visits.presses("officer", url, "/decide", 422, outcome="corrected", answer="改了别人的")
+    visits.presses("officer", url, "/decide", outcome="upheld", answer="有住院记录")
+    council.tick()
+    assert has_task()
+    assert "等待更正" in visits.sees("", minutes)
+    visits.presses("officer", url, "/decide", 409, outcome="stands", answer="算了")
+    if ending == "已经更正":
+        record_absent(2)
+    else:
+        visits.presses("officer", url, "/decide", outcome="marked", answer="查不清了")
+    assert not has_task()
+    assert f"记录有误，{ending}" in visits.sees("", minutes)
+    assert [*run_checks(), *check_transition_roles()] == []
