@@ -12,8 +12,8 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.blueprint import bp
-from micro_projects.deliberation.council.minutes import actions, current_text, progress, rotation, rules
 from micro_projects.deliberation.council.disputes.queries import list_marks
+from micro_projects.deliberation.council.minutes import actions, current_text, progress, rotation, rules
 from micro_projects.deliberation.council.minutes.attendance import describe_attendance
 from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.sessions import outcomes, queries, stored_messages
