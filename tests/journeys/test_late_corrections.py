@@ -33,7 +33,7 @@ def correct_vote(year, session):
 
 def list_examiners(year, session):
     path = f"/sessions/{session}/disputes"
-    return [login for login, person in year.staff.items() if f"{path}/decide" in person.get(path).html]
+    return [login for login, person in year.staff.items() if f"{path}/decide" in person.get(path).text]
 
 
 def correct_claim(year, amount):

@@ -17,7 +17,7 @@ from micro_projects.community.people.integrity import check_transition_roles
 from micro_projects.community.people.models import Person, RoleHolding, RollEntry
 from micro_projects.community.people.roll.restore_actions import restore_resident
 from micro_projects.community.places.models import Place
-from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.disclosure.log.models import Log, LogEntry
 from micro_projects.extensions import db
 from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
@@ -215,7 +215,9 @@ def test_two_members_decide_openly_and_what_cannot_be_corrected_is_marked(app, a
     assert list_examiners(clock) == []
     assert "无法更正" in phone.get("/letters/own").text
     entries = db.session.scalars(select(LogEntry).filter_by(kind="people.record_examined").order_by("index"))
-    assert [[name in entry.shown_facts for name in ("林二", "黄三", "郑")] for entry in entries] == [
+    log = db.session.scalars(select(Log.code)).one()
+    pages = [app.test_client().get(f"/disclosures/{log}/{entry.index}").text for entry in entries.all()]
+    assert [[name in page for name in ("林二", "黄三", "郑")] for page in pages] == [
         [True, True, False],
         [True, False, False],
     ]

@@ -125,7 +125,6 @@ def choose_examiners(
         if people := scope.find_people(roles, place_id, excluding=barred):
             return Examiners(roles, people)
     members = scope.find_people(rules.MEMBERS, place_id, excluding={*barred_members, proposer_id})
-    members -= scope.load_once(_load_doubted)
     if len(members) >= (1 if proposer_id else 2):
         return Examiners(rules.MEMBERS, members)
     return Examiners(offices[0], frozenset())

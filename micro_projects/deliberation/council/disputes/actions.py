@@ -74,7 +74,7 @@ def decide_dispute(by: Actor, session: CouncilSession, outcome: str, answer: str
     record = require_found(find_record(session.id), rules.DECIDED)
     people_actions.require_own_password(by, now)
     scope = Scope({session.place_id: session.path}, now, by)
-    roles, examiners = queries.find_examiners(scope, session.place_id, record, dispute)
+    roles, examiners = queries.find_examiners(scope, session, record, dispute)
     require(by.id in examiners, rules.INVOLVED)
     require(answer.strip(), refusals.EMPTY_REASON)
     has_changed = queries.has_changed(session, dispute)

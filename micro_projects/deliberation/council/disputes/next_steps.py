@@ -57,7 +57,7 @@ def _iter_steps(
         roles, endpoint = REPAIRS["meeting"]
         yield assign_step(scope, record, roles, "dispute.correct", N_("更正有误的记录"), Link(endpoint, args))
     if dispute := queries.find_next(disputes):
-        examining, people = queries.find_examiners(scope, session.place_id, paper, dispute)
+        examining, people = queries.find_examiners(scope, session, paper, dispute)
         yield NextStep(
             "session.decide_dispute",
             record,

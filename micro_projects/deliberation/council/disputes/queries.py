@@ -13,7 +13,7 @@ from sqlalchemy import (
 from micro_projects.community.inbox.disputes.models import OwnDispute
 from micro_projects.community.inbox.disputes.queries import Examiners, choose_examiners, list_records
 from micro_projects.community.next_steps.scope import Scope
-from micro_projects.community.people.office_queries import list_administrators, load_reset_waits
+from micro_projects.community.people.office_queries import load_barred_signers, load_reset_waits
 from micro_projects.deliberation.council.disputes.models import RecordDispute
 from micro_projects.deliberation.council.paper_records.models import PaperRecord
 from micro_projects.deliberation.council.seats.member_queries import names_in
@@ -49,22 +49,20 @@ def find_next(disputes: Sequence[RecordDispute]) -> RecordDispute | None:
     return min(waiting, key=lambda dispute: (dispute.upheld_at is not None, dispute.id), default=None)
 
 
-def find_examiners(scope: Scope, place_id: int, record: PaperRecord, dispute: RecordDispute) -> Examiners:
-    """Return the officers who had no part in the meeting or else the members who had none in its record."""
-    barred = {
-        dispute.person_id,
-        record.entered_by,
-        record.reviewed_by,
-        *scope.load_once(_load_suspect_accounts),
-    }
-    officers = frozenset({"officer", "district"})
-    attended = barred.union(record.proceedings.attendance)
-    return choose_examiners(scope, place_id, [officers], attended, barred, dispute.proposed_by)
+def find_examiners(
+    scope: Scope, session: CouncilSession, record: PaperRecord, dispute: RecordDispute
+) -> Examiners:
+    """Return the officers who had no part in the meeting or else its members who had none in the record.
 
-
-def _load_suspect_accounts(scope: Scope) -> set[int]:
-    """Return who could have had a part under another name, and whose password somebody else has just set."""
-    return list_administrators(scope.now) | set(load_reset_waits(scope.actors, scope.now))
+    Administrators, and accounts that somebody else has just set up, could have had a part under another name.
+    """
+    suspect = load_barred_signers(scope.now)
+    barred = {dispute.person_id, record.entered_by, record.reviewed_by}
+    admins = {person_id for person_id, until in suspect.items() if until is None}
+    officers = barred.union(record.proceedings.attendance, admins, load_reset_waits(scope.actors, scope.now))
+    members = barred.union(suspect, scope.actors.keys() - names_in(session))
+    offices = [frozenset({"officer", "district"})]
+    return choose_examiners(scope, session.place_id, offices, officers, members, dispute.proposed_by)
 
 
 def hash_fact(session: CouncilSession, about: str, person_id: int) -> bytes | None:

@@ -90,7 +90,7 @@ def _render_page(
     outcomes = []
     if by and record and current and may(by, "session.decide_dispute", session.place_id, session.path):
         scope = Scope({session.place_id: session.path}, now(), by)
-        if by.id in queries.find_examiners(scope, session.place_id, record, current).people:
+        if by.id in queries.find_examiners(scope, session, record, current).people:
             has_changed = queries.has_changed(session, current)
             outcomes = rules.list_outcomes(is_upheld=bool(current.upheld_at), has_changed=has_changed)
     decision_form = decision_form or DisputeDecisionForm(None)

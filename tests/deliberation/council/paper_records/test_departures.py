@@ -19,7 +19,7 @@ from micro_projects.cycles.presets import build_ruleset
 from micro_projects.deliberation.council.minutes.correctable import list_session_records
 from micro_projects.disclosure.corrections.actions import confirm_correction, request_correction
 from micro_projects.disclosure.departures.queries import list_departures
-from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.disclosure.log.models import Log, LogEntry
 from micro_projects.disclosure.notices.display import sentence
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
@@ -134,7 +134,10 @@ def test_two_other_members_decide_if_every_officer_attended(batch):
     assert meeting.proposal.state == "selected"
     entry = db.session.query(LogEntry).filter_by(kind="session.dispute_decided").one()
     assert "经两位其他成员核查" in sentence(entry)
-    assert all(batch.as_(login).name in entry.shown_facts for login in ("council05", "council06"))
+    page = Person(batch.app, "resident01").open(
+        f"/disclosures/{db.session.get_one(Log, entry.log_id).code}/{entry.index}"
+    )
+    assert all(batch.as_(login).name in page.text for login in ("council05", "council06"))
 
 
 def test_objection_found_in_the_box_after_the_meeting_cancels_its_vote(batch):
