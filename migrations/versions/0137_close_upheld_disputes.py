@@ -7,8 +7,8 @@ from alembic import op
 
 from micro_projects.ops.migration_triggers import TriggerFile
 
-revision = "0136"
-down_revision = "0135"
+revision = "0137"
+down_revision = "0136"
 branch_labels = None
 depends_on = None
 
