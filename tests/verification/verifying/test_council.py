@@ -139,7 +139,9 @@ def test_vote_that_cannot_be_recounted_does_not_confirm_its_round(changes, code)
     assert recount(build_round(**changes)) == (set(), {code, "by_council"}, 0)
 
 
-@pytest.mark.parametrize(("outcome", "stands"), [(None, False), ("void", False), ("marked", False), ("corrected", True)])
+@pytest.mark.parametrize(
+    ("outcome", "stands"), [(None, False), ("void", False), ("marked", False), ("corrected", True)]
+)
 def test_disputed_record_confirms_its_round_only_if_it_stands(outcome, stands):
     entries = build_round()
     entries.append(replace(entries[-1], kind="session.disputed", facts={}))
