@@ -18,6 +18,11 @@ from support.ballot import stamp_newest_migration
 pytestmark = [pytest.mark.integration, pytest.mark.not_posted]
 
 
+def confirm(year, role, history):
+    (action,) = {form.action for form in year.staff[role].get(history).forms if history in form.action}
+    year.submit(role, history, action)
+
+
 def correct_vote(year, session):
     path = f"/corrections/{session}/votes/1"
     page = year.staff["moderator"].get(path)
@@ -95,12 +100,12 @@ def correct_attendance(year, session):
     form = f"{history}/attendance/1"
     boxes = [name for name in year.staff["worker"].get(form).form().choices if name.startswith("new-present")]
 
-    def submit_box(box, value, number, confirmer="affairs"):
+    def submit_box(box, value, confirmer="affairs"):
         year.submit("worker", form, reason="签到表上没有签名。", **{box: value})
-        year.submit(confirmer, history, f"/{number}")
+        confirm(year, confirmer, history)
         year.wait(minutes=5)
 
-    submit_box(boxes[-1], "", 2)
+    submit_box(boxes[-1], "")
     minutes = reader.get(f"/sessions/{session}/minutes").text
     assert "在场有表决权5人，赞成达到3票为通过。赞成4票，反对1票" in minutes
     assert "赞成6票" not in minutes
@@ -113,14 +118,14 @@ def correct_attendance(year, session):
         if row["session"] == session
     ]
     assert counts == [("4", "1", "5"), ("5", "0", "5"), ("5", "0", "5"), ("0", "5", "5")]
-    submit_box(boxes[-1], "y", 3)
+    submit_box(boxes[-1], "y")
     assert "赞成5票，反对1票" in reader.get(f"/proposals/{TEA}").text
 
     year.submit(
         "affairs", f"/sessions/{session}/disputes", "/new", about="setting", reason="会议不在活动室。"
     )
     year.submit("moderator", f"{history}/note/1", **{"new-note": "会议因停电改在凉亭召开。"})
-    year.submit("officer", history, "/4")
+    confirm(year, "officer", history)
     for path in (
         f"/sessions/{session}",
         f"/sessions/{session}/minutes",
@@ -134,9 +139,9 @@ def correct_attendance(year, session):
             f"/sessions/{session}/disputes", "/decide", outcome="corrected", answer="见说明。"
         )
 
-    submit_box(boxes[-1], "", 5)
-    submit_box(boxes[-2], "", 6)
-    submit_box(boxes[-3], "", 7, "district")
+    submit_box(boxes[-1], "")
+    submit_box(boxes[-2], "")
+    submit_box(boxes[-3], "", "district")
     assert reader.get(f"/sessions/{session}/minutes").text.count("。表决无效，须重新表决。") == 4
     assert f"/c/{PLACE}/sessions/new" in year.staff["moderator"].get("/desk").text
 

@@ -25,6 +25,7 @@ from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import Sentence, build_message
 
 _SOURCES = {"comparison": "E1", "acceptance": "E3", "account": "E4"}
+_MOVES_MONEY = ("payment", "reimbursement", "release", "refund")
 _TEXTS = {
     "E1": N_("项目%(code)s“%(title)s”于%(day)s经比价选定承接单位，金额%(amount)s。"),
     "E3": N_("项目%(code)s“%(title)s”于%(day)s验收合格。"),
@@ -65,6 +66,7 @@ def post_notices(
     by: Actor, project: Project, before: dict[str, Source], standing: Standing, now: datetime
 ) -> None:
     """Post the notices that the papers now call for, in place of any that they have made untrue."""
+    _void_untrue_progress(project, now)
     sources = load_sources(project)
     is_due = {
         # An award notice is of use only before the deal is done, and unless one hung on the board.
@@ -100,6 +102,16 @@ def post_notices(
             reason_code="fact" if untrue else None,
             simplified=project.simplified and kind != "E4",
         )
+
+
+def _void_untrue_progress(project: Project, now: datetime) -> None:
+    """Mark each progress notice that counted a payment whose paper has since been withdrawn or replaced."""
+    fresh = queries.list_papers(Paper.project_id == project.id, Paper.confirmed_at == now)
+    if wrong_ids := [paper.corrects_id for paper in fresh if paper.corrects_id]:
+        for paper in queries.list_papers(Paper.id.in_(wrong_ids), Paper.kind.in_(_MOVES_MONEY)):
+            for notice in log_queries.of_subject(project.id):
+                if notice.kind == "E2" and paper.confirmed_at and paper.confirmed_at <= notice.posted_at:
+                    mark_void(notice, [notice.code], now)
 
 
 def _add_marks(message: Sentence, project: Project, accepted: Source | None) -> Sentence:

@@ -38,12 +38,23 @@ def list_news(project: Project) -> list[dict[str, Any]]:
     query = (
         select(LogEntry)
         .options(
-            load_only(LogEntry.issued_at, LogEntry.sentence, LogEntry.sentence_facts, LogEntry.shown_instead)
+            load_only(
+                LogEntry.kind,
+                LogEntry.issued_at,
+                LogEntry.sentence,
+                LogEntry.sentence_facts,
+                LogEntry.shown_instead,
+            )
         )
         .where(LogEntry.subject_kind == Project.KIND, LogEntry.subject_id == project.id)
         .order_by(LogEntry.index.desc())
         .limit(LATEST)
     )
+    entries = []
+    for entry in db.session.scalars(query).all():
+        entries.append(entry)
+        if entry.kind in ("correction", "project.paper_withdrawn"):  # what came before may be what was wrong
+            break
     news = [
         {
             "at": entry.issued_at,
@@ -52,6 +63,6 @@ def list_news(project: Project) -> list[dict[str, Any]]:
                 omit_name(mask_title(project, sentence(entry)), project.code, project.title)
             ),
         }
-        for entry in db.session.scalars(query)
+        for entry in entries
     ]
     return news or [{"at": project.born_at, "when": day(project.born_at), "title": _("已立项")}]

@@ -25,6 +25,7 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.db.query_cache import get_alias
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
+from micro_projects.disclosure.corrections.notes import read_location
 from micro_projects.disclosure.masks.rules import PLACEHOLDERS
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
@@ -37,10 +38,13 @@ def describe_backgrounds(codes: Collection[str], with_place: bool = True) -> dic
     """Return the sentences about each proposal or project, by code. Other codes are left out."""
     rows = db.session.execute(_select_backgrounds(codes)).all() if codes else []
     versions = {row.code: row.ProposalVersion for row in rows}
+    subjects = {row.code: row.SubjectRow for row in rows}
     lines: dict[str, list[str]] = {code: [] for code in versions}
     for code, text in zip(versions, redact_versions(list(versions.values())), strict=True):
         if with_place and text.location:
-            lines[code].append(_("提案所列地点：%(place)s", place=text.location))
+            lines[code].append(
+                _("提案所列地点：%(place)s", place=read_location(subjects[code], text.location))
+            )
     for row in rows:
         if row.seated_on and row.submitted_at:
             proposed_on = row.submitted_at.astimezone(ZONE).date()
@@ -90,7 +94,7 @@ def _select_backgrounds(codes: Collection[str]) -> Select[*tuple[Any, ...]]:
         RoleHolding.place_id == SubjectRow.place_id
     )
     return (
-        select(SubjectRow.code, ProposalVersion, Nullable(Motion), Proposal.submitted_at)
+        select(SubjectRow.code, SubjectRow, ProposalVersion, Nullable(Motion), Proposal.submitted_at)
         .add_columns(RoleHolding.from_on.label("seated_on"), RoleHolding.until_on.label("left_on"))
         .add_columns(defeats.c.loser, defeats.c.defeated_at, defeats.c.votes, defeats.c.is_void)
         .join_from(SubjectRow, Proposal, Proposal.id == SubjectRow.id)

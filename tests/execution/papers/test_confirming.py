@@ -138,6 +138,16 @@ def test_notices_hold_nothing_and_an_untrue_one_is_replaced(approved):
     }
     assert "最近一次录入单据" in read["E2"]
     assert "¥91,180.00" in read["E4.2"]
+    assert [kind for kind, text in read.items() if "依据已失效" in text] == ["E4"]
+
+
+def test_progress_notice_is_void_once_a_payment_that_it_counted_is_withdrawn(approved):
+    (payment,) = papers.record(approved, paper(approved, "payment", yuan=3_000))
+    approved.pass_days(35)
+    path = f"/notices/{approved.code}-E2"
+    assert "依据已失效" not in Objecting(approved).sees("", path)
+    papers.withdraw(approved, payment)
+    assert "依据已失效" in Objecting(approved).sees("", path)
 
 
 def test_an_upheld_objection_opens_a_finding(approved):

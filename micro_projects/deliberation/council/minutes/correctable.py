@@ -38,8 +38,10 @@ from micro_projects.deliberation.council.sessions.models import (
     QuorumCheck,
 )
 from micro_projects.deliberation.council.sessions.outcomes import is_decision
+from micro_projects.deliberation.council.sessions.quotations import read_motion_text
 from micro_projects.deliberation.council.sessions.rules import VOTES
 from micro_projects.disclosure.corrections import clerical_rules
+from micro_projects.disclosure.corrections import queries as correction_queries
 from micro_projects.disclosure.corrections.notes import Note
 from micro_projects.disclosure.corrections.records import Assessment, Correctable, Difference, Edit, Field
 from micro_projects.disclosure.corrections.rules import NOTE
@@ -299,8 +301,18 @@ class _Proceedings(_SessionRecord):
         return ()
 
     def rebuild(self) -> Sequence[Difference]:
-        """Count and draft again."""
-        return self._find_differences({})
+        """Count and draft again, with the motions that open data quotes."""
+        published = correction_queries.load_new_values(self.code, self.kind)
+        motions = []
+        for item in self._state.items:
+            name = f"item-{item.number}-0-text"
+            old, new = published.get(name, item.text_zh), read_motion_text(item)
+            if old and old != new and not has_placeholder(old + new) and not self._is_reduced(item):
+                motions.append(Difference(Field(name, N_("动议"), "text", old, f"{item.number}."), new))
+        return [*motions, *self._find_differences({})]
+
+    def _is_reduced(self, item: AgendaItem) -> bool:
+        return any(motion.reduced_to for motion in self._state.motions_on(item))
 
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
         """Store the counts."""

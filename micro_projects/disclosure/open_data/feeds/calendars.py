@@ -115,7 +115,11 @@ def _build_meeting_event(data: Dataset, disclosure: Disclosure) -> Lines:
         yield "DTEND", _format_utc(starts_at + _MEETING_LENGTH)
     yield "SUMMARY", _escape_text(f"{title}（{data.where.name}）")  # zh only
     yield "LOCATION", _escape_text(disclosure.facts.get("venue") or "")
-    yield "DESCRIPTION", _escape_text("\n".join([disclosure.text, *agenda]))
+    corrections = (entry for entry in data.of("correction") if entry.about == disclosure.about)
+    if any(entry.facts.get("corrected_record") in ("meeting", "proceedings") for entry in corrections):
+        yield "DESCRIPTION", "会议记录已更正，请查看会议页。"  # zh only
+    else:
+        yield "DESCRIPTION", _escape_text("\n".join([disclosure.text, *agenda]))
     yield "URL", f"{data.where.base}/{kind}s/{disclosure.about}"
     yield "STATUS", "CANCELLED" if last.kind == f"{kind}.cancelled" else "CONFIRMED"
 

@@ -25,8 +25,12 @@ _ABOUT_NOTICES = (
 
 def notices(data: Dataset) -> Iterator[Row]:
     """Yield one table row per notice, oldest first."""
+    replaced = {(entry.log, entry.supersedes) for entry in posted(data) if "paper_number" in entry.facts}
     for entry in posted(data):
         code = entry.facts["notice"]
+        label = (
+            "本公示的依据已失效，不予生效。原内容：" if (entry.log, entry.index) in replaced else ""
+        )  # zh only
         events = data.of_notice(code, *_ABOUT_NOTICES)
         boards = [event for event in events if event.kind == "notice.posted"]
         box = _find_letter_box_check(data, code)
@@ -54,7 +58,7 @@ def notices(data: Dataset) -> Iterator[Row]:
             ),
             "objections": sum(event.kind == "objection.received" for event in events),
             "objections_upheld": len(upheld),
-            "text": entry.text,
+            "text": label + entry.text,
             "disclosure": entry.id,
             "url": f"{data.where.base}/notices/{code}",
         }

@@ -194,6 +194,24 @@ def test_confirmed_scan_is_replaced_once_an_attendee_has_seen_both(council, wait
     assert not run_checks()
 
 
+def test_member_left_off_the_record_is_added_with_her_vote(council, waiting):
+    hold_on_paper(council)
+    enter(council)
+    confirm(council)
+    forms, code, member = CorrectionForms(council), council.code, council.member(17)
+    forms.correct("moderator", code, "attendance", {f"present:{member.id}": "y"})
+    forms.confirm("officer", code)
+    assert f"在场未表态：{member.name}" in forms.read(f"/sessions/{code}/minutes").text
+    forms.correct("moderator", code, "votes", {f"cast:{council.motion().id}:{member.id}": "no"})
+    forms.confirm("officer", code)
+    for tail, login in (("", ""), ("/minutes", ""), ("/paper/review", "moderator")):
+        text = forms.read(f"/sessions/{code}{tail}", login).text
+        assert re.search(f"反对：\\s*{member.name}", text), tail
+        assert "实到16人" not in text
+    assert "实到17人" in text
+    assert not run_checks()
+
+
 def test_results_that_changed_since_entry_are_not_confirmed(council, waiting):
     hold_on_paper(council)
     enter(council)

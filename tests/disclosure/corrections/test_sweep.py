@@ -1,0 +1,297 @@
+"""Correct every correctable field, then search every public page and file for what it said before.
+
+The fields come from the code: a new kind of record, or a field that no rule here can change, fails the sweep.
+"""
+
+import re
+from dataclasses import replace
+from datetime import timedelta
+from urllib.parse import urljoin, urlsplit
+
+import pytest
+from journeys.test_late_corrections import correct_claim
+from journeys.test_small_council_year import BATCH, BENCHES, STAGES, Year
+from journeys.test_small_council_year import TEA as TEA_PARTY
+from lxml import html
+from sqlalchemy import select
+
+from builders.corrections import CorrectionForms
+from builders.objections import latest_notice
+from builders.old_purchases import accept_purchase, store_purchase
+from builders.projects import Works
+from builders.simplified import TEA, Batch
+from builders.sole_community import PLACE
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.files.models import File
+from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.demo.browsing import browser
+from micro_projects.demo.invoices import draw_receipt
+from micro_projects.demo.simulation.downloads import iter_texts
+from micro_projects.demo.visitor import Stuck, Visitor
+from micro_projects.disclosure.corrections import queries
+from micro_projects.disclosure.corrections.records import Correctable
+from micro_projects.disclosure.log.models import Notice
+from micro_projects.disclosure.printouts.pdf_generation import make_due
+from micro_projects.extensions import db
+from micro_projects.kernel.money import Money
+
+pytestmark = pytest.mark.integration
+
+ON_SCREEN = {"price", "category", "title", "location", "meeting", "attendance", "minutes", "notice"}
+ON_PAPER = {"title", "location", "meeting", "attendance", "votes", "scan", "posting"}
+OF_CONTRACTS = {"title", "contract", "photos", "quantities"}
+NOTHING_FORMER = {"note", "description", "rebuilding"}
+"""They add to a record, or replace hidden text."""
+ONLY_IN_OLD_DATA = {"year_account"}
+
+_EXEMPT = re.compile(
+    r"^/(log|disclosures|evidence|check|verify)\b|\bdisclosures\.|\.atom$|!.*evidence"  # the raw log and bundles
+    r"|/versions|^/sessions/.*/papers|^/words/proposal|/(round\.json|result\.json|records\.pb)$"  # hashed versions
+    r"|^/corrections/"  # every value there is under "before" or "after"
+)
+_BOOKS = re.compile(r"/(money|postings)\b|\b(ledger|payments|receipts|papers)\.")
+"""Accounts keep a wrong amount, beside its reversal or marked as withdrawn."""
+_NOT_RECORDS = re.compile(r"^/(static|sign-in|lang|help|docs|account|files)|-(a3|large)\.pdf$|\.(png|svg)$")
+_LABELLED = re.compile(
+    r"（原记录：[^）]*）|¥[\d,.]+(?=（已更正为|\(sincecorrected)"
+    r'|"text":\{[^{}]*\},"text_hash"'  # a hashed version in JSON
+    r'|"description":"[^"]*","url":"[^"]*/disclosures/'  # OCDS lists log entries as documents
+    r"|由¥[\d,.]+更正为|correctedfrom¥[\d,.]+"
+    r'|¥[\d,.]+</span></span><spanclass="statusstatus-ended".*?</li>|¥[\d,.]+已撤回：.{0,60}'  # withdrawn papers
+    r"|本公示的依据已失效，不予生效。原内容：.{0,150}"
+)
+_VOID = re.compile("本公示的依据已失效|haslostitsbasis")
+
+
+def list_kinds(base=Correctable):
+    kinds = {kind for subclass in base.__subclasses__() for kind in list_kinds(subclass)}
+    is_typed = base.__module__.startswith("micro_projects") and getattr(base, "roles", None)
+    return kinds | ({base.kind} if is_typed and hasattr(base, "kind") else set())
+
+
+def test_every_kind_of_record_is_swept(app):
+    assert list_kinds() == ON_SCREEN | ON_PAPER | OF_CONTRACTS | NOTHING_FORMER | ONLY_IN_OLD_DATA
+
+
+def read_site(app, place):
+    """Return the text of everything that a visitor can reach, by language and path, without white space."""
+    while make_due(app):
+        pass
+    with app.app_context():
+        records = [f"/notices/{code}" for code in db.session.scalars(select(Notice.code))]
+        subjects = select(SubjectRow).where(SubjectRow.kind.in_(("proposal", "project", "session")))
+        records += [f"/{row.kind}s/{row.code}" for row in db.session.scalars(subjects)]
+    queue = [
+        "/",
+        f"/c/{place}",
+        f"/open-data/{place}/2026",
+        *records,
+        *(f"/api/v1{path}" for path in records),
+    ]
+    client, texts = browser(app), {}
+    for path in queue:
+        response = client.get(path, follow_redirects=False)
+        assert not response.is_server_error, path
+        if not response.is_success:
+            continue
+        if response.headers["Content-Type"].startswith("text/html"):
+            english = client.get(path, headers={"Accept-Language": "en"})
+            texts |= {path: response.text, f"{path} (en)": english.text}
+            for link in html.fromstring(response.text).xpath("//a/@href"):
+                url = urlsplit(urljoin(str(response.url), link))
+                is_new = url.hostname == response.url.host and url.path not in queue
+                if is_new and not _EXEMPT.search(url.path) and not _NOT_RECORDS.search(url.path):
+                    queue.append(url.path)
+        else:
+            texts |= dict(iter_texts(path, response.content))
+    unescape = lambda text: re.sub(r"\\u([0-9a-f]{4})", lambda code: chr(int(code[1], 16)), text)  # noqa: E731
+    return {path: "".join(unescape(text).split()) for path, text in texts.items() if not _EXEMPT.search(path)}
+
+
+class Sweep:
+    """Corrects records through their forms, and remembers how their old values were written."""
+
+    def __init__(self, app, place, sign_in):
+        self.app, self.place, self.sign_in = app, place, sign_in
+        self.kinds, self.traces = set(), {}
+
+    def correct(self, code, kind, logins, values=None, traces=(), only=""):
+        """Change every field, or those that match `only`. `values` and `traces` serve those without a rule."""
+        with self.app.test_request_context():
+            fields = [row for row in queries.get_record(code, kind).list_fields() if not row.derived]
+            typed, files = {}, {}
+            for field in (row for row in fields if re.search(only, row.name)):
+                rule = (values or {}).get(field.name.partition(":")[0].rpartition("-")[2])
+                new, old = (rule(field), ()) if rule else self._change(field)
+                (files if isinstance(new, tuple) else typed)[f"new-{field.name}"] = new
+                self.traces |= dict.fromkeys(old, f"{kind} {field.name}")
+        assert typed or files
+        self.traces |= dict.fromkeys(traces, kind)
+        self.kinds.add(kind)
+        asker, confirmer = map(self.sign_in, logins)
+        asker.submit(f"/corrections/{code}/{kind}/1", files=files, reason="录入有误。", **typed)
+        history = confirmer.get(f"/corrections/{code}")
+        history.forms[:] = [form for form in history.forms if "note" not in form.offered]
+        if any("/corrections/" in form.action for form in history.forms):
+            confirmer.send(history, choice="confirm")
+
+    def _change(self, field):
+        """Return a distinctive new value, and the ways in which pages write the old one."""
+        old = field.value
+        match field.type:
+            case "line" | "text" | "code":
+                return f"{old[:1]}{'的' if field.type != 'code' else 'X'}{old[1:]}", [old]
+            case "photo" | "file":
+                is_public = old and db.session.get_one(File, old).public
+                return ("new.jpg", draw_receipt(field.name)), [db.session.get(File, old).token] * bool(
+                    is_public
+                )
+        raise AssertionError(f"no rule changes {field.name}")
+
+    def list_findings(self, allowed=()):
+        """Return each old value that a page presents as current. `allowed` holds other uses of the same words."""
+        site = read_site(self.app, self.place)
+        assert len(site) > 50
+        findings = []
+        for path, text in site.items():
+            if "/notices/" in path and _VOID.search(text):
+                continue
+            text = re.sub('<spanlang="zh">([^<]*)</span>', r"\1", text)
+            text = re.sub("|".join(allowed) or "$^", "", _LABELLED.sub("", text))
+            for trace, source in self.traces.items():
+                is_booked = source in ("paper", "contract") and _BOOKS.search(path)
+                if not is_booked and (at := text.find("".join(trace.split()))) >= 0:
+                    findings.append(f"{source} on {path}: {text[max(at - 40, 0) : at + 50]}")
+        return findings
+
+
+def sweep_with(works):
+    return Sweep(works.app, "FT-LH", CorrectionForms(works).sign_in)
+
+
+def assert_none(findings):
+    assert not findings, "\n".join(findings)
+
+
+@pytest.mark.founded
+def test_meeting_on_screen_and_running_shortlist(inside, clock, founded, tmp_path):
+    batch = Batch(inside, clock, founded)
+    batch.begin(Ruleset(procedure="simplified"))
+    kept = batch.review()
+    words = replace(
+        TEA, title="社区象棋赛", location="南门棋亭", wish="办一场比赛。", estimate=Money.yuan(7_300)
+    )
+    priced = batch.review(words, "resident02", price=Money.yuan(7_210))
+    words = replace(words, title="添置健身器材", kind="goods", estimate=Money.yuan(4_100))
+    sorted_wrongly = batch.review(words, "resident03")
+    batch.close_window()
+    batch.clear_notice(kept, "D1")
+    batch.meet_conditions(kept, priced, sorted_wrongly)
+    batch.carry_all()
+    sweep, council, staff = sweep_with(batch), batch.council, ("worker1", "officer")
+    session, notice = (
+        db.session.scalars(select(SubjectRow.code).filter_by(kind="session")).all()[-1],
+        latest_notice(kept, "D2"),
+    )
+    batch.go_to(batch.now + timedelta(hours=1))
+    sweep.correct(
+        session, "minutes", staff, {"3": lambda row: row.value.replace("开议时", "开议之时")}, only="h-3$"
+    )
+    sweep.correct(session, "meeting", staff)
+    swapped = {"present": lambda row: "" if row.value else "y"}
+    # One of the fourteen was absent, and two others came.
+    only = "|".join(f":{council.member(number).id}$" for number in (14, 15, 16))
+    sweep.correct(
+        session, "attendance", staff, swapped, ["实到14人", "在场14人", "赞成14", "到会14人，"], only
+    )
+    for kind in ("title", "location"):
+        sweep.correct(kept.code, kind, staff)
+    by_officer = ("officer", "finance")
+    sweep.correct(
+        priced.code, "price", by_officer, {"price": lambda row: "2170"}, ["7,210", "721000", "7210.00"]
+    )
+    sweep.correct(
+        sorted_wrongly.code, "category", by_officer, {"kind": lambda row: "service"}, ['"kind":"goods"']
+    )
+    sweep.correct(
+        latest_notice(kept, "D1").code, "notice", staff, {"reason": lambda row: "已经询价。"}, only="0-reason"
+    )
+    assert sweep.kinds == ON_SCREEN
+    assert_none(sweep.list_findings())
+    forms = CorrectionForms(batch)
+    assert "1件提案经商议交付表决" in forms.read(f"/notices/{notice.code}").text
+    assert "内容或截止时间有变" in forms.read("/desk", "worker1").text
+    english = forms.connect().get(f"/sessions/{session}/minutes", headers={"Accept-Language": "en"}).text
+    assert not re.search("实到|赞成\\d|召开", english)
+    minutes = forms.read(f"/sessions/{session}/minutes").text
+    assert all(text in minutes for text in ("开议之时", "实到15人", "在场15人", "共作出1项决定"))
+    forms.assert_sound(tmp_path)
+
+
+@pytest.mark.not_posted
+def test_meeting_and_project_on_paper(app, clock):
+    year = Year(app, clock)
+    for play in (year.open, year.propose, year.decide, year.deliver):
+        play()
+    sweep = Sweep(app, PLACE, lambda role: Visitor(year.staff[role].client))
+    staff, session = ("worker", "officer"), f"{BATCH}-S02"
+    for kind in ("title", "location"):
+        sweep.correct(BENCHES, kind, staff)
+    moved = {
+        "day": lambda row: str(row.value - timedelta(days=1)),
+        "start": lambda row: "09:20",
+        "end": lambda row: "10:50",
+    }
+    times = ["3月9日周一 19:00", "2026-03-09T19:00", "20260309T110000Z"]
+    sweep.correct(f"{BATCH}-S01", "meeting", staff, moved, times)
+    with pytest.raises(Stuck, match="尚未期满"):
+        sweep.correct(session, "meeting", staff, {"day": lambda row: "2026-04-01"}, only="day")
+    sweep.correct(session, "meeting", staff, only="venue")
+    for code in (f"{BATCH}-S01", session):
+        with app.test_request_context():
+            last = [
+                row.name for row in queries.get_record(code, "attendance").list_fields() if not row.derived
+            ][-1]
+        sweep.correct(
+            code,
+            "attendance",
+            staff,
+            {"present": lambda row: ""},
+            ["实到6人", "赞成6", "到会6人"],
+            f"^{last}$",
+        )
+    with app.test_request_context():
+        first = queries.get_record(session, "votes").list_fields()[0].name
+    sweep.correct(session, "votes", staff, {"cast": lambda row: "no"}, only=f"^{first}$")
+    sweep.correct(session, "scan", staff)
+    for kind in ("C1", "D1", "D2", "D3"):
+        sweep.correct(f"{BATCH}-{kind}", "posting", staff, only="board")
+    for code in STAGES:
+        sweep.correct(f"{code}-E3", "posting", staff, only="board")
+    correct_claim(year, "2010")
+    sweep.traces |= dict.fromkeys(("2,910", "2910.00", "291000"), "paper")
+    assert sweep.kinds == ON_PAPER
+    assert_none(sweep.list_findings(allowed=["添置四张长椅。"]))  # the author's wish repeats the title
+    assert "赞成4票，反对1票" in year.residents[0].get(f"/proposals/{TEA_PARTY}").text
+
+
+@pytest.mark.founded
+def test_project_on_screen(inside, clock, founded, tmp_path):
+    works = Works(inside, clock, founded)
+    works.begin(Ruleset(procedure="simplified", by_kind=True, small_repairs=True, quotations_from=30_000_00))
+    works.oversee()
+    sweep, staff = sweep_with(works), ("worker1", "officer")
+    works.born(kind="works").registered().procuring().quoted().awarded().contracted(amount=15_130).executing()
+    earlier = lambda row: str(row.value - timedelta(days=1))  # noqa: E731
+    terms = dict.fromkeys(("signed_on", "starts_on", "ends_on", "due_on"), earlier)
+    terms |= {"amount": lambda row: str((row.value.fen - 200_00 * (1 + 2 * (row.name == "amount"))) // 100)}
+    terms |= {"advance": lambda row: str(row.value.fen // 100 - 200)}
+    sweep.correct(works.code, "contract", ("officer", "finance"), terms, ["15,130", "15130.00", "1513000"])
+    sweep.correct(works.code, "title", staff)
+    works.born(Money.yuan(6_000), "goods", title="添置折叠桌")
+    accept_purchase(store_purchase(works))
+    sweep.correct(works.code, "photos", staff)
+    sweep.correct(works.code, "quantities", staff, {"0": lambda row: "4"}, ["到货40件", "共40件"])
+    assert sweep.kinds == OF_CONTRACTS
+    assert_none(sweep.list_findings())
+    CorrectionForms(works).assert_sound(tmp_path, works.code)
