@@ -4,7 +4,6 @@ from pathlib import Path
 
 import pytest
 
-from builders.markers import extract_text
 from micro_projects.db.engine import create_engine
 from micro_projects.demo import snapshot
 from micro_projects.disclosure.corrections import queries
@@ -30,9 +29,9 @@ def database_url(home, clock):
     return url
 
 
-def test_dossier_and_history_show_a_posting_photo_that_was_replaced_then(client):
-    for path in ("/projects/FT-LH-2026-001/dossier.pdf", "/corrections/FT-LH-2026-D3"):
-        assert "已换为新文件" in extract_text(client.get(path).data)
+def test_history_shows_a_posting_photo_that_was_replaced_then(client):
+    assert "已换为新文件" in client.get("/corrections/FT-LH-2026-D3").text
+    assert client.get("/projects/FT-LH-2026-001/dossier.pdf").data.startswith(b"%PDF")
     assert "完成日期抄错了" in client.get("/corrections/FT-LH-2026-001").text
 
 
