@@ -40,6 +40,7 @@ EXEMPT = {
         people.account people.mend_resident people.show_leave people.sign_in_post
         projects.take_attendance viewpoints.mark council.ask_secret voting.sheet voting.take
         viewpoints.answer viewpoints.counter_post oversight.lot
+        projects.delete_form_template projects.edit_form_template
     """,
 }
 """Why a form that looks like an edit cannot undo a newer save, and the endpoints to which that applies."""

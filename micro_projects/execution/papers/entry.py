@@ -124,7 +124,11 @@ class Entry:
         self.parts[:] = [part]
         part.is_printed, part.scans.flags.required = True, False
         part.scans.label.text = _(ENCLOSURES.get(kind, part.scans.label.text))
-        if kind == "acceptance":
+        if kind == "payment":
+            part.amount.label.text = _("本次申请付款的金额")
+        elif kind == "reimbursement":
+            part.amount.description = _("不填的，按票据合计。")
+        elif kind == "acceptance":
             part.scans.prepares, part.scans.render_kw = prepare_photo, {"accept": "image/*"}
         return part
 

@@ -207,7 +207,7 @@ class PaperForm(_Part):
         return [entry.form for entry in self.lines if entry.form.is_used] if "lines" in self else []
 
     def fill_from_invoices(self) -> None:
-        """Add a row for each newly uploaded invoice that could be read, and fill in what follows from the rows."""
+        """Add a row for each newly uploaded invoice that could be read."""
         for upload in self.scans.uploads:
             read = None if upload.photo.came_back else load_contents(upload.photo.invoice_reading)
             if read is None:
@@ -220,6 +220,9 @@ class PaperForm(_Part):
                 values = {"seller": read.seller, "amount": read.total, "day": read.issued_on}
                 row = rows[0] if rows else self.lines.append_entry().form
                 fill_empty_fields(row, **values, invoice_number=read.full_number)
+
+    def fill_from_rows(self) -> None:
+        """Take a missing amount or payee from the receipts."""
         sums = [row.share.data or row.amount.data or ZERO for row in self._list_rows()]
         if sums and all(sums):
             kept_back = Money.sum(self[name].data or ZERO for name in ("withheld", "penalty") if name in self)
@@ -333,6 +336,8 @@ class EntryForm(ReasonForm):
                 continue
             if part.kind in rules.SPENDING:
                 part.fill_from_invoices()
+                if self.button.data in ("enter", "draft", "print"):  # or more rows would follow the total
+                    part.fill_from_rows()
             if part.kind in ("comparison", "contract", "payment", "release"):
                 fill_empty_fields(part, party=known.get("party"))
                 known["party"] = part.party.data

@@ -19,6 +19,7 @@ from micro_projects.execution.papers import actions, confirm_actions, marks, que
 from micro_projects.execution.papers.display import describe_values
 from micro_projects.execution.papers.entry import Entry
 from micro_projects.execution.papers.forms import ReasonForm
+from micro_projects.execution.papers.mark_rules import PETTY
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.printing import rules as printing_rules
 from micro_projects.execution.procurement import rescope_actions
@@ -160,7 +161,9 @@ def _list_needed_forms(
     withdrawn = {paper.withdraws_id for paper in rows if paper.confirmed_at}
     kept = [paper for paper in rows if not paper.withdraws_id and paper.id not in withdrawn]
     kinds = {*standing.days, *(paper.kind for paper in kept)}
-    needed = printing_rules.list_needed(standing, kinds, now.astimezone(ZONE).date(), is_small=is_small)
+    needed = printing_rules.list_needed(
+        standing, kinds, now.astimezone(ZONE).date(), is_small=is_small, is_petty=project.approved <= PETTY
+    )
     begun = {paper.kind for paper in kept if not paper.confirmed_at}
     return [kind for kind in needed if kind not in begun]
 

@@ -88,6 +88,12 @@ def test_an_uploaded_invoice_fills_in_a_reimbursement(staff):
     assert "肆仟元整" in text
 
 
+def test_the_amount_is_the_total_of_all_receipts_however_many_rows_were_added(staff):
+    page = staff.prepare("reimbursement", button="reimbursement1", party="李明", **{"lines-0-amount": "100"})
+    text = word.read_text(staff.print("reimbursement", page=page, **{"lines-1-amount": "20.05"}))
+    assert "壹佰贰拾元零伍分|¥120.05" in text
+
+
 def test_photographs_are_printed_but_are_not_the_signed_acceptance(approved, staff):
     form = staff.print(
         "acceptance", scans=[(BytesIO(picture(size=(600, n))), "现场.jpg") for n in (400, 800)]

@@ -34,12 +34,7 @@ from micro_projects.proposals.proposal.redacted_text import redact_version
 from micro_projects.web import formatting, site_identity
 
 MOST_PHOTOS = 4
-_MOVES = {
-    "payment": "付款",
-    "reimbursement": "报销",
-    "release": "退还质保金",
-    "refund": "收回退款",
-}  # zh only
+_MOVES = {"payment": "付款", "reimbursement": "报销", "release": "退还质保金", "refund": "退款"}  # zh only
 _PURPOSES = {"payment": "支付本项目款项。", "reimbursement": "垫付本项目费用，凭票报销。"}  # zh only
 _NOTICES = {"D1": "提议公开", "D2": "商议公开", "D3": "决议公开"}  # zh only
 

@@ -77,7 +77,7 @@ class Template:
         self._slots = {text: part for part in self._stories for text in _find_slots(part.element)}
         self._names = [name for text in self._slots for name in _list_names(text)]
         require(self._names, refusals.NO_PLACEHOLDER)
-        require(len(self._names) <= MOST_PLACEHOLDERS, refusals.TOO_BIG)
+        require(len(self._names) + len(self._broken) <= MOST_PLACEHOLDERS, refusals.TOO_BIG)
         self._picture_ids = count(100_000)
 
     def list_unknown(self, values: Values) -> list[str]:
@@ -178,7 +178,7 @@ class Template:
         for index, section in enumerate(self._sections):
             section.top_margin = max(section.top_margin or 0, below)
             if has_content:  # in older files, a header's text does not make way for a picture
-                section.header_distance = max(section.header_distance or 0, below)
+                section.header_distance = max(section.header_distance or below, below)
             for header in (section.header, section.first_page_header, section.even_page_header):
                 if header.is_linked_to_previous and index:
                     continue

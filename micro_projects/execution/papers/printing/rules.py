@@ -31,18 +31,22 @@ def get_template_kind(kind: str) -> str:
     return "payment" if kind == "release" else kind
 
 
-def list_needed(standing: Standing, kinds: Collection[str], today: date, *, is_small: bool) -> list[str]:
+def list_needed(
+    standing: Standing, kinds: Collection[str], today: date, *, is_small: bool, is_petty: bool
+) -> list[str]:
     """Return the forms that come next. `kinds` are those of the papers so far, drafts included."""
     is_open = standing.final is None
     is_under_way = is_small or bool({"contract", "delivery", *SPENDING} & {*kinds})
     is_owing = standing.paid + standing.retention < standing.cost
+    is_being_accepted = "acceptance" in kinds and "acceptance" not in standing.days
     needed = {
         "application": "application" not in kinds,
         "comparison": is_open and not is_under_way and "comparison" not in kinds,
         "acceptance": is_open and is_under_way and not standing.accepted_on,
         "payment": is_owing or (is_open and is_under_way and not standing.contracted),
         "reimbursement": is_open and (is_small or "reimbursement" in kinds),
-        "account": is_open and bool(standing.done_on),
+        "account": is_open
+        and bool(standing.accepted_on or is_being_accepted or (is_petty and standing.done_on)),
         "release": bool(standing.retention) and (find_warranty_end(standing) or today) <= today,
     }
     return [kind for kind in FORMS if needed[kind]]
