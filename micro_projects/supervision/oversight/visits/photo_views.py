@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from datetime import datetime
+
 from flask import render_template, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
@@ -37,13 +39,17 @@ def post_photo(code: str) -> ResponseReturnValue:
     form = forms.PhotoForm(
         taken_on=now().astimezone(ZONE).date(), shows="after" if project.state in FINISHED else "progress"
     )
+
+    def save_photo(at: datetime) -> None:
+        photo = form.photo.prepared
+        assert photo is not None  # the field is required
+        actions.post_photo(by, project, form.taken_on.data, form.shows.data, form.text.data, photo, at)
+
     return handle_project_form(
         project,
         "inspection.post_photo",
         form,
-        lambda at: actions.post_photo(
-            by, project, form.taken_on.data, form.shows.data, form.text.data, form.photo.prepared, at
-        ),
+        save_photo,
         title=_("发一张现场照片"),
         back=url_for("projects.project", code=code, _anchor="photos"),
         lede=_("请避免拍到他人面部和门牌。"),
