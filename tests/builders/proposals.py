@@ -172,7 +172,7 @@ class Story:
             text="同意交付表决",
         )
         with begin_write() as now:
-            council_actions.post_d2(SimpleNamespace(code="FT-LH-2026-S01"), [motion], moderator, now)
+            council_actions.post_d2(SimpleNamespace(id=0, code="FT-LH-2026-S01"), [motion], moderator, now)
 
     @cached_state
     def selected(self, words: Text = TEXT, who: str = "resident01", over: bool = True) -> Proposal:

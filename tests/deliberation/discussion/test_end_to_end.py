@@ -52,7 +52,7 @@ def test_proposal_advances_from_opinion_to_deliberation_notice(story: Story) -> 
     )
     with begin_write() as now:
         discussion_hookspecs.minutes_finalized.emit(
-            SimpleNamespace(code="FT-LH-2026-S01"),
+            SimpleNamespace(id=0, code="FT-LH-2026-S01"),
             [motion],
             story.as_("moderator"),
             now,

@@ -54,7 +54,7 @@ def test_readvanced_proposal_waits_for_new_notice_before_ballot(inside, clock, f
             abstain=1,
             text="同意",
         )
-        post_d2(SimpleNamespace(code="FT-LH-2026-S02"), [motion], story.as_("moderator"), now)
+        post_d2(SimpleNamespace(id=0, code="FT-LH-2026-S02"), [motion], story.as_("moderator"), now)
     story.pass_until(proposal, "on_ballot")
 
 

@@ -34,8 +34,11 @@ def describe_decision(item: AgendaItem, motion: Motion, choice: str) -> Finalize
 
 
 def build_meeting_facts(session_id: int) -> dict[str, object]:
-    """Return a meeting's day and attendance as corrected."""
-    hall = state.load_session_state(db.session.get_one(CouncilSession, session_id))
+    """Return a meeting's day and attendance as corrected, or nothing if no such meeting is recorded."""
+    session = db.session.get(CouncilSession, session_id)
+    if session is None:
+        return {}
+    hall = state.load_session_state(session)
     return {"held_on": queries.day_of(hall.session).isoformat(), "present": len(hall.load_attendees())}
 
 
