@@ -5,6 +5,8 @@ import re
 import pytest
 from sqlalchemy import select
 
+from micro_projects.community.inbox.disputes.actions import answer_dispute
+from micro_projects.community.inbox.disputes.models import OwnDispute
 from micro_projects.community.inbox.disputes.queries import list_records
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.people import actions as people_actions
@@ -13,6 +15,7 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll.actions import decide_removals, remove_from_roll
 from micro_projects.community.people.roll.resident_actions import Details, add_resident, correct_resident
 from micro_projects.community.people.roll.restore_actions import restore_resident
+from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.voting.codes import actions as code_actions
@@ -101,3 +104,9 @@ def test_voter_with_only_a_cancelled_letter_is_told_and_only_the_supervisor_hear
     assert "工作人员已为您打印" not in client.get("/letters/own").text
     assert "向本人核实记录" in sees("affairs", "/desk")
     assert "向本人核实记录" not in sees("worker1", "/desk")
+    with begin_write() as now:
+        dispute = db.session.scalars(select(OwnDispute)).one()
+        answer_dispute(voting.actor("affairs"), dispute, "upheld", "本人未领取", now)
+    assert dispute.is_marked
+    mark = db.session.scalars(select(LogEntry).filter_by(kind="people.record_examined")).one()
+    assert mark.subject_id == voting.round.id

@@ -124,9 +124,9 @@ def answer_dispute(by: Actor, dispute: OwnDispute, outcome: str, answer: str, no
     if dispute.paper_id:
         hookspecs.paper_examined.emit(dispute, by, now)
     elif dispute.proposed_by:
-        message = build_message(_BY_MEMBERS, what=what, outcome=build_message(rules.OUTCOMES[outcome]))
+        entry = build_message(_BY_MEMBERS, what=what, outcome=build_message(rules.OUTCOMES[outcome]))
         hookspecs.disclose_examination(
-            message, dispute.place_id, record.code, [dispute.proposed_by, by.id], now
+            entry, dispute.place_id, record.code, [dispute.proposed_by, by.id], now
         )
     if outcome == "upheld":
         _pass_on_upheld(by, record, dispute, now)
