@@ -15,8 +15,8 @@ def test_every_dependency_is_documented(names: list[str], heading: int) -> None:
     wanted = re.findall(r"^[a-z0-9][a-z0-9-]*", listed, re.M)
     page = (DECISIONS / "dependencies.md").read_text()
     section = page.split("\n## ")[heading]
-    lines = [row for row in re.findall(r"^\| ([a-z0-9-]+) \|", section, re.M) if row != "package"]
-    assert sorted(lines) == sorted(wanted)
+    cells = [cell for cell in re.findall(r"^\| ([a-z0-9, -]+) \|", section, re.M) if cell != "package"]
+    assert sorted(", ".join(cells).split(", ")) == sorted(wanted)
 
 
 def test_every_decision_record_is_in_index() -> None:
