@@ -28,9 +28,8 @@ def notices(data: Dataset) -> Iterator[Row]:
     replaced = {(entry.log, entry.supersedes) for entry in posted(data) if "paper_number" in entry.facts}
     for entry in posted(data):
         code = entry.facts["notice"]
-        label = (
-            "本公示的依据已失效，不予生效。原内容：" if (entry.log, entry.index) in replaced else ""
-        )  # zh only
+        is_void = (entry.log, entry.index) in replaced
+        label = "本公示的依据已失效，不予生效。原内容：" if is_void else ""  # zh only
         events = data.of_notice(code, *_ABOUT_NOTICES)
         boards = [event for event in events if event.kind == "notice.posted"]
         box = _find_letter_box_check(data, code)
