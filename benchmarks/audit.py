@@ -1,11 +1,12 @@
-"""The auditor's dashboard without its cache, in a district of 100 communities and 2,000 projects.
+"""The auditor's pages, in a district of 100 communities and 2,000 projects.
 
 Half are accepted contracts with two payments, and half are reimbursements with three receipts.
-Target: 100 times the home page's CPU. A review page is measured both after the dashboard and on its own.
+Target: 100 times the home page's CPU. Each page is measured after the scheduler's search, and when it must search.
 """
 
 from __future__ import annotations
 
+import shutil
 import statistics
 import time
 from dataclasses import replace
@@ -25,11 +26,12 @@ from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.demo.founding import again
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.money import Money
+from micro_projects.reports.review.preparation import prepare_results
 from support.statements import record_statements
 
 WORKS = "加装扶手 更换路灯 修补路面 疏通排水 粉刷楼道 翻新凉亭 增设车棚 补种绿化 铺设地垫 改造坡道".split()
 SERVICES = "茶话会 手机课堂 暑期托管 义诊 书法班 亲子阅读 消防演练 邻里节 露天电影 太极拳".split()
-RUNS = 5
+RUNS = 3
 
 
 def fill_community(works: Works) -> str:
@@ -75,45 +77,43 @@ def vary_copies(home: Path) -> None:
             UPDATE paper SET day = date(day, draw(60) || ' days');
             UPDATE paper_line SET name = '第' || draw(500) || '商店', amount = 50000 + draw(100000),
                 invoice_number = 10000000 + draw(80000000), day = date(day, draw(30) || ' days');
+            UPDATE paper SET amount = (SELECT sum(amount) FROM paper_line WHERE paper_id = paper.id)
+                WHERE kind = 'reimbursement';
+            UPDATE file SET sha256 = randomblob(32) WHERE id IN (SELECT file_id FROM paper_scan);
         """)
 
 
 def measure_pages(app: Flask, code: str) -> str:
-    """Request the pages in turn and tabulate their CPU time; the first round only compiles the queries."""
-    from_queue = f"/audit/projects/{code}#from-the-queue"
+    """Request the pages in turn and tabulate their median CPU time; the first round only compiles the queries."""
+    auditor = signed_in(app, "auditor")
     clients = {
         "/": app.test_client(),
-        "/audit": signed_in(app, "auditor"),
-        "/audit/grid": signed_in(app, "auditor"),
-        from_queue: signed_in(app, "auditor"),
-        f"/audit/projects/{code}": signed_in(app, "auditor"),
+        "/audit": auditor,
+        "/audit/grid": auditor,
+        f"/audit/projects/{code}": auditor,
+        "/audit/referred": signed_in(app, "district"),
         f"/projects/{code}/papers": signed_in(app, "finance"),
     }
-    times: dict[str, list[float]] = {url: [] for url in clients}
-    queries = {}
-    for run in range(RUNS + 1):
-        for url, client in clients.items():
-            app.extensions.pop("compliance_reports", None)
-            if url not in (from_queue, "/audit/grid"):
-                app.extensions.pop("peer_comparisons", None)
-                app.extensions.pop("audit_leads", None)
-            clients["/"].get("/")  # so that the baseline is measured warm
+
+    def measure(url: str, is_stored: bool) -> tuple[int, float]:
+        times = []
+        for _run in range(RUNS + 1):
+            if not is_stored:
+                shutil.rmtree(app.extensions["settings"].home / "cache", ignore_errors=True)
             start = time.process_time()
             with record_statements() as statements:
-                assert client.get(url).status_code == 200, url
-            queries[url] = len(statements)
-            if run:
-                times[url].append((time.process_time() - start) * 1000)
+                assert clients[url].get(url).status_code == 200, url
+            times.append((time.process_time() - start) * 1000)
+        return len(statements), statistics.median(times[1:])
+
+    while prepare_results(app):
+        pass
+    stored = {url: measure(url, True) for url in clients}
     rows = [
-        [
-            f"`{url}`",
-            queries[url],
-            f"{min(runs):.0f} / {statistics.median(runs):.0f} / {max(runs):.0f}",
-            f"{statistics.median(runs) / statistics.median(times['/']):.1f}",
-        ]
-        for url, runs in times.items()
+        [f"`{url}`", queries, f"{cpu:.0f}", f"{cpu / stored['/'][1]:.1f}", f"{measure(url, False)[1]:.0f}"]
+        for url, (queries, cpu) in stored.items()
     ]
-    return table(["URL", "queries", "CPU, ms: min / median / max", "× home page"], rows)
+    return table(["URL", "queries", "CPU, ms", "× home page", "with a search, ms"], rows)
 
 
 def main() -> None:

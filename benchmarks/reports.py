@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import json
 import re
+import shutil
 import statistics
 import subprocess
 import sys
@@ -33,7 +34,7 @@ def measure_reports(home: Path, at: datetime) -> list[list[object]]:
     client = application(f"sqlite:///{home / DATABASE}", home, at).test_client()
 
     def fetch(url: str) -> tuple[int, float]:
-        client.application.extensions.pop("compliance_reports", None)  # measure the first reader's wait
+        shutil.rmtree(home / "cache", ignore_errors=True)  # measure the first reader's wait
         start = time.process_time()
         with record_statements() as statements:
             assert client.get(url).status_code == 200, url

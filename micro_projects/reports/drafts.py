@@ -125,7 +125,7 @@ def _add_samples(draft: Draft, audit: Audit) -> None:
 
 def _add_leads(draft: Draft, auditor: Actor, path: str, period: Period, now: datetime) -> None:
     """Add the period's leads, each with the conclusion that the auditor may read; the examined ones first."""
-    leads = sorted(load_leads(auditor, [path], period, now).rows, key=lambda lead: not lead.entry.examined)
+    leads = sorted(load_leads(auditor, [path], period, now), key=lambda lead: not lead.entry.examined)
     rows = []
     for lead in leads:
         conclusion = _("尚未核查")

@@ -10,7 +10,7 @@ from builders.projects import Works
 from micro_projects.disclosure.masks import actions as mask_actions
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.reports.compliance import cache
+from micro_projects.supervision.audits import stored_results
 from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -31,7 +31,7 @@ def test_large_report_is_reused_until_it_is_old_corrected_or_hidden(
         return re.search("数据截至(.+?)。", client.get(PAGE).text)[1]
 
     assert read_time() != read_time()  # a small report is always current
-    monkeypatch.setattr(cache, "LARGE_REPORT", 1)
+    monkeypatch.setattr(stored_results, "FROM_PROJECTS", 1)
     first = read_time()
     assert read_time(4) == first
     second = read_time()

@@ -17,11 +17,12 @@ from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.execution.contracts import pause_actions
 from micro_projects.execution.termination import termination_actions
 from micro_projects.extensions import db
-from micro_projects.reports.compliance import cache, rules
+from micro_projects.reports.compliance import rules
 from micro_projects.reports.compliance.rules import Cell, Check
 from micro_projects.reports.review import mark_rules
 from micro_projects.reports.review.glance import load_glance
 from micro_projects.reports.scope import load_scope
+from micro_projects.supervision.audits import stored_results
 from micro_projects.supervision.audits.flags.examination_queries import Entry
 from micro_projects.supervision.audits.flags.procedure.rows import ProcedureLead
 from micro_projects.supervision.audits.queue.leads import CHECKS, QueuedLead
@@ -135,7 +136,7 @@ def test_urgent_projects_first_four_steps_do_not_apply(inside, clock, founded, c
 def test_large_grid_has_its_own_page_which_only_the_areas_auditors_see(works, monkeypatch):
     works.born()
     marks = read_marks(read_page(works))
-    monkeypatch.setattr(cache, "LARGE_REPORT", 1)
+    monkeypatch.setattr(stored_results, "FROM_PROJECTS", 1)
     page = read_page(works)
     assert not page.xpath("//*[@id='glance']//table")
     (url,) = page.xpath("//a[@data-loads='glance']/@href")

@@ -45,7 +45,7 @@ class Check(NamedTuple):
     url: str
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)  # with slots, storing a district's report takes twice as long
 class Cell:
     """One step of one project: its checks, or a `note` saying why none apply."""
 

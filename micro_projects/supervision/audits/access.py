@@ -10,6 +10,7 @@ ACTS = {
     "audit.unmask": role("auditor"),
     "audit.examine_flag": role("auditor"),
     "audit.review_flag": role("district"),
+    "audit.search_again": role("auditor", "district"),
     "audit.remark_on_flag": role("officer", "district", "worker", "finance", "supervisor"),
     "audit.compare_pictures": role(*sorted(READERS), "council_member", "auditor"),
     "audit.open": role("auditor"),

@@ -19,7 +19,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.subject import SubjectLink
 from micro_projects.proposals import hookspecs as proposal_hookspecs
-from micro_projects.supervision.audits import follow_up_actions, queries, rules
+from micro_projects.supervision.audits import follow_up_actions, queries, rules, stored_results
 from micro_projects.supervision.audits.blueprint import bp
 from micro_projects.supervision.audits.exceptions.contractor_section import render_contractor_exceptions
 from micro_projects.supervision.audits.flags import audit_trail_queries
@@ -31,6 +31,7 @@ from micro_projects.supervision.audits.next_steps import list_steps
 from micro_projects.supervision.audits.queue.finding_drafts import draft_finding
 from micro_projects.supervision.oversight import hookspecs as oversight_hookspecs
 from micro_projects.web import context
+from micro_projects.web import hookspecs as web_hookspecs
 
 
 def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
@@ -63,7 +64,19 @@ def get_start_page(who: Actor) -> str:
     return url_for("audits.desk") if who.roles == {"auditor"} else ""
 
 
+def forget_results_of_person(person_id: int) -> None:
+    """Outdate the stored leads, which may quote what an erased person wrote."""
+    stored_results.outdate_results(context.now())
+
+
+def forget_results_since(backup_time: datetime, now: datetime) -> None:
+    """Outdate the stored leads, which may name records that the backup lacks."""
+    stored_results.outdate_results(now)
+
+
 BINDINGS = (
+    people_hookspecs.person_erased.bind(forget_results_of_person),
+    web_hookspecs.backup_restored.bind(forget_results_since),
     execution_hookspecs.render_spending_review.bind(render_review),
     execution_hookspecs.render_contractor_exceptions.bind(render_contractor_exceptions),
     proposal_hookspecs.render_proposal_sections.bind(render_split_warning),

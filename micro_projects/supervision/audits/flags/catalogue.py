@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
@@ -12,6 +12,7 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.kernel.garbage_collection import pause_collection
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
+from micro_projects.supervision.audits import stored_results
 from micro_projects.supervision.audits.flags import (
     cap_queries,
     import_queries,
@@ -34,8 +35,8 @@ from micro_projects.supervision.audits.flags.earlier_rules import (
 from micro_projects.supervision.audits.flags.limit_queries import list_splits
 from micro_projects.supervision.audits.flags.money_checks import CHECKS as MONEY
 from micro_projects.supervision.audits.flags.paper_queries import PaperWork, load_paper_works
-from micro_projects.supervision.audits.flags.peers.cache import compare_district
-from micro_projects.supervision.audits.flags.peers.catalogue import RULES
+from micro_projects.supervision.audits.flags.peers.catalogue import RULES, find_leads
+from micro_projects.supervision.audits.flags.peers.queries import load_records
 from micro_projects.supervision.audits.flags.peers.rows import Lead
 from micro_projects.supervision.audits.flags.period import ALL_TIME, Period, SubjectLocation, locate_subjects
 from micro_projects.supervision.audits.flags.role_queries import CombinedRoles, list_combined_roles
@@ -267,18 +268,24 @@ class FlagResults:
     """The evaluated flags, and the district's subjects by code."""
 
     flags: list[Flag]
-    only_newest: list[tuple[str, int]]
-    """Always empty: every record is examined."""
-    subjects: Mapping[str, SubjectLocation] = field(default_factory=dict)
-    cached_at: datetime | None = None
-    """When the peer comparisons were computed, if they come from the cache."""
+    subjects: Mapping[str, SubjectLocation]
+    compared_at: datetime
+    """When the peer comparisons were computed."""
 
 
 @pause_collection()
 def evaluate_flags(
-    paths: Sequence[str], now: datetime, period: Period = ALL_TIME, only: str = ""
+    paths: Sequence[str],
+    now: datetime,
+    period: Period = ALL_TIME,
+    only: str = "",
+    *,
+    reuse_comparisons: bool = False,
 ) -> FlagResults:
-    """Evaluate every red flag, or the flag `only`, for the areas and period, using a fixed number of queries."""
+    """Evaluate every red flag, or the flag `only`, for the areas and period, using a fixed number of queries.
+
+    Peer comparisons read the whole district, so the stored results of its areas can share them.
+    """
     checks = [check for check in CHECKS if only in ("", check.code)]
     subjects = locate_subjects(period)
     active = {code for code, location in subjects.items() if location.active}
@@ -305,11 +312,19 @@ def evaluate_flags(
             rows[code] = [row for row in flag_rows if _is_in_period(row, period, active)]
     if any(check in RULES for check in checks):
         audited = {code: subjects[code] for code in active if subjects[code].path.startswith(tuple(paths))}
-        everywhere, compared_at = compare_district(period, active, now, history)
+
+        def compare() -> dict[str, list[Lead]]:
+            return find_leads(load_records(history), active)
+
+        everywhere, compared_at = (
+            stored_results.load_or_compute(("peers", period), compare, now)
+            if reuse_comparisons
+            else (compare(), now)
+        )
         for code, leads in everywhere.items():
             rows[code] = [linked for lead in leads if (linked := _link_lead(lead, audited))]
     flags = sorted((Flag(check, rows[check.code]) for check in checks), key=_rank_flag)
-    return FlagResults(flags, [], subjects, compared_at if compared_at < now else None)
+    return FlagResults(flags, subjects, compared_at)
 
 
 def _link_lead(lead: Lead, audited: Mapping[str, SubjectLocation]) -> Lead | None:

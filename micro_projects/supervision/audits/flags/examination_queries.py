@@ -12,10 +12,8 @@ from micro_projects.community.people.models import Person
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.supervision.audits import rules
-from micro_projects.supervision.audits.flags.catalogue import Flag
 from micro_projects.supervision.audits.flags.deviation_rules import group_by
 from micro_projects.supervision.audits.flags.examination_models import FlagExamination
-from micro_projects.supervision.audits.flags.row_keys import compute_key
 from micro_projects.supervision.audits.flags.scope import within
 from micro_projects.supervision.oversight.findings.models import Finding
 
@@ -58,13 +56,9 @@ def load_notes(reader: Actor | None) -> dict[tuple[str, str], list[tuple[FlagExa
     return notes
 
 
-def attach_notes(flags: Sequence[Flag], reader: Actor | None) -> dict[str, list[Entry]]:
-    """Return each flag's entries, with the notes that the reader may see."""
-    notes = load_notes(reader)
-
-    def build_entry(flag: str, row: object) -> Entry:
-        key = compute_key(row)
-        by_kind = group_by(notes.get((flag, key), ()), lambda named: named[0].is_remark)
-        return Entry(row, key, by_kind.get(False, []), by_kind.get(True, []))
-
-    return {flag.check.code: [build_entry(flag.check.code, row) for row in flag.rows] for flag in flags}
+def build_entry(row: object, key: str, notes: Sequence[tuple[FlagExamination, str]]) -> Entry:
+    """Return a row with its conclusions and its remarks apart."""
+    if not notes:
+        return Entry(row, key, ())
+    by_kind = group_by(notes, lambda named: named[0].is_remark)
+    return Entry(row, key, by_kind.get(False, []), by_kind.get(True, []))

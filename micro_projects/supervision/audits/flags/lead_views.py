@@ -18,7 +18,7 @@ from micro_projects.supervision.audits.flags.examination_queries import load_not
 from micro_projects.supervision.audits.flags.forms import ExaminationForm, ScopeForm
 from micro_projects.supervision.audits.flags.peers.catalogue import ROLES, TOPICS
 from micro_projects.supervision.audits.flags.period import Period
-from micro_projects.supervision.audits.queue.leads import CHECKS, QueuedLead, load_leads
+from micro_projects.supervision.audits.queue.leads import CHECKS, QueuedLead, load_last_leads, load_leads
 from micro_projects.supervision.audits.queue.queries import load_directory
 from micro_projects.supervision.audits.queue.ranking import rank_cases
 from micro_projects.web import paging
@@ -82,7 +82,11 @@ def show_flag(flag: str) -> ResponseReturnValue:
     key = request.args.get("lead")
     if "card" in request.args:
         return _examine_case((flag, key), selection, form)
-    leads = load_leads(get_actor(), selection.paths, selection.period, now(), only=flag).rows
+    leads, found_at = load_last_leads(get_actor(), selection.paths, selection.period, now(), only=flag)
+    if (
+        found_at and key and all(lead.entry.key != key for lead in leads)
+    ):  # another host may have found it since
+        leads = load_leads(get_actor(), selection.paths, selection.period, now(), only=flag)
     by_key = {lead.entry.key: lead for lead in leads}
     if key in by_key or request.method == "POST":
         return _examine_lead(require_found(by_key.get(key or ""), CHANGED), selection, form)
@@ -99,6 +103,7 @@ def show_flag(flag: str) -> ResponseReturnValue:
     return render_template(
         "supervision/audits/flags/flag.html",
         check=CHECKS[flag],
+        found_at=found_at,
         leads=leads[start:end],
         directory=load_directory(leads[start:end]),
         former_notes=former[key] if key else [note for notes in former.values() for note in notes],
@@ -123,7 +128,7 @@ def _examine_case(
     named: tuple[str, str | None], selection: Selection, form: ExaminationForm
 ) -> ResponseReturnValue:
     """Show the card that holds the named lead, or conclude those of its open leads that the page showed."""
-    leads = load_leads(get_actor(), selection.paths, selection.period, now()).rows
+    leads = load_last_leads(get_actor(), selection.paths, selection.period, now()).rows
     cards = (
         case
         for case in rank_cases(leads, {})

@@ -64,7 +64,7 @@ def draft_finding(subject: SubjectRow) -> FindingDraft | None:
 
 def _find_lead(subject: SubjectRow, flag: str, key: str) -> QueuedLead | None:
     selection = read_selection()
-    leads = load_leads(get_actor(), selection.paths, selection.period, now(), only=flag).rows
+    leads = load_leads(get_actor(), selection.paths, selection.period, now(), only=flag)
     return next((row for row in leads if row.entry.key == key and subject.code in row.subjects), None)
 
 

@@ -14,6 +14,8 @@ from micro_projects.supervision.audits.flags.audit_trail_queries import outermos
 from micro_projects.supervision.audits.flags.examination_actions import record_remark
 from micro_projects.supervision.audits.flags.forms import ExaminationForm
 from micro_projects.supervision.audits.flags.lead_views import CHANGED
+from micro_projects.supervision.audits.flags.period import ALL_TIME
+from micro_projects.supervision.audits.queue.leads import load_last_leads
 from micro_projects.supervision.audits.queue.queries import load_directory
 from micro_projects.supervision.audits.queue.referrals import refer_leads
 from micro_projects.web.access import allow
@@ -27,9 +29,11 @@ from micro_projects.web.form_handling import handle_form
 def review_leads() -> ResponseReturnValue:
     """List the leads on which the reviewer has not yet written, or take their note on the one named ``lead``."""
     actor = get_actor()
+    paths = outermost(actor.paths("district"))
+    leads, found_at = load_last_leads(None, paths, ALL_TIME, now())
     waiting = {
         f"{referral.lead.check.code}:{referral.lead.entry.key}": referral
-        for referral in refer_leads(outermost(actor.paths("district")), now())
+        for referral in refer_leads(leads, paths, now())
         if actor.id in referral.reviewer_ids
         and all(remark.by_id != actor.id for remark, _name in referral.lead.entry.remarks)
     }
@@ -46,6 +50,7 @@ def review_leads() -> ResponseReturnValue:
         return render_template(
             "supervision/audits/flags/referred.html",
             waiting=waiting,
+            found_at=found_at,
             chosen=chosen,
             form=form,
             records=load_directory([referral.lead for referral in waiting.values()]).records,

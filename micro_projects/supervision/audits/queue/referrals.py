@@ -22,11 +22,11 @@ from micro_projects.supervision.audits.flags.check import HIGH
 from micro_projects.supervision.audits.flags.descriptions import get_seriousness
 from micro_projects.supervision.audits.flags.period import ALL_TIME
 from micro_projects.supervision.audits.queue.leads import QueuedLead, load_leads
+from micro_projects.supervision.audits.stored_results import SEARCHED
 from micro_projects.web import context
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
 
-_SEARCHED = "audit.search_leads"
 _TOLD = "audit.tell_lead"
 _MESSAGES = {
     "/audit": N_("有%(n)d条新的高风险疑点，请核查。"),
@@ -45,13 +45,13 @@ class Referral:
     is_about_auditor: bool
 
 
-def refer_leads(paths: Sequence[str], now: datetime) -> Iterator[Referral]:
+def refer_leads(leads: Sequence[QueuedLead], paths: Sequence[str], now: datetime) -> Iterator[Referral]:
     """Yield the open leads that are high or name people. The reviewer gets those about an approver or auditor."""
     find_holders = cache(lambda path, role: {holder.person_id for holder in holders(path, now, (role,))})
     find_actor = cache(lambda person_id: actor(person_id, now))
     communities = db.session.scalars(select(Place.path).filter_by(level="community").limit(2)).all()
     whole_area = communities[0] if len(communities) == 1 else paths[0]
-    for lead in load_leads(None, paths, ALL_TIME, now).rows:
+    for lead in leads:
         is_high = get_seriousness(lead.check, lead.entry.row) == HIGH
         if lead.entry.examined or not (is_high or lead.people):
             continue
@@ -67,6 +67,7 @@ def refer_leads(paths: Sequence[str], now: datetime) -> Iterator[Referral]:
 def announce_leads(app: Flask) -> None:
     """Tell auditors and reviewers of new leads: hourly if anything was done, otherwise daily.
 
+    Each search outdates the stored results, so the pages show what it tells.
     It is no `Job`, because a moved clock would stop for it at every hour.
     """
     with app.app_context():
@@ -76,10 +77,10 @@ def announce_leads(app: Flask) -> None:
         with begin_write() as at:  # first, so that a failing search is not repeated on every pass
             if not _is_search_due(at):
                 return
-            db.session.add(DueWork(job=_SEARCHED, key=at.isoformat(), due_at=at, done_at=at))
+            db.session.add(DueWork(job=SEARCHED, key=at.isoformat(), due_at=at, done_at=at))
         news = {
             f"{person_id} {referral.lead.check.code} {referral.lead.entry.key}": (person_id, url)
-            for referral in refer_leads([root], at)
+            for referral in refer_leads(load_leads(None, [root], ALL_TIME, at), [root], at)
             for url, people in zip(_MESSAGES, (referral.auditor_ids, referral.reviewer_ids), strict=True)
             for person_id in people
         }
@@ -91,7 +92,7 @@ def announce_leads(app: Flask) -> None:
 
 
 def _is_search_due(now: datetime) -> bool:
-    query = select(DueWork.done_at).filter_by(job=_SEARCHED).order_by(DueWork.key.desc()).limit(1)
+    query = select(DueWork.done_at).filter_by(job=SEARCHED).order_by(DueWork.key.desc()).limit(1)
     last = db.session.scalar(query)
     if last is None or now - last >= timedelta(days=1):
         return True

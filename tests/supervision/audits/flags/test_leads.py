@@ -22,7 +22,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import Money
 from micro_projects.server.scheduler import tick
-from micro_projects.supervision.audits.flags.peers import cache
+from micro_projects.supervision.audits import stored_results
 from micro_projects.supervision.audits.flags.peers.queries import load_records
 from micro_projects.supervision.audits.flags.peers.rows import Share
 from micro_projects.supervision.audits.flags.queries import load_projects_and_contracts
@@ -110,15 +110,15 @@ def test_area_and_period_select_leads_in_the_same_number_of_queries(town, client
     assert client.get("/audit/flags/unknown").status_code == 404
 
 
-def test_large_district_caches_comparisons_and_shows_their_age(town, client, clock, monkeypatch):
-    monkeypatch.setattr(cache, "FROM_PROJECTS", len(JOBS))
+def test_areas_share_stored_comparisons_and_see_only_their_own(town, client, clock, monkeypatch):
     sign_in(client, "auditor")
     before = find_links(client)
+    monkeypatch.setattr(stored_results, "FROM_PROJECTS", len(JOBS))
+    assert find_links(client) == before
     town.varied("道闸", 890)
-    clock.forward(cache.LIFETIME / 2)
+    clock.forward(timedelta(minutes=5))
     assert (find_links(client), find_links(client, "/audit?place=FT-XM")) == (before, [])
-    assert "数据截至" in client.get("/audit").text
-    clock.forward(cache.LIFETIME / 2)
+    client.post("/audit/search")
     assert find_links(client) != before
 
 
