@@ -135,7 +135,7 @@ def _build_item(row: _Facts) -> Item:
         title=_("%(title)s（居委会提案）", title=title) if row.get("by_committee") else title,
         location=_read_text(row, "location"),
         amount=Money(fen) if fen else None,
-        amount_label=_("提案人估算") if fen and not (row.get("cost") or row.get("price")) else "",
+        amount_label=_("金额为提案人估算") if fen and not (row.get("cost") or row.get("price")) else "",
         advances=not row.get("void") and row.get("funded", row.get("outcome", "screened_in") in _ADVANCING),
         outcome=_format_outcome(row),
         votes="" if row.get("void") else _format_votes(row),

@@ -234,7 +234,7 @@ def _select_notice_list(
 
     Rows are (notice, log entry, rank, open objection count); the rank is 0 while running, otherwise 1.
     """
-    rank = case((Notice.ends_at > now, 0), else_=1)
+    rank = case(((Notice.ends_at > now) & (Notice.void_codes != Notice.code), 0), else_=1)
     open_count = (
         select(func.count())
         .where(Objection.notice_id == Notice.id, Objection.state.in_(OPEN_STATES))

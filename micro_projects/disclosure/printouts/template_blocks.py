@@ -120,13 +120,14 @@ def table(shown: Table, *, hashes: bool = True) -> Data:
 
 def build_proposal_table(items: Sequence[Item]) -> Data:
     """Return the table of a notice's proposals, without the columns that are empty throughout."""
-    columns = [(_("名称和编号"), "text"), (_("地点"), "text"), (_("结果"), "text"), (_("金额"), "money")]
+    amount = next((item.amount_label for item in items if item.amount_label), _("金额"))
+    columns = [(_("名称和编号"), "text"), (_("地点"), "text"), (_("结果"), "text"), (amount, "money")]
     rows = [
         [
             f"{item.title}\n{item.code}",
             item.location,
             "\n".join(filter(None, (item.outcome, item.votes, "" if item.advances else item.reason))),
-            f"{item.amount_label} {item.amount or ''}".strip(),
+            str(item.amount or ""),
         ]
         for item in items
     ]

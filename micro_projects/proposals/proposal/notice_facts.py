@@ -50,7 +50,9 @@ def list_corrected_rows(facts: dict[str, Any]) -> list[tuple[Proposal, dict[str,
     listed = facts.get("proposals") or facts.get("projects") or [facts]
     rows = {row.get("proposal") or row.get("code"): row for row in listed}
     query = select(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
-    query = query.where(SubjectRow.kind == "proposal", SubjectRow.code.in_(rows), SubjectRow.is_corrected)
+    query = query.where(
+        SubjectRow.kind == "proposal", SubjectRow.code.in_(rows), SubjectRow.is_corrected.is_(True)
+    )
     return [(proposal, rows[proposal.code]) for proposal in db.session.scalars(query)]
 
 

@@ -142,6 +142,7 @@ def test_notices_hold_nothing_and_an_untrue_one_is_replaced(approved):
 
 
 def test_progress_notice_is_void_once_a_payment_that_it_counted_is_withdrawn(approved):
+    papers.record(approved, paper(approved, "contract", yuan=88_000))
     (payment,) = papers.record(approved, paper(approved, "payment", yuan=3_000))
     approved.pass_days(35)
     path = f"/notices/{approved.code}-E2"

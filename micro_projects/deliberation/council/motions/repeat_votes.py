@@ -132,6 +132,7 @@ def find_fallen_votes(notice: Notice, subject_ids: Sequence[int]) -> dict[int, b
     bases: dict[int, Motion] = {}
     repeats: dict[tuple[int, str], Motion] = {}
     for item, motion in db.session.execute(query):
+        assert item.subject_id is not None
         if item.purpose == PURPOSE and is_decision(motion):
             repeats[item.subject_id, motion.text] = motion
         elif (

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 
 from micro_projects.disclosure.corrections import rules as correction_rules
@@ -76,7 +76,11 @@ def _restate_meeting(entries: Sequence[Disclosure], values: Mapping[str, str]) -
     return [replace(entry, facts=correction_rules.patch_facts(entry.facts, values)) for entry in entries]
 
 
-_RESTATERS = {"delay": _restate_delays, "quantities": _restate_quantities, "meeting": _restate_meeting}
+_RESTATERS: dict[str, Callable[..., list[Disclosure]]] = {
+    "delay": _restate_delays,
+    "quantities": _restate_quantities,
+    "meeting": _restate_meeting,
+}
 """For the corrections that reach several entries."""
 
 
