@@ -19,28 +19,13 @@ if TYPE_CHECKING:
 
 ROOT = Path(__file__).resolve().parent.parent
 DOCS = ROOT / "docs"
-REFERENCE = DOCS / "reference"
 HEAD = """# Disclosures
 
-These pages list every kind of entry in the public log. `scripts/disclosures.py` generates them from the code.
-
-| Package | Kinds |
-|---|--:|
+`scripts/disclosures.py` generates this list of every kind of entry in the [public log](log-format.md), by package.
+Each item gives the code, the name, the action that writes it and any [rule](../procedure/default-rules.md) that sets
+its time limit. The code links to its JSON schema, which says when it is published and what it holds. Amounts are in
+fen and times are ISO 8601.
 """
-FOOT = """
-Each item gives the kind's code, name, action and default time limit. The code links to its JSON schema, which says when
-it is published and what it holds.
-*Guidance* marks a limit from Shenzhen's 2015–2016 guidance; *our default* marks one that this project chose. The limits
-in force are in each batch's C1 notice. In the schemas, amounts are in fen and times are ISO 8601.
-
-| Format | URL |
-|---|---|
-| Page | `/disclosures/<log>/<index>`; for a notice also `/notices/<code>` |
-| JSON ([schema](../schemas/machine-form.json)) | `/disclosures/<log>/<index>.json` |
-| PDF | `/disclosures/<log>/<index>.pdf`; for a notice also `/notices/<code>.pdf` |
-"""
-LIMITS = {"convene_days": "days"}
-"""Cycle rule keys measured in calendar days rather than working days."""
 _PART = {"part": {"type": "string", "pattern": "^(person|said)-[0-9]+$"}}
 TEXT = {
     "oneOf": [
@@ -52,16 +37,6 @@ TEXT = {
 TYPES = {name: {"type": "integer"} for name in ("money", "count", "percent", "tenths")} | {
     "flag": {"type": "boolean"}
 }
-
-
-def describe_time_limit(key: str) -> str:
-    """Describe the default time limit of a cycle rule key and its source, in Markdown."""
-    from micro_projects.cycles.ruleset.definition import SOURCE, Ruleset
-
-    name, _, kind = key.partition(".")
-    value = getattr(Ruleset(), name)
-    ground = "guidance" if name in SOURCE else "our default"
-    return f"{value[kind] if kind else value} {LIMITS.get(name, 'working days')} (`{key}`), {ground}"
 
 
 def english() -> dict[str, str]:
@@ -77,25 +52,22 @@ def english() -> dict[str, str]:
 
 
 def pages() -> dict[Path, str]:
-    """Return the generated Markdown by path: the index and one page per package."""
+    """Return the generated Markdown by path."""
     from micro_projects.registry import modules, package_of
 
     translations = english()
-    generated = {}
-    index = HEAD
-    for module in modules("disclosures"):
-        name = package_of(module.__name__)
-        index += f"| [{name}](disclosures/{name}.md) | {len(module.KINDS)} |\n"
-        head = f"# Disclosures: {name}\n\nSee [how to read this page](../disclosures.md).\n\n"
-        generated[REFERENCE / f"disclosures/{name}.md"] = head + "".join(entries(module.KINDS, translations))
-    return {REFERENCE / "disclosures.md": index + FOOT, **generated}
+    sections = (
+        f"\n## {package_of(module.__name__)}\n\n" + "".join(entries(module.KINDS, translations))
+        for module in modules("disclosures")
+    )
+    return {DOCS / "reference" / "disclosures.md": HEAD + "".join(sections)}
 
 
 def entries(kinds: Iterable[DisclosureKind], said: Mapping[str, str]) -> Iterator[str]:
     """Yield the Markdown list item for each kind of log entry."""
     for kind in kinds:
-        until = f"; {describe_time_limit(kind.days)}" if kind.days else ""
-        link = f"[`{kind.code}`](../../schemas/{kind.code}.json)"
+        until = f"; `{kind.days}`" if kind.days else ""
+        link = f"[`{kind.code}`](../schemas/{kind.code}.json)"
         yield f"- {link} **{kind.name}** {said.get(kind.name, '')}: `{kind.act}`{until}\n"
 
 
@@ -165,5 +137,4 @@ def find_properties(schema: Any) -> Iterator[dict[str, Any]]:
 if __name__ == "__main__":
     sys.path.insert(0, str(ROOT))
     for path, text in (pages() | schemas()).items():
-        path.parent.mkdir(exist_ok=True)
         path.write_text(text, encoding="utf-8")

@@ -119,9 +119,6 @@ def test_every_schema_key_and_code_has_display_label(app) -> None:
 def test_generated_disclosure_docs_are_up_to_date() -> None:
     pages = disclosures.pages()
     assert {path for path in pages if not path.exists() or path.read_text() != pages[path]} == set(), MAKE
-    assert set((disclosures.REFERENCE / "disclosures").iterdir()) == set(pages) - {
-        disclosures.REFERENCE / "disclosures.md"
-    }
 
 
 def test_schemas_have_every_declared_fact() -> None:
