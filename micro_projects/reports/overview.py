@@ -17,6 +17,7 @@ from micro_projects.execution.funds.statement.totals import Totals
 from micro_projects.execution.funds.year.queries import load_totals_by_year
 from micro_projects.execution.project.rules import HOLDERS, WAITS, held_by
 from micro_projects.kernel.batch import make_slug
+from micro_projects.kernel.garbage_collection import pause_collection
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.reports import queries, rules
@@ -83,6 +84,7 @@ class Overview:
         )
 
 
+@pause_collection()
 def load_overview(scope: Scope, now: datetime) -> Overview:
     """Load and summarise a year's accounts, projects, overdue tasks and turnout."""
     ids = [community.id for community in scope.communities]

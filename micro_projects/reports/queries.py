@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 from collections.abc import Sequence
-from dataclasses import replace
 from datetime import date, datetime
 from typing import Any, NamedTuple
 
@@ -133,20 +132,19 @@ def _build_row(row: Any) -> ProjectRow:
 
 
 def _follow_facts(row: ProjectRow, facts: Sequence[paper_rules.ProjectFact], at: datetime) -> ProjectRow:
-    """Return a project on paper as it really stood, whenever its papers were typed."""
+    """Set a project on paper to how it really stood, whenever its papers were typed."""
     last_day = at.astimezone(ZONE).date()
     standing = paper_rules.add_up(facts, last_day)
     repaid = (fact.party for fact in facts if fact.kind == "reimbursement" and fact.day <= last_day)
     has_ended = row.state != "settled" and row.stage in ("finished", "terminated")
-    return replace(
-        row,
-        state=row.state if has_ended else "terminated" if standing.is_stopped else standing.stage,
-        completed_on=standing.accepted_on,
-        contractor="、".join(standing.parties),  # zh only
-        claimant="、".join(sorted(set(repaid))),  # zh only
-        contracted=standing.contracted or None,
-        changes=standing.changes,
-    )
+    if not has_ended:
+        row.state = "terminated" if standing.is_stopped else standing.stage
+    row.completed_on = standing.accepted_on
+    row.contractor = "、".join(standing.parties)  # zh only
+    row.claimant = "、".join(sorted(set(repaid)))  # zh only
+    row.contracted = standing.contracted or None
+    row.changes = standing.changes
+    return row
 
 
 def list_imported(scope: Scope, at: datetime) -> list[ProjectRow]:

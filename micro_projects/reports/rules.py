@@ -40,7 +40,7 @@ STAGE_OF_STATE = {
 }
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(slots=True)  # freezing a district's rows slows its overview
 class ProjectRow:
     """A project as it stood at the report's cut-off."""
 
