@@ -48,6 +48,8 @@ def _list_areas() -> list[tuple[str, ...]]:
     query = select(RoleHolding.person_id, RoleHolding.role).distinct()
     holders = db.session.execute(query.where(RoleHolding.role.in_(("auditor", "district")))).all()
     areas = {
-        tuple(sorted(set(outermost(actor(person_id, now()).paths(role))))) for person_id, role in holders
+        tuple(sorted(set(outermost(holder.paths(role)))))
+        for person_id, role in holders
+        if (holder := actor(person_id, now()))
     }
     return sorted(filter(None, areas), key=lambda paths: (len(paths[0]), paths))

@@ -75,6 +75,6 @@ def test_activities_a_purchase_and_works_typed_late_by_the_same_people_raise_no_
         assert (firm in page, "密封" in page) == (True, False)
         assert load_marks([works.project.id]) == {}
 
-    leads = load_leads(None, [works.project.path], ALL_TIME, now()).rows
+    leads = load_leads(None, [works.project.path], ALL_TIME, now())
     skipped = {"missing_notice", "unchecked_box"}  # the builder leaves out the steps before approval
     assert {lead.check.code for lead in leads} == skipped
