@@ -143,6 +143,11 @@ def notices(cycle_ids: Sequence[int], path: str, now: datetime, own_path: str = 
     for notice, outage, leaves_standard, title, *counts in db.session.execute(
         *_select_notices(cycle_ids, path, now, own_path, with_own=bool(own_path))
     ):
+        _subjects, _released, _open, upheld, *_others = counts
+        # Nobody is invited to object to it. A void result stays, since its round gives the batch's stage.
+        is_corrected_away = notice.is_void and notice.kind not in ("C1", "D3") and not upheld
+        if is_corrected_away and notice.ends_at and notice.ends_at > now:
+            continue
         posted = NoticeSummary(notice.kind, notice.posted_at, notice.ends_at, *counts)
         posted = replace(
             posted,

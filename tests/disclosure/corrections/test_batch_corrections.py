@@ -375,7 +375,9 @@ def test_price_corrected_after_d2_returns_the_proposal_to_deliberation(batch, fo
     forms.correct("officer", proposal.code, "price", {"price": "600"})
     forms.confirm("finance", proposal.code)
     assert (proposal.state, opinion_queries.price(proposal.id)) == ("deliberating", Money.yuan(600))
-    assert "依据已失效" in forms.read(f"/notices/{latest_notice(proposal, 'D2').code}").text
+    path = f"/notices/{latest_notice(proposal, 'D2').code}"
+    assert "依据已失效" in forms.read(path).text
+    assert path not in forms.read("/c/FT-LH").links
     page = forms.read(f"/proposals/{proposal.code}").html
     assert read_cycle(page) == "past past now next next next next"
     assert list(read_cycle_links(page)) == ["提案清单"], "its old shortlist no longer counts"
