@@ -22,9 +22,8 @@ DOCS = ROOT / "docs"
 HEAD = """# Disclosures
 
 `scripts/disclosures.py` generates this list of every kind of entry in the [public log](log-format.md), by package.
-Each item gives the code, the name, the action that writes it and any [rule](../procedure/default-rules.md) that sets
-its time limit. The code links to its JSON schema, which says when it is published and what it holds. Amounts are in
-fen and times are ISO 8601.
+Each code links to its JSON schema, which says when it is published and what it holds. After the name comes any
+[rule](../procedure/default-rules.md) that sets its time limit. Amounts are in fen and times are ISO 8601.
 """
 _PART = {"part": {"type": "string", "pattern": "^(person|said)-[0-9]+$"}}
 TEXT = {
@@ -66,9 +65,9 @@ def pages() -> dict[Path, str]:
 def entries(kinds: Iterable[DisclosureKind], said: Mapping[str, str]) -> Iterator[str]:
     """Yield the Markdown list item for each kind of log entry."""
     for kind in kinds:
-        until = f"; `{kind.days}`" if kind.days else ""
+        until = f" (`{kind.days}`)" if kind.days else ""
         link = f"[`{kind.code}`](../schemas/{kind.code}.json)"
-        yield f"- {link} **{kind.name}** {said.get(kind.name, '')}: `{kind.act}`{until}\n"
+        yield f"- {link} **{kind.name}** {said.get(kind.name, '')}{until}\n"
 
 
 def schemas() -> dict[Path, str]:
