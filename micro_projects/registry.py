@@ -89,7 +89,6 @@ def load_models() -> None:
 
 
 def _import_all(pattern: str) -> None:
-    """Import every module of the application whose file name matches the glob `pattern`."""
     root = Path(__file__).parent
     for path in sorted(root.rglob(pattern)):
         import_module(".".join(("micro_projects", *path.relative_to(root).with_suffix("").parts)))

@@ -34,8 +34,6 @@ ASKED_FOR = 1000
 
 
 class OpenCycle(NamedTuple):
-    """An open cycle with its proposal phase."""
-
     cycle: Cycle
     proposing: Phase
 
@@ -48,7 +46,6 @@ def open_year(place_id: int, now: datetime) -> OpenCycle | None:
 
 @built_once
 def _select_open_cycle(place_id: int, now: datetime) -> Select[Cycle, Phase]:
-    """Build the query for a community's open cycle and its proposal phase."""
     return (
         select(Cycle, Phase)
         .join(SubjectRow, SubjectRow.id == Cycle.id)
@@ -60,16 +57,13 @@ def _select_open_cycle(place_id: int, now: datetime) -> Select[Cycle, Phase]:
 
 
 def list_discussed_proposals(place_id: int) -> Sequence[Proposal]:
-    """Return a community's screened proposals that still take comments."""
     query = select(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
     query = query.where(SubjectRow.place_id == place_id, Proposal.state.in_(UNDER_WAY))
     return db.session.scalars(query.order_by(Proposal.id).limit(LISTED + 1)).all()
 
 
 def proposals(entry: RollEntry) -> Sequence[Proposal]:
-    """Return the resident's own drafts and current or lapsed proposals, then those they can second, most seconded
-    first.
-    """
+    """Return the resident's own proposals, then those they can second, most seconded first."""
     is_author = Proposal.author_id == entry.person_id
     seconded = seconding_queries.seconded_by(entry.id)
     this_year = exists().where(Cycle.id == SubjectRow.cycle_id, Cycle.state == "open").correlate(SubjectRow)
@@ -95,7 +89,6 @@ def proposals(entry: RollEntry) -> Sequence[Proposal]:
 
 
 def seeking_seconds(place_id: int) -> Sequence[Proposal]:
-    """Return a community's proposals that are collecting seconds."""
     query = select(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
     query = query.where(SubjectRow.place_id == place_id, SubjectRow.kind == Proposal.KIND)
     return db.session.scalars(
@@ -110,22 +103,17 @@ def offices(person_id: int, now: datetime) -> tuple[str, ...]:
 
 @built_once
 def _select_office_paths(person_id: int, today: date) -> Select[str]:
-    """Build the query for the paths of the administrative areas where a person holds a role that has not expired."""
     query = select(Place.path).join(RoleHolding, RoleHolding.place_id == Place.id)
     not_over = or_(RoleHolding.until_on.is_(None), RoleHolding.until_on > today)
     return query.where(RoleHolding.person_id == person_id, not_over)
 
 
 def notices(paths: Sequence[str], now: datetime, limit: int) -> Sequence[Notice]:
-    """Return the notices in these areas that are open to objections, earliest end first."""
     return db.session.scalars(*_select_open_notices(list(paths), now, limit)).all()
 
 
 @built_once
 def _select_open_notices(paths: Sequence[str], now: datetime, limit: int) -> Select[Notice]:
-    """Build the query for up to `limit` public notices in these areas that are open to objections, earliest end
-    first.
-    """
     query = select(Notice).where(Notice.path.in_(paths), Notice.ends_at > now, Notice.posted_at <= now)
     return query.order_by(Notice.ends_at, Notice.id).limit(limit)
 
@@ -140,9 +128,7 @@ def open_rounds(place_id: int, now: datetime) -> dict[Round, list[int]]:
 
 @built_once
 def _select_open_rounds(place_id: int, now: datetime) -> Select[Round, int]:
-    """Build the query for a community's open voting rounds, newest first, as (round, booth number) rows: one per
-    staffed booth, with None if there is no such booth.
-    """
+    """Select a (round, booth number) row per staffed booth; the number is None if there is none."""
     staffed = and_(BoothShift.closed_at.is_(None), BoothShift.starts_at <= now, BoothShift.ends_at > now)
     return (
         select(Round, BoothShift.number)
@@ -165,8 +151,6 @@ def entry_of_slip(code: str, place_id: int) -> str:
 
 
 class SubjectLink(NamedTuple):
-    """The kind and URL of the record that a typed code identifies."""
-
     kind: str
     url: str
 

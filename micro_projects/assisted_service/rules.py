@@ -44,10 +44,7 @@ _WITHOUT_YEAR = re.compile(r"[A-Z]{2}[A-Z0-9]*(?:-[A-Z0-9]+){1,3}-[A-Z]\d+(?:-\d
 
 
 class Scanned(NamedTuple):
-    """Classified counter input.
-
-    `kind` is ``path``, ``letter`` (voting code), ``slip`` (activation code), ``subject`` or ``words``.
-    """
+    """`kind` is `path`, `letter` (voting code), `slip` (activation code), `subject` or `words`."""
 
     kind: str
     value: str
@@ -83,5 +80,4 @@ def classify_input(typed: str) -> Scanned:
 
 
 def names(typed: str) -> list[str]:
-    """Split the text of a signature sheet into cleaned, non-empty names."""
     return [name for name in (clean_line(part) for part in re.split(r"[\n\r;；、]", typed)) if name]

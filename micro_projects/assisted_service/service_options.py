@@ -116,7 +116,6 @@ def list_option_groups(place: Place, who: Hit, now: datetime, *, more: bool = Fa
 
 
 def _build_activity_group(place: Place, resident: Hit, now: datetime) -> Iterator[Group]:
-    """Yield the group of the coming activities, and those that the resident can rate, if there are any."""
     listings = activity_queries.list_for_community(place.id, resident.entry.person_id, now)
     options = [
         option
@@ -159,7 +158,6 @@ def _build_activity_options(listing: activity_queries.Listing, resident: Hit) ->
 
 
 def _build_service_request_group(place: Place, resident: Hit) -> Iterator[Group]:
-    """Yield the group of the resident's open service requests, if there are any."""
     options = [
         ServiceOption(
             service_request.about_title,
@@ -175,13 +173,11 @@ def _build_service_request_group(place: Place, resident: Hit) -> Iterator[Group]
 
 
 def _build_need_group(place: Place, resident: Hit) -> Group:
-    """Return the service counter's action group for registering a resident's need for neighbourhood help."""
     url = url_for("neighbourhood.register_need", place=place.code, resident=resident.entry.code)
     return Group(_("邻里互助"), [ServiceOption(_("登记需求，由共建单位办理"), url)])
 
 
 def _build_proposal_groups(place: Place, resident: Hit, now: datetime) -> Iterator[Group]:
-    """Yield the action groups for the resident's proposals, new proposals and seconding."""
     year = queries.open_year(place.id, now)
     if year is None:
         yield Group(_("提案和附议"), [], _("当前不在提案征集期。"))
@@ -236,7 +232,6 @@ def _build_proposal_groups(place: Place, resident: Hit, now: datetime) -> Iterat
 
 
 def _build_voting_group(place: Place, resident: Hit, now: datetime) -> Group:
-    """Return the group of voting actions for the resident in the community's open rounds."""
     options: list[ServiceOption] = []
     empty_text = _("暂无进行中的投票。")
     for round_, booths in queries.open_rounds(place.id, now).items():
@@ -252,9 +247,7 @@ def _build_voting_group(place: Place, resident: Hit, now: datetime) -> Group:
 
 
 def _build_voting_options(round_: Round, resident: Hit, booths: Sequence[int]) -> Iterator[ServiceOption]:
-    """Yield the assisted voting actions that a round allows, without revealing whether the resident voted another
-    way.
-    """
+    """The options must not reveal whether the resident voted another way."""
     title = round_pages.title_of(round_)
     allowed = round_.channels.split()
     entry = resident.entry.code
@@ -273,11 +266,7 @@ def _build_voting_options(round_: Round, resident: Hit, booths: Sequence[int]) -
 
 
 def _build_account_groups(place: Place, resident: Hit, now: datetime) -> list[Group]:
-    """Return the service counter's action groups for a resident's account activation, password reset and roll
-    entry.
-
-    Accounts of role holders may need an administrator.
-    """
+    """The accounts of role holders may need an administrator."""
     correction = ServiceOption(
         _("更正信息、移出名册"),
         url_for("people.roll_entry", place=place.code, code=resident.entry.code, mend=1),

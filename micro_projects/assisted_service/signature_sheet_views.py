@@ -29,10 +29,7 @@ from micro_projects.web.transactions import begin_form_write
 
 @dataclass(frozen=True, slots=True)
 class SignatureLine:
-    """A name on the sheet with its matches.
-
-    `why` is ``none``, ``short``, ``twice``, ``already`` or ``author``; empty if it counts.
-    """
+    """`why` is `none`, `short`, `twice`, `already` or `author`, or empty if the name counts."""
 
     typed: str
     hits: Sequence[Hit]
@@ -44,7 +41,6 @@ class SignatureLine:
 @bp.get("/c/<place>/counter/seconds")
 @allow("counter.serve")
 def sheets(place: str) -> str:
-    """List the proposals for which a signature sheet can be entered."""
     community = _get_worker_community(place)
     open_proposals = queries.seeking_seconds(community.id)
     return render_template("assisted_service/sheets.html", place=community, proposals=open_proposals)
@@ -53,19 +49,16 @@ def sheets(place: str) -> str:
 @bp.get("/c/<place>/counter/seconds/<code>")
 @allow("counter.serve")
 def sheet(place: str, code: str) -> ResponseReturnValue:
-    """Show the form where a worker types in the residents who seconded a proposal on a paper signature sheet."""
     return _render_sheet_page(*_get_community_and_proposal(place, code), "")
 
 
 def _get_worker_community(place: str) -> Place:
-    """Return the community with this code. Raises `Refused` unless the user is a worker there."""
     community = get_managed_community(place)
     require(is_worker(get_actor(), community.path), NOT_ALLOWED)
     return community
 
 
 def _get_community_and_proposal(place: str, code: str) -> tuple[Place, Proposal]:
-    """Return the worker's community and its proposal with this code, or raise `Refused`."""
     community = _get_worker_community(place)
     proposal = proposal_queries.by_code(code)
     require(proposal.place_id == community.id, NO_PROPOSAL)
@@ -79,9 +72,6 @@ def _render_sheet_page(
     lines: Sequence[SignatureLine] = (),
     refused: Refused | None = None,
 ) -> ResponseReturnValue:
-    """Render the page for entering a proposal's paper seconds, with the roll matches in `lines`; return (HTML,
-    status).
-    """
     record_version(proposal.version)
     page = render_template(
         "assisted_service/sheet.html",
@@ -100,9 +90,7 @@ def _render_sheet_page(
 @bp.post("/c/<place>/counter/seconds/<code>")
 @allow("proposal.second")
 def sheet_post(place: str, code: str) -> ResponseReturnValue:
-    """Handle a paper signature sheet seconding a proposal: look up the typed names on the roll or, on confirmation,
-    record a second for each ticked resident in one transaction and redirect.
-    """
+    """Look up the typed names or, once confirmed, record the ticked seconds in one transaction."""
     community, proposal = _get_community_and_proposal(place, code)
     names_text = request.form.get("names", "")[:6000]
     ticked = request.form.getlist("entry")
@@ -126,9 +114,7 @@ def sheet_post(place: str, code: str) -> ResponseReturnValue:
 
 
 def _match_signatures(proposal: Proposal, results: Sequence[SearchResult]) -> list[SignatureLine]:
-    """Return a line per name on a proposal's signature sheet, with the matching residents who may second it and any
-    reason the name does not count.
-    """
+    """Return a line per name, with the residents who may second and any reason it does not count."""
     seconded_ids = seconding_queries.seconding(
         proposal.id, [hit.entry.id for result in results for hit in result.hits]
     )

@@ -36,7 +36,6 @@ _COUNTER_ROLES = frozenset({"worker", "admin"})
 @bp.get("/counter")
 @allow("counter.serve")
 def start() -> ResponseReturnValue:
-    """Redirect to the service counter of the user's community, or offer a choice if they serve several."""
     served = communities(get_actor())
     if len(served) == 1:
         return redirect(url_for("counter.counter", place=served[0].code), 303)
@@ -44,7 +43,6 @@ def start() -> ResponseReturnValue:
 
 
 def communities(who: Actor) -> list[Any]:
-    """Return the communities whose service counter the actor may staff, as a worker or administrator."""
     paths = [holding.path for holding in who.holdings if holding.role in _COUNTER_ROLES]
     return [
         place for place in place_queries.communities() if any(place.path.startswith(path) for path in paths)
@@ -54,12 +52,10 @@ def communities(who: Actor) -> list[Any]:
 @bp.get("/c/<place>/counter")
 @allow("counter.serve")
 def counter(place: str) -> ResponseReturnValue:
-    """Show a community's service counter page, where staff search for a resident or scan a code."""
     return _render_search_page(place)
 
 
 def _render_search_page(place: str, search_text: str = "", **context: Any) -> str:
-    """Render the counter's search page with any results or errors."""
     community = get_managed_community(place)
     as_worker = is_worker(get_actor(), community.path)
     return render_template(
@@ -70,11 +66,7 @@ def _render_search_page(place: str, search_text: str = "", **context: Any) -> st
 @bp.post("/c/<place>/counter")
 @allow("counter.serve")
 def brought(place: str) -> ResponseReturnValue:
-    """Redirect input typed or scanned at the service counter to its resident, ballot or page, or show the roll
-    search results.
-
-    A POST, so the input stays out of URLs and logs.
-    """
+    """Route typed or scanned input. It is a POST, so that the input stays out of URLs and logs."""
     community = get_managed_community(place)
     scanned = rules.classify_input(request.form.get("q", "")[:400])
     if scanned.kind == "letter":
@@ -92,7 +84,6 @@ def brought(place: str) -> ResponseReturnValue:
 
 
 def _redirect_to_resident(place: str, code: str) -> ResponseReturnValue:
-    """Redirect to the counter page of the resident with this roll code."""
     return redirect(url_for("counter.person", place=place, code=code), 303)
 
 
@@ -130,7 +121,6 @@ def _resolve_scanned_path(path: str, community: Place) -> str:
 @bp.get("/c/<place>/counter/<code>")
 @allow("counter.serve")
 def person(place: str, code: str) -> ResponseReturnValue:
-    """Show the actions available for one resident at the counter."""
     return _render_resident_page(place, code)
 
 
@@ -154,7 +144,6 @@ def _render_resident_page(place: str, code: str, refused: Refused | None = None)
 @bp.post("/c/<place>/counter/<code>/second")
 @allow("proposal.second")
 def second(place: str, code: str) -> ResponseReturnValue:
-    """Second a proposal on a resident's behalf and return to their counter page."""
     community = get_managed_community(place)
     resident = search.get_by_code(community.id, code)
     proposal = proposal_queries.by_code(request.form.get("proposal", ""))

@@ -32,8 +32,6 @@ from micro_projects.web.forms import (
 
 
 class SharedApprovalForm(ApprovalMeetingForm):
-    """The meeting that decided on all the proposals."""
-
     reason = StringField(
         _l("说明"),
         [at_most(MOST_TEXT), reject_personal_numbers],
@@ -42,8 +40,6 @@ class SharedApprovalForm(ApprovalMeetingForm):
 
 
 class ApprovalRow(RowForm):
-    """The decision on one proposal."""
-
     approved = SelectField(
         _l("决定"), choices=build_choices({"yes": N_("审定立项"), "no": N_("不予审定")}), default="yes"
     )
@@ -53,8 +49,6 @@ class ApprovalRow(RowForm):
 
 
 class ApprovalTable(ProposalTable):
-    """Approves or refuses the selected proposals."""
-
     title = N_("批量审定")
     introduction = N_("审定指核对程序后批准立项。批量审定时，相同内容只需填写一次。")
     permission = "proposal.decide"
@@ -62,12 +56,10 @@ class ApprovalTable(ProposalTable):
     columns = (Column(N_("审定"), ("approved",), ("ground", "reason"), N_("依据和理由")),)
 
     def build_sections(self) -> Mapping[str, Form]:
-        """Create the form for the meeting."""
         self.shared = SharedApprovalForm()
         return {_("共用内容"): self.shared}
 
     def load_details(self, proposals: Sequence[Proposal]) -> None:
-        """Load the assessed prices, and which proposals have cleared the notice of the result."""
         ids = [proposal.id for proposal in proposals]
         self.prices = {proposal_id: opinions.price for proposal_id, opinions in in_force(ids).items()}
         costs = select(RoundProject.proposal_id, FINAL_COST).where(RoundProject.proposal_id.in_(ids))
@@ -77,13 +69,11 @@ class ApprovalTable(ProposalTable):
         self.backgrounds = describe_backgrounds([proposal.code for proposal in proposals])
 
     def build_row(self, record: Proposal) -> Row[Proposal]:
-        """Create a proposal's row, with its background."""
         row = super().build_row(record)
         row.paragraphs = self.backgrounds.get(record.code, ())
         return row
 
     def is_waiting(self, record: Proposal) -> bool:
-        """Return whether the proposal awaits approval."""
         return record.state == "selected"
 
     def get_warning(self, proposal: Proposal) -> str:
@@ -97,7 +87,6 @@ class ApprovalTable(ProposalTable):
         return self.prices.get(proposal.id) or proposal.estimate
 
     def build_form(self, proposal: Proposal) -> RowForm:
-        """Create a row's form."""
         return ApprovalRow(prefix=proposal.code)
 
     def validate(self) -> None:

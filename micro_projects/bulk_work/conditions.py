@@ -54,8 +54,6 @@ _NOT_AN_ACTIVITY = Refusal(
 
 
 class DocumentForm(Form):
-    """A signed consent or commitment."""
-
     class Meta(Form.Meta):
         """The page's form carries the CSRF token."""
 
@@ -76,8 +74,6 @@ class DocumentForm(Form):
 
 
 class CommitmentForm(DocumentForm):
-    """A signed maintenance commitment."""
-
     starts_on = DateField(_l("管养起始日期"), [Optional()])
 
 
@@ -122,7 +118,6 @@ class BaseConditionTable(ProposalTable):
     """The shared forms, suggestions and saving of a table whose rows are `ConditionRow`s."""
 
     def build_sections(self) -> Mapping[str, Form]:
-        """Create one shared form per condition."""
         self.risk = RiskForm(prefix="risk", meta={"csrf": False}, who=suggest_assessor(self.by))
         self.documents = {
             "consent": DocumentForm(prefix="consent"),
@@ -178,7 +173,6 @@ class BaseConditionTable(ProposalTable):
                     form.suggest(**{f"{kind}_note": reason})
 
     def save_conditions(self, record: Proposal, form: RowForm, now: datetime) -> None:
-        """Record each condition that was answered."""
         data = {name: value for name, value in form.data.items() if name not in form.skipped}
         if data.get("hazard") in rules.HAZARDS:
             require(activities.is_activity(record, self.cycle.pack), _NOT_AN_ACTIVITY)
@@ -226,8 +220,6 @@ class BaseConditionTable(ProposalTable):
 
 
 class ConditionTable(BaseConditionTable):
-    """Records the conditions that each proposal still lacks."""
-
     title = N_("批量登记表决条件")
     introduction = N_(
         "风险相同的提案可共用一份评估，同一单位出具的文件只需上传一次。除签字人和文件外，其余内容均公开。"
@@ -269,7 +261,6 @@ class ConditionTable(BaseConditionTable):
         }
 
     def is_waiting(self, record: Proposal) -> bool:
-        """Return whether a condition is missing and can be recorded now."""
         return rules.can_record(record.state) and bool(self.missing[record.id])
 
     def get_version(self, record: Proposal) -> str:
@@ -287,7 +278,6 @@ class ConditionTable(BaseConditionTable):
         return form
 
     def save_row(self, record: Proposal, form: RowForm, now: datetime) -> None:
-        """Record each condition that was answered."""
         data = form.data
         require(
             "maintainer" in form.unasked or any(data.get(name) for name in (*ROW_FIELDS, "hazard")), EMPTY_ROW

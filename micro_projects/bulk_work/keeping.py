@@ -30,11 +30,9 @@ class KeepingTable(ProposalTable):
     has_record_tasks = False
 
     def build_sections(self) -> Mapping[str, Form]:
-        """Return no shared forms."""
         return {}
 
     def load_details(self, proposals: Sequence[Proposal]) -> None:
-        """Load the outdated answers."""
         self.outdated = load_outdated(self.by, proposals)
 
     def list_unsaved(self, codes: Collection[str]) -> list[Unsaved]:
@@ -46,11 +44,9 @@ class KeepingTable(ProposalTable):
         ]
 
     def is_waiting(self, record: Proposal) -> bool:
-        """Return whether anything can be kept."""
         return bool(self.outdated[record.id].keepable)
 
     def build_form(self, proposal: Proposal) -> RowForm:
-        """Ask for nothing but the tick."""
         return RowForm(prefix=proposal.code)
 
     def build_row(self, record: Proposal) -> Row[Proposal]:
@@ -66,7 +62,6 @@ class KeepingTable(ProposalTable):
         return row
 
     def save_row(self, record: Proposal, form: RowForm, now: datetime) -> None:
-        """Keep the proposal's answers."""
         keep_answers(self.by, record, now)
 
 

@@ -37,14 +37,12 @@ class PostingTable(BulkTable[Notice]):
     needs_preview = False
 
     def build_sections(self) -> Mapping[str, Form]:
-        """Create the form for the board and photo, suggesting the board used last."""
         self.boards = boards(self.cycle.place_id)
         self.shared = ReportPosted(board=suggest_board(self.boards))
         del self.shared["together"]  # the rows are the choice
         return {_("共用内容"): self.shared}
 
     def load_records(self) -> Mapping[str, Notice]:
-        """Return the batch's notices that have a period."""
         self.to_post = {
             task.notice.id for task in list_board_tasks(self.by, self.now) if task.what in ("post", "new")
         }
@@ -63,7 +61,6 @@ class PostingTable(BulkTable[Notice]):
         return str(record.ends_at)
 
     def build_row(self, record: Notice) -> Row[Notice]:
-        """Create a notice's row."""
         keep_until = display.get_keep_until(record, self.extended_at.get(record.id))
         assert record.ends_at is not None and keep_until is not None
         return Row(
@@ -81,6 +78,5 @@ class PostingTable(BulkTable[Notice]):
         )
 
     def save_row(self, record: Notice, form: RowForm, now: datetime) -> None:
-        """Report the notice as posted."""
         photo_id = self.attach(self.shared.photo, self.shared.photo_alt.data, now, public=True)
         report_posted(self.by, record, self.shared.board.data, photo_id, now)

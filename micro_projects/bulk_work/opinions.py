@@ -27,8 +27,6 @@ from micro_projects.web.forms import (
 
 
 class SharedOpinionForm(BaseOpinionForm):
-    """Who gives the opinions, with the explanation for the favourable ones."""
-
     explanation = StringField(
         _l("说明"),
         [at_most(LONGEST_ANSWER), reject_personal_numbers],
@@ -37,8 +35,6 @@ class SharedOpinionForm(BaseOpinionForm):
 
 
 class OpinionRow(RowForm):
-    """The opinions on one proposal."""
-
     legality = SelectField(
         _l("是否合法"),
         [Optional()],
@@ -54,8 +50,6 @@ class OpinionRow(RowForm):
 
 
 class OpinionTable(ProposalTable):
-    """Records the opinions that the current text of each proposal lacks."""
-
     title = N_("批量出具专业意见")
     introduction = N_(
         "本表仅列出待出具意见的提案。填写价格时每行一项，可从表格中粘贴，也可暂不填写、日后补录。"
@@ -77,7 +71,6 @@ class OpinionTable(ProposalTable):
         return {_("共用内容"): self.shared}
 
     def load_details(self, proposals: Sequence[Proposal]) -> None:
-        """Load the opinions already given."""
         self.given = queries.in_force([proposal.id for proposal in proposals])
 
     def list_missing(self, proposal: Proposal) -> set[str]:
@@ -97,7 +90,6 @@ class OpinionTable(ProposalTable):
         ]
 
     def is_waiting(self, record: Proposal) -> bool:
-        """Return whether an opinion is missing."""
         return bool(self.list_missing(record))
 
     def get_version(self, record: Proposal) -> str:
@@ -105,7 +97,6 @@ class OpinionTable(ProposalTable):
         return " ".join([str(record.version), *sorted(self.list_missing(record))])
 
     def build_form(self, proposal: Proposal) -> RowForm:
-        """Ask only for the missing opinions."""
         form = OpinionRow(prefix=proposal.code)
         form.suggest(legality="yes", feasibility="yes")
         if proposal.simplified:

@@ -21,8 +21,6 @@ from micro_projects.web.forms import Form, at_most, between, reject_personal_num
 
 
 class ReviewMeetingForm(Form):
-    """The meeting at which the body reviewed the batch."""
-
     held_on = DateField(_l("开会日期"), [required(_l("请填写日期。"))])
     document = UploadField(
         _l("会议记录的照片或扫描件"), [required()], description=_l("文件存入项目档案，仅公开校验值。")
@@ -36,15 +34,11 @@ class ReviewMeetingForm(Form):
 
 
 class ReviewRow(RowForm):
-    """The body's decision on one proposal."""
-
     result = SelectField(_l("审议结果"), [require_choice()], choices=build_choices(rules.RESULTS))
     reason = StringField(_l("理由"), [at_most(LONGEST_TEXT), reject_personal_numbers])
 
 
 class PriorReviewTable(ProposalTable):
-    """Forwards or returns the screened proposals."""
-
     title = N_("登记前置审议")
     introduction = N_(
         "请按会议记录登记每件提案的结果，全部登记后方可发布提议公开。如提案被退回，可向议事会申诉。"
@@ -60,7 +54,6 @@ class PriorReviewTable(ProposalTable):
         return bool(cycle.pack.prior_review_body)
 
     def build_sections(self) -> Mapping[str, Form]:
-        """Create the form for the meeting."""
         self.shared = ReviewMeetingForm()
         return {_("%(body)s的会议", body=self.cycle.pack.prior_review_body): self.shared}
 
@@ -70,11 +63,9 @@ class PriorReviewTable(ProposalTable):
         self.impartial |= {proposal.id for proposal in proposals if proposal.by_committee}
 
     def is_waiting(self, record: Proposal) -> bool:
-        """Return whether the proposal can be reviewed now."""
         return self.is_ready and queries.is_pending(record)
 
     def build_form(self, proposal: Proposal) -> RowForm:
-        """Create a row's form."""
         form = ReviewRow(prefix=proposal.code)
         form.suggest(result="forwarded")
         return form

@@ -26,7 +26,6 @@ class ProposalTable(BulkTable[Proposal]):
     record_heading = N_("提案")
 
     def load_records(self) -> Mapping[str, Proposal]:
-        """Return the batch's submitted proposals."""
         proposals = queries.of_cycle(self.cycle.id)
         impartial = select(Proposal.id).where(
             Proposal.id.in_(candidate.id for candidate in proposals), is_impartial(self.by.id)
@@ -48,15 +47,12 @@ class ProposalTable(BulkTable[Proposal]):
         return ""
 
     def get_amount(self, proposal: Proposal) -> Money:
-        """Return the amount to show for a proposal."""
         return proposal.estimate
 
     def get_version(self, record: Proposal) -> str:
-        """Return the version of the proposal's text."""
         return str(record.version)
 
     def build_row(self, record: Proposal) -> Row[Proposal]:
-        """Create a proposal's row."""
         facts = (
             record.kind and _(KINDS[record.kind]),
             self.get_amount(record),

@@ -10,7 +10,6 @@ from micro_projects.kernel.refusal import require_found
 
 
 def find_batch(code: str) -> Cycle:
-    """Return the batch with this code. Raises `Refused` (404) if there is none."""
     query = select(Cycle).join(SubjectRow, SubjectRow.id == Cycle.id)
     return require_found(
         db.session.scalar(query.where(SubjectRow.kind == "cycle", SubjectRow.code == code)), NO_CYCLE

@@ -51,8 +51,6 @@ _RISK_LEFT = N_("“%(title)s”的风险评估尚未填写，表决前须补录
 
 
 class SharedScreeningForm(Form):
-    """The reason published for every pass."""
-
     reason = StringField(
         _l("通过的理由"),
         [at_most(LONGEST_TEXT), reject_personal_numbers],
@@ -62,8 +60,6 @@ class SharedScreeningForm(Form):
 
 
 class ScreeningRow(ConditionRow):
-    """One proposal's screening decision."""
-
     passed = SelectField(
         _l("初审结果"), choices=yes_no(lazy_pgettext("screening", "通过"), _l("不通过")), default="yes"
     )
@@ -101,8 +97,6 @@ def _goes_on(form: RowForm) -> bool:
 
 
 class ScreeningTable(BaseConditionTable):
-    """Screens the proposals that have their seconders."""
-
     title = N_("批量初审")
     introduction = N_(
         "初审仅审查必填材料是否齐全、是否属于不得使用本资金的事项，不评价提案优劣。未填写的表决条件可日后补充。"
@@ -164,7 +158,6 @@ class ScreeningTable(BaseConditionTable):
                 yield self.risk
 
     def _is_risk_entered(self) -> bool:
-        """Return whether anything was entered in the risk assessment."""
         fields = [
             self.risk.who,
             self.risk.none_else,
@@ -189,7 +182,6 @@ class ScreeningTable(BaseConditionTable):
         self._shown_texts = dict(zip(self.texts, redact_versions(list(self.texts.values())), strict=True))
 
     def build_row(self, record: Proposal) -> Row[Proposal]:
-        """Create a row with the proposal's picture and text."""
         row = super().build_row(record)
         text = self._shown_texts[record.id]
         row.paragraphs = [part for part in (text.location, text.problem, text.wish) if part]
@@ -201,7 +193,6 @@ class ScreeningTable(BaseConditionTable):
         return super().list_unsaved(codes) if self.has_conditions else []
 
     def is_waiting(self, record: Proposal) -> bool:
-        """Return whether the proposal awaits screening."""
         return record.state == "seconded"
 
     def get_version(self, record: Proposal) -> str:

@@ -79,8 +79,6 @@ class RowForm(Form):
 
 @dataclass
 class Row(Generic[Record]):
-    """A record with its form."""
-
     record: Record
     code: str
     title: str
@@ -190,7 +188,6 @@ class BulkTable(ABC, Generic[Record]):
 
     @property
     def selected(self) -> list[Row[Record]]:
-        """The ticked rows."""
         return [row for row in self.rows if row.selected]
 
     def list_needed_sections(self) -> Iterable[Form]:
@@ -237,7 +234,6 @@ class BulkTable(ABC, Generic[Record]):
         return self._file_ids.get(field.name)
 
     def list_columns(self) -> list[Column]:
-        """Return the columns in which some row has a field."""
         used = {
             field.short_name
             for row in self.rows

@@ -30,7 +30,6 @@ def edit_table(code: str, step: str) -> ResponseReturnValue:
     table = TABLES[step](get_actor(), cycle, now(), page)
 
     def render(refused: Refused | None) -> str:
-        """Render the table with its input and errors."""
         extra = format_refusal_lines(refused)
         done = [done_code for done_code in table.records if done_code in request.args.getlist("done")]
         unsaved = [] if request.method == "POST" else table.list_unsaved(done)

@@ -28,9 +28,6 @@ Dates = dict[str, tuple[datetime, datetime | None]]
 def require_valid_plan(
     place: Place, year: int, pack: Ruleset, dates: Dates, now: datetime, *, batch: int = 1
 ) -> None:
-    """Validate a cycle plan. Raises `Refused` if the batch already exists, the phases are out of order, the
-    proposing window has passed or the rules are invalid.
-    """
     existing = queries.find(place.code, make_slug(year, batch))
     if existing is not None and existing.state != "dropped":
         require(queries.is_setup_plan(place, existing), rules.CYCLE_EXISTS)
@@ -109,7 +106,6 @@ def save_plan(
 
 
 def _insert_phases(cycle: Cycle, dates: Dates) -> None:
-    """Insert a `Phase` row for each of the cycle's dates."""
     db.session.add_all(
         Phase(cycle_id=cycle.id, name=name, starts_at=starts, ends_at=ends)
         for name, (starts, ends) in dates.items()
@@ -139,10 +135,7 @@ def start_cycle(by: Actor, cycle: Cycle, now: datetime) -> None:
 
 
 def postpone(by: Actor, cycle: Cycle, begins: datetime, now: datetime) -> None:
-    """Shift all phases by the same number of days so that proposing starts on the day of `begins`.
-
-    Does nothing if that day is not later than planned.
-    """
+    """Shift all phases alike so that proposing starts on the day of `begins`, if that is later."""
     permit(by, "cycle.postpone", cycle.place_id, cycle.path)
     phases = queries.phases(cycle.id)
     if not (days := rules.days_late(phases["proposing"].starts_at, begins, ZONE)):

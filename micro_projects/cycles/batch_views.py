@@ -26,7 +26,6 @@ DEFAULT_WINDOW = timedelta(days=14)
 @bp.route("/c/<place>/<int:year>/batches/new", methods=["GET", "POST"])
 @allow("cycle.open_batch")
 def next_batch(place: str, year: int) -> ResponseReturnValue:
-    """Ask for the cut-off date and open the next batch."""
     community = place_queries.community(place)
     actor = get_actor()
     require(may(actor, "cycle.open_batch", community.id, community.path), NOT_ALLOWED)

@@ -17,8 +17,6 @@ DISCLOSURES = {D1: "D1", D2: "D2", D3: "D3"}
 
 @dataclass(frozen=True, slots=True)
 class Step:
-    """One step as it is drawn."""
-
     state: str
     """``past``, ``next``, ``skipped`` or, for the current step, ``now``, ``held``, ``paused`` or ``stopped``."""
     url: str = ""
@@ -79,9 +77,6 @@ def locate_proposal(state: str, notice: str = "", *, is_held: bool = False) -> P
 
 
 def locate_delivery(state: str, *, is_direct: bool) -> Position:
-    """Return a project's position, given the state of its last step.
-
-    A direct project, which is urgent or imported, had no discussion or disclosure here.
-    """
+    """A direct project, which is urgent or imported, had no discussion or disclosure here."""
     skipped = range(EXECUTE) if is_direct else ()
     return Position(AFTER if state == "past" else EXECUTE, state, skipped)

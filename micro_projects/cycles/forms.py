@@ -53,7 +53,6 @@ class _DateField(DateField):  # type: ignore[misc]  # the library has no types
 
 class _IntegerField(IntegerField):  # type: ignore[misc]  # the library has no types
     def process_formdata(self, valuelist: list[str]) -> None:
-        """Parse the integer, replacing WTForms' error message with ours."""
         try:
             super().process_formdata(valuelist)
         except ValueError as error:
@@ -77,10 +76,7 @@ class _PercentField(DecimalField):  # type: ignore[misc]  # the library has no t
 
 
 def _parse_basis_points(raw: str) -> int | None:
-    """Convert a typed percentage or fraction to basis points; None if blank.
-
-    Raises `ValueError` if invalid, outside 0–100% or finer than 0.01%.
-    """
+    """Accept a percentage or a fraction from 0 to 100%, in steps of 0.01%; a blank gives None."""
     text = raw.strip().rstrip("%％").strip()
     if not text:
         return None
@@ -102,9 +98,6 @@ class _RequiredIfSubmitted:
     field_flags = {"required": True}
 
     def __call__(self, form: Any, field: Any) -> None:
-        """Validate a required form field: reject it if blank, but use its initial value if it was not submitted at
-        all.
-        """
         if not field.raw_data:
             field.data = field.object_data
             raise StopValidation
@@ -131,16 +124,13 @@ CHOICES = [entry for name, entry in ENTRIES.items() if name not in ALWAYS_ON]
 
 
 def inputs(entry: RuleSpec) -> list[Input]:
-    """Return the planning form's inputs for one cycle rule: one per sub-value (such as each category's cost cap),
-    or a single one.
-    """
+    """Return one input per sub-value (such as each category's cost cap), or a single one."""
     if not entry.parts:
         return [Input(entry.name, entry)]
     return [Input(_PREFIX[entry.name] + part.lower(), entry, part) for part in entry.parts]
 
 
 def _build_rule_field(rule_input: Input) -> Any:
-    """Build the WTForms field that suits a cycle rule's type: checkbox, text, choice, money, percentage or integer."""
     entry = rule_input.entry
     if entry.name in QUESTIONS:
         deciders = [SelectChoice(code, _l(decider)) for code, decider in DECIDERS.items()]
@@ -189,7 +179,6 @@ class PlanCycle(Form):
         return bool(faults)
 
     def pack(self) -> Ruleset:
-        """Build the cycle rules (`Ruleset`) from the submitted planning form."""
         return Ruleset(**{entry.name: self._rule(entry) for entry in CHOICES}).for_new_batch()
 
     def _read_suggested_rules(self) -> Ruleset:
@@ -219,16 +208,12 @@ class PlanCycle(Form):
                 field.data = fitted
 
     def _rule(self, entry: RuleSpec) -> Any:
-        """Return the value submitted for one cycle rule; a dict if the rule has several values, such as a cost cap
-        per category.
-        """
+        """Return a dict if the rule has several values, such as a cost cap per category."""
         values = {rule_input.part: self.typed(rule_input) for rule_input in inputs(entry)}
         return values if entry.parts else values[""]
 
     def typed(self, one: Input) -> Any:
-        """Return the value submitted in one field of a cycle rule, as the rules store it (money in fen, multiple
-        choices space-separated), or None if it could not be parsed.
-        """
+        """Return the value as the rules store it (fen, space-separated choices), or None if unparsable."""
         data = self[one.name].data
         if one.entry.unit in (TEXT, LINES):
             # Items pasted from a document end in punctuation, and pages add their own.
@@ -256,8 +241,6 @@ class NextBatch(Form):
 
 
 class OpenCycle(Form):
-    """The confirmation form for opening a cycle."""
-
     submit = SubmitField(_l("预览将公开的内容"))
 
 
@@ -268,7 +251,6 @@ def build_initial_data(year: int, earliest: date, pack: Ruleset | None = None) -
 
 
 def ruleset_to_form_data(pack: Ruleset) -> Iterator[tuple[str, Any]]:
-    """Yield (field name, value) pairs that prefill the planning form with the cycle rules `pack`."""
     for entry in CHOICES:
         value = getattr(pack, entry.name)
         for rule_input in inputs(entry):

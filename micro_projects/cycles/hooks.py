@@ -28,7 +28,6 @@ OPENING_MOTION = N_("同意按公布的实施细则和日程，启动%(year)d年
 
 
 def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
-    """Return the title and URL of each cycle, by id."""
     rows = db.session.scalars(select(Cycle).where(Cycle.id.in_(ids)))
     return {
         cycle.id: SubjectLink(

@@ -32,26 +32,17 @@ def collect_awaited_motions(scope: Scope, /) -> list[AwaitedMotion]:
 
 @KindHook
 def list_due_motions(place_id: int, now: datetime, /) -> list[AgendaDue]:
-    """Return what awaits a council motion in a community.
-
-    Implementations are registered per motion purpose, such as ``proposal.advance``.
-    """
+    """Return what awaits a council motion. Register per motion purpose, such as `proposal.advance`."""
 
 
 @KindHook
 def list_due_motions_for_subject(place_id: int, now: datetime, subject_id: int, /) -> list[AgendaDue]:
-    """Return the pending council motions about one subject.
-
-    This optional hook avoids listing all of a community's due motions.
-    """
+    """This optional hook avoids listing all of a community's due motions."""
 
 
 @KindHook
 def apply_motion_decision(subject_id: int, choice: str, by: Actor, now: datetime, /) -> None:
-    """Apply the council's decision on a motion to its subject, such as a proposal.
-
-    `choice` is ``carry``, ``lose`` or specific to the motion's purpose, such as ``defer``.
-    """
+    """`choice` is `carry`, `lose` or specific to the motion's purpose, such as `defer`."""
 
 
 @Hook
@@ -96,10 +87,7 @@ def proposing_announced(cycle: Cycle, deadline: datetime, now: datetime, /) -> N
 
 @Event
 def wind_up_cycle(cycle: Cycle, by: Actor, now: datetime, /) -> bool:
-    """Close one batch of the items that end together with a budget cycle, and return whether there were any.
-
-    Emitted repeatedly until none is left.
-    """
+    """Close one batch of what ends with the cycle; it is emitted again until it returns False."""
 
 
 @Event

@@ -38,7 +38,6 @@ def wind_up(due: Due, now: datetime) -> bool:
 
 
 def _may_end(cycle: Cycle) -> bool:
-    """Return whether the cycle is open and has nothing unfinished."""
     return cycle.state == "open" and not any(hookspecs.check_cycle_unfinished.emit(cycle.id))
 
 

@@ -17,11 +17,7 @@ from micro_projects.kernel.batch import PER_YEAR, Slug, make_slug
 
 
 class Cycle(IsSubject, HasState, Base):
-    """One batch of a community's budget year.
-
-    The first has a code like ``FT-LH-2026`` and the URL ``/c/FT-LH/2026``, the second ``FT-LH-2026B2`` and
-    ``/c/FT-LH/2026B2``.
-    """
+    """One batch of a budget year: the first is coded like `FT-LH-2026`, the second `FT-LH-2026B2`."""
 
     __tablename__ = "cycle"
     KIND = "cycle"
@@ -53,20 +49,15 @@ class Cycle(IsSubject, HasState, Base):
 
     @property
     def label(self) -> str:
-        """The cycle's title in the reader's language."""
         return format_cycle(self.slug)
 
     @property
     def pack(self) -> Ruleset:
-        """The cycle's rules, parsed from `pack_json`."""
         return Ruleset.thawed(self.pack_json.encode())
 
 
 class Phase(Base):
-    """A dated phase of a cycle.
-
-    Dates are the earliest possible: a notice period may delay a phase but never advance it.
-    """
+    """Its dates are the earliest possible: a notice period may delay a phase but never advance it."""
 
     __tablename__ = "phase"
     __table_args__ = (

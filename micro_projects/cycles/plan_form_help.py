@@ -23,8 +23,6 @@ _DEFAULT_RULESET = build_ruleset()
 
 @dataclass(frozen=True, slots=True)
 class FieldHelp:
-    """The help text displayed beside one rule field."""
-
     name: str
     says: str
     usual: str
@@ -41,8 +39,6 @@ class FieldHelp:
 
 @dataclass(frozen=True, slots=True)
 class FieldGroup:
-    """A collapsible group of rule fields."""
-
     title: str
     says: str
     lines: list[FieldHelp]
@@ -55,9 +51,7 @@ class FieldGroup:
 
 
 def build_field_groups(form: PlanCycle, before: Cycle | None) -> list[FieldGroup]:
-    """Return the form's rule fields by group, except the budget and who decides. Groups with errors start
-    expanded.
-    """
+    """Leave out the budget and who decides. Groups with errors start expanded."""
     previous = before.pack if before else None
     groups = []
     for group in GROUPS:
@@ -73,9 +67,7 @@ def build_field_groups(form: PlanCycle, before: Cycle | None) -> list[FieldGroup
 
 
 def _build_field_help(form: PlanCycle, rule_input: Input, previous: Ruleset | None) -> FieldHelp:
-    """Build the help text for one rule field of the cycle planning form, comparing it with the previous cycle's
-    rules `previous`. An untouched default reuses cached HTML.
-    """
+    """Compare with the previous cycle's rules; an untouched default reuses cached HTML."""
     line = _get_default_help(get_wording_key())[rule_input.name]
     previous_value = _get_rule_value(previous or _DEFAULT_RULESET, rule_input)
     differs = previous is not None and form.typed(rule_input) not in (None, previous_value)
@@ -90,9 +82,7 @@ def _build_field_help(form: PlanCycle, rule_input: Input, previous: Ruleset | No
 
 @cache
 def _prerender_default_fields(wording: str) -> dict[str, tuple[Any, FieldHelp]]:
-    """Return (default value, help text with pre-rendered HTML) for each rule field of the cycle planning form, by
-    field name. Cached per `wording`.
-    """
+    """Return (default value, pre-rendered help) by field name, cached per `wording`."""
     form = PlanCycle(formdata=None, data=dict(ruleset_to_form_data(_DEFAULT_RULESET)), meta={"csrf": False})
     rule = get_template_attribute("cycles/_rules.html", "rule")
     return {
@@ -103,19 +93,13 @@ def _prerender_default_fields(wording: str) -> dict[str, tuple[Any, FieldHelp]]:
 
 @cache
 def _get_default_help(wording: str) -> dict[str, FieldHelp]:
-    """Return the default help text of each rule field of the cycle planning form, by field name.
-
-    Cached per `wording`.
-    """
+    """Return the help texts by field name, cached per `wording`."""
     return {
         rule_input.name: _build_default_help(rule_input) for entry in CHOICES for rule_input in inputs(entry)
     }
 
 
 def _build_default_help(rule_input: Input) -> FieldHelp:
-    """Build the help text for a rule field of the cycle planning form, with its default value and that default's
-    source.
-    """
     entry = rule_input.entry
     default = _format_field_value(rule_input, _get_rule_value(_DEFAULT_RULESET, rule_input))
     first = not rule_input.part or next(iter(entry.parts)) == rule_input.part
@@ -132,13 +116,11 @@ def _build_default_help(rule_input: Input) -> FieldHelp:
 
 
 def _get_rule_value(ruleset: Ruleset, rule_input: Input) -> Any:
-    """Return the value that the cycle rules `ruleset` give to the planning form's field `rule_input`."""
     value = getattr(ruleset, rule_input.entry.name)
     return value[rule_input.part] if rule_input.part else value
 
 
 def _format_field_value(rule_input: Input, value: Any) -> str:
-    """Format the value of one cycle-rule field for display, with its unit."""
     return (
         amount(rule_input.entry.unit, value)
         if rule_input.part

@@ -39,35 +39,29 @@ from micro_projects.web.formatting import ZONE
 
 
 def cycle(community: str, year: Slug) -> Cycle:
-    """Return a community's cycle by its year or slug. Raises `Refused` (404) if there is none."""
     return require_found(find(community, year), NO_CYCLE)
 
 
 def find(community: str, year: Slug) -> Cycle | None:
-    """Return the cycle for a community code and year, or None."""
     return db.session.scalars(*_select_by_code(f"{community}-{year}")).first()
 
 
 @built_once
 def _select_by_code(code: str) -> Select[Cycle]:
-    """Build the query for the cycle with this code."""
     query = select(Cycle).join(SubjectRow, SubjectRow.id == Cycle.id)
     return query.where(SubjectRow.kind == "cycle", SubjectRow.code == code).limit(1)
 
 
 def by_id(cycle_id: int) -> Cycle:
-    """Return the cycle with this id. Raises `NoResultFound` if there is none."""
     return db.session.get_one(Cycle, cycle_id)
 
 
 def of_place(place_id: int) -> Sequence[Cycle]:
-    """Return a community's cycles, newest first."""
     return db.session.scalars(*_select_newest_first(place_id)).all()
 
 
 @built_once
 def _select_newest_first(place_id: int) -> Select[Cycle]:
-    """Build the query for a community's cycles, newest first."""
     return _select_cycles(place_id).order_by(Cycle.ordinal.desc())
 
 
@@ -117,7 +111,6 @@ def select_year_ids(cycle_id: int | SQLColumnExpression[int]) -> Select[int]:
 
 
 def newest(place_id: int) -> Cycle | None:
-    """Return a community's newest cycle, or None."""
     return db.session.scalar(_select_cycles(place_id).order_by(Cycle.ordinal.desc()).limit(1))
 
 
@@ -128,10 +121,7 @@ def current(place_id: int) -> Cycle | None:
 
 
 def find_paying_cycle(place_id: int, year: int) -> Cycle | None:
-    """Return the cycle whose reserve pays for spending in `year`, or None.
-
-    Prefers open cycles, then cycles not later than `year`, then the newest.
-    """
+    """Choose whose reserve pays in `year`: prefer open cycles, then those not later, then the newest."""
     return db.session.scalar(select_paying(place_id, year))
 
 
@@ -142,9 +132,7 @@ def select_paying(place_id: int, year: int) -> Select[Cycle]:
 
 
 def find_for_new_proposal(place_id: int, now: datetime) -> Cycle | None:
-    """Return the cycle a new proposal belongs to: the open one accepting proposals, or else the current one, or
-    None. A cycle that was never opened comes last.
-    """
+    """Return the open cycle that accepts proposals, else the current one; an unopened one comes last."""
     query = _select_cycles(place_id).join(Phase, (Phase.cycle_id == Cycle.id) & (Phase.name == "proposing"))
     query = query.order_by(
         Cycle.pack_hash.is_(None),
@@ -156,17 +144,12 @@ def find_for_new_proposal(place_id: int, now: datetime) -> Cycle | None:
 
 
 def is_phase_running(now: datetime) -> ColumnElement[bool]:
-    """Return the SQL condition that a cycle phase with an end date (only proposing has one) is in progress at
-    `now`.
-    """
+    """This covers phases with an end date, which only proposing has."""
     return (Phase.starts_at <= now) & (Phase.ends_at > now)
 
 
 def find_in_force(place_id: int) -> Cycle | None:
-    """Return the cycle whose rules are in force: the open one, or else the last one opened, or None.
-
-    Planned and dropped cycles do not count: the council votes on them under the existing rules.
-    """
+    """Return the open or last opened cycle; the council votes on planned ones under existing rules."""
     return db.session.scalars(*_select_in_force(place_id)).first()
 
 
@@ -178,7 +161,6 @@ def before(place_id: int | ScalarSelect[int], year: Slug) -> Cycle | None:
 
 
 def _select_last_before(place_id: int | ScalarSelect[int], ordinal: int) -> Select[Cycle]:
-    """Build the query for the community's latest opened cycle before `ordinal`."""
     query = _select_cycles(place_id).where(Cycle.pack_hash.is_not(None), Cycle.ordinal < ordinal)
     return query.order_by(Cycle.ordinal.desc()).limit(1)
 
@@ -195,7 +177,6 @@ def before_code(code: str) -> Cycle | None:
 
 
 def _select_cycles(place_id: int | ScalarSelect[int]) -> Select[Cycle]:
-    """Build the base query for a community's cycles."""
     query = select(Cycle).join(SubjectRow, SubjectRow.id == Cycle.id)
     return query.where(SubjectRow.place_id == place_id, SubjectRow.kind == Cycle.KIND)
 
@@ -230,7 +211,6 @@ def of_subjects(ids: Sequence[int]) -> dict[int, Cycle]:
 
 @built_once
 def _select_for_subjects(ids: Sequence[int]) -> Executable:
-    """Build the query for (subject id, opened cycle) pairs."""
     query = select(SubjectRow.id, Cycle).select_from(SubjectRow).join(Cycle, Cycle.id == SubjectRow.cycle_id)
     return query.where(SubjectRow.id.in_(ids), Cycle.pack_hash.is_not(None))
 
@@ -244,7 +224,6 @@ def list_communities_without_cycle(place_ids: Sequence[int], year: int = 9999) -
 
 @built_once
 def _select_communities_without_cycle(place_ids: Sequence[int], year: int, *, any_year: bool) -> Executable:
-    """Build the query for those communities that have no planned, approved or open cycle."""
     has_cycle = exists().where(
         SubjectRow.id == Cycle.id,
         SubjectRow.place_id == Place.id,
@@ -257,18 +236,12 @@ def _select_communities_without_cycle(place_ids: Sequence[int], year: int, *, an
 
 
 def past_proposing(now: datetime, waits: Sequence[ColumnElement[bool]]) -> Sequence[tuple[int, datetime]]:
-    """Return (id, end of proposing) for open cycles past their proposing window.
-
-    `waits` are SQL conditions for unfinished work; a cycle that matches any is left out.
-    """
+    """Return (id, end of proposing) for open cycles that match none of the SQL conditions `waits`."""
     return [(row[0], row[1]) for row in db.session.execute(select_past_proposing(now, waits)) if row[1]]
 
 
 def select_past_proposing(now: Moment, waits: Sequence[ColumnElement[bool]]) -> Select[int, datetime | None]:
-    """Build the query for (id, end of proposing) of open cycles past their proposing window.
-
-    `waits` are SQL conditions for unfinished work; a cycle that matches any is left out.
-    """
+    """Select (id, end of proposing) for open cycles that match none of the SQL conditions `waits`."""
     return (
         select(Cycle.id, Phase.ends_at)
         .join(Phase, (Phase.cycle_id == Cycle.id) & (Phase.name == "proposing"))
@@ -278,13 +251,11 @@ def select_past_proposing(now: Moment, waits: Sequence[ColumnElement[bool]]) -> 
 
 
 def phases(cycle_id: int) -> dict[str, Phase]:
-    """Return a cycle's phases by name."""
     return {row.name: row for row in db.session.scalars(*_select_phases(cycle_id))}
 
 
 @built_once
 def _select_phases(cycle_id: int) -> Select[Phase]:
-    """Build the query for a cycle's phases in date order."""
     return select(Phase).where(Phase.cycle_id == cycle_id).order_by(Phase.starts_at)
 
 

@@ -33,9 +33,7 @@ def _select_unannounced_phases(now: Moment) -> Select[Phase]:
     """Build the query for running proposing phases whose start or closing reminder has not been announced."""
 
     def was_announced(occasion: str) -> Exists:
-        """Return the SQL condition that `occasion` (the start or imminent end of proposing) was already announced
-        to residents for the phase's cycle.
-        """
+        """`occasion` is the start or the imminent end of proposing."""
         return exists().where(Announcement.key == cast(Phase.cycle_id, Text) + f"-{occasion}")
 
     ends_soon = (Phase.ends_at <= now + SOON) & ~was_announced("proposing-ends")
@@ -51,7 +49,6 @@ def _select_unannounced_phases(now: Moment) -> Select[Phase]:
 
 
 def list_due_announcements(now: datetime) -> Iterator[Due]:
-    """Yield a due job for each pending announcement that proposing has started or ends soon."""
     phases = db.session.scalars(_select_unannounced_phases(now)).all()
     due = {f"{phase.cycle_id}-proposing-began": phase.starts_at for phase in phases}
     due |= {
@@ -64,7 +61,6 @@ def list_due_announcements(now: datetime) -> Iterator[Due]:
 
 
 def announce_proposing(due: Due, now: datetime) -> None:
-    """Announce to everyone on the roll that proposing has started or ends soon."""
     cycle_id, _, occasion = due.key.partition("-")
     cycle = queries.by_id(int(cycle_id))
     until = queries.phases(cycle.id)["proposing"].ends_at

@@ -164,9 +164,7 @@ def _list_skipped_stages(notices: Sequence[NoticeSummary]) -> tuple[int, ...]:
 
 
 def gates(notices: Sequence[NoticeSummary], vote: Vote | None, now: datetime) -> dict[str, NoticeSummary]:
-    """Return, by notice kind, the public notice that decides whether a cycle may advance: the first released, else
-    the first running, else the newest.
-    """
+    """Return the deciding notice by kind: the first released, else the first running, else the newest."""
     by_kind = {}
     for kind in {notice.kind for notice in notices}:
         candidates = [
@@ -196,7 +194,6 @@ def _is_result_of_round(result: NoticeSummary, vote: Vote | None) -> bool:
 
 
 def _compute_voting_progress(vote: Vote, now: datetime) -> CycleProgress:
-    """Return a cycle's stage, status and deadline while its voting round is undecided."""
     if vote.by_council:
         return CycleProgress(RESOLVE, "resolving")
     if vote.counted:
@@ -214,9 +211,7 @@ _NEXT = {D1: (DELIBERATE, "deliberating"), D2: (RESOLVE, "preparing"), D3: (EXEC
 
 
 def _compute_notice_progress(notice: NoticeSummary, stage: int, status: str, now: datetime) -> CycleProgress:
-    """Return a cycle's progress at a public notice: the next stage if the notice is released, otherwise the stage
-    `stage` and why it waits. `status` is the status key while the notice period runs.
-    """
+    """Return the next stage if the notice is released, else `stage`; `status` applies while it runs."""
     if notice.passed:
         return CycleProgress(*_NEXT[stage])
     if notice.held(now):
@@ -231,10 +226,7 @@ def _compute_notice_progress(notice: NoticeSummary, stage: int, status: str, now
 def _compute_proposing_progress(
     window: Window, ruleset_notice: NoticeSummary | None, now: datetime
 ) -> CycleProgress:
-    """Return a cycle's stage, status and deadline before its proposals go on public notice.
-
-    `window` is the proposing period and `ruleset_notice` the public notice of the cycle rules.
-    """
+    """`window` is the proposing period, and `ruleset_notice` the public notice of the cycle's rules."""
     starts, ends = window
     if ruleset_notice is not None and ruleset_notice.ends_at is not None and not ruleset_notice.passed:
         return _compute_notice_progress(ruleset_notice, BEFORE, "pack", now)
@@ -247,9 +239,7 @@ def _compute_proposing_progress(
 
 
 def days_left(until: datetime | None, now: datetime, zone: ZoneInfo) -> int | None:
-    """Return the local days left before the deadline's last day (0 means today), or None if there is none or it has
-    passed.
-    """
+    """Count local days, where 0 means today; return None if there is no deadline or it has passed."""
     if until is None or until <= now:
         return None
     last = (until - timedelta.resolution).astimezone(zone).date()

@@ -46,10 +46,7 @@ label_task(SPEAKER, NC_("task", "为经办人续任"), Button.RECORD)
 
 
 class Gap(NamedTuple):
-    """A role that is vacant from `day`.
-
-    `place` is where its last term ends or, if already vacant, where the role is normally held.
-    """
+    """A role vacant from `day`; `place` is where its last term ends, or where it is normally held."""
 
     place: StaffTerm
     role: str
@@ -59,10 +56,7 @@ class Gap(NamedTuple):
 
 
 def empty_offices(actor: Actor, now: datetime) -> list[TaskItem]:
-    """Return task items for vacant and expiring roles in the actor's areas.
-
-    Administrators get tasks; other staff get informational items.
-    """
+    """Vacant and expiring roles are tasks for administrators, and information for other staff."""
     paths = actor.paths(*TOLD)
     today = now.astimezone(ZONE).date()
     if not paths:
@@ -98,17 +92,12 @@ def _urgency_sort_key(item: TaskItem) -> tuple[bool, float]:
 
 
 def _find_first_vacant_day(rows: Sequence[StaffTerm], today: date) -> date | None:
-    """Return the first day from `today` on which a staff role is vacant, given its terms of office, or None if it
-    never is.
-    """
+    """Search from `today` on, and return None if the role is never vacant."""
     return first_day_unheld([(row.from_on, row.until_on) for row in rows], today)
 
 
 def _find_vacancies(rows: Sequence[StaffTerm], terms: Terms, today: date) -> list[Gap]:
-    """Return the vacancies in required roles, highest area first.
-
-    A vacancy that affects several communities appears once.
-    """
+    """The highest area comes first. A vacancy that affects several communities appears once."""
     places = {row.path: row for row in rows}
     gaps: dict[tuple[str, str, date], Gap] = {}
     for community in (place for place in places.values() if place.has_cycle):
@@ -142,9 +131,7 @@ def _build_vacancy_task(
     facts: dict[str, Any],
     due: datetime | None = None,
 ) -> TaskItem:
-    """Build the task-list item for vacant staff roles in one area, using message `admin_message` if the actor
-    administers the area and `other_message` if not.
-    """
+    """Use `admin_message` if the actor administers the area, and `other_message` if not."""
     place = gaps[0].place
     facts = facts | {"place": place.name, "role": _join_role_names([gap.role for gap in gaps])}
     if "admin" in actor.roles_in(place.path):
@@ -155,10 +142,7 @@ def _build_vacancy_task(
 def _build_admin_vacancy_tasks(
     actor: Actor, district: StaffTerm, terms: Terms, today: date
 ) -> Iterator[TaskItem]:
-    """Yield a warning if the district has, or will soon have, no administrator.
-
-    After that only the server operator can appoint one.
-    """
+    """Warn early: once the district has no administrator, only the server operator can appoint one."""
     day = _find_first_vacant_day(terms[district.path, "admin", None], today)
     if day is None:
         return
@@ -174,9 +158,7 @@ def _build_admin_vacancy_tasks(
 def _build_representative_renewal_tasks(
     actor: Actor, rows: Sequence[StaffTerm], terms: Terms, today: date
 ) -> Iterator[TaskItem]:
-    """Yield a renewal task for each contractor representative whose term is ending, if the actor administers the
-    area.
-    """
+    """The area's administrator gets a task for each contractor representative whose term is ending."""
     for row in rows:
         if row.speaker_id and row.until_on and "admin" in actor.roles_in(row.path):
             person_terms = [
@@ -192,11 +174,9 @@ def _build_representative_renewal_tasks(
 
 
 def _join_role_names(roles: Sequence[str]) -> Sentence:
-    """Join the names of staff roles into one translatable message."""
     first = build_message(ROLES[roles[0]])
     return build_message(AND, one=first, other=_join_role_names(roles[1:])) if roles[1:] else first
 
 
 def _build_date_facts(day: date) -> dict[str, Any]:
-    """Return `day` as a message parameter that renders as a date."""
     return {"day": {"day": day.isoformat()}}

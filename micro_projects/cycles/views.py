@@ -44,7 +44,6 @@ def plan(place: str) -> ResponseReturnValue:
 
 
 def _get_permitted_community(place: str) -> Place:
-    """Return the community with this code. Raises `Refused` if the current user may not plan its cycles."""
     community = place_queries.community(place)
     require(may(get_actor(), "cycle.plan", community.id, community.path), NOT_ALLOWED)
     return community
@@ -78,7 +77,6 @@ def _build_plan_form(community: Place) -> PlanCycle:
 
 
 def _read_plan(cycle: Cycle) -> dict[str, Any]:
-    """Return a planned cycle's dates and rules as form data."""
     data = {"year": cycle.year, **dict(ruleset_to_form_data(cycle.pack))}
     for name, phase in queries.phases(cycle.id).items():
         data[f"{name}_from"] = phase.starts_at.astimezone(ZONE).date()
@@ -94,7 +92,6 @@ def _read_latest_plan(community: Place) -> dict[str, Any]:
 
 @bp.app_template_global()
 def may_edit_plan(place: Place, cycle: Cycle) -> bool:
-    """Return whether the current user can change a cycle's plan."""
     return may(get_actor_or_none(), "cycle.plan", place.id, place.path) and queries.is_setup_plan(
         place, cycle
     )
@@ -106,7 +103,6 @@ def _get_batch_year() -> int | None:
 
 
 def _get_batch(form: PlanCycle, community: Place) -> int:
-    """Return the number of the batch being planned."""
     return queries.get_next_batch_number(community.id, form.year.data) if _get_batch_year() else 1
 
 
@@ -116,7 +112,6 @@ def _find_previous(form: PlanCycle, community: Place) -> Cycle | None:
 
 
 def _render_plan_page(form: PlanCycle, community: Place, extra: Sequence[str] = ()) -> str:
-    """Render the planning page; `extra` holds form-level error messages."""
     before = _find_previous(form, community) if form.year.data in YEARS else None
     return render_template(
         "cycles/plan.html",
@@ -169,7 +164,6 @@ def plan_post(place: str) -> ResponseReturnValue:
 
 
 def _render_preview(form: PlanCycle, community: Place) -> str:
-    """Render the preview of the planned cycle, highlighting changed rules."""
     ruleset = form.pack()
     before = _find_previous(form, community)
     return render_template(

@@ -36,10 +36,7 @@ def encode_instant(at: datetime) -> Any:
 
 
 def insert_rows(model: Any, columns: str, rows: Sequence[tuple[Any, ...]]) -> None:
-    """Insert rows in order, using COPY on PostgreSQL.
-
-    `columns` is space-separated; values must already be in the driver's format.
-    """
+    """PostgreSQL uses COPY. `columns` is space-separated; values must be in the driver's format."""
     if not rows:
         return
     connection = db.session.connection()
@@ -83,10 +80,7 @@ def refresh_statistics(*models: Any) -> None:
 
 
 def insert_few(connection: Connection, table: Any, rows: Sequence[Mapping[str, Any]]) -> None:
-    """Insert a small batch of rows in order.
-
-    PostgreSQL receives them as one JSON value, so the statement is the same for any number of rows.
-    """
+    """PostgreSQL gets the rows as one JSON value, so the statement is the same for any number."""
     if connection.dialect.name == "sqlite":
         connection.execute(_build_sqlite_insert(table, tuple(rows[0])), rows)
     else:

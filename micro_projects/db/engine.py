@@ -30,7 +30,6 @@ def configure_engine(engine: Engine) -> Engine:
 
 
 def _open_connection(dialect: Dialect, record: Any, args: list[Any], kwargs: dict[str, Any]) -> Any:
-    """Handle SQLAlchemy's `do_connect`: prepare the SQLite file, or open a PostgreSQL connection."""
     if dialect.name == "sqlite":
         sqlite.before_connecting(args[0])
         return None  # let SQLAlchemy connect as usual
@@ -38,13 +37,11 @@ def _open_connection(dialect: Dialect, record: Any, args: list[Any], kwargs: dic
 
 
 def _configure_connection(connection: Any, record: Any) -> None:
-    """Apply the pragmas to a new SQLite connection."""
     if isinstance(connection, sqlite3.Connection):
         sqlite.prepare(connection)
 
 
 def _emit_begin(connection: Connection) -> None:
-    """Emit the BEGIN statement that suits the connection's execution options."""
     options = connection.get_execution_options()
     write = bool(options.get("write"))
     is_sqlite = connection.dialect.name == "sqlite"

@@ -26,7 +26,6 @@ def _wrap_in_lock(find: Callable[P, M]) -> Callable[P, M]:
 
     @wraps(find)
     def call_locked(*args: P.args, **kwargs: P.kwargs) -> M:
-        """Call SQLAlchemy's column lookup while holding the lock."""
         with lock:
             return find(*args, **kwargs)
 

@@ -79,14 +79,11 @@ def begin(write: bool, *, direct: bool = False, one_moment: bool = False) -> str
 
 
 def _build_settings_sql(idle_seconds: int) -> str:
-    """Return PostgreSQL's ``SET LOCAL`` statements for all per-transaction settings, with this idle timeout in
-    seconds.
-    """
+    """Return the `SET LOCAL` statements for a transaction; the idle timeout is in seconds."""
     return _COMMON_SETTINGS_SQL + _build_timeout_sql(idle_seconds)
 
 
 def _build_timeout_sql(idle_seconds: int) -> str:
-    """Return the SQL that sets the lock timeout and this idle timeout in seconds."""
     return (
         f"SET LOCAL lock_timeout = '{LOCK_SECONDS}s';"
         f"SET LOCAL idle_in_transaction_session_timeout = '{idle_seconds}s'"
@@ -134,10 +131,7 @@ class Connection(psycopg.Connection[Any]):
 
     @classmethod
     def to(cls, arguments: dict[str, Any]) -> Connection:
-        """Open and configure a connection.
-
-        It uses autocommit, as BEGIN is sent explicitly, and prepares statements only if direct.
-        """
+        """Connect in autocommit, as BEGIN is sent explicitly; statements are prepared only if direct."""
         options = {**NETWORK, "application_name": "micro-projects", **arguments}
         options |= {"client_encoding": "utf8", "autocommit": True, "prepare_threshold": None}
         try:
@@ -170,16 +164,12 @@ class Connection(psycopg.Connection[Any]):
                 raise
 
     def rollback(self) -> None:
-        """Roll back, and forget the transaction's id."""
         self.turn = None
         super().rollback()
 
 
 def is_written(turn: TransactionId, connect: Callable[[], psycopg.Connection[Any]]) -> bool:
-    """Reconnect and return whether the transaction `turn` committed.
-
-    Raises `CommitOutcomeUnknown` if that cannot be determined in time.
-    """
+    """Reconnect and return whether `turn` committed, or raise `CommitOutcomeUnknown`."""
     until = time.monotonic() + ASKING_SECONDS
     while time.monotonic() < until:
         try:
@@ -211,9 +201,7 @@ _TERMINATE_SQL = (
 
 
 def _query_commit_status(asked: psycopg.Connection[Any], turn: TransactionId) -> bool | None:
-    """Return whether the transaction committed, or None if it is still in progress. May raise
-    `CommitOutcomeUnknown`.
-    """
+    """Return None while the transaction is still in progress. May raise `CommitOutcomeUnknown`."""
     parameters = turn._asdict()
     try:
         state, same_server = asked.execute(_TRANSACTION_STATUS_SQL, parameters).fetchone() or (None, False)
@@ -247,10 +235,7 @@ SELECT current_setting('server_encoding') AS encoding,
 
 
 def faults(connection: sa.Connection, *, making: bool) -> Iterator[str]:
-    """Yield each reason the database is unusable, with its fix.
-
-    With `making`, also check the right to change the schema.
-    """
+    """Yield why the database is unusable, with fixes; `making` also checks the right to alter it."""
     server = connection.exec_driver_sql(_SERVER_INFO_SQL).one()
     if server.version < 130000:
         yield f"PostgreSQL {server.version // 10000} is too old; 13 or newer is needed"

@@ -52,9 +52,7 @@ def built_once(build: Callable[P, S]) -> Callable[P, tuple[S, dict[str, object]]
 
     @lru_cache(maxsize=KINDS_OF_PEOPLE)
     def build_variant(kind: _ActorShape | None, paths: int | None, *keyword_values: Any) -> S:
-        """Build the cached statement for one variant (actor's roles, number of paths, keyword values), with bind
-        parameters for the other arguments.
-        """
+        """Roles, number of paths and keyword values fix the variant; the other arguments are bound."""
         arguments: dict[str, Any] = {name: bindparam(name) for name in names}
         arguments.update(zip(keyword_names, keyword_values, strict=True))
         if kind:
@@ -65,7 +63,6 @@ def built_once(build: Callable[P, S]) -> Callable[P, tuple[S, dict[str, object]]
 
     @wraps(build)
     def bind_arguments(*args: P.args, **kwargs: P.kwargs) -> tuple[S, dict[str, object]]:
-        """Return the cached statement for these arguments and the values of its bind parameters."""
         values: dict[str, Any] = dict(zip(names, args, strict=False), **kwargs)
         if len(args) + len(kwargs) != len(names):
             build_signature.bind(*args, **kwargs)  # raises TypeError for a wrong call
@@ -95,7 +92,6 @@ def _build_placeholder_actor(roles: tuple[str, ...], rolls: int) -> Actor:
     """Return an `Actor` with these roles whose ids and paths are bind parameters."""
 
     def bind_field(name: str) -> Any:
-        """Return the SQL bind parameter that stands for this field of the actor."""
         return bindparam(f"actor_{name}")
 
     return Actor(
@@ -126,11 +122,7 @@ def _build_actor_parameters(actor: Actor) -> dict[str, Any]:
 
 
 def get_alias(model: type[M], part: str) -> type[M]:
-    """Return a cached, thread-safe alias of `model` for the role `part`; creating one costs as much as a small
-    query.
-
-    Within one statement, the same `part` refers to the same alias.
-    """
+    """An alias costs as much as a small query, so the same `part` always gives the same cached one."""
     if (model, part) not in _ALIASES:
         alias = aliased(model)
         inspect(alias).selectable.c  # noqa: B018 - its columns are made before another thread sees it
@@ -139,10 +131,7 @@ def get_alias(model: type[M], part: str) -> type[M]:
 
 
 def as_text(build: Callable[..., SelectBase], dialect: Dialect, **types: TypeEngine[Any]) -> Executable:
-    """Precompile `build`'s query to SQL text, with constants inlined and the parameters named and typed by `types`.
-
-    For long queries of plain columns that run on every request.
-    """
+    """Precompile a long query of plain columns that runs on every request; `types` names parameters."""
     query = build(**{name: literal_column(f":{name}", type_) for name, type_ in types.items()})
     sql = text(str(query.compile(dialect=dialect, compile_kwargs={"literal_binds": True})))
     bound = sql.bindparams(*(bindparam(name, type_=type_) for name, type_ in types.items()))

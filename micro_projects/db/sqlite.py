@@ -173,23 +173,17 @@ def limit_wait(pooled: Any, seconds: float | None) -> Iterator[None]:
 
 
 def moved_mark(database: str | None) -> Path:
-    """Return the path of the file that marks a SQLite database's move to PostgreSQL: locked during the move,
-    non-empty after it.
-    """
+    """The file is locked during a move to PostgreSQL, and non-empty after it."""
     return Path(f"{database}.moved")
 
 
 def has_moved(database: str | None) -> bool:
-    """Return whether the database was successfully moved to PostgreSQL."""
     mark = moved_mark(database)
     return mark.is_file() and mark.stat().st_size > 0
 
 
 def is_closed(database: str | None) -> bool:
-    """Return whether writes to this SQLite database are blocked by a running or completed move to PostgreSQL.
-
-    An interrupted move blocks nothing.
-    """
+    """A running or completed move to PostgreSQL blocks writes; an interrupted one does not."""
     try:
         with moved_mark(database).open("rb") as mark:
             if mark.read(1):

@@ -87,9 +87,7 @@ def begin_snapshot() -> None:
 
 
 def read_alone(question: sa.Executable, values: Mapping[str, Any]) -> Sequence[Any]:
-    """Run one query outside a transaction and return its rows; saves the BEGIN and ROLLBACK round trips before a
-    write.
-    """
+    """Querying outside a transaction saves the BEGIN and ROLLBACK round trips before a write."""
     with db.engine.connect().execution_options(alone=True) as connection:
         return connection.execute(question, values).all()
 
@@ -105,20 +103,16 @@ _CALLBACKS_KEY = "once the act is written"
 
 
 def after_commit(do: Callable[[], None]) -> None:
-    """Call `do` after the current transaction commits, and never if it rolls back; used, for example, to delete key
-    files.
-    """
+    """`do` is never called if the transaction rolls back."""
     db.session().info.setdefault(_CALLBACKS_KEY, []).append(do)
 
 
 @event.listens_for(db.session, "after_commit")
 def _run_commit_callbacks(session: Session) -> None:
-    """Run the `after_commit` callbacks after a commit."""
     for callback in session.info.pop(_CALLBACKS_KEY, ()):
         callback()
 
 
 @event.listens_for(db.session, "after_soft_rollback")
 def _discard_commit_callbacks(session: Session, previous: Any) -> None:
-    """Discard the `after_commit` callbacks after a rollback."""
     session.info.pop(_CALLBACKS_KEY, None)

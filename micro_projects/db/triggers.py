@@ -28,9 +28,7 @@ MACHINES: dict[str, Machine] = {}
 def add_check_trigger(
     name: str, table: str, *, when: str, sqlite_if: str, postgres_if: str | None = None, columns: str = ""
 ) -> None:
-    """Register a trigger that rejects `when` (``UPDATE``, ``DELETE`` or ``INSERT``) on `table` if the condition on
-    NEW/OLD is true.
-    """
+    """Reject `when` (`UPDATE`, `DELETE` or `INSERT`) if the condition on NEW and OLD is true."""
     masked = set(user_text.list_columns(table)) if table in db.metadata.tables else None
     if when == "UPDATE" and masked and (not columns or masked & set(columns.split(", "))):
         postgres_if = (
@@ -106,9 +104,7 @@ def add_cell_triggers(table: str) -> None:
 
 
 def add_trigger(name: str, table: str, sqlite: str, postgres_body: str, postgres_when: str) -> None:
-    """Register a custom trigger from its SQLite statement, and its PL/pgSQL body (``BEGIN … END``) and firing
-    clause.
-    """
+    """Register a trigger from its SQLite statement, and its PL/pgSQL body and firing clause."""
     TRIGGERS[name] = Trigger(
         name,
         table,
@@ -127,14 +123,11 @@ def append_only(table: str) -> None:
 
 
 def never_deleted(table: str) -> None:
-    """Register a trigger that rejects deletes on `table`."""
     add_check_trigger(f"{table}_no_delete", table, when="DELETE", sqlite_if="1=1", postgres_if="TRUE")
 
 
 def enforce_transitions(table: str, machine: Machine) -> None:
-    """Register triggers that allow `table.state` only the initial state and the transitions of `machine` (invariant
-    1).
-    """
+    """Let triggers allow only the initial state and the transitions of `machine` (invariant 1)."""
     MACHINES[table] = machine
     pairs = ", ".join(f"'{source}>{target}'" for source, target in machine.pairs())
     add_check_trigger(
@@ -148,10 +141,7 @@ def enforce_transitions(table: str, machine: Machine) -> None:
 
 
 def build_uncorrected_sql(kind: str, record_id: str, *, clerical: bool = False) -> str:
-    """Return trigger SQL that is true unless a correction of this record is being applied.
-
-    Unless `clerical`, only a correction that two people made counts.
-    """
+    """The SQL is true unless a correction is being applied, made by two people unless `clerical`."""
     return (
         "NOT EXISTS (SELECT 1 FROM correction k WHERE k.decided_at IS NULL AND k.accepted "  # noqa: S608 # nosec B608 - ours
         f"AND k.kind = '{kind}' AND k.record_id = {record_id}{'' if clerical else ' AND NOT k.is_clerical'})"

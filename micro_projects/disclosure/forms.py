@@ -36,8 +36,6 @@ LONGEST = 5000
 
 
 class ObjectionForm(Form):
-    """The form for filing an objection to a notice."""
-
     about = SelectField(
         _l("异议事项"),
         [required(_l("请选择异议事项。"))],
@@ -108,8 +106,6 @@ class AssistedObjectionForm(ObjectionForm):
 
 
 class DecisionForm(Form):
-    """The form for deciding an objection: outcome and public reply."""
-
     outcome = RadioField(_l("认定结果"), [require_choice(_l("请选择认定结果。"))])
     answer = TextAreaField(
         _l("答复"),
@@ -120,8 +116,6 @@ class DecisionForm(Form):
 
 
 class Appeal(Form):
-    """The form for appealing against the decision on an objection."""
-
     text = TextAreaField(
         _l("不同意答复的理由"),
         [required(_l("请填写不同意的理由。")), at_most(LONGEST)],
@@ -131,8 +125,6 @@ class Appeal(Form):
 
 
 class ReportPosted(Form):
-    """The form for reporting where a printed notice was posted."""
-
     board = StringField(
         _l("张贴地点"),
         [required(_l("请填写张贴地点。")), at_most(80)],
@@ -152,16 +144,12 @@ class ReportPosted(Form):
 
 
 class DamageReportForm(Form):
-    """The form for reporting a posted notice as missing or damaged."""
-
     sheet = RadioField(_l("张贴位置"), [require_choice(_l("请选择张贴位置。"))])
     what = RadioField(_l("问题类型"), [require_choice(_l("请选择公示是缺失还是字迹不清。"))])
     submit = SubmitField(_l("向社区工作者反映"))
 
 
 class EnterNumber(Form):
-    """The form for entering a random draw's public number."""
-
     number = StringField(
         _l("公开号码"),
         [required(_l("请填写公开号码。")), at_most(64)],

@@ -86,9 +86,7 @@ def objection_upheld(subject_id: int, notice: Notice, outcome: str, by: Actor, n
 
 
 def is_panel_draw_needed() -> ColumnElement[bool]:
-    """Return the SQL condition that a random draw (`RandomDraw`) is the one selecting the panel for an undecided
-    objection.
-    """
+    """Match a `RandomDraw` that selects the panel for an undecided objection."""
     return exists().where(
         Objection.panel_lot_id == RandomDraw.id, Objection.state.in_(("received", "acknowledged"))
     )

@@ -39,10 +39,7 @@ def apply_upheld_objection_in_bulk(
 
 @KindHook
 def select_lot_needed() -> ColumnElement[bool]:
-    """Optional: return the SQL condition that a random draw (`RandomDraw`) is still needed.
-
-    Implementations are registered by the draw's purpose.
-    """
+    """Optionally return the condition that a `RandomDraw` is still needed. Register by its purpose."""
 
 
 @KindHook

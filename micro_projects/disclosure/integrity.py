@@ -125,9 +125,7 @@ def check_actions_during_holds(
 
 
 def _was_released_by_notice(kind: str) -> ColumnElement[bool]:
-    """Return the SQL condition that, when an audited action (`AuditEntry`) was taken, the latest public notice of
-    `kind` had already released its hold on the subject.
-    """
+    """Match an `AuditEntry` made after the latest notice of `kind` had released the subject."""
     released = (
         select(NoticeSubject.released_at)
         .join(Notice, Notice.id == NoticeSubject.notice_id)
@@ -141,9 +139,7 @@ def _was_released_by_notice(kind: str) -> ColumnElement[bool]:
 
 
 def _has_vote_since_notice(kind: str, act: str) -> ColumnElement[bool]:
-    """Return the SQL condition that an audited action (`AuditEntry`) follows a vote (the action `act`) on its
-    subject with no public notice of `kind`, supplements aside, posted in between.
-    """
+    """Match an `AuditEntry` after a vote (`act`) with no notice of `kind` between, bar supplements."""
     vote = get_alias(AuditEntry, "vote")
     full_notices = select_full_notice_times(kind, vote.subject_id).where(
         Notice.posted_at.between(vote.at, AuditEntry.at)
@@ -186,7 +182,6 @@ def log_findings(session: Session | None = None) -> Iterator[Finding]:
 
 
 def _iter_entry_batches(session: Session, log: Log) -> Iterator[Sequence[LogEntry]]:
-    """Yield all entries of a log in index order, in batches of `AT_ONCE`."""
     query = select(LogEntry).where(LogEntry.log_id == log.id).order_by(LogEntry.index).limit(AT_ONCE)
     query = query.options(defer(LogEntry.shown_instead))
     after = -1
@@ -196,7 +191,6 @@ def _iter_entry_batches(session: Session, log: Log) -> Iterator[Sequence[LogEntr
 
 
 def _check_merkle_tree(session: Session, log: Log, leaves: list[bytes]) -> Iterator[Finding]:
-    """Yield a finding if the stored Merkle nodes differ from those recomputed from `leaves`."""
     nodes = select(LogNode.level, LogNode.index, LogNode.hash).where(LogNode.log_id == log.id)
     stored_nodes = session.execute(
         nodes.order_by(LogNode.level, LogNode.index).execution_options(yield_per=AT_ONCE)
@@ -218,9 +212,7 @@ def _compute_merkle_nodes(leaves: list[bytes]) -> Iterator[tuple[int, int, bytes
 
 
 def _load_content_parts(session: Session, log: Log, first: int, last: int) -> Parts:
-    """Load the content parts (text, facts, attachments) of a log's entries `first` to `last` inclusive, by index
-    and name.
-    """
+    """Load the parts of entries `first` to `last` inclusive, by index and name."""
     parts: Parts = defaultdict(dict)
     within = (ContentPart.log_id == log.id, ContentPart.index >= first, ContentPart.index <= last)
     for part in session.scalars(select(ContentPart).where(*within).options(defer(ContentPart.shown_instead))):
@@ -286,7 +278,6 @@ def canonical_parts(entry: LogEntry) -> Any:
 
 
 def notices_logged() -> Iterator[Finding]:
-    """Yield a finding for each notice without a log entry matching its code and kind."""
     query = (
         select(Notice.code)
         .outerjoin(LogEntry, and_(LogEntry.log_id == Notice.log_id, LogEntry.index == Notice.log_index))

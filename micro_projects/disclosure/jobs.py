@@ -33,9 +33,7 @@ HANDLERS_IN_A_TICK = 3
 
 
 def find_releasable_holds(now: datetime) -> Iterator[Due]:
-    """Yield a scheduler job item for each subject whose public notice has run out unopposed, so that its hold can
-    be released.
-    """
+    """Yield an item for each subject whose public notice has run out unopposed."""
     for release in queries.releasable(now):
         yield Due(f"{release.notice_id}:{release.subject_id}", release.due_at)
 
@@ -87,7 +85,6 @@ class _ConflictCheckQueue:
 
 
 def _get_conflict_check_queue() -> _ConflictCheckQueue:
-    """Return this application's queue of handlers to check for conflicts of interest."""
     queue: _ConflictCheckQueue = current_app.extensions.setdefault("handlers_asked", _ConflictCheckQueue())
     return queue
 
@@ -125,27 +122,22 @@ def lapse(due: Due, now: datetime) -> None:
 
 
 def _to_due_items(objections: Sequence[Objection]) -> Iterator[Due]:
-    """Yield a job item for each objection, keyed by its id and deadline."""
     for objection in objections:
         assert objection.due_at is not None
         yield Due(f"{objection.id}:{objection.due_at.isoformat()}", objection.due_at)
 
 
 def _load_objection(due: Due) -> Objection:
-    """Load the objection that a job item refers to."""
     return db.session.get_one(Objection, int(due.key.split(":")[0]))
 
 
 def outages(now: datetime) -> Iterator[Due]:
-    """Yield a scheduler job item for each public notice whose period must be extended for a system outage, dated so
-    that it runs before any hold is released.
-    """
+    """Yield notices to extend for an outage, dated so that they run before any hold is released."""
     for extension in extension_queries.owed():
         yield Due(f"{extension.notice.id}:{extension.outage.id}", extension.outage.starts_at)
 
 
 def after_outage(due: Due, now: datetime) -> None:
-    """Extend a notice's period to make up for an outage."""
     notice_id, outage_id = map(int, due.key.split(":"))
     notice = db.session.get_one(Notice, notice_id)
     outage = db.session.get_one(Outage, outage_id)
@@ -153,27 +145,22 @@ def after_outage(due: Due, now: datetime) -> None:
 
 
 def holidays(now: datetime) -> Iterator[Due]:
-    """Yield a scheduler job item for each public notice whose period must be extended for new holidays, dated so
-    that it runs before any hold is released.
-    """
+    """Yield notices to extend for new holidays, dated so that they run before any hold is released."""
     for notice in extension_queries.over_holidays():
         yield Due(f"{notice.id}:{notice.calendar_version}", notice.posted_at)
 
 
 def after_holidays(due: Due, now: datetime) -> None:
-    """Extend a notice's period to make up for working days that became holidays."""
     extension_actions.after_holidays(CLOCK_ACTOR, db.session.get_one(Notice, int(due.key.split(":")[0])), now)
 
 
 def never_posted(now: datetime) -> Iterator[Due]:
-    """Yield a job item for each notice whose period ended while it was on no board."""
     for notice in extension_queries.never_posted(now):
         assert notice.ends_at is not None
         yield Due(str(notice.id), notice.ends_at)
 
 
 def extend_unposted(due: Due, now: datetime) -> None:
-    """Extend the period of a notice that ended while it was on no board."""
     extension_actions.never_posted(CLOCK_ACTOR, db.session.get_one(Notice, int(due.key)), now)
 
 

@@ -22,11 +22,7 @@ from micro_projects.kernel.tasks import MOST
 
 
 class BoardTask(NamedTuple):
-    """A notice and the worker's task for it.
-
-    `what` is `post` (post it), `new` (replace it after a change), `look` (check it is still there) or `box`
-    (empty the letter box).
-    """
+    """`what` is `post`, `new` (replace it), `look` (check it is there) or `box` (empty the box)."""
 
     notice: Notice
     what: str
@@ -41,7 +37,6 @@ def list_board_tasks(actor: Actor, now: datetime) -> Sequence[BoardTask]:
 
 @built_once
 def _select_board_tasks(actor: Actor, now: datetime) -> Executable:
-    """Build the query for a community worker's (notice, task) rows."""
     place_ids = select(Place.id).where(in_or_below(Place.path, actor.paths("worker")))
     chore = select_board_chore(now)
     return (
@@ -73,9 +68,7 @@ def _is_printout_outdated() -> ColumnElement[bool]:
 
 
 def is_draw_needed() -> ColumnElement[bool]:
-    """Return the SQL condition that a random draw (`RandomDraw`) is still needed, according to the hook for its
-    purpose; true if there is no hook.
-    """
+    """The hook for the draw's purpose gives the condition; it is true if there is no hook."""
     purposes = hookspecs.select_lot_needed.kinds()
     return case(
         *((RandomDraw.purpose == purpose, hookspecs.select_lot_needed(purpose)) for purpose in purposes),
@@ -84,5 +77,4 @@ def is_draw_needed() -> ColumnElement[bool]:
 
 
 def is_wanted(lot: RandomDraw) -> bool:
-    """Return whether the random draw is still needed for its purpose."""
     return bool(db.session.scalar(select(is_draw_needed()).where(RandomDraw.id == lot.id)))

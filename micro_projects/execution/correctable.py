@@ -21,7 +21,6 @@ from micro_projects.proposals.proposal.models import Proposal
 
 
 def list_project_records(subject: SubjectRow) -> list[Correctable]:
-    """Return a project's correctable records."""
     project = db.session.get_one(Project, subject.id)
     proposal = db.session.get(Proposal, project.proposal_id or 0)
     proposals = [proposal] if proposal and proposal.is_public else []

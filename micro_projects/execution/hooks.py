@@ -83,7 +83,6 @@ from micro_projects.web.i18n.messages import AgendaDue, Sentence, build_message
 
 
 def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
-    """Return the title and URL of each given project, keyed by id."""
     rows = db.session.scalars(*_select_projects(list(ids)))
     return {project.id: SubjectLink(project.title, f"/projects/{project.code}") for project in rows}
 
@@ -115,7 +114,6 @@ def vary_amounts(ids: Sequence[int]) -> dict[int, Money]:
 
 
 def proposal_approved(proposal: Proposal, by: Actor, now: datetime) -> None:
-    """Create the project for an approved proposal (P14) and commit its money (X1)."""
     cost = hook_queries.resolved_cost(proposal.id)
     if cost is None:
         cost = opinion_queries.price(proposal.id)
@@ -149,9 +147,7 @@ def is_on_paper(code: str) -> bool:
 
 
 def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
-    """Take a project's next step after its public notice of `kind` takes effect: E1 (award), E3 (acceptance), E6
-    (variation) or E7 (contractor suspension).
-    """
+    """Act on notice E1 (award), E3 (acceptance), E6 (variation) or E7 (contractor suspension)."""
     project = queries.by_id(subject_id)
     if project.is_off_screen and kind not in ("E6", "E7"):
         return
@@ -175,9 +171,7 @@ def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
 
 
 def objection_upheld(subject_id: int, notice: Any, outcome: str, by: Actor, now: datetime) -> None:
-    """Apply an upheld objection to a project's public notice of an award (E1), acceptance (E3), variation (E6) or
-    contractor suspension (E7).
-    """
+    """Handle notices E1 (award), E3 (acceptance), E6 (variation) and E7 (contractor suspension)."""
     project = queries.by_id(subject_id)
     opens_finding = project.is_off_screen and notice.kind not in ("E6", "E7")
     if outcome != "fact" or opens_finding:
@@ -246,7 +240,6 @@ def vary_due(place_id: int, now: datetime) -> list[AgendaDue]:
 
 
 def vary_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
-    """Apply the declared result of the council's motion on a project's variation."""
     project = queries.by_id(subject_id)
     variation_actions.variation_decided(project, choice == "carry", by, now)
     if project.on_paper:
@@ -299,7 +292,6 @@ def terminate_due(place_id: int, now: datetime) -> list[AgendaDue]:
 
 
 def terminate_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
-    """Apply the declared result of the council's motion to terminate a project."""
     termination_actions.termination_decided(queries.by_id(subject_id), choice == "carry", by, now)
 
 

@@ -142,10 +142,7 @@ def render_contractor_exceptions(contractor_id: int, /) -> Markup:
 
 @Hook
 def select_urgent_grounds() -> Select[*tuple[Any, ...]]:
-    """Select the report behind each urgent order.
-
-    The columns are `proposal_id`, `requester_id` (the worker who asked), `reporter_id`, `is_dangerous` and `why`.
-    """
+    """Select `proposal_id`, `requester_id` (the worker), `reporter_id`, `is_dangerous` and `why`."""
 
 
 @Event

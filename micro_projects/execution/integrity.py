@@ -51,9 +51,7 @@ PAYING = ("pay", "release_retention")
 
 
 def gates() -> Iterator[Finding]:
-    """Yield an integrity finding for each contract signed before its award notice (E1) ended, or settlement begun
-    before its acceptance notice (E3) ended.
-    """
+    """Report contracts signed before notice E1 ended, and settlements begun before notice E3 ended."""
     urgent_ids = db.session.scalars(select(Project.id).where(Project.urgent_start)).all()
     for act, kind in BEHIND.items():
         yield from disclosure_integrity.check_actions_during_holds(
@@ -126,9 +124,7 @@ def _sum_postings_by_project() -> defaultdict[int, defaultdict[str, int]]:
 
 
 def plans() -> Iterator[Finding]:
-    """Yield integrity findings for projects' approved amounts that differ from the vote, payment plans that exceed
-    their contract, and reused invoices.
-    """
+    """Report amounts that differ from the vote, plans above their contract, and reused invoices."""
     voted = (
         select(SubjectRow.code)
         .select_from(Project)
@@ -196,7 +192,6 @@ def paid_once() -> Iterator[Finding]:
 
 
 def _select_posted_sum(*acts: str) -> Any:
-    """Return a correlated subquery summing a payment request's postings of the given kinds."""
     query = select(func.coalesce(func.sum(Posting.amount), 0)).where(
         Posting.voucher_id == PaymentRequest.id,
         Posting.act.in_(acts),

@@ -62,9 +62,7 @@ def select_retention(today: Day) -> Select[*tuple[Any, ...]]:
 
 
 def select_unasked_mendings(now: Moment) -> Select[*tuple[Any, ...]]:
-    """Select (id, order time) of warranty repair orders whose task is still open after the period for requesting
-    payment has ended.
-    """
+    """Select (id, order time) of repair orders whose task is open after the claim period has ended."""
     query = select(RepairOrder.id, RepairOrder.at).join(
         ProjectTask, (ProjectTask.what == "mend") & (ProjectTask.ref_id == RepairOrder.id)
     )

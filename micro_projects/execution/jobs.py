@@ -40,7 +40,6 @@ def progress(now: datetime) -> Iterator[Due]:
 
 
 def disclose_progress(due: Due, now: datetime) -> None:
-    """Post the progress notice (E2) for the project and month identified by `due`."""
     project_id, _, month = due.key.partition(":")
     start = midnight(date.fromisoformat(f"{month}-01"), ZONE)
     project = queries.by_id(int(project_id))
@@ -49,13 +48,11 @@ def disclose_progress(due: Due, now: datetime) -> None:
 
 
 def overdue(now: datetime) -> Iterator[Due]:
-    """Yield a due item for each project task that has become overdue."""
     for wait_id, due_at in job_queries.overdue(now):
         yield Due(f"{wait_id}:{due_at:%Y-%m-%dT%H:%M}", due_at)
 
 
 def disclose_overdue(due: Due, now: datetime) -> None:
-    """Publish that the task identified by `due` is overdue, and who is responsible."""
     wait = db.session.get_one(ProjectTask, int(due.key.partition(":")[0]))
     overdue_actions.disclose_overdue(CLOCK_ACTOR, queries.by_id(wait.project_id), wait, now)
 
@@ -91,40 +88,32 @@ def find_unclaimed_repairs(now: datetime) -> Iterator[Due]:
 
 
 def lapse_repair_order(due: Due, now: datetime) -> None:
-    """Let the repair order identified by `due` lapse."""
     repair = db.session.get_one(RepairOrder, int(due.key))
     actions.lapse_repair_order(CLOCK_ACTOR, queries.by_id(repair.project_id), repair, now)
 
 
 def suspended_awards(now: datetime) -> Iterator[Due]:
-    """Yield a due item for each award that awaits a contract while its contractor is suspended."""
     since = {row[0]: row[1] for row in db.session.execute(job_queries.select_suspended_awards(now))}
     for award_id, at in since.items():
         yield Due(str(award_id), at)
 
 
 def drop_award(due: Due, now: datetime) -> None:
-    """Cancel the award identified by `due` if its contractor is still suspended."""
     project = queries.by_id(db.session.get_one(Award, int(due.key)).project_id)
     award_actions.drop_if_suspended(CLOCK_ACTOR, project, now)
 
 
 def left_running(now: datetime) -> Iterator[Due]:
-    """Yield a due item for each terminated project with an open task, pause or variation."""
     for project_id, since in db.session.execute(job_queries.select_left_running()):
         yield Due(str(project_id), since)
 
 
 def clear_up(due: Due, now: datetime) -> None:
-    """Close whatever is still open in the terminated project identified by `due`."""
     termination_actions.clear_up(CLOCK_ACTOR, queries.by_id(int(due.key)), now)
 
 
 def keys_left(now: datetime) -> Iterator[Due]:
-    """Yield a due item for each leftover private key of a quotation invitation.
-
-    Keys are left over after a termination, a rollback or a crash during the opening.
-    """
+    """Quotation keys are left over after a termination, a rollback or a crash during the opening."""
     if procurement_sealing.pairs().empty():
         return
     for file in procurement_sealing.pairs().left_behind(procurement_queries.running_keys()):
@@ -132,10 +121,7 @@ def keys_left(now: datetime) -> Iterator[Due]:
 
 
 def destroy_key(due: Due, now: datetime) -> None:
-    """Overwrite and delete the leftover quotation key identified by `due`.
-
-    It is checked again under the write lock, because a new invitation's key exists before its row.
-    """
+    """Recheck under the write lock, because a new invitation's key exists before its row."""
     for file in procurement_sealing.pairs().left_behind(procurement_queries.running_keys()):
         if file.name == due.key:
             atomic_file.shred(file)

@@ -27,12 +27,10 @@ SORTS = {"": N_("年度从近到远"), "dearest": N_("金额从高到低"), "che
 @bp.get("/c/<place>/projects")
 @allow("project.read")
 def list_projects(place: str) -> str:
-    """List a community's projects of all years."""
     return render_projects(place_queries.community(place), None)
 
 
 def render_projects(community: Place, cycle: Cycle | None) -> str:
-    """Render the projects that match the query string, of one cycle or of all."""
     years = [] if cycle else [str(year) for year in card_queries.list_years(community.id)]
     filters = card_queries.ProjectFilter(
         stage=read_choice("part", STAGES),

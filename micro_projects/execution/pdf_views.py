@@ -42,14 +42,12 @@ def acceptance_pdf(code: str) -> ResponseReturnValue:
 
 
 def _require_contract(page: ProjectPage) -> Contract:
-    """Return the project's latest contract; raises `Refused` if it has none."""
     require(page.contract is not None, NO_SUCH_PART)
     assert page.contract is not None
     return page.contract
 
 
 def _build_heading_rows(page: ProjectPage) -> list[tuple[Any, Any]]:
-    """Return the printed heading rows: project, location and contractor."""
     return [
         (_("项目"), f"{page.project.code} {page.project.title}"),
         (_("地点"), page.project.location),
@@ -119,7 +117,6 @@ def _build_contract_summary(page: ProjectPage) -> Document:
 
 
 def _describe_late_penalty(contract: Contract) -> str:
-    """Describe the contract's late penalty, or return "" if it has none."""
     if not contract.penalty:
         return ""
     return str(
@@ -132,7 +129,6 @@ def _describe_late_penalty(contract: Contract) -> str:
 
 
 def _build_variations_table(contract: Contract) -> list[Data]:
-    """Return the printed table of a contract's effective variations, or an empty list if there are none."""
     variations = queries.effective_variations(contract.id)
     if not variations:
         return []
@@ -186,7 +182,6 @@ def _build_acceptance_checklist(page: ProjectPage) -> Document:
 
 
 def _get_checklist_date(page: ProjectPage, contract: Contract) -> datetime:
-    """Return the checklist's date: when acceptance was requested, or else when the contract was signed."""
     if page.acceptance:
         return page.acceptance.requested_at
     return midnight(contract.signed_on, ZONE)

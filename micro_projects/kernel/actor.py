@@ -7,9 +7,7 @@ from dataclasses import dataclass, field
 
 @dataclass(frozen=True, slots=True)
 class Holding:
-    """A staff role held in an administrative area; `path` is the area's materialised path, such as
-    ``SZ/FT/FT-LH/``.
-    """
+    """A staff role held in an area; `path` is its materialised path, such as `SZ/FT/FT-LH/`."""
 
     role: str
     place_id: int
@@ -42,7 +40,6 @@ class Actor:
     roles: frozenset[str] = field(init=False)
 
     def __post_init__(self) -> None:
-        """Derive the set of role names from `holdings`."""
         object.__setattr__(self, "roles", frozenset(holding.role for holding in self.holdings))
 
     @property
@@ -53,15 +50,11 @@ class Actor:
 
     @property
     def bound_by(self) -> tuple[Holding, ...]:
-        """Return all of the actor's roles, including those suspended for lack of two-step verification; use this
-        when a role forbids something.
-        """
+        """Use this for prohibitions: it includes roles suspended for lack of two-step verification."""
         return self.holdings + self.resting
 
     def is_bound_by(self, roles: frozenset[str]) -> bool:
-        """Return whether the actor has any of `roles` in any area, including roles suspended for lack of two-step
-        verification.
-        """
+        """Roles in any area count, including those suspended for lack of two-step verification."""
         return any(holding.role in roles for holding in self.bound_by)
 
     def holds(self, roles: frozenset[str], path: str) -> bool:
@@ -76,11 +69,9 @@ class Actor:
         )
 
     def roles_in(self, path: str) -> set[str]:
-        """Return the roles the actor holds in the area at `path` or above it."""
         return {holding.role for holding in self.holdings if path.startswith(holding.path)}
 
     def paths(self, *roles: str) -> list[str]:
-        """Return the paths of the areas in which the actor holds any of `roles`."""
         return [holding.path for holding in self.holdings if holding.role in roles]
 
     def roll_entry(self, place_id: int) -> int | None:

@@ -28,7 +28,6 @@ def normalize_code(typed: str) -> str:
 
 
 def grouped(code: str, size: int) -> str:
-    """Split a code into hyphen-separated groups of `size` characters."""
     return "-".join(code[at : at + size] for at in range(0, len(code), size))
 
 
@@ -41,9 +40,7 @@ def check_of(code: str) -> str:
 
 
 def generate_code(length: int) -> str:
-    """Return a random code of `length` characters including the check character, with 5 × (length - 1) - 0.21 bits
-    of entropy.
-    """
+    """`length` includes the check character; the entropy is 5 × (length - 1) - 0.21 bits."""
     return of_secret(secrets.token_bytes(32), length)
 
 

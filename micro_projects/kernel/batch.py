@@ -13,7 +13,6 @@ PER_YEAR = 10_000
 
 
 def make_slug(year: int, batch: int) -> Slug:
-    """Return the slug of a year's batch."""
     return year if batch == 1 else f"{year}B{batch}"
 
 
@@ -24,7 +23,6 @@ def split_slug(slug: Slug) -> tuple[int, int]:
 
 
 def parse_slug(text: str) -> Slug | None:
-    """Return the slug that `text` spells, or None."""
     if re.fullmatch("[0-9]{1,9}", text):
         return int(text)
     return text if re.fullmatch(LATER_BATCH, text) else None

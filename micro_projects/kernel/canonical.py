@@ -57,10 +57,7 @@ def dump_entry(value: Value) -> bytes:
 
 
 def load_entry(data: bytes) -> Value:
-    """Decode a public log entry.
-
-    Raises `NotCanonical` if it exceeds 65,535 bytes or is not byte for byte canonical JSON.
-    """
+    """Raise `NotCanonical` if the entry exceeds 65,535 bytes or is not byte for byte canonical JSON."""
     _check_entry_size(data)
     return load(data)
 
@@ -71,15 +68,12 @@ def sha256_of(value: Value) -> bytes:
 
 
 def _check_entry_size(data: bytes) -> None:
-    """Raise `NotCanonical` if the data is too long for a log entry."""
     if len(data) > ENTRY_BYTES:
         raise NotCanonical(f"an entry of {len(data)} bytes; at most {ENTRY_BYTES}")
 
 
 def _check_value(value: object, path: str, depth: int) -> None:
-    """Raise `NotCanonical`, naming the path `path`, unless `value` can be canonical JSON: no floats, huge
-    integers, non-NFC text, non-ASCII keys or deep nesting.
-    """
+    """Reject floats, huge integers, non-NFC text, non-ASCII keys and deep nesting, naming `path`."""
     if depth >= DEEPEST and isinstance(value, list | dict):
         raise NotCanonical(f"{path[:80]}…: nested deeper than {DEEPEST}")
     if isinstance(value, list):
@@ -101,14 +95,10 @@ def _check_value(value: object, path: str, depth: int) -> None:
 
 
 def _is_ascii(value: object) -> bool:
-    """Return whether the value is a string of ASCII characters only."""
     return isinstance(value, str) and value.isascii()
 
 
 def _check_scalar(value: object, path: str) -> None:
-    """Raise `NotCanonical` unless a scalar is allowed in canonical JSON: an NFC string, an integer of at most 53
-    bits, a boolean or None.
-    """
     if isinstance(value, str):
         _check_string(value, path)
     elif isinstance(value, int):  # includes bool
@@ -119,7 +109,6 @@ def _check_scalar(value: object, path: str) -> None:
 
 
 def _check_string(value: str, path: str) -> None:
-    """Raise `NotCanonical` unless a string is NFC and has no lone surrogates."""
     # Lone surrogates cannot be encoded in UTF-8. Text is normalised on input (kernel.text), never here, so
     # that the hash covers exactly what was stored.
     if _SURROGATE.search(value):
@@ -129,7 +118,6 @@ def _check_string(value: str, path: str) -> None:
 
 
 def _reject_duplicate_keys(pairs: Iterable[tuple[str, Value]]) -> dict[str, Value]:
-    """Build a JSON object's dict, raising `NotCanonical` for a duplicate key."""
     result: dict[str, Value] = {}
     for key, value in pairs:
         if key in result:

@@ -13,14 +13,12 @@ _NUMBERED = re.compile(f"({_NUMBER.pattern}) ?(?=号|栋|幢|座|楼|层|期|区
 
 @cache
 def _load_converter(direction: str) -> Callable[[str], str]:
-    """Load an OpenCC conversion on first use."""
     from opencc import OpenCC
 
     return OpenCC(direction).convert
 
 
 def to_simplified(text: str) -> str:
-    """Convert traditional characters to simplified ones."""
     return text if text.isascii() else _load_converter("t2s")(text)
 
 

@@ -19,22 +19,16 @@ YEARS = range(1900, 2200)
 
 
 class Clock(Protocol):
-    """A source of the current time."""
-
     def now(self) -> datetime:
         """Return the current time as an aware UTC datetime."""
         ...
 
 
 class SystemClock:
-    """The system clock, shifted by `offset`."""
-
     def __init__(self, offset: timedelta = timedelta()) -> None:
-        """Create a clock that returns the system time shifted by `offset`."""
         self.offset = offset
 
     def now(self) -> datetime:
-        """Return the system time plus the offset, in UTC."""
         return datetime.now(UTC) + self.offset
 
 
@@ -42,11 +36,9 @@ class ManualClock:
     """A clock that changes only when advanced, for tests, the demo and the tour."""
 
     def __init__(self, at: datetime) -> None:
-        """Create a clock that stays at `at` until it is advanced, for tests and the demo."""
         self.at = _to_utc(at)
 
     def now(self) -> datetime:
-        """Return the time the clock is set to."""
         return self.at
 
     def move_to(self, at: datetime) -> None:
@@ -54,17 +46,13 @@ class ManualClock:
         self.at = max(self.at, _to_utc(at))
 
     def forward(self, by: timedelta) -> None:
-        """Advance the clock by `by`. Raises `ValueError` if it is negative."""
         if by < timedelta():
             raise ValueError("this clock does not go back")
         self.at += by
 
 
 class StoredOffsetClock:
-    """The system clock shifted by an offset stored in a file, so that all demo processes agree on the time.
-
-    Without the file, the offset is zero.
-    """
+    """The offset is kept in a file, so that all demo processes agree; without the file it is zero."""
 
     def __init__(self, file: Path) -> None:
         """Create a clock that shifts the system time by an offset stored in `file`, shared by all demo processes."""
@@ -84,7 +72,6 @@ class StoredOffsetClock:
         return self._read[1]
 
     def now(self) -> datetime:
-        """Return the system time plus the stored offset, in UTC."""
         return datetime.now(UTC) + self.offset
 
     at = property(now)
@@ -95,7 +82,6 @@ class StoredOffsetClock:
         self.set_offset(_to_utc(at) - datetime.now(UTC))
 
     def set_offset(self, offset: timedelta) -> None:
-        """Store the offset from the system clock."""
         atomic_file.write_atomically(self.file, f"{offset.total_seconds()}\n".encode(), 0o644)
 
     def move_to(self, at: datetime) -> None:
@@ -104,7 +90,6 @@ class StoredOffsetClock:
             self.set(at)
 
     def forward(self, by: timedelta) -> None:
-        """Advance the clock by `by`."""
         self.move_to(self.now() + by)
 
 
@@ -117,7 +102,6 @@ class RehearsalClock(SystemClock):
         self.kept = StoredOffsetClock(file)
 
     def now(self) -> datetime:
-        """Return the system time plus the rehearsal's offset, in UTC."""
         return self.unmoved() + self.kept.offset
 
     def unmoved(self) -> datetime:
@@ -146,10 +130,7 @@ _UNIT = {"d": "days", "h": "hours", "m": "minutes"}
 
 
 def clock_from(setting: str) -> Clock:
-    """Return the clock for a CLOCK setting, or the system clock if it is empty.
-
-    Raises `ValueError` if it is invalid.
-    """
+    """Return the clock for a CLOCK setting, or the system clock if it is empty."""
     if not setting:
         return SystemClock()
     if match := _OFFSET.fullmatch(setting):
@@ -159,7 +140,6 @@ def clock_from(setting: str) -> Clock:
 
 
 def _to_utc(at: datetime) -> datetime:
-    """Convert `at` to UTC. Raises `ValueError` if it is naive."""
     if at.tzinfo is None:
         raise ValueError("an instant needs its zone, as in 2026-03-02T09:00+08:00")
     return at.astimezone(UTC)
@@ -176,7 +156,5 @@ def rounded_up(at: datetime, minutes: int = 1) -> datetime:
 
 
 def days_ahead(now: datetime, days: int) -> datetime:
-    """Return a default time `days` ahead, with at least 15 minutes added for filling in the form, on a quarter
-    hour.
-    """
+    """Add at least 15 minutes for filling in the form, and land on a quarter hour."""
     return rounded_up(now + timedelta(days=days, minutes=15), 15)

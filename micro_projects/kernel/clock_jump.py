@@ -33,15 +33,11 @@ class ClockReading(NamedTuple):
 
 
 def read_monotonic_seconds() -> float:
-    """Return the monotonic seconds since boot."""
     return time.clock_gettime(_MONOTONIC_CLOCK)
 
 
 def measure_jump(before: ClockReading, now: ClockReading) -> timedelta:
-    """Return how far the wall clock jumped between two readings.
-
-    Across a reboot, the server may have been off, so a forward jump counts only beyond `MOST_AT_BOOT`.
-    """
+    """A server may be off across a reboot, so a forward jump then counts only beyond `MOST_AT_BOOT`."""
     elapsed = now.at - before.at
     if before.boot == now.boot and now.counted >= before.counted:
         return timedelta(seconds=elapsed - (now.counted - before.counted))
@@ -62,17 +58,12 @@ class ClockJumpDetector:
     """Clock jump detector; its last reading is in a file shared by all processes of an installation."""
 
     def __init__(self, file: Path, synchronised: Callable[[], bool] = is_synchronised) -> None:
-        """Create a detector of system clock jumps that keeps its last reading in `file`.
-
-        `synchronised` returns whether the clock is NTP-synchronised, in which case jumps are ignored.
-        """
+        """`file` keeps the last reading. Jumps are ignored while `synchronised` reports NTP time."""
         self._file = file
         self._synchronised = synchronised
 
     def leapt(self, now: datetime) -> timedelta | None:
-        """Return how far the system clock jumped since the last recorded reading, or None if the jump is small, the
-        clock is NTP-synchronised or there is no reading.
-        """
+        """Return the jump since the last reading; None if it is small, NTP is in sync or there is none."""
         before = self._read()
         if before is None:
             return None
@@ -80,15 +71,12 @@ class ClockJumpDetector:
         return jump if abs(jump) > MOST and not self._synchronised() else None
 
     def note(self, now: datetime) -> None:
-        """Record the current wall and monotonic times as the trusted baseline for detecting clock jumps: on a
-        scheduler pass, or when an operator confirms the time.
-        """
+        """Record the trusted baseline, on a scheduler pass or when an operator confirms the time."""
         temp_file = self._file.with_name(f"{self._file.name}.{os.getpid()}")
         temp_file.write_text(" ".join(map(str, _take_reading(now))), encoding="utf-8")
         temp_file.replace(self._file)
 
     def _read(self) -> ClockReading | None:
-        """Return the last recorded readings, or None if there are none."""
         try:
             at, count, boot = self._file.read_text(encoding="utf-8").split()
             return ClockReading(float(at), float(count), boot)
@@ -97,6 +85,5 @@ class ClockJumpDetector:
 
 
 def _take_reading(now: datetime) -> ClockReading:
-    """Return the current clock readings, with `now` as the wall time."""
     boot = _BOOT.read_text(encoding="utf-8").strip() if _BOOT.exists() else "-"
     return ClockReading(now.timestamp(), read_monotonic_seconds(), boot)

@@ -48,27 +48,22 @@ class Kinds:
     """The registry of disclosure kinds, filled at startup by `registry.connect`."""
 
     def __init__(self) -> None:
-        """Create an empty registry of the public log's entry kinds."""
         self._kinds: dict[str, DisclosureKind] = {}
 
     def register(self, kind: DisclosureKind) -> None:
-        """Register a disclosure kind. Raises `ValueError` if a different one has the same code."""
         if self._kinds.setdefault(kind.code, kind) != kind:
             raise ValueError(f"{kind.code} is registered twice")
 
     def __getitem__(self, code: str) -> DisclosureKind:
-        """Return the disclosure kind with this code. Raises `LookupError` if it is not registered."""
         try:
             return self._kinds[code]
         except KeyError:
             raise LookupError(f"no package lists the disclosure {code} in its disclosures.KINDS") from None
 
     def __contains__(self, code: str) -> bool:
-        """Return whether a kind of public log entry is registered under this code."""
         return code in self._kinds
 
     def __iter__(self) -> Iterator[DisclosureKind]:
-        """Iterate over the disclosure kinds in registration order."""
         return iter(self._kinds.values())
 
 
@@ -108,20 +103,13 @@ disclosure_facts = Facts()
 
 
 class Codes:
-    """Display labels for the codes in disclosed facts, by fact key.
-
-    The key ``state`` applies to all disclosures, ``objection.state`` only to kinds starting with ``objection.``.
-    """
+    """Labels by fact key: `state` applies everywhere, `objection.state` only to `objection.` kinds."""
 
     def __init__(self) -> None:
-        """Create an empty registry of display labels for the codes in public log entries."""
         self._words: dict[str, dict[str, str]] = {}
 
     def register(self, key: str, table: Mapping[str, str]) -> None:
-        """Register labels (code to message id) for a fact key.
-
-        Raises `ValueError` if a code already has a different label.
-        """
+        """Register message ids by code. Raises `ValueError` if a code already has a different label."""
         labels = self._words.setdefault(key, {})
         for code, label in table.items():
             if labels.setdefault(code, label) != label:
@@ -133,7 +121,6 @@ class Codes:
         return self._words.get(scoped, {}).get(code) or self._words.get(key, {}).get(code)
 
     def __contains__(self, key: str) -> bool:
-        """Return whether any display labels are registered for this key of a public log entry's facts."""
         return key in self._words
 
     def __iter__(self) -> Iterator[tuple[str, str, str]]:

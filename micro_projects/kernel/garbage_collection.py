@@ -7,10 +7,7 @@ from contextlib import contextmanager
 
 @contextmanager
 def pause_collection() -> Iterator[None]:
-    """Stop the collector from walking rows that reference counting frees anyway.
-
-    Only the thread that paused it resumes it, so overlapping calls cannot keep it off.
-    """
+    """Reference counting frees rows anyway. Only the thread that paused the collector resumes it."""
     if not gc.isenabled():
         yield
         return

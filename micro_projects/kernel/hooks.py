@@ -24,7 +24,6 @@ class Binding(NamedTuple):
     function: Callable[..., object]
 
     def register(self) -> None:
-        """Register the function with its hook or event."""
         self.hook.register(self.kind, self.function)
 
 
@@ -38,10 +37,7 @@ class Declaration(Generic[P, R]):
         self.functions: dict[str, tuple[Callable[P, R], ...]] = {}
 
     def register(self, kind: str, function: Callable[P, R]) -> None:
-        """Register a function with this hook or event for `kind`.
-
-        Repeating this changes nothing, since a process may create several applications.
-        """
+        """Registering again changes nothing, since a process may create several applications."""
         registered = self.functions.get(kind, ())
         if function not in registered:
             self.functions[kind] = (*registered, function)
@@ -51,19 +47,16 @@ class BaseHook(Declaration[P, R]):
     """A declaration that allows only one function for each kind."""
 
     def register(self, kind: str, function: Callable[P, R]) -> None:
-        """Add the implementation; raise ValueError if there is a different one already."""
         if self.functions.get(kind, (function,)) != (function,):
             raise ValueError(f"{self._label(kind)} is implemented twice")
         super().register(kind, function)
 
     def get_implementation(self, kind: str) -> Callable[P, R]:
-        """Return the function registered for `kind`. Raises `LookupError` if there is none."""
         if kind not in self.functions:
             raise LookupError(f"nothing implements {self._label(kind)}")
         return self.functions[kind][0]
 
     def _label(self, kind: str) -> str:
-        """Return the hook's name and kind for error messages."""
         return f"{self.name} for {kind}" if kind else self.name
 
 
@@ -71,15 +64,12 @@ class Hook(BaseHook[P, R]):
     """A function that one other package implements."""
 
     def __call__(self, *args: P.args, **kwargs: P.kwargs) -> R:
-        """Call this hook's registered implementation. Raises `LookupError` if there is none."""
         return self.get_implementation(NO_KIND)(*args, **kwargs)
 
     def bind(self, function: Callable[P, R]) -> Binding:
-        """Return a binding of `function` to this hook, for a package's ``BINDINGS``."""
         return Binding(self, NO_KIND, function)
 
     def is_implemented(self) -> bool:
-        """Return whether an implementation is registered."""
         return NO_KIND in self.functions
 
 
@@ -87,19 +77,15 @@ class KindHook(BaseHook[P, R]):
     """A function with one implementation for each kind. Callers pass the kind before the declared arguments."""
 
     def __call__(self, kind: str, /, *args: P.args, **kwargs: P.kwargs) -> R:
-        """Call this hook's implementation for the subject kind `kind`. Raises `LookupError` if there is none."""
         return self.get_implementation(kind)(*args, **kwargs)
 
     def bind(self, kind: str, function: Callable[P, R]) -> Binding:
-        """Return a binding of `function` to this hook for `kind`, for a package's ``BINDINGS``."""
         return Binding(self, kind, function)
 
     def is_implemented(self, kind: str) -> bool:
-        """Return whether an implementation is registered for `kind`."""
         return kind in self.functions
 
     def kinds(self) -> list[str]:
-        """Return the kinds that have an implementation, in order of registration."""
         return list(self.functions)
 
 
@@ -111,7 +97,6 @@ class Event(Declaration[P, R]):
         return [listener(*args, **kwargs) for listener in self.functions.get(NO_KIND, ())]
 
     def bind(self, listener: Callable[P, R]) -> Binding:
-        """Return a binding of `listener` to this event, for a package's ``BINDINGS``."""
         return Binding(self, NO_KIND, listener)
 
 
@@ -123,5 +108,4 @@ class KindEvent(Declaration[P, R]):
         return [listener(*args, **kwargs) for listener in self.functions.get(kind, ())]
 
     def bind(self, kind: str, listener: Callable[P, R]) -> Binding:
-        """Return a binding of `listener` to this event for `kind`, for a package's ``BINDINGS``."""
         return Binding(self, kind, listener)

@@ -25,7 +25,6 @@ def host_of(asked: str) -> str:
 
 
 def _decode_idna(name: str) -> str:
-    """Decode an IDNA host name, returning it unchanged if that fails."""
     try:
         return name.encode("ascii").decode("idna")
     except ValueError:

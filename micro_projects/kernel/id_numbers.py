@@ -22,10 +22,7 @@ def lengthen_id_number(number: str) -> str:
 
 
 def list_id_forms(number: str) -> list[str]:
-    """Return the forms in which an ID number may be stored, the current one first.
-
-    Earlier releases stored the short form as typed, and only as a keyed hash, which cannot be converted.
-    """
+    """The current form comes first. Earlier releases hashed the short form as typed, irreversibly."""
     current = lengthen_id_number(number.strip().upper())
     short = current[:6] + current[8:17]
     return [current, short] if short != current and lengthen_id_number(short) == current else [current]

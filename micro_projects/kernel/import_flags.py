@@ -39,7 +39,6 @@ def add_import_flags(command: Command) -> Command:
 
 
 def _store_flag(context: click.Context, option: click.Parameter, values: tuple[str, ...]) -> None:
-    """Store a flag's values in the context."""
     context.meta[f"{__name__}{option.opts[0]}"] = values
 
 

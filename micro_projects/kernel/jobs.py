@@ -58,10 +58,7 @@ class Job:
 
 
 def require_due(still: object) -> None:
-    """Raise `Refused` unless `still` is true.
-
-    A scheduled job uses this to recheck, inside its transaction, that its work item is still due.
-    """
+    """A job uses this to recheck, inside its transaction, that its work item is `still` due."""
     require(still, WRONG_STATE)
 
 
@@ -70,9 +67,6 @@ meanwhile: ContextVar[Callable[[], None] | None] = ContextVar("meanwhile", defau
 
 
 def pause() -> None:
-    """Let the scheduler run other jobs during a job's long preparation step; loaded rows are expired.
-
-    Does nothing elsewhere.
-    """
+    """Let other jobs run during a long preparation, expiring loaded rows; elsewhere do nothing."""
     if (run_other_jobs := meanwhile.get()) is not None:
         run_other_jobs()

@@ -14,12 +14,9 @@ from micro_projects.kernel.sealing import PrivateKey
 
 @dataclass(frozen=True, slots=True)
 class KeyPairs:
-    """A directory of private keys for one purpose, readable only by the application."""
-
     folder: Path
 
     def path(self, public_key: bytes) -> Path:
-        """Return the path of the private key file for `public_key`."""
         return self.folder / f"{public_key.hex()}.key"
 
     def make(self) -> bytes:
@@ -38,7 +35,6 @@ class KeyPairs:
             return None
 
     def empty(self) -> bool:
-        """Return whether the directory has no key files."""
         return next(self.folder.glob("*.key*"), None) is None
 
     def left_behind(self, running: set[bytes]) -> list[Path]:

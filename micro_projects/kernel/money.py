@@ -40,16 +40,12 @@ class Money:
     fen: int
 
     def __post_init__(self) -> None:
-        """Raise `TypeError` unless the amount is an integer number of fen."""
         if type(self.fen) is not int:
             raise TypeError(f"money is whole fen, not {type(self.fen).__name__}")
 
     @classmethod
     def parse(cls, typed: str) -> Money:
-        """Parse a non-negative amount typed in yuan, such as ``12,000.50`` or ``1.2万``.
-
-        Raises `Refused` (422) if it is invalid.
-        """
+        """Parse a non-negative amount typed in yuan, such as `12,000.50` or `1.2万`."""
         match = _FORM.fullmatch(standardize_amount(typed.strip()))
         if not match:
             raise Refused(NOT_MONEY, typed=typed[:40])
@@ -61,28 +57,23 @@ class Money:
 
     @classmethod
     def yuan(cls, yuan: int) -> Money:
-        """Return an amount given in yuan."""
         return cls(yuan * 100)
 
     @classmethod
     def sum(cls, amounts: Iterable[Money]) -> Money:
-        """Return the total of `amounts`; zero if there are none."""
         return cls(sum(amount.fen for amount in amounts))
 
     def __add__(self, other: Money) -> Money:
-        """Return the sum of two amounts of money."""
         if not isinstance(other, Money):
             return NotImplemented
         return Money(self.fen + other.fen)
 
     def __sub__(self, other: Money) -> Money:
-        """Return the difference of two amounts of money, which may be negative."""
         if not isinstance(other, Money):
             return NotImplemented
         return Money(self.fen - other.fen)
 
     def __neg__(self) -> Money:
-        """Return the amount of money with the opposite sign."""
         return Money(-self.fen)
 
     @overload
@@ -97,7 +88,6 @@ class Money:
         return Money(floor(self.fen * factor))
 
     def __bool__(self) -> bool:
-        """Return whether the amount of money is not zero."""
         return self.fen != 0
 
     def __str__(self) -> str:

@@ -24,7 +24,6 @@ def in_words(amount: Money) -> str:
 
 
 def _spell_yuan(number: int) -> str:
-    """Return a number of yuan in Chinese financial numerals."""
     groups = []
     while number:
         number, group = divmod(number, 10_000)
@@ -41,7 +40,6 @@ def _spell_yuan(number: int) -> str:
 
 
 def _spell_group(number: int) -> str:
-    """Return a number below 10,000 in Chinese financial numerals."""
     text = ""
     skipped = False
     for place in range(3, -1, -1):

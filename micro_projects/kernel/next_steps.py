@@ -85,5 +85,4 @@ class NextStep:
         return self.is_ready(now) and not self.people and not self.optional
 
     def get_form(self, now: datetime) -> Link:
-        """Return the page on which the step is taken or, if it is stuck, its remedy is applied."""
         return self.remedy.page if self.remedy and self.is_stuck(now) else self.page or self.record.page

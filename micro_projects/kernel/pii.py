@@ -51,10 +51,7 @@ def numbers(text: str) -> list[str]:
 
 
 def without_identity(text: str) -> str:
-    """Replace each national ID number in the text with an ellipsis.
-
-    Longer numbers, such as bank accounts, are unchanged.
-    """
+    """Replace each national ID number with an ellipsis, but not longer numbers such as accounts."""
     return _FIGURE.sub(
         lambda match: "……" if RESIDENT_ID.fullmatch(bare(match[0]).upper()) else match[0], text
     )

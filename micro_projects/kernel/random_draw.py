@@ -37,10 +37,7 @@ class Draw:
 
 
 def population_hash(codes: Iterable[str]) -> bytes:
-    """Return the SHA-256 of the canonical JSON list of `codes`, sorted by code point.
-
-    Raises `ValueError` if the list is empty, has a duplicate or has a code that is not NFC.
-    """
+    """Hash the canonical JSON list of `codes` in code point order; they must be distinct and NFC."""
     code_list = sorted(codes)
     if not code_list:
         raise ValueError("a lot over nobody")
@@ -82,10 +79,7 @@ def draw(codes: Iterable[str], log_root: bytes, number: str) -> Draw:
 
 
 def redraw(disclosed: Draw, codes: Iterable[str]) -> bool:
-    """Return whether repeating the draw over `codes` reproduces `disclosed` exactly.
-
-    Invalid values give False rather than an exception, as they may come from an untrusted file.
-    """
+    """Invalid values give False rather than an exception, as they may come from an untrusted file."""
     try:
         return draw(codes, disclosed.log_root, disclosed.number) == disclosed
     except (ValueError, Refused):

@@ -24,10 +24,7 @@ def NC_(_context: str, text: str) -> str:  # noqa: N802 - the name that gettext 
 
 @dataclass(frozen=True, slots=True)
 class Refusal:
-    """A business-rule error: code, reason, next step and HTTP status.
-
-    The texts may have ``%(name)s`` placeholders.
-    """
+    """A business-rule error, whose texts may have `%(name)s` placeholders."""
 
     code: str
     why: str
@@ -36,10 +33,7 @@ class Refusal:
 
 
 class Refused(Exception):  # noqa: N818 - a refusal is an answer, not an error
-    """A business rule was violated; `facts` fill the refusal's placeholders.
-
-    `web.errors` renders it as a page or problem JSON.
-    """
+    """`facts` fill the refusal's placeholders; `web.errors` renders it as a page or problem JSON."""
 
     def __init__(self, refusal: Refusal, **facts: Any) -> None:
         """Create the exception for the violated business rule `refusal`; `facts` fill its message's placeholders."""
@@ -49,13 +43,11 @@ class Refused(Exception):  # noqa: N818 - a refusal is an answer, not an error
 
 
 def require(condition: object, refusal: Refusal, **facts: Any) -> None:
-    """Raise `Refused` with `refusal` and its placeholder values unless `condition` is true."""
     if not condition:
         raise Refused(refusal, **facts)
 
 
 def require_found(value: T | None, refusal: Refusal, **facts: Any) -> T:
-    """Return `value`, or raise `Refused` with `refusal` if it is None."""
     if value is None:
         raise Refused(refusal, **facts)
     return value

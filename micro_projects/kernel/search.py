@@ -62,7 +62,5 @@ def extract_topic(typed: str) -> str:
 
 
 def tokenize_query(typed: str) -> list[str]:
-    """Split a search query into at most eight distinct terms (character bigrams and words), all of which a result
-    must contain.
-    """
+    """Return at most eight distinct bigrams and words, all of which a result must contain."""
     return list(dict.fromkeys(bigrams(typed)))[:MOST_ASKED]

@@ -27,9 +27,7 @@ def mounted(shared: str, home: Path) -> Path:
 
 
 def check_start(shared: str, home: Path) -> None:
-    """Raise `OSError` if starting would generate new keys although this server has, or has seen, the district's
-    keys elsewhere.
-    """
+    """Raise `OSError` rather than make new keys if this server has, or has seen, the district's."""
     keys = Path(shared or home, "keys")
     local_keys = home / "keys"
     if keys.is_dir():
@@ -56,7 +54,5 @@ def note_seen(shared: str, home: Path) -> None:
 
 
 def _get_marker_path(shared: str, home: Path) -> Path:
-    """Return the path of the file in `home` whose presence records that this server has seen keys in the cluster's
-    shared directory.
-    """
+    """The file's presence records that this server has seen keys in the cluster's shared directory."""
     return home / f"shared_seen_{zlib.crc32(os.fsencode(Path(shared).absolute())):08x}"

@@ -21,10 +21,7 @@ _RANGE = re.compile(r"[一二两三四五六七八九]{2}")  # zh only
 
 
 def parse_estimate(typed: str) -> Money:
-    """Parse an amount such as ``五千``, ``3万5``, ``3.5w`` or ``3万左右``.
-
-    Raises `Refused` (422) for anything else, including a range such as ``两三万``.
-    """
+    """Parse an amount such as 五千, 3万5, 3.5w or 3万左右, but not a range such as 两三万."""
     if len(typed) <= MAX_LENGTH:
         number = normalize_width(typed).strip().lower().translate(_SPELLINGS)
         number = _SUFFIX.sub("", _PREFIX.sub("", number))

@@ -20,9 +20,7 @@ CLOCK = "clock"
 
 @dataclass(frozen=True, slots=True)
 class Step:
-    """A transition: the action `act`, by one of the roles `by` (or `CLOCK`), moves `source` to `target` under
-    `rule`.
-    """
+    """The action `act`, by one of the roles `by` (or `CLOCK`), moves `source` to `target`."""
 
     source: str
     act: str
@@ -32,7 +30,6 @@ class Step:
 
 
 def step(source: str, act: str, target: str, by: str, rule: str) -> Step:
-    """Return a transition; `by` is a space-separated list of roles."""
     return Step(source, act, target, frozenset(by.split()), rule)
 
 
@@ -89,16 +86,12 @@ class Machine:
         }
 
     def target(self, state: str, act: str) -> str:
-        """Return the state that the action `act` leads to from `state`.
-
-        Raises `Refused` (409) if there is no such transition.
-        """
+        """Return the state that `act` leads to from `state`, or raise `Refused` (409)."""
         targets = self._sources[act]
         require(state in targets, WRONG_STATE, state=state, act=act)
         return targets[state]
 
     def can(self, state: str, act: str) -> bool:
-        """Return whether the action `act` has a transition from `state`."""
         return state in self._sources[act]
 
     def pairs(self) -> Iterator[tuple[str, str]]:
@@ -107,7 +100,6 @@ class Machine:
 
 
 def _find_reachable(starts: AbstractSet[str], edges: AbstractSet[tuple[str, str]]) -> set[str]:
-    """Return the states reachable from `starts` along `edges`, including `starts`."""
     reached: set[str] = set()
     frontier = set(starts)
     while frontier:

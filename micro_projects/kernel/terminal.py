@@ -16,6 +16,5 @@ def escape_unencodable_output() -> None:
 
 
 def _escape_as_json(error: UnicodeError) -> tuple[str, int]:
-    """Replace unencodable characters with JSON escapes; a codec error handler."""
     assert isinstance(error, UnicodeEncodeError)
     return json.dumps(error.object[error.start : error.end])[1:-1], error.end

@@ -44,9 +44,7 @@ _BESIDE_DIGITS = re.compile(
 
 
 def normalize_width(typed: str) -> str:
-    """Apply NFKC, but preserve superscripts, fractions and circled numbers next to digits, so that 10² does not
-    become 102.
-    """
+    """Apply NFKC, but keep superscripts, fractions and circled numbers by digits: 10² is not 102."""
     parts = _BESIDE_DIGITS.split(typed)
     return "".join(part if index % 2 else normalize("NFKC", part) for index, part in enumerate(parts))
 
@@ -87,19 +85,15 @@ _NOTHING = frozenset({"", "无", "暂无", "没有", "不涉及", "不适用", "
 
 
 def adds_nothing(typed: str | None, *alike: str) -> bool:
-    """Return whether the text is empty, a filler such as 无 or "n/a", or equal to one of `alike`, ignoring
-    punctuation.
-    """
+    """Return whether the text is empty, a filler such as 无, or one of `alike`, ignoring punctuation."""
     return _fold_alphanumerics(typed or "") in _NOTHING.union(map(_fold_alphanumerics, alike))
 
 
 def _fold_alphanumerics(typed: str) -> str:
-    """Return only the text's letters and digits, case- and width-folded."""
     return "".join(char for char in clean_line(normalize_width(typed)).casefold() if char.isalnum())
 
 
 def _strip_invisible(text: str) -> str:
-    """Remove invisible and reordering characters, preserving whitespace."""
     visible: list[str] = []
     for index, char in enumerate(text):
         if char.isspace():
@@ -118,7 +112,6 @@ def _strip_invisible(text: str) -> str:
 
 
 def _is_emoji(char: str) -> bool:
-    """Return whether a character is an emoji, symbol or emoji selector."""
     return char != "" and (category(char) in ("So", "Sk") or char == "\ufe0f")
 
 
@@ -138,10 +131,7 @@ _COMPOUND = frozenset(
 
 
 def public_name(name: str) -> str:
-    """Mask a resident's name for publication: ``张三丰`` → ``张**``, ``Anna Lee`` → ``A**``.
-
-    Compound surnames are preserved. There are always two stars, to hide the name's length.
-    """
+    """Mask 张三丰 as 张**, keeping compound surnames; there are always two stars, to hide the length."""
     letters = "".join(char for char in clean_line(name) if is_letter(char))
     for size in (4, 2):
         if letters[:size] in _COMPOUND and len(letters) > size:

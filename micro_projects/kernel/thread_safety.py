@@ -20,7 +20,6 @@ def made_once(make: Callable[[], T]) -> Callable[[], T]:
 
     @wraps(make)
     def get_cached() -> T:
-        """Return the cached result, computing it under a lock on the first call."""
         if not cached:
             with lock:
                 if not cached:

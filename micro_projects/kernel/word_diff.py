@@ -17,8 +17,6 @@ Kind: TypeAlias = Literal["same", "gone", "new"]
 
 
 class Change(NamedTuple):
-    """A span of text that is unchanged, deleted or inserted."""
-
     kind: Kind
     text: str
 
@@ -43,10 +41,7 @@ _ISLAND = 2
 
 
 def changes(old: str, new: str) -> list[Change]:
-    """Return a deterministic diff from `old` to `new`, with each deletion before its replacement.
-
-    Joining the `same` and `gone` spans gives `old`; joining `same` and `new` gives `new`.
-    """
+    """Return a deterministic diff: `same` and `gone` spans join to `old`, `same` and `new` to `new`."""
     sentence_pairs = list(_diff_tokens(_SENTENCE.split(old), _SENTENCE.split(new), _STEPS))
     size = 1 + sum(
         len(old_span) + len(new_span) for old_span, new_span in sentence_pairs if old_span != new_span
@@ -77,9 +72,6 @@ def words(text: str) -> list[str]:
 
 
 def _to_changes(pairs: Iterable[_Pair]) -> Iterator[Change]:
-    """Convert a text diff's (old, new) span pairs to unchanged, deleted and inserted spans, merging neighbours and
-    dropping empty ones.
-    """
     for old_span, new_span in _merge_adjacent(pairs):
         spans: list[tuple[Kind, str]] = (
             [("same", old_span)] if old_span == new_span else [("gone", old_span), ("new", new_span)]
@@ -88,9 +80,6 @@ def _to_changes(pairs: Iterable[_Pair]) -> Iterator[Change]:
 
 
 def _merge_adjacent(pairs: Iterable[_Pair]) -> Iterator[_Pair]:
-    """Yield a text diff's (old, new) span pairs, with adjacent unchanged pairs merged, and adjacent changed ones
-    too.
-    """
     for _, group in groupby(
         (span_pair for span_pair in pairs if any(span_pair)), key=lambda pair: pair[0] == pair[1]
     ):
@@ -148,7 +137,6 @@ def _diff_tokens(old: Sequence[str], new: Sequence[str], steps: int) -> Iterator
 
 
 def _diff_trimmed_tokens(old: Sequence[str], new: Sequence[str], steps: int) -> Iterator[_Pair]:
-    """Yield (old, new) spans for two token sequences whose common ends were trimmed."""
     old_index = new_index = 0
     for x, y in [*_find_common_subsequence(old, new, steps), (len(old), len(new))]:
         if (x, y) != (old_index, new_index):
@@ -180,9 +168,7 @@ def _find_common_subsequence(old: Sequence[str], new: Sequence[str], steps: int)
 
 
 def _backtrack(trail: list[dict[int, int]], end: tuple[int, int]) -> list[tuple[int, int]]:
-    """Backtrack through the `trail` of a Myers diff search from `end`, and return the (old index, new index) pairs
-    of the matching tokens in order.
-    """
+    """Return the matching (old index, new index) pairs in order, from the `trail` of a Myers search."""
     matches: list[tuple[int, int]] = []
     x, k = end
     for depth in range(len(trail), 0, -1):

@@ -18,7 +18,6 @@ class TextFormatter(logging.Formatter):
     """Flask's usual line, followed by the request ID."""
 
     def formatMessage(self, record: logging.LogRecord) -> str:  # noqa: N802 - the standard library's name
-        """Return the line that precedes any traceback."""
         line = super().formatMessage(record)
         request_id = get_request_id()
         return line if request_id in line else f"{line} (request {request_id})"
@@ -47,7 +46,6 @@ class JsonFormatter(logging.Formatter):
 
 
 def init(app: Flask, log_format: str) -> None:
-    """Set the format of the application's log."""
     text = TextFormatter("[%(asctime)s] %(levelname)s in %(module)s: %(message)s")
     default_handler.setFormatter(JsonFormatter() if log_format == "json" else text)
     # The first use attaches Flask's handler, which background processes' loggers then inherit.

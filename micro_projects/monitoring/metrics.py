@@ -27,7 +27,6 @@ class GaugeCollector(Collector):
     """Reads the installation's state at each scrape."""
 
     def collect(self) -> list[GaugeMetricFamily]:
-        """Return the gauges that can be read now."""
         return [
             GaugeMetricFamily(f"micro_projects_{name}", gauges.DESCRIPTIONS[name], value)
             for name, value in gauges.read_gauges().items()
@@ -47,24 +46,20 @@ def render_metrics() -> bytes:
 
 
 def init(app: Flask) -> None:
-    """Start measuring requests and lock waits."""
     request_started.connect(_start_timer, app)
     request_finished.connect(_record_response, app)
     lock_acquired.connect(_record_lock_wait)
 
 
 def _start_timer(_app: Flask) -> None:
-    """Note when the request began."""
     request.environ[_STARTED] = perf_counter()
 
 
 def _record_response(_app: Flask, response: Response) -> None:
-    """Count a response and its duration."""
     RESPONSES.labels(response.status_code).inc()
     if started := request.environ.get(_STARTED):
         LATENCY.labels(request.blueprint or "none").observe(perf_counter() - started)
 
 
 def _record_lock_wait(_sender: object, seconds: float) -> None:
-    """Record how long a transaction waited."""
     LOCK_WAIT.observe(seconds)

@@ -57,7 +57,6 @@ def init(app: Flask) -> None:
 
 
 def is_logged(endpoint: str, status: int) -> bool:
-    """Return whether a response of this endpoint belongs in the log."""
     if endpoint.startswith("voting."):
         return endpoint in LOGGED_VOTING_ENDPOINTS
     if endpoint in POLLED_ENDPOINTS:

@@ -26,7 +26,6 @@ _open_privately = partial(os.open, mode=0o600)
 
 
 def get_folder(settings: Settings) -> Path:
-    """Return the log's folder."""
     return settings.home / "security-log"
 
 

@@ -16,7 +16,6 @@ from micro_projects.web.context import get_actor
 @bp.get("/admin/health")
 @allow("monitoring.read_health")
 def show_health() -> str:
-    """Show the state of the backups, the certificate and the disks, and the version."""
     readings = health.check_health(current_app.extensions["settings"])
     return render_template(
         "monitoring/health.html",

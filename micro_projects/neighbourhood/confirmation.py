@@ -18,7 +18,6 @@ def require_confirmation(consequence: str) -> TransactionFactory:
 
     @contextmanager
     def confirm() -> Iterator[datetime]:
-        """Run the step, and show its consequence unless the request is the confirmation."""
         with publish() as now:
             yield now
             add_warning(consequence)

@@ -33,14 +33,12 @@ def build_deadline_job(
         return or_(model.due_at <= now, *([also(now)] if also else []))
 
     def find_due_items(now: datetime) -> Iterator[Due]:
-        """Yield a job item for each due row, earliest first."""
         rows = db.session.execute(select(model.due_at, model.id).where(is_due(now)))
         # ORDER BY would make SQLite scan the table
         for at, id_ in sorted((at or now, id_) for at, id_ in rows):
             yield Due(f"{id_}:{at.isoformat()}", at)
 
     def run(due: Due, now: datetime) -> None:
-        """Run `step` on the item's row as the system actor."""
         step(CLOCK_ACTOR, db.session.get_one(model, int(due.key.partition(":")[0])), now)
 
     return Job(name, find_due_items, run, among=is_due(NOW))

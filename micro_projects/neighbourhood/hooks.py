@@ -37,7 +37,6 @@ from micro_projects.supervision.oversight import hookspecs as oversight_hookspec
 
 
 def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
-    """Return a label and URL for each service request, by id."""
     rows = db.session.scalars(select(ServiceRequest).where(ServiceRequest.id.in_(ids)))
     return {
         service_request.id: SubjectLink(
@@ -48,7 +47,6 @@ def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
 
 
 def project_links(project: Project, actor: Actor | None) -> list[tuple[str, str]]:
-    """Return (label, URL) links from a project's page to reporting a problem and to its service requests."""
     return [
         (_("反映问题"), url_for("neighbourhood.report", about=project.code)),
         (_("居民反映及办理情况"), url_for("neighbourhood.of_project", code=project.code)),
@@ -56,9 +54,7 @@ def project_links(project: Project, actor: Actor | None) -> list[tuple[str, str]
 
 
 def project_defects(project_id: int) -> list[Defect]:
-    """Return the warranty defects, reported as service requests, that are still open and block the release of a
-    project's retention money.
-    """
+    """Return the open warranty defects that block the release of a project's retention money."""
     return [
         Defect(
             service_request.id,
@@ -73,7 +69,6 @@ def project_defects(project_id: int) -> list[Defect]:
 
 
 def turn_address(turn_id: int) -> str:
-    """Return the URL of the service request that a history entry belongs to."""
     return f"/matters/{queries.of_turn(turn_id).code}"
 
 

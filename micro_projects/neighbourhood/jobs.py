@@ -39,50 +39,40 @@ def note_late(due: Due, now: datetime) -> None:
 
 
 def to_ask(now: datetime) -> Iterator[Due]:
-    """Yield job items for service requests whose reporters are due a follow-up question."""
     return _to_due_items(queries.to_ask(now))
 
 
 def ask(due: Due, now: datetime) -> None:
-    """Send the follow-up question for the service request of `due`."""
     deadline_actions.ask_again(CLOCK_ACTOR, _load_service_request(due), now)
 
 
 def find_unanswered_follow_ups(now: datetime) -> Iterator[Due]:
-    """Yield job items for service requests whose follow-up question went unanswered."""
     return _to_due_items(queries.list_unanswered_follow_ups(now))
 
 
 def close_unanswered(due: Due, now: datetime) -> None:
-    """Close the service request of `due` after its unanswered follow-up."""
     deadline_actions.close_unanswered(CLOCK_ACTOR, _load_service_request(due), now)
 
 
 def to_expire(now: datetime) -> Iterator[Due]:
-    """Yield job items for service requests that need funding and were not made proposals in time."""
     return _to_due_items(queries.to_expire(now))
 
 
 def expire(due: Due, now: datetime) -> None:
-    """Escalate the service request of `due`, which nobody turned into a proposal."""
     funding_actions.expire(CLOCK_ACTOR, _load_service_request(due), now)
 
 
 def left_behind(now: datetime) -> Iterator[Due]:
-    """Yield a scheduled job item for each service request that is in a cluster of similar reports which related
-    requests have yet to join.
-    """
+    """Yield an item for each clustered request whose related requests have yet to join the cluster."""
     for request_id, since in db.session.execute(clusters.select_left_behind()).all():
         yield Due(str(request_id), since)
 
 
 def gather(due: Due, now: datetime) -> None:
-    """Add the related service requests to the cluster of the request named by `due`."""
     clusters.gather(CLOCK_ACTOR, _load_service_request(due), now)
 
 
 def _to_due_items(service_requests: Sequence[ServiceRequest]) -> Iterator[Due]:
-    """Yield a job item for each service request, keyed by id and deadline."""
     for service_request in service_requests:
         assert service_request.due_at is not None
         yield Due(f"{service_request.id}:{service_request.due_at.isoformat()}", service_request.due_at)

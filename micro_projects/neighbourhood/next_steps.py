@@ -10,7 +10,6 @@ from micro_projects.neighbourhood.service_requests.next_steps import list_reques
 
 
 def list_next_steps(scope: Scope) -> list[NextStep]:
-    """Return the steps of service requests, needs, partner agreements, mediations and legal questions."""
     listers = (
         list_request_steps,
         list_need_steps,

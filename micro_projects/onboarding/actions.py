@@ -45,8 +45,6 @@ YEARS = 3
 
 
 class SetupResult(NamedTuple):
-    """The new district and its first administrator's person id."""
-
     district: Place
     administrator: int
 
@@ -93,10 +91,7 @@ def set_up_with_account(plan: Plan, login: str, password_hash: str, now: datetim
 
 
 def add_rest(rest: Plan, administrator: int) -> None:
-    """Apply the remainder of a large setup plan as the administrator.
-
-    If interrupted, uploading the workbook again resumes it.
-    """
+    """Apply the rest of a large plan. If it is interrupted, uploading the workbook again resumes it."""
     if rest.changes:
         by = there(people_queries.actor(administrator, time_now()), rules.NO_ADMINISTRATOR)
         add_in_turns(rest, partial(add, by))
@@ -150,7 +145,6 @@ def add_for(by: Actor, plan: Plan, now: datetime, *, ask_second: bool = False) -
 def add_places(
     by: Actor, new: Iterable[NewPlace], existing: dict[Key, Place], now: datetime
 ) -> dict[Key, Place]:
-    """Create the `new` areas, parents first, and return them together with `existing`, by key."""
     every = dict(existing)
     for new_place in new:
         every[new_place.key] = place_actions.add_place(
@@ -175,7 +169,6 @@ def begin_calendar(years: Iterable[int], now: datetime) -> None:
 
 
 def import_holidays(by: Actor, days: Iterable[Day], now: datetime) -> None:
-    """Import `days` as a new version of the working-day calendar."""
     district = there(queries.district(), rules.NOT_FOUNDED)
     permit(by, "places.import_calendar", district.id, district.path)
     lines = [place_actions.DayLine(d.on, d.working, d.name, d.source, d.provisional) for d in days]
@@ -192,7 +185,6 @@ class _PersonResolver:
     """Resolves a plan's people to person ids, reusing existing records and creating the rest on first use."""
 
     def __init__(self, by: Actor, plan: Plan, now: datetime) -> None:
-        """Match the people in a district setup plan to existing records; `by` later creates the missing ones."""
         self.by = by
         self.now = now
         every = list(plan.humans())
@@ -207,9 +199,7 @@ class _PersonResolver:
         """
 
     def id_of(self, who: ListedPerson) -> int:
-        """Return the person's id, creating the person if needed, and make their full name public as an office
-        holder.
-        """
+        """Create the person if needed, and make their full name public as an office holder."""
         if (known := self._ids.get(who.same)) is None:
             person = people_actions.add_person(
                 self.by, who.name, self.now, in_full=True, national_id=who.national_id, phone=who.phone
@@ -232,7 +222,6 @@ def _appoint_staff(
     *,
     ask_second: bool = False,
 ) -> None:
-    """Create a role holding, or a request for one, for each office in the plan."""
     for office in offices:
         person = known.id_of(office.who)
         if ask_second and office.role in MONEY_ROLES:
@@ -252,10 +241,7 @@ def _appoint_staff(
 def _seat_members(
     by: Actor, new: Sequence[Member], where: dict[Key, Place], known: _PersonResolver, now: datetime
 ) -> None:
-    """Seat the plan's council members, creating missing seats.
-
-    Raises `Refused` if an existing seat is unavailable.
-    """
+    """Missing seats are created; an existing one must be available."""
     existing_seats = queries.seats({where[member.community].id for member in new})
     for member in new:
         place = where[member.community]

@@ -39,7 +39,6 @@ def _to_pinyin(name: str) -> list[str]:
 
 
 def _get_initials(name: str) -> str:
-    """Return the name's upper-case pinyin initials, at least two letters long."""
     syllables = [re.sub("[^A-Z0-9]", "", syllable.upper()) for syllable in _to_pinyin(name)]
     syllables = [syllable for syllable in syllables if syllable] or ["XX"]
     letters = "".join(syllable[0] for syllable in syllables) if len(syllables) > 1 else syllables[0][:2]
@@ -47,7 +46,6 @@ def _get_initials(name: str) -> str:
 
 
 def english(level: str, name: str) -> str:
-    """Return an area's English name, such as "Linjiang District" or "Grid 1"."""
     bare_name = strip_level_suffix(level, name)
     number = re.search(r"\d+", bare_name) or re.search(r"\d+", standardize_name(level, bare_name))
     if level == "grid" and number:

@@ -30,10 +30,7 @@ _NAME = re.compile(r"[^\W_][\w·（）()\-#]{0,39}")
 
 
 def _fill_contact_details(community: NewPlace, grids: Sequence[WorkbookRow]) -> NewPlace:
-    """Fill in a community's missing address and phone with values on which its grid rows agree.
-
-    A phone beside a grid worker is ignored because it may be personal.
-    """
+    """Use values on which the grid rows agree, but no grid worker's phone, which may be personal."""
 
     def get_common_value(column: str) -> str:
         """Return the column's value if all grid rows that fill it agree, otherwise an empty string."""
@@ -52,7 +49,6 @@ def _is_code(text: str, depth: int) -> bool:
 
 
 def _normalize_key(key: Key) -> Key:
-    """Return the key with its last name normalised, so that different spellings compare equal."""
     if len(key) == 4:
         return (*key[:-1], shorten_grid(key[3], key[2]))
     return (*key[:-1], standardize_name(LEVELS[len(key) - 1], key[-1]))
@@ -101,7 +97,6 @@ class Tree:
             )
 
     def read(self, lines: Iterable[WorkbookRow], district: Key) -> None:
-        """Add the areas in these rows under `district`."""
         grids: dict[Key, list[WorkbookRow]] = {}
         existing = {key: NewPlace(key, code, "") for key, code in self.codes.items() if len(key) == 3}
         for row in lines:
@@ -150,9 +145,7 @@ class Tree:
         return [key[-1] if counts[key[-1]] == 1 else "".join(key[-2:]) for key in keys]
 
     def _meant(self, key: Key, below: Iterable[str]) -> Key:
-        """Return the key reached by following the names `below` from `key`, resolving variant spellings of known
-        areas.
-        """
+        """Follow the names `below` from `key`, resolving variant spellings of known areas."""
         for name in below:
             matches = [candidate for candidate in self._there.found(name, key) if candidate[:-1] == key]
             key = (*key, name)
@@ -161,9 +154,7 @@ class Tree:
         return key
 
     def _code(self, row: WorkbookRow, depth: int) -> str:
-        """Return the row's explicit area code, or an empty string; records a note if it is malformed and a fault if
-        it is taken.
-        """
+        """Return the row's explicit code, if any; a malformed one gets a note, and a taken one a fault."""
         code = row.cells.get("code", "").upper()
         example = _CODES[depth - 1]
         if code and not _is_code(code, depth):
@@ -175,12 +166,9 @@ class Tree:
         return code
 
     def _wrong(self, row: WorkbookRow, key: Key, street: str, community: str) -> bool:
-        """Record a fault and return True if an area row has a bad name, lacks a parent, is a duplicate or puts a
-        community in two subdistricts.
-        """
+        """Record a fault and return True for a bad name, no parent, a duplicate or two subdistricts."""
 
         def record_fault(message: str, **facts: object) -> bool:
-            """Record a fault for this row and return True."""
             self.faults.append(Remark(row.sheet, row.line, message, facts))
             return True
 
@@ -202,9 +190,7 @@ class Tree:
         return False
 
     def find(self, typed: str, under: Key = ()) -> Key | Remark:
-        """Return the key of the area below `under` that matches a code or name, or a `Remark` if none or several
-        match.
-        """
+        """Return the key of the matching area below `under`, or a `Remark` if none or several match."""
         if self._named != len(self.codes):
             self._names = Names(self.codes)
             self._named = len(self.codes)

@@ -70,7 +70,6 @@ class _SubdistrictIndex:
     """The sub-district of each community, wherever the file or the database gives it."""
 
     def __init__(self, known: Iterable[Key], rows: Iterable[WorkbookRow]) -> None:
-        """Index the existing areas and the rows."""
         pairs = {(*key, "")[1:3]: None for key in known if len(key) > 1}
         pairs |= {(row.cells.get("subdistrict", ""), row.cells.get("community", "")): None for row in rows}
         self.streets: dict[str, dict[str, str]] = {"": {}}

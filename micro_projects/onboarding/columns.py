@@ -48,7 +48,6 @@ _TYPICAL = {
 
 
 def _build_columns() -> tuple[Column, ...]:
-    """Return the columns of `_HEADINGS`, with their types and typical contents."""
     names: dict[str, list[str]] = {}
     for line in _HEADINGS.strip().splitlines():
         key, _, headings = line.partition(":")

@@ -19,8 +19,6 @@ from micro_projects.web.forms import FileOrRows, Form, at_most, pasted_rows, req
 
 
 class SetupCodeForm(Form):
-    """The form for the setup code printed in the terminal."""
-
     code = StringField(
         _l("初始化码"),
         [required(_l("请输入初始化码。")), at_most(30)],
@@ -50,8 +48,6 @@ class WorkbookUploadForm(Form):
 
 
 class MinimalSetupForm(Form):
-    """The form for a minimal setup without a workbook: one community and the administrator."""
-
     district = StringField(_l("区"), [required(), at_most(40)])
     subdistrict = StringField(_l("街道"), [required(), at_most(40)])
     community = StringField(_l("社区"), [required(), at_most(40)])
@@ -67,8 +63,6 @@ class MinimalSetupForm(Form):
 
 
 class ConfirmSetupForm(Form):
-    """The form that confirms setup and chooses the first administrator's login and password."""
-
     token = HiddenField()
     district = HiddenField()
     term = HiddenField()
@@ -82,16 +76,12 @@ class ConfirmSetupForm(Form):
 
 
 class ConfirmAdditionsForm(Form):
-    """The form that confirms additions from a workbook."""
-
     token = HiddenField()
     term = HiddenField()
     submit = SubmitField(_l("添加"))
 
 
 class Holidays(Form):
-    """The form for pasting the State Council's holiday notice."""
-
     year = IntegerField(_l("年份"), [InputRequired(_l("请填写年份。")), NumberRange(2020, 2199)])
     text = TextAreaField(
         _l("通知全文"),
@@ -103,8 +93,6 @@ class Holidays(Form):
 
 
 class CalendarFile(Form):
-    """The form for uploading holidays as a table."""
-
     file = FileField(
         _l("表格文件"),
         [FileOrRows(_l("请选择表格文件。"))],

@@ -40,7 +40,6 @@ _UPLOAD_KIND = "calendar"
 @bp.get("/people/holidays")
 @allow("places.import_calendar")
 def holidays() -> ResponseReturnValue:
-    """Show the forms for pasting a holiday notice or uploading a calendar table."""
     return _render_import_page()
 
 
@@ -52,7 +51,6 @@ def _render_import_page(
     questions: ColumnQuestions | None = None,
     token: str = "",
 ) -> str:
-    """Render the holiday import page with any errors, defaulting to the first year that lacks holidays."""
     this_year = now().astimezone(ZONE).year
     provisional = [
         calendar_year.year
@@ -90,9 +88,7 @@ def calendar_sample() -> Response:
 @bp.post("/people/holidays")
 @allow("places.import_calendar")
 def bring_holidays() -> ResponseReturnValue:
-    """Preview or import a pasted notice, which gives one year's holidays and possibly days of the previous
-    December.
-    """
+    """A pasted notice gives one year's holidays, and possibly days of the previous December."""
     form = Holidays()
     try:
         require(form.validate(), FORM_INCOMPLETE)
@@ -107,10 +103,7 @@ def bring_holidays() -> ResponseReturnValue:
 @bp.post("/people/holidays/table")
 @allow("places.import_calendar")
 def bring_calendar() -> ResponseReturnValue:
-    """Preview or import a calendar table.
-
-    Only the listed days change, unless `whole` says it replaces entire years.
-    """
+    """Only the listed days change, unless `whole` says that the table replaces entire years."""
     form = CalendarFile()
     choices = read_column_choices(CALENDAR)
     whole_years = "whole" in request.form

@@ -29,18 +29,13 @@ def check_district_exists() -> Iterator[Finding]:
 
 
 def holidays() -> Iterator[Finding]:
-    """Yield a finding for each year whose holidays are missing, since notice periods would count them as working
-    days.
-    """
+    """Report years whose holidays are missing, since notice periods would count them as working days."""
     for year in queries.holidays_missing(now()) if queries.is_founded() else ():
         yield Finding("holidays", HOLIDAYS_MISSING.format(year=year))
 
 
 def administrator() -> Iterator[Finding]:
-    """Yield a finding if the district has, or will soon have, no administrator.
-
-    Roles can then be granted only from the CLI.
-    """
+    """Warn if there is, or will soon be, no administrator: only the CLI can then grant roles."""
     terms = office_queries.administrators_terms()
     today = now().astimezone(ZONE).date()
     if terms and (day := first_day_unheld(terms, today)):

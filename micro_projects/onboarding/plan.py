@@ -14,8 +14,6 @@ from micro_projects.tables import Layout, ParsedTable
 
 
 class Listed(NamedTuple):
-    """A parsed table and the name of its sheet."""
-
     sheet: str
     name: str
     """A key of `sheets.LISTS`."""
@@ -24,8 +22,6 @@ class Listed(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class WorkbookRow:
-    """A workbook row: sheet name, row number and cells by column key."""
-
     sheet: str
     line: int
     cells: Mapping[str, str]
@@ -47,8 +43,6 @@ class Remark:
 
 @dataclass(frozen=True, slots=True)
 class NewPlace:
-    """An area to be created."""
-
     key: Key
     code: str
     name_en: str
@@ -57,7 +51,6 @@ class NewPlace:
 
     @property
     def level(self) -> str:
-        """The area's level: district, subdistrict, community or grid."""
         return LEVELS[len(self.key) - 1]
 
     @property
@@ -76,14 +69,11 @@ class ListedPerson:
 
     @property
     def same(self) -> tuple[str, ...]:
-        """The identity key: the national id, or else name and phone."""
         return (self.national_id,) if self.national_id else (self.name, self.phone)
 
 
 @dataclass(frozen=True, slots=True)
 class Office:
-    """A person's staff role in an area for a term."""
-
     who: ListedPerson
     role: str
     title: str
@@ -97,8 +87,6 @@ class Office:
 
 @dataclass(frozen=True, slots=True)
 class Member:
-    """A council seat and its holder."""
-
     who: ListedPerson
     community: Key
     number: int
@@ -144,16 +132,13 @@ class Plan:
 
     @property
     def changes(self) -> bool:
-        """Whether applying the plan would write anything."""
         return bool(self.places or self.contacts or self.offices or self.members)
 
     def humans(self) -> Collection[ListedPerson]:
-        """Return the distinct people who get a role or seat."""
         persons = [office.who for office in self.offices] + [member.who for member in self.members]
         return {person.same: person for person in persons}.values()
 
     def of_level(self, level: str) -> list[NewPlace]:
-        """Return the new areas of one level."""
         return [place for place in self.places if place.level == level]
 
     def begun(self, today: date, at_once: int = AT_ONCE) -> tuple[Plan, Plan]:
@@ -183,7 +168,6 @@ class Plan:
                 yield replace(self, **empty_parts | {part: items[start : start + TURN]})
 
     def administrators(self, today: date) -> list[Office]:
-        """Return the plan's district-level administrator roles that are in effect today."""
         return [
             office
             for office in self.offices

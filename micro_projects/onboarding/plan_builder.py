@@ -80,10 +80,7 @@ EMPLOYER = N_("成员的工作单位未予登记，利害关系由本人登录�
 
 
 def read(rows: Rows, known: Mapping[Key, str], today: date, *, district: str = "", term: str = "") -> Plan:
-    """Build a setup plan from workbook rows.
-
-    `known` maps existing areas to their codes; `term` is the default for rows without one.
-    """
+    """`known` maps existing areas to their codes; `term` is the default for rows without one."""
     district_key = next((key for key in known if len(key) == 1), None) or _find_district_key(rows, district)
     if district_key is None:
         return Plan(
@@ -130,9 +127,7 @@ def read(rows: Rows, known: Mapping[Key, str], today: date, *, district: str = "
 
 
 def _find_district_key(rows: Rows, entered_name: str) -> Key | None:
-    """Return the district's key from `entered_name`, else the district column, a staff workplace or the sheet title; or
-    None.
-    """
+    """Try `entered_name`, then the district column, a staff workplace and the sheet title."""
     if entered_name.strip():
         return (entered_name.strip(),)
     candidates = [row.cells.get("district", "") for row in (*rows.places, *rows.staff, *rows.members)]
@@ -213,9 +208,7 @@ class _PeopleReader:
             self.faults.append(remark)
 
     def _human(self, row: WorkbookRow) -> ListedPerson:
-        """Return the person in a row, recording a fault if they have no id or phone, or the id appears under
-        another name.
-        """
+        """Record a fault if the person has no id or phone, or the id appears under another name."""
         name, number, phone = (row.cells.get(key, "") for key in ("name", "national_id", "phone"))
         number = number or self.numbers.get((name, phone), "")
         if not name:
@@ -260,9 +253,7 @@ class _PeopleReader:
         return self._place(row, "community", street) if cells.get("community") or local else street
 
     def _says_term(self, row: WorkbookRow) -> WorkbookRow:
-        """Return the setup workbook row that supplies the term of office: `row` if it has one, otherwise the
-        pseudo-row with the default term.
-        """
+        """Return `row` if it has a term of office, otherwise the pseudo-row with the default term."""
         return row if _get_term_start_cell(row) or row.cells.get("until") else self._beside
 
     def _term(self, row: WorkbookRow) -> cell_parsers.Term | None:
@@ -286,7 +277,6 @@ class _PeopleReader:
         return term or cell_parsers.Term(self.today, None)
 
     def office(self, row: WorkbookRow) -> None:
-        """Add the staff role described by a row, or record its faults."""
         person = self._human(row)
         title = row.cells.get("role", "")
         place = self._workplace(row, local=cell_parsers.role(title, "") in OF_COMMUNITY)
@@ -324,7 +314,6 @@ class _PeopleReader:
         self.offices.append(Office(person, role, title, place, *term, dated))
 
     def member(self, row: WorkbookRow) -> None:
-        """Add the council member and seat described by a row, or record its faults."""
         person = self._human(row)
         cells = row.cells
         place = self._workplace(row, local=True)
@@ -360,7 +349,6 @@ class _PeopleReader:
         )
 
     def _take_seat(self, community: Key) -> int:
-        """Return the lowest seat number that no row has taken in the community."""
         number = self._next_seat.get(community, 1)
         while (community, number) in self._seen:
             number += 1
@@ -379,9 +367,7 @@ class _PeopleReader:
         return match if isinstance(match, tuple) and len(match) == 4 else None
 
     def _usual(self, place: Key | None) -> cell_parsers.Term | None:
-        """Return the most common staff term in the community (or the whole file) as the default for council
-        members, or None.
-        """
+        """Council members default to the most common staff term in the community, or the whole file."""
         local_offices = [office for office in self.offices if office.place == place] or self.offices
         terms = Counter(
             (office.from_on, office.until_on) for office in local_offices if office.role != "admin"
@@ -443,7 +429,6 @@ _ELSEWHERE = {"council_member": _SEAT, "supervisor": _LATER, "contractor": _LATE
 
 
 def _get_term_start_cell(row: WorkbookRow) -> str:
-    """Return the start-date cell of a setup workbook row, or else its combined term-of-office cell."""
     return row.cells.get("from") or row.cells.get("term", "")
 
 

@@ -37,14 +37,11 @@ district = place_queries.district
 
 
 def is_founded() -> bool:
-    """Return whether a district has been set up."""
     return db.session.scalar(select(Place.id).limit(1)) is not None
 
 
 def holidays_missing(now: datetime) -> list[int]:
-    """Return those of this year and next whose holidays should have been announced but are not final in the
-    calendar.
-    """
+    """Return which of this year and next should have been announced but are not final in the calendar."""
     today = now.astimezone(ZONE).date()
     final_years = {year.year for year in place_queries.calendar_years() if not year.provisional}
     announced = (year for year in (today.year, today.year + 1) if rules.is_announced(year, today))
@@ -52,15 +49,12 @@ def holidays_missing(now: datetime) -> list[int]:
 
 
 def seats(place_ids: Collection[int]) -> dict[tuple[int, int], CouncilSeat]:
-    """Return these communities' council seats, keyed by (community id, seat number)."""
     query = select(CouncilSeat).where(CouncilSeat.place_id.in_(place_ids))
     return {(seat.place_id, seat.number): seat for seat in db.session.scalars(query)}
 
 
 def why_not_seated(seat: CouncilSeat, member: Member) -> Refusal | None:
-    """Return why an existing seat cannot be given to the member (by-election needed or running, or seat taken), or
-    None.
-    """
+    """Return the reason (by-election needed or running, or seat taken), or None."""
     vacancy = seat_queries.open_vacancy(seat.id)
     if vacancy is not None and vacancy.early:
         return seat_rules.BY_ELECTION_ONLY
@@ -115,8 +109,6 @@ def _check_seats(plan: Plan, places_by_key: Mapping[Key, Place]) -> Plan:
 
 
 class CommunitySetupStatus(NamedTuple):
-    """A community, and whether it has a roll and a cycle."""
-
     code: str
     name: str
     roll: bool
@@ -124,7 +116,6 @@ class CommunitySetupStatus(NamedTuple):
 
 
 def list_setup_statuses(path: str) -> list[CommunitySetupStatus]:
-    """Return each community in or below an area, with whether it has a roll and a cycle."""
     roll_query = select(RollEntry.id).where(RollEntry.place_id == Place.id, RollEntry.removed_at.is_(None))
     cycle_query = select(SubjectRow.id).where(SubjectRow.place_id == Place.id, SubjectRow.kind == Cycle.KIND)
     query = select(Place.code, Place.name, roll_query.exists(), cycle_query.exists()).where(
@@ -155,9 +146,7 @@ def drop_existing_roles(plan: Plan, today: date) -> tuple[Plan, int]:
     notes: list[Remark] = []
 
     def is_new_term(appointment: Office | Member, role: str, place: Key) -> bool:
-        """Return whether a setup workbook's row is a new term for this person, role and area, adding a note if it
-        conflicts with an existing one.
-        """
+        """Add a note if the row's term conflicts with an existing one for this person, role and area."""
         holdings = terms[person_ids.get(appointment.who.same, 0), role, ids.get(place, 0)]
         if not holdings:
             return True
@@ -207,9 +196,7 @@ def drop_existing_roles(plan: Plan, today: date) -> tuple[Plan, int]:
 
 
 def _check_name_mismatches(plan: Plan, person_ids: Mapping[tuple[str, ...], int]) -> Plan:
-    """Return the plan with a fault for each national id registered under a different name, or a warning if the
-    names are similar. A misplaced id would give a role to a stranger.
-    """
+    """A misplaced id would give a role to a stranger: another name is a fault, a similar one a warning."""
     numbered = {
         person: person_ids[person.same]
         for person in plan.humans()
@@ -233,7 +220,6 @@ def _find_role_conflicts(plan: Plan, places_by_key: Mapping[Key, Place]) -> list
     def build_assignment(
         person: ListedPerson, role: str, place: Key, from_on: date, until_on: date | None
     ) -> Assignment:
-        """Build the `Assignment` used to check one role for conflicts."""
         path = "".join(f"{name}/" for name in place)  # by name: new places have no stored path yet
         return Assignment(person.same, person.name, role, path, place[-1], from_on, until_on)
 
@@ -264,9 +250,7 @@ def build_plan(
     term: str = "",
     told: Mapping[str, str] | None = None,
 ) -> tuple[Plan, int]:
-    """Return the plan of what a workbook would add to the database, and how many of its roles and seats already
-    exist.
-    """
+    """Return what a workbook would add, and how many of its roles and seats already exist."""
     places_by_key = place_queries.by_names()
     codes_by_key = {key: place.code for key, place in places_by_key.items()}
     today = now.astimezone(ZONE).date()

@@ -70,7 +70,6 @@ class _RowContext:
     """What the titles and the rows so far say about the next row."""
 
     def __init__(self, at: Headings, kind: str, rows: Sequence[Mapping[str, str]]) -> None:
-        """Start below the headings `at` of a table with these parsed rows."""
         self.at = at
         self.kind = kind
         self.above: dict[str, str] = {}

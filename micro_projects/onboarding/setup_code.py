@@ -43,10 +43,7 @@ def invitation(address: str) -> str:
 
 
 def verify_code(code: str, address: str) -> None:
-    """Check a typed setup code and authorise this browser session.
-
-    Raises `Refused` if it is wrong; wrong attempts are rate-limited by client `address`.
-    """
+    """The right code authorises this browser session; wrong ones are rate-limited by `address`."""
     normalized = base32.normalize_code(code)
     require(base32.is_valid_code(normalized, rules.LENGTH), rules.MISTYPED, length=rules.LENGTH)
     if not hmac.compare_digest(_hash_code(normalized), _read_stored_hash()):
@@ -72,16 +69,13 @@ def close() -> None:
 
 
 def _get_lockout_minutes(key: bytes, at: datetime) -> int:
-    """Return the minutes that the rate limit still blocks `key`; 0 if it does not."""
     return compute_wait_minutes(people_queries.attempts([key], at - WINDOW), at)
 
 
 def _hash_code(code: str) -> str:
-    """Return the SHA-256 hex digest under which a setup code is stored."""
     return hashlib.sha256(f"founding {code}".encode()).hexdigest()
 
 
 def _read_stored_hash() -> str:
-    """Return the stored hash of the setup code, or an empty string."""
     path = current_app.extensions["settings"].common / _FILE
     return str(path.read_text(encoding="utf-8")) if path.is_file() else ""

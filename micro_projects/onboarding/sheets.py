@@ -126,10 +126,7 @@ class Rows(NamedTuple):
 
 
 def rows(book: Workbook, told: Mapping[str, str] | None = None) -> Rows:
-    """Read all of a workbook's area, staff and member tables; `told` holds the user's choices.
-
-    Raises `Refused` if there are none.
-    """
+    """Read all area, staff and member tables; `told` holds the user's choices."""
     located = max(
         (_locate_tables(sheets, told) for sheets in book.ways()),
         key=lambda headers: sum(len(header.places) for header in headers),

@@ -25,7 +25,6 @@ MOST = 200
 
 
 def remark(one: Remark) -> str:
-    """Return a remark as translated text, prefixed with its sheet and row number."""
     facts: dict[str, Any] = {
         name: _(value) if isinstance(value, str) and value else value for name, value in one.facts.items()
     }

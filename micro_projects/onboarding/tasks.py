@@ -31,7 +31,6 @@ label_task(OTHERS, NC_("task", "设置其余社区"), Button.VIEW)
 
 
 def items(actor: Actor, now: datetime) -> list[TaskItem]:
-    """Return an administrator's outstanding setup tasks; empty for anyone else."""
     top_path = min(
         (holding.path for holding in actor.holdings if holding.role == "admin"), key=len, default=""
     )
@@ -63,9 +62,6 @@ def items(actor: Actor, now: datetime) -> list[TaskItem]:
 def _build_community_tasks(
     label: str, endpoint: str, communities: Iterable[CommunitySetupStatus]
 ) -> list[TaskItem]:
-    """Return a setup task list item with the text `label` for each of the first five communities, plus one that
-    counts the rest.
-    """
     all_communities = list(communities)
     tasks = [
         TaskItem(label, endpoint, {"place": community.code}, None, {"place": community.name})

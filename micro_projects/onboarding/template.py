@@ -43,7 +43,6 @@ _GUIDE: Sequence[tuple[str, str]] = (
 
 @lru_cache(maxsize=1)
 def template() -> bytes:
-    """Return the blank setup workbook as XLSX bytes."""
     from openpyxl import Workbook
 
     book = Workbook()
@@ -59,7 +58,6 @@ def template() -> bytes:
 
 
 def _add_sheet(book: Workbook, name: str) -> None:
-    """Add the sheet for table `name`, with headings, text-formatted cells and a drop-down of job titles."""
     from openpyxl.styles import Alignment, Font, PatternFill
     from openpyxl.utils import get_column_letter
     from openpyxl.worksheet.datavalidation import DataValidation
@@ -83,10 +81,7 @@ def _add_sheet(book: Workbook, name: str) -> None:
 
 
 def build_minimal_workbook(above: Sequence[str], grids: Sequence[str], name: str, phone: str) -> bytes:
-    """Return an XLSX setup workbook built from the minimal setup form.
-
-    `above` is (district, subdistrict, community); `name` and `phone` are the administrator's.
-    """
+    """`above` is (district, subdistrict, community); `name` and `phone` are the administrator's."""
     from openpyxl import Workbook
 
     book = Workbook()

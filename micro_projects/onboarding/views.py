@@ -59,7 +59,6 @@ def redirect_to_setup() -> ResponseReturnValue | None:
 @bp.get("/start")
 @allow("founding.found")
 def start() -> ResponseReturnValue:
-    """Show the setup code form, or the workbook upload form once the code is entered. Redirects home after setup."""
     if queries.is_founded():
         return redirect(url_for("front.home"))
     return (
@@ -72,7 +71,6 @@ def start() -> ResponseReturnValue:
 @bp.post("/start")
 @allow("founding.found")
 def open_start() -> ResponseReturnValue:
-    """Check the submitted setup code and redirect to the setup page."""
     form = SetupCodeForm()
     try:
         require(form.validate(), people_rules.FORM_INCOMPLETE)
@@ -86,7 +84,6 @@ def open_start() -> ResponseReturnValue:
 @bp.get("/start/template.xlsx")
 @allow("founding.found")
 def template() -> Response:
-    """Send the blank setup workbook."""
     response = Response(onboarding_template.template(), mimetype=_XLSX)
     save_as(response, onboarding_template.NAME)
     return response
@@ -95,7 +92,6 @@ def template() -> Response:
 @bp.post("/start/check")
 @allow("founding.found")
 def check() -> ResponseReturnValue:
-    """Preview what the uploaded workbook would set up, or list its invalid rows."""
     _require_setup_session()
     return _handle_upload(WorkbookUploadForm())
 
@@ -103,7 +99,6 @@ def check() -> ResponseReturnValue:
 @bp.post("/start/typed")
 @allow("founding.found")
 def check_typed() -> ResponseReturnValue:
-    """Preview what the minimal setup form (one community and an administrator) would set up."""
     _require_setup_session()
     form = MinimalSetupForm(prefix="typed")
     if not form.validate():
@@ -117,7 +112,6 @@ def check_typed() -> ResponseReturnValue:
 @bp.post("/start/found")
 @allow("founding.found")
 def found() -> ResponseReturnValue:
-    """Set up the district from the previewed workbook and sign in its administrator."""
     _require_setup_session()
     form = ConfirmSetupForm()
     data = pending_files.load_pending_file(form.token.data or "", _SETUP_KEY).encode("latin-1")
@@ -144,21 +138,18 @@ def found() -> ResponseReturnValue:
 @bp.get("/people/add")
 @allow("founding.add")
 def bring() -> ResponseReturnValue:
-    """Show the upload form for adding areas, staff or council members from a workbook."""
     return _render_upload_page(WorkbookUploadForm())
 
 
 @bp.post("/people/add")
 @allow("founding.add")
 def check_added() -> ResponseReturnValue:
-    """Preview what the uploaded workbook would add, or list its invalid rows."""
     return _handle_upload(WorkbookUploadForm())
 
 
 @bp.post("/people/add/confirm")
 @allow("founding.add")
 def add() -> ResponseReturnValue:
-    """Add the previewed workbook's new areas, roles and seats, then redirect to the administration page."""
     form = ConfirmAdditionsForm()
     data = pending_files.load_pending_file(form.token.data or "", _SETUP_KEY).encode("latin-1")
     choices = read_column_choices(COLUMNS)
@@ -177,13 +168,11 @@ def add() -> ResponseReturnValue:
 
 
 def _require_setup_session() -> None:
-    """Raise `Refused` if a district already exists or this session has not entered the setup code."""
     require(not queries.is_founded(), rules.ALREADY)
     require(setup_code.is_open(), rules.NOT_OPEN)
 
 
 def _handle_upload(form: WorkbookUploadForm) -> ResponseReturnValue:
-    """Validate the upload form and respond with the workbook's preview or its errors."""
     if not form.validate():
         return _render_upload_page(form), 422
     data, form.token.data = pending_files.read_upload(form.file, _SETUP_KEY)
@@ -193,10 +182,7 @@ def _handle_upload(form: WorkbookUploadForm) -> ResponseReturnValue:
 def _preview_workbook(
     form: WorkbookUploadForm, data: bytes, minimal_form: MinimalSetupForm | None = None
 ) -> ResponseReturnValue:
-    """Respond with the preview of workbook `data`, or with the upload form and its errors.
-
-    The file is retained for the next attempt.
-    """
+    """Show the preview, or the upload form with its errors; the file is kept for the next attempt."""
     options = {"district": form.district.data or "", "term": form.term.data or ""}
     choices = read_column_choices(COLUMNS)
     try:
@@ -234,7 +220,6 @@ def _render_upload_page(
     plan: Plan | None = None,
     questions: ColumnQuestions | None = None,
 ) -> str:
-    """Render the workbook upload page with any faults and with fields for a missing district or term."""
     plan_faults = plan.faults if plan and form.token.data else ()
     missing = {_MISSING[fault.why] for fault in plan_faults if fault.why in _MISSING}
     # the typed term may be why there is no current administrator
@@ -263,10 +248,7 @@ def _render_preview(
     choices: Mapping[str, str],
     extra: list[str] | None = None,
 ) -> str:
-    """Render the confirmation page for a district setup plan.
-
-    `existing_count` counts roles and seats that already exist; `choices` holds manual column mappings.
-    """
+    """`existing_count` counts roles and seats already there; `choices` holds manual column mappings."""
     admin_office = next(iter(plan.administrators(now().astimezone(ZONE).date())), None)
     return render_template(
         "onboarding/preview.html",

@@ -152,10 +152,7 @@ def _copy_database(engine: Engine, file: Path) -> list[str]:
 
 
 def find_restore_fault(folder: Path) -> str:
-    """Return why `restore` would refuse the backup just made in `folder`, or "".
-
-    A PostgreSQL dump cannot be read without loading it, so the live database is checked in its place.
-    """
+    """A PostgreSQL dump cannot be read without loading it, so the live database is checked instead."""
     try:
         if db.engine.dialect.name == "sqlite":
             with _open_copy(folder / SQLITE) as copy:
@@ -249,7 +246,6 @@ def _keep_newer_uploads(folder: Path, settings: Settings, withheld: set[str]) ->
 
 
 def _get_backup_time() -> datetime | None:
-    """Return the time of the database's latest audit entry or heartbeat, or None."""
     times = [db.session.scalar(select(func.max(column))) for column in (AuditEntry.at, Heartbeat.seen_at)]
     db.session.rollback()
     return max(filter(None, times), default=None)
@@ -319,9 +315,7 @@ def _copy_files(source: Store, target: Store, engine: Engine) -> None:
 
 
 def _choose_intact_copy(engine: Engine, token: str, name: str, new: bytes, old: bytes) -> bytes:
-    """Return which of two copies of a file to store: `new` if it repairs `old`, else `old`, with a warning if they
-    differ.
-    """
+    """Choose `new` if it repairs `old`, else `old`, with a warning if they differ."""
     if new == old or _should_replace_copy(engine, token, new, old):
         return new
     click.echo(f"{token}/{name} may be damaged: it differs from the existing copy, which is kept", err=True)
@@ -329,9 +323,7 @@ def _choose_intact_copy(engine: Engine, token: str, name: str, new: bytes, old: 
 
 
 def _should_replace_copy(engine: Engine, token: str, new: bytes, old: bytes) -> bool:
-    """Return whether the copy `new` of an uploaded file should replace `old`: `old` fails the hash in the database,
-    and `new` matches it or extends `old`.
-    """
+    """Replace `old` if it fails the recorded hash, and `new` matches that hash or extends `old`."""
     with engine.connect() as connection:
         expected_hash = connection.scalar(select(File.sha256).where(File.token == token))
     return expected_hash != sha256(old).digest() and (
@@ -345,9 +337,7 @@ def _restore_files(backup_file: Path, engine: Engine) -> None:
 
 
 def _start_successor_log(app: Flask) -> Log | None:
-    """After a restore, start and return a successor public log if the restored one is shorter than what was already
-    signed; else return None.
-    """
+    """Start a successor if the restored log is shorter than what was already signed."""
     settings = app.extensions["settings"]
     if not settings.signer:
         return None  # the operator with the keys runs `log succeed --restored`
@@ -355,12 +345,10 @@ def _start_successor_log(app: Flask) -> Log | None:
 
 
 def _open_sqlite(engine: Engine) -> sqlite3.Connection:
-    """Open a plain `sqlite3` connection to the engine's database file."""
     return sqlite3.connect(str(engine.url.database))
 
 
 def _connect_read_only(backup_file: Path) -> sqlite3.Connection:
-    """Open a SQLite backup without writing to it."""
     # A database that was copied by hand has this file, and SQLite then needs to write beside it.
     wal_file = Path(f"{backup_file}-wal")
     has_no_wal = not wal_file.exists() or not wal_file.stat().st_size
@@ -408,7 +396,6 @@ def _restore_postgres(engine: Engine, backup_file: Path) -> None:
 
 
 def _check_log(engine: Engine) -> None:
-    """Raise `Refused` if the public log in this database fails verification."""
     with Session(engine) as session:
         for finding in log_findings(session):
             raise Refused(NOT_WHOLE, what=finding.what)

@@ -37,10 +37,7 @@ WRITE_SECONDS = 10
 
 
 def examine(app: Flask, *, files: bool = False) -> list[Finding]:
-    """Run all checks and return their findings (empty if healthy).
-
-    With `files`, also verify every stored file's hash.
-    """
+    """Return the findings of all checks; with `files`, also verify every stored file's hash."""
     findings = [Finding("damage", what) for what in find_damage(db.engine)]
     try:
         findings += _check_installation(app)
@@ -71,7 +68,6 @@ def examine(app: Flask, *, files: bool = False) -> list[Finding]:
 
 
 def _check_installation(app: Flask) -> Iterator[Finding]:
-    """Yield findings about the installation: settings, database, schema, disks, clock and key permissions."""
     settings = app.extensions["settings"]
     yield from (Finding("settings", message) for message in misspelt(os.environ))
     for fault in schema.faults(db.engine):
@@ -132,7 +128,6 @@ def _check_server(settings: Settings) -> Iterator[Finding]:
 
 
 def _check_durability() -> Iterator[Finding]:
-    """Yield a finding if PostgreSQL's durability settings are off."""
     from micro_projects.db import postgresql
 
     with db.engine.connect() as connection:

@@ -80,12 +80,10 @@ def get_remedy(check: str) -> str:
 
 
 def format_count(findings: Sequence[Finding]) -> str:
-    """Return "1 finding" or "N findings"."""
     return "1 finding" if len(findings) == 1 else f"{len(findings)} findings"
 
 
 def format_report(findings: Sequence[Finding]) -> Iterator[str]:
-    """Yield the report's lines: each check's findings followed by its remedy, then the total."""
     for check in dict.fromkeys(finding.check for finding in findings):
         yield from (f"{check}: {finding.what}" for finding in findings if finding.check == check)
         yield f"  What to do: {get_remedy(check)}"

@@ -19,7 +19,6 @@ def list_identity_notes() -> Iterator[str]:
 
 
 def check_security_log(settings: Settings) -> Iterator[Finding]:
-    """Yield a finding if this account cannot add to the security log."""
     folder = security_log_files.get_folder(settings)
     if os.path.lexists(folder) and not os.path.isdir(folder):
         yield Finding("security log", f"{folder} is not a folder")

@@ -25,25 +25,21 @@ class TriggerFile:
         self.path = Path(migration).with_suffix(".triggers.json")
 
     def write(self, before: list[Trigger], after: list[Trigger]) -> None:
-        """Store both definitions."""
         sides = {"before": list(map(asdict, before)), "after": list(map(asdict, after))}
         self.path.write_text(json.dumps(sides, ensure_ascii=False, indent=1) + "\n", encoding="utf-8")
 
     def read(self, side: _Side) -> list[Trigger]:
-        """Return the triggers as they are before or after the migration."""
         return [
             Trigger(stored["name"], stored["table"], tuple(stored["sqlite"]), tuple(stored["postgresql"]))
             for stored in json.loads(self.path.read_text(encoding="utf-8"))[side]
         ]
 
     def create(self, side: _Side) -> None:
-        """Create those triggers in the database being migrated."""
         for trigger in self.read(side):
             for statement in getattr(trigger, op.get_context().dialect.name):
                 op.execute(text(statement.replace(":", "\\:")))
 
     def drop(self, side: _Side) -> None:
-        """Drop those triggers from the database being migrated."""
         for trigger in reversed(self.read(side)):
             if op.get_context().dialect.name == "sqlite":
                 op.execute(f"DROP TRIGGER {trigger.name}")

@@ -34,7 +34,6 @@ TRIES = 100
 
 
 def config(connection: Connection | None = None) -> Config:
-    """Return the Alembic configuration for the project's migrations, using `connection`."""
     alembic_config = Config(str(FOLDER / "alembic.ini"))
     alembic_config.set_main_option("script_location", str(FOLDER))
     alembic_config.attributes["connection"] = connection
@@ -76,26 +75,22 @@ def _upgrade(engine: Engine, to: str) -> None:
 
 
 def _set_short_lock_timeout(connection: Connection) -> None:
-    """Set a 500 ms lock timeout for the current transaction."""
     connection.exec_driver_sql("SET LOCAL lock_timeout = '500ms'")
 
 
 def _get_lock_timeout_error() -> type[Exception]:
-    """Return psycopg's lock timeout exception class."""
     from psycopg.errors import LockNotAvailable  # psycopg is not loaded for SQLite
 
     return LockNotAvailable
 
 
 def downgrade(engine: Engine, to: str = "base") -> None:
-    """Migrate the database down to revision `to`."""
     with configure_engine(engine).connect() as connection:
         command.downgrade(config(connection), to)
         connection.commit()
 
 
 def triggers_in(connection: Connection) -> set[str]:
-    """Return the names of the database's triggers."""
     sql = (
         "SELECT name FROM sqlite_master WHERE type = 'trigger'"
         if connection.dialect.name == "sqlite"
@@ -115,9 +110,7 @@ def differences(connection: Connection) -> list[Any]:
 
 
 def _list_changed_triggers(connection: Connection) -> list[Trigger]:
-    """Return the triggers whose SQL in the database differs from the current definition; always empty on
-    PostgreSQL.
-    """
+    """Compare each trigger's SQL with its current definition; always empty on PostgreSQL."""
     if connection.dialect.name != "sqlite":
         return []
     rows = connection.exec_driver_sql("SELECT name, sql FROM sqlite_master WHERE type = 'trigger'")
@@ -336,14 +329,11 @@ def downgrade() -> None:
 
 
 def is_empty(engine: Engine) -> bool:
-    """Return whether the database has no tables."""
     return not inspect(engine).get_table_names()
 
 
 def clear(engine: Engine) -> None:
-    """Drop all tables and trigger functions from a PostgreSQL database, preserving the schema's owner and
-    privileges.
-    """
+    """Drop all PostgreSQL tables and trigger functions, keeping the schema's owner and privileges."""
     with engine.begin() as connection:
         quote = connection.dialect.identifier_preparer.quote
         if tables := inspect(connection).get_table_names():

@@ -31,10 +31,7 @@ def dump(engine: Engine, file: Path, empty_table: str) -> None:
 
 
 def restore(engine: Engine, file: Path) -> None:
-    """Restore a dump into an empty database in one transaction.
-
-    Raises `Refused` if `pg_restore` is missing or fails.
-    """
+    """Restore into an empty database, in one transaction."""
     options = {"PGOPTIONS": "-c default_transaction_read_only=off"} if _is_read_only(engine) else {}
     _run_client(
         "pg_restore", engine, [*ANYBODY, "--exit-on-error", "--single-transaction", str(file)], options
@@ -74,10 +71,7 @@ def _run_client(
 
 
 def _get_server_address(engine: Engine) -> dict[str, Any]:
-    """Return the host and port in use.
-
-    Given several hosts, `pg_dump` would take the first, even a lagging standby.
-    """
+    """Return the host and port in use; given several, `pg_dump` takes the first, even if it lags."""
     with engine.connect() as connection:
         driver = connection.connection.driver_connection
         assert driver is not None
@@ -85,9 +79,6 @@ def _get_server_address(engine: Engine) -> dict[str, Any]:
 
 
 def _is_read_only(engine: Engine) -> bool:
-    """Return whether transactions default to read-only.
-
-    Poolers reject PGOPTIONS, so it is overridden only if needed.
-    """
+    """Poolers reject PGOPTIONS, so a read-only default is overridden only if needed."""
     with engine.connect() as connection:
         return connection.exec_driver_sql("SHOW default_transaction_read_only").scalar() == "on"

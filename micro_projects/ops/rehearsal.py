@@ -53,16 +53,12 @@ def find_conflict(settings: Settings, engine: Engine) -> str:
 
 
 def require_no_conflict(settings: Settings, engine: Engine) -> None:
-    """Raise `WrongSetting` if this database is a rehearsal that cannot run under `settings`."""
     if conflict := find_conflict(settings, engine):
         raise WrongSetting(conflict)
 
 
 def resume(app: Flask) -> None:
-    """Bring the database and the clock file to the later of their offsets; one of them may have been replaced.
-
-    Raises `WrongSetting` for rehearsal data in production.
-    """
+    """Move the database and the clock file to the later offset, as one may have been replaced."""
     require_no_conflict(app.extensions["settings"], db.engine)
     clock = app.extensions["clock"]
     if not isinstance(clock, RehearsalClock):
@@ -96,10 +92,7 @@ def require_movable_clock(app: Flask) -> RehearsalClock:
 
 
 def list_stops(start: datetime, end: datetime) -> Iterator[datetime]:
-    """Yield each local midnight after `start` and before `end`, then `end`.
-
-    Running the jobs at each stop lets a period that follows another begin on the right day.
-    """
+    """Stop at each local midnight, then `end`, so a period following another begins on the right day."""
     while (start := midnight(start.astimezone(ZONE).date(), ZONE, later=1)) < end:
         yield start
     yield end

@@ -18,10 +18,7 @@ MIGRATIONS = top() / "migrations" / "versions"
 
 
 def is_newest(engine: Engine) -> bool:
-    """Return whether the database is at this release's latest migration or a later one.
-
-    A later one is accepted so that old servers can restart during a rolling upgrade.
-    """
+    """A later migration is accepted too, so that old servers can restart during a rolling upgrade."""
     return _read_revision(engine) >= newest()
 
 
@@ -31,7 +28,6 @@ def is_later(engine: Engine) -> bool:
 
 
 def _read_revision(engine: Engine) -> str:
-    """Return the database's Alembic revision, or "" if it has none."""
     if not inspect(engine).has_table("alembic_version"):
         return ""
     with engine.connect() as connection:
@@ -55,7 +51,6 @@ def faults(engine: Engine) -> list[str]:
 
 
 def _check_not_moved(database: str | None) -> Iterator[str]:
-    """Yield an error message if this SQLite database is being, or was, moved to PostgreSQL."""
     if sqlite.is_closed(database):
         yield (
             "this database was moved to PostgreSQL: set MICRO_PROJECTS_DATABASE_URL to the new address. To "
@@ -71,7 +66,6 @@ def create_all(engine: Engine) -> None:
 
 
 def create_from_models(connection: Connection) -> None:
-    """Create every table, index and trigger in the connection's transaction."""
     registry.load_models()
     if connection.dialect.name == "sqlite":
         _create_sqlite_tables(connection)

@@ -75,10 +75,7 @@ class VerifiedItem(NamedTuple):
 
 
 def move(source: Engine, url: str) -> list[VerifiedItem]:
-    """Move the `source` database into the empty one at `url` and return the verified items.
-
-    Raises `Refused` on failure, leaving both unchanged.
-    """
+    """Move into the empty database at `url` and return what was verified; failure changes neither."""
     database = source.url.database
     require(source.dialect.name == "sqlite" and database, NOT_FROM_HERE)
     require(not sqlite.has_moved(database), MOVED_BEFORE)
@@ -110,7 +107,6 @@ def move(source: Engine, url: str) -> list[VerifiedItem]:
 
 
 def _create_target_engine(url: str) -> Engine:
-    """Create the engine for the destination. Raises `Refused` if `url` is not a valid PostgreSQL URL."""
     if url.startswith("postgresql+psycopg://"):
         with suppress(ArgumentError, ValueError):
             return create_engine(url, hide_parameters=True)
@@ -159,18 +155,15 @@ They are dropped for the copy because some are circular; recreating them checks 
 
 
 def _execute_for_each(target: Connection, statement: str, name_rows: Sequence[Sequence[str]]) -> None:
-    """Execute a statement template once for each sequence of names."""
     for names in name_rows:
         target.exec_driver_sql(statement.format(*names))
 
 
 def _quote_table(target: Connection, table: sa.Table) -> str:
-    """Return the table's quoted name for raw SQL."""
     return target.dialect.identifier_preparer.format_table(table)
 
 
 def _copy_table(source: Connection, target: Connection, table: sa.Table) -> VerifiedItem:
-    """Copy one table to PostgreSQL and return the checksum of the source rows."""
     columns = ", ".join(target.dialect.identifier_preparer.format_column(column) for column in table.columns)
     driver = target.connection.driver_connection
     assert driver is not None
@@ -183,7 +176,6 @@ def _copy_table(source: Connection, target: Connection, table: sa.Table) -> Veri
 
 
 def _checksum_table(connection: Connection, table: sa.Table) -> VerifiedItem:
-    """Read one table and return its checksum."""
     checksum = _TableChecksum(table.name)
     for row in _iter_rows(connection, table):
         checksum.add(row)
@@ -200,13 +192,11 @@ class _TableChecksum:
     """An order-independent table checksum: the row count and the sum of the row hashes."""
 
     def __init__(self, name: str) -> None:
-        """Start an order-independent checksum of the rows of the database table `name`."""
         self.name = name
         self.count = 0
         self.sum = 0
 
     def add(self, row: list[Any]) -> None:
-        """Add a row to the checksum."""
         self.count += 1
         short = [
             hashlib.sha256(value).digest() if type(value) is bytes and len(value) > LONG else value
@@ -215,12 +205,10 @@ class _TableChecksum:
         self.sum += int.from_bytes(hashlib.sha256(repr(short).encode()).digest())
 
     def proved(self) -> VerifiedItem:
-        """Return the table's name, row count and checksum."""
         return VerifiedItem(self.name, self.count, f"{self.sum % 2**256:064x}")
 
 
 def advance_sequence(target: Connection, table: sa.Table) -> None:
-    """Advance the table's id sequence past the copied rows."""
     key = table.autoincrement_column
     if key is not None:
         sequence = sa.func.pg_get_serial_sequence(_quote_table(target, table), key.name)
@@ -228,7 +216,6 @@ def advance_sequence(target: Connection, table: sa.Table) -> None:
 
 
 def _iter_ledger_totals(connection: Connection) -> Iterator[VerifiedItem]:
-    """Yield the total of all ledger entries and the balance of each account kind, for comparison."""
     moved, fen = connection.execute(sa.select(sa.func.count(), sa.func.sum(Posting.amount))).one()
     yield VerifiedItem("ledger: moved", moved, str(fen or Money(0)))
     query = sa.select(LedgerAccount.kind, sa.func.count(), sa.func.sum(LedgerAccount.balance))
@@ -237,7 +224,6 @@ def _iter_ledger_totals(connection: Connection) -> Iterator[VerifiedItem]:
 
 
 def _iter_log_roots(connection: Connection) -> Iterator[VerifiedItem]:
-    """Yield each log's Merkle root, recomputed from its entries, for comparison."""
     for key, code in connection.execute(sa.select(Log.id, Log.code).order_by(Log.id)).all():
         entries = sa.select(LogEntry.entry).where(LogEntry.log_id == key).order_by(LogEntry.index)
         leaves = [merkle.leaf_hash(entry) for entry in connection.execute(entries).scalars()]

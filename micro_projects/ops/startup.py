@@ -59,7 +59,6 @@ def seal_with_server_keys() -> None:
 
 
 def _upgrade_and_rebuild() -> None:
-    """Apply pending migrations, and rebuild the derived data if needed."""
     needs_rebuild = upgrade()
     rehearsal.resume(current_app)
     if needs_rebuild or _is_first_start_of_release():
@@ -67,9 +66,7 @@ def _upgrade_and_rebuild() -> None:
 
 
 def upgrade() -> bool:
-    """Apply pending migrations and return whether the derived data (search indexes, missing drafts) still has to be
-    rebuilt.
-    """
+    """Return whether derived data (search indexes, missing drafts) still has to be rebuilt."""
     mark = _get_upgrade_marker()
     is_outdated = not schema.is_newest(db.engine)
     with suppress(OSError):  # a migration-only account may have no writable data directory
@@ -84,17 +81,13 @@ def upgrade() -> bool:
 
 
 def _get_upgrade_marker() -> Path:
-    """Return the path of the marker file that exists from the start of an upgrade until the derived data (such as
-    search indexes) is rebuilt.
-    """
+    """The marker exists from the start of an upgrade until the derived data is rebuilt."""
     home: Path = current_app.extensions["settings"].home
     return home / "upgrade_begun"
 
 
 def _is_first_start_of_release() -> bool:
-    """Return whether a cluster server is starting this release for the first time; old servers may have written
-    since the migration.
-    """
+    """This matters in a cluster, where old servers may have written since the migration."""
     if not current_app.extensions["settings"].shared:
         return False
     try:
@@ -104,22 +97,17 @@ def _is_first_start_of_release() -> bool:
 
 
 def _get_rebuild_marker() -> Path:
-    """Return the path of the file that records the schema version for which this server last rebuilt the derived
-    data, such as search indexes.
-    """
+    """The file records the schema version for which this server last rebuilt the derived data."""
     return _get_upgrade_marker().with_name("derived")
 
 
 def note_served() -> None:
-    """Create the marker file that says real data was served from this data directory, so that the demo leaves its
-    keys alone. Write errors are ignored.
-    """
+    """Mark the directory as having served real data, so that the demo leaves its keys alone."""
     with suppress(OSError):
         _get_upgrade_marker().with_name(SERVED).touch()
 
 
 def check_database() -> None:
-    """Raise `WrongSetting` if the database is unusable."""
     for fault in schema.faults(db.engine):
         raise WrongSetting(f"MICRO_PROJECTS_DATABASE_URL: {fault}")
 
@@ -176,9 +164,7 @@ def guard_pages(app: Flask) -> None:
 
     @app.before_request
     def under_own_key() -> None:
-        """Before each request except static files and health checks, show the wrong-key error page if the personal
-        data key does not fit.
-        """
+        """Show the wrong-key page if the data key does not fit, except for static files and health checks."""
         if request.endpoint not in ("static", "front.healthz", "front.readyz", "monitoring.show_metrics"):
             try:
                 check_key_once()
@@ -191,7 +177,6 @@ def guard_pages(app: Flask) -> None:
 
 
 def print_setup_instructions(app: Flask) -> None:
-    """Print the instructions for initial setup in the browser if the database has no district yet."""
     from micro_projects.onboarding import queries, setup_code
 
     if not queries.is_founded():

@@ -36,7 +36,6 @@ from micro_projects.web.context import now
 
 
 def check_stuck_records() -> Iterator[Finding]:
-    """Yield a finding for each step that nobody can take, and for each open record that states no step."""
     at = now()
     with current_app.test_request_context():
         steps = collect_steps(build_area_scope("", at))

@@ -105,7 +105,6 @@ def find_preferred(who: Actor | None) -> Place | None:
 
 
 def find_current(who: Actor | None) -> Place | None:
-    """Return the community of this page, else the preferred one, else the first in the user's area."""
     if place := request.environ.get(_VISITED) or _find_in_url():
         return mark_visited(place)
     areas = tuple(holding.path for holding in who.holdings) if who else ()
@@ -126,7 +125,6 @@ def uses_id_numbers() -> bool:
 
 
 def mark_visited(place: Place) -> Place:
-    """Make `place` the community of this page, and return it."""
     request.environ[_VISITED] = place
     return place
 
@@ -142,7 +140,6 @@ def _find_in_url() -> Place | None:
 
 
 def remember_visit(response: Response) -> Response:
-    """Store the community of the page just shown in a cookie."""
     place = request.environ.get(_VISITED)
     is_page = request.method == "GET" and response.status_code == 200 and response.mimetype == "text/html"
     if place and is_page and not response.cache_control.public and request.cookies.get(COOKIE) != place.code:

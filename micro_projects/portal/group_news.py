@@ -88,8 +88,6 @@ def list_news(paths: Sequence[str], now: datetime) -> list[News]:
 
 @built_once
 def _select_news(below: Sequence[str], now: datetime, week_ago: datetime) -> Executable:
-    """Select the fields of `News` and the record's id."""
-
     def select_occasion(
         occasion: str,
         since: SQLColumnExpression[datetime | None] | SQLColumnExpression[datetime],

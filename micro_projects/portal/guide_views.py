@@ -42,7 +42,6 @@ bp.add_app_template_global(GUIDES.items, "list_guides")
 @bp.get(f"/help/guides/<any({', '.join(GUIDES)}):name>")
 @allow("front.read")
 def show_guide(name: str) -> str:
-    """Show a guide in the reader's language."""
     return render_template("portal/role_guide.html", title=GUIDES[name], body=_render_guide(name))
 
 

@@ -18,25 +18,19 @@ _NOT_INDEXED = ~exists().where(DueWork.job == LIST, DueWork.key == cast(ListEdit
 
 
 def editions(now: datetime) -> Iterator[Due]:
-    """Yield a scheduler job item for each edition of a duty or service list that is not yet fully in the search
-    index.
-    """
+    """Yield an item for each list edition that is not yet fully in the search index."""
     for edition_id, at in db.session.execute(select(ListEdition.id, ListEdition.at).where(_NOT_INDEXED)):
         yield Due(str(edition_id), at)
 
 
 def index_some(due: Due, now: datetime) -> bool:
-    """Add one more batch of a job item's duty or service list to the search index; return whether there was any
-    work.
-    """
+    """Index one more batch of the list; return whether there was any work."""
     edition = db.session.get_one(ListEdition, int(due.key))
     return search_index.index_list_batch(edition.place_id, edition.kind)
 
 
 def finish_indexing(due: Due, now: datetime) -> None:
-    """Do nothing. This is the required final step of the search indexing job, whose work is all done in batches by
-    `index_some`.
-    """
+    """Do nothing: a final step is required, but `index_some` does all the work in batches."""
 
 
 JOBS = (

@@ -20,8 +20,6 @@ MOST = 3
 
 
 class LargeButton(NamedTuple):
-    """A large button."""
-
     label: str
     text: str
     url: str
@@ -30,7 +28,6 @@ class LargeButton(NamedTuple):
 
 
 def home(who: Actor | None, now: datetime, preferred: Place | None = None) -> dict[str, Any]:
-    """Return the template context of the large-print home page: the buttons, notices and projects."""
     context = pages.home(who, now, preferred)
     first = context["first"]
     open_now = context["open_now"]

@@ -8,5 +8,4 @@ from flask import current_app, url_for
 
 
 def link(endpoint: str, **args: Any) -> str:
-    """Return the endpoint's URL, or an empty string if it is not registered."""
     return url_for(endpoint, **args) if endpoint in current_app.view_functions else ""

@@ -40,7 +40,6 @@ def of_cycle(place: Place, cycle: Cycle) -> list[tuple[str, list[tuple[str, str]
 
 
 def _list_link_specs(place: Place, cycle: Cycle) -> Sequence[tuple[str, Sequence[LinkSpec]]]:
-    """Return (topic, [(label, endpoint, URL arguments)]) for all list pages of a community's cycle."""
     place_args: dict[str, str | int] = {"place": place.code}
     cycle_args = place_args | {"year": cycle.slug}
     data_links: list[LinkSpec] = [

@@ -33,8 +33,6 @@ class OwnProposal(NamedTuple):
 
 
 class OwnRecords(NamedTuple):
-    """A person's open votes, bookings and proposals."""
-
     reader: Actor
     votes: Sequence[Round]
     bookings: Sequence[Listing]
@@ -43,7 +41,6 @@ class OwnRecords(NamedTuple):
 
 
 def load_own_records(actor: Actor, now: datetime) -> OwnRecords:
-    """Load a person's records in three queries."""
     to_vote = select_to_vote([roll.entry_id for roll in actor.rolls], now)
     return OwnRecords(
         reader=actor,

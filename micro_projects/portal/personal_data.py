@@ -73,7 +73,6 @@ LAST = 20
 
 
 def page(who: Actor, now: datetime) -> dict[str, Any]:
-    """Return the template context of the personal data page: stored details, content counts and recent actions."""
     counts = db.session.execute(*_select_content_counts(who.id)).one()
     content_counts = [
         (_(name), count) for (_column, name), count in zip(WRITTEN.values(), counts, strict=True)
@@ -94,9 +93,6 @@ def page(who: Actor, now: datetime) -> dict[str, Any]:
 def _select_content_counts(
     person_id: int,
 ) -> Select[int, int, int, int, int, int, int, int, int, int, *tuple[Any, ...]]:
-    """Build the query for the personal data page: one count per table of content written by or to the person
-    (`WRITTEN`).
-    """
     counts = [_select_row_count(table, column, person_id) for table, (column, _name) in WRITTEN.items()]
     return select(*counts)
 
@@ -153,7 +149,6 @@ def _list_demographics(person_id: int) -> list[tuple[str, str]]:
 
 
 def _list_audit_entries(person_id: int, limit: int | None = None) -> list[tuple[datetime, str, str]]:
-    """Return (time, action label, subject code) for the person's audit-trail entries, newest first, up to `limit`."""
     query = (
         select(AuditEntry.at, AuditEntry.act, SubjectRow.code)
         .outerjoin(
@@ -225,7 +220,6 @@ def _export_rows(name: str, column: str, person_id: int) -> list[dict[str, Any]]
 
 
 def _to_json_row(row: dict[str, Any]) -> dict[str, Any]:
-    """Return the row with JSON-serialisable values, dropping empty and binary ones."""
     return {
         name: _to_json_value(value)
         for name, value in row.items()
@@ -234,7 +228,6 @@ def _to_json_row(row: dict[str, Any]) -> dict[str, Any]:
 
 
 def _to_json_value(value: Any) -> Any:
-    """Convert a date or `Money` value to a string; return other values unchanged."""
     if isinstance(value, datetime | date):
         return value.isoformat()
     return str(value) if isinstance(value, Money) else value

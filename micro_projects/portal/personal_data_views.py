@@ -23,7 +23,6 @@ from micro_projects.web.preview import ask_first
 @bp.get("/account/data")
 @allow("people.own_data")
 def own_data_page() -> ResponseReturnValue:
-    """Show the user's stored personal data, its retention period and the deletion options."""
     return _render_page(None)
 
 
@@ -37,7 +36,6 @@ def _render_page(refused: Refused | None) -> str:
 @bp.get("/account/data.json")
 @allow("people.own_data")
 def own_data_file() -> ResponseReturnValue:
-    """Send all of the user's personal data as a JSON download."""
     body = json.dumps(personal_data.build_export(get_actor(), now()), ensure_ascii=False, indent=1)
     response = Response(body, mimetype="application/json")
     save_as(response, "my-data.json")
@@ -49,7 +47,6 @@ def own_data_file() -> ResponseReturnValue:
 @allow("people.forget_contacts")
 @ask_first(N_("删除手机号、地址和通知接收地址后，如忘记密码，须到社区窗口重设。"))
 def forget_contacts() -> ResponseReturnValue:
-    """Delete the user's phone number, postal address and messaging contacts."""
     return handle_form(
         None,
         lambda at: actions.forget_contacts(get_actor(), at),
@@ -62,7 +59,6 @@ def forget_contacts() -> ResponseReturnValue:
 @allow("people.close_account")
 @ask_first(N_("注销后将无法登录，联系方式同时删除。"))
 def close_account() -> ResponseReturnValue:
-    """Close the user's account and sign them out."""
     return handle_form(
         None, lambda at: actions.close_account(get_actor(), at), _render_page, lambda _done: _sign_out()
     )

@@ -71,7 +71,6 @@ def load_current_cycles(place_ids: Sequence[int]) -> dict[int, list[Year]]:
 
 @built_once
 def _select_newest_cycles(place_ids: Sequence[int]) -> Select[Cycle, Phase]:
-    """Build the query for each community's open cycles or else its newest, joined to their phases."""
     rank = Cycle.ordinal + case((Cycle.state == "open", 10**9), else_=0)
     newest = (
         select(SubjectRow.place_id, func.max(rank).label("rank"))
@@ -92,14 +91,12 @@ def get_open_cycle_flags() -> dict[int, bool]:
 
 @built_once
 def _select_open_cycle_flags() -> Select[int, int]:
-    """Build the query for (community id, has an open cycle)."""
     query = select(SubjectRow.place_id, func.max(case((Cycle.state == "open", 1), else_=0)))
     query = query.join(Cycle, Cycle.id == SubjectRow.id).where(SubjectRow.kind == Cycle.KIND)
     return query.group_by(SubjectRow.place_id)
 
 
 def cycles_of(place_id: int) -> list[Year]:
-    """Return a community's cycles with their phases, newest first."""
     return _load_cycles_with_phases(*_select_community_cycles(place_id))
 
 
@@ -109,14 +106,12 @@ def _select_community_cycles(place_id: int) -> Select[Cycle, Phase]:
 
 
 def _select_cycles_with_phases() -> Select[Cycle, Phase]:
-    """Build the base query for cycles joined to their phases, newest first."""
     query = select(Cycle, Phase).join(SubjectRow, SubjectRow.id == Cycle.id)
     query = query.where(SubjectRow.kind == Cycle.KIND).options(contains_eager(Cycle.subject))
     return query.join(Phase, Phase.cycle_id == Cycle.id).order_by(Cycle.ordinal.desc(), Cycle.id)
 
 
 def _load_cycles_with_phases(query: Select[Cycle, Phase], params: dict[str, Any]) -> list[Year]:
-    """Execute a (cycle, phase) query with parameters `params` and group the phases by cycle."""
     years: dict[int, Year] = {}
     for cycle, phase in db.session.execute(query, params):
         year = years.setdefault(cycle.id, Year(cycle, {}))
@@ -125,8 +120,6 @@ def _load_cycles_with_phases(query: Select[Cycle, Phase], params: dict[str, Any]
 
 
 class NoticeListItem(NamedTuple):
-    """A notice with its counts of released subjects and open objections."""
-
     notice: Notice
     posted: NoticeSummary
     leaves_standard: bool = False
@@ -225,9 +218,7 @@ def _select_notices(
 
 
 def _select_per_notice(aggregate: Any, notice_column: Any) -> Select[int]:
-    """Build a subquery computing `aggregate` over rows whose column `notice_column` is the outer notice's id, so
-    only listed notices are counted.
-    """
+    """Correlate `aggregate` by `notice_column`, so that only the listed notices are counted."""
     return select(aggregate).where(notice_column == Notice.id)
 
 
@@ -255,9 +246,6 @@ def meetings(
 
 @built_once
 def _select_area_meetings(path: str) -> Select[CouncilSession, Round]:
-    """Build the query for upcoming or running council sessions and all non-void voting rounds under the area
-    `path`.
-    """
     return _select_sessions_and_rounds(path, SubjectRow.place_id.in_(place_queries.ids_below(path)))
 
 
@@ -265,9 +253,7 @@ def _select_area_meetings(path: str) -> Select[CouncilSession, Round]:
 def _select_cycle_meetings(
     path: str, cycle_ids: Sequence[int], open_in: Sequence[int]
 ) -> Select[CouncilSession, Round]:
-    """Build the query for upcoming or running council sessions, these cycles' voting rounds and the open rounds in
-    the communities `open_in`, under the area `path`.
-    """
+    """Select upcoming or running sessions, these cycles' rounds and the open rounds in `open_in`."""
     running = and_(SubjectRow.place_id.in_(open_in), Round.state == "open")
     return _select_sessions_and_rounds(path, SubjectRow.cycle_id.in_(cycle_ids), running)
 
@@ -275,11 +261,7 @@ def _select_cycle_meetings(
 def _select_sessions_and_rounds(
     path: str, *round_filters: ColumnElement[bool]
 ) -> Select[CouncilSession, Round]:
-    """Build the query for upcoming or running council sessions, and non-void voting rounds that match any
-    `counting` condition, under the area `path`.
-
-    Each row is (session, None) or (None, round).
-    """
+    """Each row is (session, None) or (None, round); a round must match a `counting` condition."""
     live = CouncilSession.state.in_(("convened", "checking_in", "open"))
     round_ids = select(Round.id).join(SubjectRow, SubjectRow.id == Round.id)
     round_ids = round_ids.where(
@@ -301,8 +283,6 @@ def _select_sessions_and_rounds(
 
 
 class CommunityCounts(NamedTuple):
-    """The headline counts for a community's page."""
-
     proposals: dict[str, int]
     """The cycle's submitted proposals, counted by state."""
     roll: int
@@ -319,7 +299,6 @@ class CommunityCounts(NamedTuple):
 
 
 def load_community_counts(cycle_id: int, place_id: int) -> CommunityCounts:
-    """Return a community's headline counts (proposals, roll, projects, service requests) in one query."""
     totals = {row[0]: row[1] for row in db.session.execute(*_select_community_counts(cycle_id, place_id))}
     names = ("roll", "projects", "matters", "running_year", "project_year", "running_years")
     for name in (".running_year", ".project_year"):
@@ -369,7 +348,6 @@ def _select_community_counts(cycle_id: int, place_id: int) -> CompoundSelect[Any
 
 
 def by_state(cycle_id: int) -> dict[str, int]:
-    """Count a cycle's submitted proposals by state."""
     return {row[0]: row[1] for row in db.session.execute(*_select_counts_by_state(cycle_id))}
 
 
@@ -392,14 +370,10 @@ def ready(check: Callable[[], bool]) -> bool:
 
 
 def unready(check: Callable[[], str]) -> str:
-    """Return the reason `check` gives for not being ready, or an empty string if ready.
-
-    Database errors become a reason.
-    """
+    """Return the reason `check` gives, or an empty string if ready. Database errors become a reason."""
     reason = "the database does not answer"
 
     def run_check() -> bool:
-        """Run the readiness check, save its failure reason in `why` and return whether it passed."""
         nonlocal reason
         reason = check()
         return not reason

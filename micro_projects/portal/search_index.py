@@ -35,16 +35,13 @@ TERMS = 1500
 
 
 def notice_posted(notice: Notice, subjects: Sequence[Any], now: datetime) -> None:
-    """Index a notice by the name of its kind and its summary sentence."""
     part = db.session.get_one(ContentPart, (notice.log_id, notice.log_index, "text"))
     sentence = (part.shown_body or b"").decode()
     put("notice", notice.code, notice.path, KINDS[notice.kind].name, sentence, now)
 
 
 def reindex_after_redaction(log_id: int, index: int) -> None:
-    """Update the search index for the notice at this log position, and related proposals, after content was
-    redacted or restored.
-    """
+    """Reindex the notice and its related proposals after content was redacted or restored."""
     notice = db.session.scalar(select(Notice).where(Notice.log_id == log_id, Notice.log_index == index))
     if notice is None:
         return
@@ -61,9 +58,7 @@ def forget_withheld(now: datetime) -> None:
 
 
 def _reindex_redacted_proposals(place_id: int, now: datetime) -> None:
-    """Update the search index, using redacted text, for all proposals by authors who have redactions in the
-    community.
-    """
+    """Reindex, with redacted text, all proposals by authors who have redactions in the community."""
     authors = [*withheld_words(place_id, SHOWN_STATES)]
     query = select(Proposal).where(Proposal.author_id.in_(authors), Proposal.version > 0)
     affected = db.session.scalars(query).all()
@@ -80,32 +75,27 @@ def proposal_written(proposal: Proposal, words: ProposalVersion, now: datetime) 
 
 
 def renumber_proposal(proposal: Proposal, old_code: str, now: datetime) -> None:
-    """Index a proposal under its new code instead of the old one."""
     if row := search_queries.entry("proposal", old_code):
         row.code = proposal.code
     proposal_written(proposal, proposal_queries.version(proposal.id, proposal.version), now)
 
 
 def _index_proposal(proposal: Proposal, text: Text, now: datetime) -> None:
-    """Index a proposal under the given (already redacted) title and text."""
     body = "\n".join(line.value for line in text.shown())
     put("proposal", proposal.code, proposal.path, proposal.title, body, now)
 
 
 def retitle_proposal(proposal_id: int, now: datetime) -> None:
-    """Index a proposal under its corrected title."""
     proposal = proposal_queries.by_id(proposal_id)
     proposal_written(proposal, proposal_queries.version(proposal.id, proposal.version), now)
 
 
 def retitle_project(project_id: int, now: datetime) -> None:
-    """Index a project under its corrected title."""
     project = db.session.get_one(Project, project_id)
     put("project", project.code, project.path, project.title, project.location, now)
 
 
 def reindex_masked_proposal(proposal_id: int, now: datetime) -> None:
-    """Index a proposal and its notices after its text was masked or put back."""
     proposal = proposal_queries.by_id(proposal_id)
     if proposal.is_public:
         retitle_proposal(proposal_id, now)
@@ -113,7 +103,6 @@ def reindex_masked_proposal(proposal_id: int, now: datetime) -> None:
 
 
 def reindex_masked_project(project_id: int, now: datetime) -> None:
-    """Index a project and its notices after its text was masked or put back."""
     retitle_project(project_id, now)
     _reindex_notices(db.session.get_one(Project, project_id))
 
@@ -126,22 +115,17 @@ def _reindex_notices(subject: Proposal | Project) -> None:
 
 
 def project_funded(project: Project, by: Actor, now: datetime) -> None:
-    """Index a newly funded project by its title and location."""
     put("project", project.code, project.path, project.title, project.location, now)
 
 
 def list_published(place: Place, kind: str, lines: Sequence[ListLine], now: datetime) -> None:
-    """Start updating the search index for a newly published duty or service list: drop a batch of old entries and
-    process one more batch. The scheduler does the rest.
-    """
+    """Drop a batch of old entries and index one batch of the new list; the scheduler does the rest."""
     _delete_entries([entry_id for entry_id, _ in _load_list_entries(place.path, kind).values()][:ENTRIES])
     index_list_batch(place.id, kind)
 
 
 def index_list_batch(place_id: int, kind: str) -> bool:
-    """Do one batch of updating the search index for an area's newest duty or service list; return False once
-    nothing is left to do.
-    """
+    """Index one batch of the area's newest list; return False once nothing is left to do."""
     edition = duty_list_queries.newest(place_id, kind)
     path = db.session.get_one(Place, place_id).path
     assert edition is not None
@@ -174,9 +158,7 @@ def index_list_batch(place_id: int, kind: str) -> bool:
 
 
 def _load_list_entries(path: str, kind: str) -> dict[str, tuple[int, datetime]]:
-    """Return line code -> (search entry id, edition time) for the search index entries of an area's duty or service
-    list.
-    """
+    """Return (search entry id, edition time) by line code."""
     query = select(SearchEntry.code, SearchEntry.id, SearchEntry.at)
     rows = db.session.execute(query.where(SearchEntry.kind == kind, SearchEntry.path == path))
     return {code: (entry_id, at) for code, entry_id, at in rows}
@@ -188,13 +170,11 @@ def _delete_entries(entry_ids: Sequence[int]) -> None:
 
 
 def _build_excerpt(body: str) -> str:
-    """Return the first 120 characters of the text, on one line, for a search result."""
     lines = (" ".join(line.split()) for line in body.splitlines())
     return " / ".join(filter(None, lines))[:EXCERPT]
 
 
 def put(kind: str, code: str, path: str, title: str, body: str, now: datetime) -> None:
-    """Add an item to the search index, or replace its existing entry."""
     row = search_queries.entry(kind, code)
     if row is None:
         row = SearchEntry(kind=kind, code=code, path=path, title=title, excerpt="", at=now)

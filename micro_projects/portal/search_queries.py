@@ -22,10 +22,7 @@ def search_any(
     limit: int = 20,
     but: Collection[int] = (),
 ) -> Sequence[SearchEntry]:
-    """Return the newest search index entries that contain all the terms of any one list in `ways`.
-
-    Filters by `kinds` and area `path`. `before` is the pagination id and `but` lists ids to exclude.
-    """
+    """Match all terms of any list in `ways`, newest first; `before` is a cursor, `but` excludes ids."""
     if not ways:
         return []
     subqueries = []
@@ -57,10 +54,7 @@ def search_closest(terms: Sequence[str], kinds: Collection[str], limit: int) -> 
 
 
 def load_owners(entries: Sequence[SearchEntry]) -> dict[int, tuple[str, str | None]]:
-    """Return each entry's area and, for a notice about one project or proposal, that record's title, by id.
-
-    The title comes from the index, where hidden text is already masked.
-    """
+    """Return each entry's area and subject's title, from the index, where hidden text is masked."""
     owner = aliased(SearchEntry)
     query = (
         select(SearchEntry.id, Place.name, owner.title)
@@ -75,9 +69,7 @@ def load_owners(entries: Sequence[SearchEntry]) -> dict[int, tuple[str, str | No
 
 
 def _select_entries_with_terms(terms: Sequence[str]) -> Select[int]:
-    """Build the query for the ids of search index entries that contain all the terms, driven by the longest
-    (probably rarest).
-    """
+    """The query is driven by the longest term, which is probably the rarest."""
     first, *others = sorted(terms, key=len, reverse=True)
     query = select(SearchTerm.entry_id).where(SearchTerm.term == first)
     for term in others:
@@ -89,7 +81,6 @@ def _select_entries_with_terms(terms: Sequence[str]) -> Select[int]:
 
 
 def entry(kind: str, code: str) -> SearchEntry | None:
-    """Return an item's search entry, or None."""
     return db.session.scalars(*_select_entry(kind, code)).first()
 
 

@@ -23,9 +23,7 @@ term.
 
 
 def indexed(title: str, body: str) -> list[str]:
-    """Return the distinct search terms to index for an item: bigrams and words, plus single characters from the
-    title or next to a digit or letter.
-    """
+    """Return bigrams and words, plus single characters from the title or next to a digit or letter."""
     title = to_simplified(title)
     body = to_simplified(body[:MOST_INDEXED])
     singles = [term for character in (*title, *_BESIDE_SIGN.findall(body)) for term in bigrams(character)]

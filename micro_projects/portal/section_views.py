@@ -24,7 +24,6 @@ from micro_projects.web.context import get_actor_or_none, now
 @bp.get("/c/<place>/proposals")
 @allow("front.read")
 def open_proposals(place: str) -> ResponseReturnValue:
-    """Redirect to the proposals of the community's open or latest cycle."""
     community = place_queries.community(place)
     cycle = cycle_queries.find_in_force(community.id)
     if cycle is None:
@@ -35,7 +34,6 @@ def open_proposals(place: str) -> ResponseReturnValue:
 @bp.get("/c/<place>/votes")
 @allow("front.read")
 def list_votes(place: str) -> str:
-    """List a community's votes of all years, newest first, each leading to its ballot or result."""
     community = place_queries.community(place)
     at = now()
     years = {year.cycle.id: year for year in queries.cycles_of(community.id)}
@@ -68,7 +66,6 @@ def list_votes(place: str) -> str:
 @bp.get("/me")
 @allow("front.read")
 def show_me() -> str:
-    """Show the user's votes to cast, bookings and proposals, or the way to sign in."""
     actor = get_actor_or_none()
     staff_pages = menu.list_staff_pages(actor, current_community.find_current(actor))
     own = my_page.load_own_records(actor, now()) if actor else None
@@ -94,5 +91,4 @@ def _list_limited_tasks(actor: Actor, limit: Limit) -> list[dict[str, Any]]:
 @bp.get("/help/residents")
 @allow("front.read")
 def show_resident_guide() -> str:
-    """Show the one-page guide for residents."""
     return render_template("portal/resident_guide.html")

@@ -17,8 +17,6 @@ from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
 
 
 class ServiceTile(NamedTuple):
-    """A service tile: its name, summary and URL."""
-
     name: str
     words: str
     url: str
@@ -86,7 +84,6 @@ def build_tiles(
 
 
 def _describe_projects(activity: CommunityCounts) -> str:
-    """Return a short summary of the community's projects in progress."""
     if activity.running_years > 1:  # the link opens only one year's list
         return str(
             _(

@@ -79,8 +79,6 @@ MAX_LINES = 7
 
 
 class ShareContent(NamedTuple):
-    """The content to share: title, area name, summary and absolute URL."""
-
     title: str
     place: str
     said: str
@@ -103,7 +101,6 @@ def _invite_ratings(code: str) -> str:
 
 
 def _summarize_proposal(code: str, now: datetime) -> ShareContent:
-    """Build the shareable summary of a proposal. Raises `Refused` if it has not been submitted."""
     page = proposal_page_queries.load_proposal_page(code)
     proposal = page.proposal
     require(proposal.is_public, proposal_rules.NO_PROPOSAL)
@@ -162,13 +159,11 @@ def _summarize_activity(code: str, now: datetime) -> ShareContent:
 
 
 def _truncate(text: str) -> str:
-    """Collapse whitespace and truncate the text to `SHORT` characters with an ellipsis."""
     collapsed = " ".join(text.split())
     return collapsed if len(collapsed) <= SHORT else f"{collapsed[:SHORT]}…"
 
 
 def _summarize_notice(code: str, now: datetime) -> ShareContent:
-    """Build the shareable summary of a notice: its outcome, the proposals that advance, and its deadline."""
     page = notice_page_queries.load_notice_page(code)
     notice = page.notice
     entry = page.entry
@@ -240,7 +235,6 @@ def _summarize_round(code: str, now: datetime) -> ShareContent:
 
 
 def _load_cycle(code: str) -> tuple[Cycle, Place]:
-    """Return the opened cycle with this code, and its community. Raises `Refused` (404) if there is none."""
     query = select(Cycle).join(SubjectRow, SubjectRow.id == Cycle.id)
     query = query.where(SubjectRow.kind == Cycle.KIND, SubjectRow.code == code, Cycle.pack_hash.is_not(None))
     cycle = require_found(db.session.scalar(query), NO_SUCH_KIND)
@@ -297,7 +291,6 @@ def _summarize_joining(code: str, now: datetime) -> ShareContent:
 
 
 def _summarize_meeting(code: str, now: datetime) -> ShareContent:
-    """Build the shareable notice of a council session, with its agenda."""
     session, place = session_queries.session_and_place(code)
     query = select(AgendaItem).where(AgendaItem.session_id == session.id).order_by(AgendaItem.number)
     items = db.session.scalars(query).all()
@@ -355,7 +348,6 @@ def _summarize_week(code: str, now: datetime) -> ShareContent:
 
 
 def _build_share_content(title: str, place: Place, summary: str, path: str, since: datetime) -> ShareContent:
-    """Build a `ShareContent` with the area's display name and the absolute URL for `path`."""
     return ShareContent(
         title, get_place_name(place), summary, f"{current_app.extensions['settings'].base_url}{path}", since
     )
@@ -383,7 +375,6 @@ def load_share_content(kind: str, code: str, now: datetime) -> ShareContent:
 
 
 def format_share_text(one: ShareContent) -> str:
-    """Return the summary as plain text for a chat group: area, title, status, projects, deadline and URL."""
     projects = (f"· {title} {amount}".rstrip() for title, amount in one.projects)
     return "\n".join(
         filter(None, (f"【{one.place}】{one.title}", one.said, *projects, one.deadline, one.address))

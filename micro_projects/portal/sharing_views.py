@@ -16,7 +16,6 @@ from micro_projects.web.pdf.documents import pdf
 @bp.get("/pass-on/<kind>/<code>")
 @allow("front.read")
 def pass_on(kind: str, code: str) -> str:
-    """Show the share page for one of `sharing.KINDS`."""
     content = sharing.load_share_content(kind, code, now())
     return render_template(
         "portal/share.html", content=content, words=sharing.format_share_text(content), kind=kind, code=code
@@ -26,7 +25,6 @@ def pass_on(kind: str, code: str) -> str:
 @bp.get("/pass-on/<kind>/<code>.png")
 @allow("front.read")
 def passed_picture(kind: str, code: str) -> ResponseReturnValue:
-    """Send an item's PNG share card, which is also used in link previews."""
     content = sharing.load_share_content(kind, code, now())
     with acquire_slot():
         return Response(sharing.render_poster(content, "png"), mimetype="image/png")
@@ -35,7 +33,6 @@ def passed_picture(kind: str, code: str) -> ResponseReturnValue:
 @bp.get("/pass-on/<kind>/<code>.pdf")
 @allow("front.read")
 def poster(kind: str, code: str) -> ResponseReturnValue:
-    """Send an item's printable PDF poster."""
     content = sharing.load_share_content(kind, code, now())
     with acquire_slot():
         return pdf(sharing.render_poster(content, "pdf"), code)

@@ -40,7 +40,6 @@ def list_own_steps(actor: Actor, now: datetime, packages: Collection[str] | None
 def list_own_steps_in(
     places: Sequence[Place], actor: Actor, now: datetime, packages: Collection[str] | None = None
 ) -> list[NextStep]:
-    """Return the actor's steps in these areas."""
     scope = Scope({place.id: place.path for place in places}, now, actor)
     return [step for step in collect_steps(scope, packages) if is_task_of(step, actor, now)]
 

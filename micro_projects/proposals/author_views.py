@@ -83,7 +83,6 @@ def redirect_submitted_draft() -> ResponseReturnValue | None:
 @bp.get("/c/<place>/<cycle:year>/proposals/new")
 @allow("proposal.draft")
 def new(place: str, year: Slug) -> ResponseReturnValue:
-    """Show the form for a new draft, optionally prefilled from an earlier one."""
     cycle = cycle_queries.cycle(place, year)
     actions.require_opened(cycle)
     form = ProposalForm(cycle.place_id, resident=request.args.get("resident"))
@@ -104,7 +103,6 @@ def new(place: str, year: Slug) -> ResponseReturnValue:
 @bp.post("/c/<place>/<cycle:year>/proposals/new")
 @allow("proposal.draft")
 def new_post(place: str, year: Slug) -> ResponseReturnValue:
-    """Create a proposal and submit it, or keep it as a draft."""
     cycle = cycle_queries.cycle(place, year)
     form = ProposalForm(cycle.place_id)
     if form.prices.data:
@@ -123,7 +121,6 @@ def new_post(place: str, year: Slug) -> ResponseReturnValue:
 
 
 def _create_draft(form: ProposalForm, cycle: Any, at: datetime) -> Proposal:
-    """Create and return a draft proposal from the form's values."""
     return actions.draft(
         get_actor(),
         cycle,
@@ -137,7 +134,6 @@ def _create_draft(form: ProposalForm, cycle: Any, at: datetime) -> Proposal:
 
 
 def _find_roll_entry(text: str | None, place_id: int) -> RollEntry | None:
-    """Return the roll entry identified by the typed text, or None if nothing was typed."""
     return queries.entry_typed(text, place_id, get_actor()) if text else None
 
 
@@ -151,7 +147,6 @@ def _render_price_guidance(form: DraftForm, path: str) -> Any:
 
 
 def _render_draft_page(form: Any, place: str, year: Slug, extra: Any = (), price_guidance: Any = "") -> str:
-    """Render the new draft form with error lines `extra` and price guidance `price_guidance`."""
     community = place_queries.place(place)
     cycle = cycle_queries.cycle(place, year)
     return render_template(
@@ -172,7 +167,6 @@ def _render_draft_page(form: Any, place: str, year: Slug, extra: Any = (), price
 @bp.get("/proposals/<code>/edit")
 @allow("proposal.edit")
 def edit(code: str) -> ResponseReturnValue:
-    """Show the edit form for the user's draft."""
     proposal = _require_own_draft(code)
     return _render_edit_page(None, proposal)
 
@@ -186,7 +180,6 @@ def _read_draft(proposal: Proposal) -> Values:
 @bp.post("/proposals/<code>/edit")
 @allow("proposal.edit")
 def edit_post(code: str) -> ResponseReturnValue:
-    """Save a draft, and submit it if asked."""
     proposal = queries.by_code(code)
     form = ProposalForm(proposal.place_id)
     require_author(get_actor(), proposal)
@@ -220,7 +213,6 @@ def edit_post(code: str) -> ResponseReturnValue:
 def _render_edit_page(
     form: DraftForm | None, proposal: Proposal, extra: Any = (), price_guidance: Any = ""
 ) -> str:
-    """Render the draft edit form with error lines `extra` and price guidance `price_guidance`."""
     details = page_queries.load_proposal_page(proposal.code)
     stored = record_values(_read_draft(proposal)) if proposal.state == "draft" else {}
     return render_template(
@@ -243,7 +235,6 @@ def _render_edit_page(
 
 
 def _require_own_draft(code: str) -> Proposal:
-    """Return the current user's draft by code. Redirects if it expired; raises `Refused` if it is not their draft."""
     proposal = queries.by_code(code)
     require_author(get_actor(), proposal)
     expired_drafts.redirect_if_expired(proposal, now())
@@ -254,25 +245,21 @@ def _require_own_draft(code: str) -> Proposal:
 @bp.get("/proposals/<code>/submit")
 @allow("proposal.submit")
 def submitting(code: str) -> ResponseReturnValue:
-    """Show similar proposals and a preview of what submitting will publish (P2)."""
     return _render_submit_page(_require_own_draft(code))
 
 
 @bp.post("/proposals/<code>/submit")
 @allow("proposal.submit")
 def submit(code: str) -> ResponseReturnValue:
-    """Submit a draft proposal and redirect to its receipt (P2)."""
     proposal = queries.by_code(code)
     expired_drafts.redirect_if_expired(proposal, now())
     was_draft = proposal.state == "draft"
 
     def render_page(refused: Refused | None) -> str:
-        """Re-render the submission page with the error."""
         require(proposal.state == "draft" and get_actor().person_id is not None, rules.NO_PROPOSAL)
         return _render_submit_page(_require_own_draft(code), format_refusal_lines(refused))
 
     def submit_if_unchanged(at: datetime) -> None:
-        """Submit the draft unless its text changed since the preview."""
         if proposal.state == "draft":
             require_unchanged(queries.draft(proposal.id).words.hash().hex())
         elif was_draft and proposal.version:  # a simultaneous request has submitted it
@@ -290,7 +277,6 @@ def submit(code: str) -> ResponseReturnValue:
 
 
 def _render_submit_page(proposal: Proposal, extra: Any = ()) -> str:
-    """Render the submission preview with similar proposals and photos."""
     details = page_queries.load_proposal_page(proposal.code)
     draft = require_found(details.draft, rules.NO_PROPOSAL)
     similar = similar_queries.similar(details.place.id, draft.title, draft.problem, but=proposal.id)
@@ -318,7 +304,6 @@ def _render_submit_page(proposal: Proposal, extra: Any = ()) -> str:
 @bp.get("/proposals/<code>/receipt")
 @allow("proposal.read_draft")
 def receipt(code: str) -> str:
-    """Show the author a receipt (已收到) for a submitted proposal, with the next steps."""
     details = page_queries.load_proposal_page(code)
     require_author(get_actor(), details.proposal)
     require(details.version is not None, rules.NO_PROPOSAL)
@@ -356,7 +341,6 @@ def second(code: str) -> ResponseReturnValue:
 @bp.post("/proposals/<code>/second/revise")
 @allow("proposal.second")
 def revise_second(code: str) -> ResponseReturnValue:
-    """Withdraw the user's second, or give it again."""
     proposal = queries.by_code(code)
     with begin_write() as at:
         supports = request.form.get("supports") == "yes"
@@ -369,7 +353,6 @@ def revise_second(code: str) -> ResponseReturnValue:
 @bp.get("/proposals/<code>/second-for")
 @allow("proposal.second")
 def second_for(code: str) -> ResponseReturnValue:
-    """Show the form in which a worker seconds a proposal on a resident's behalf."""
     return _render_second_page(SecondForm(), code)
 
 
@@ -398,7 +381,6 @@ def second_for_post(code: str) -> ResponseReturnValue:
 
 
 def _render_second_page(form: SecondForm, code: str, extra: Any = ()) -> str:
-    """Render the assisted seconding form. Raises `Refused` unless the user is a community worker there."""
     details = page_queries.load_proposal_page(code)
     require(is_worker(get_actor(), details.proposal.path), rules.NOT_AUTHOR)
     record_version(details.proposal.version)
@@ -410,7 +392,6 @@ def _render_second_page(form: SecondForm, code: str, extra: Any = ()) -> str:
 @bp.get("/proposals/<code>/withdraw")
 @allow("proposal.withdraw")
 def withdrawing(code: str) -> str:
-    """Show the confirmation page for withdrawing a proposal."""
     details = page_queries.load_proposal_page(code)
     on_behalf_of = require_author(get_actor(), details.proposal)
     return render_template(
@@ -425,7 +406,6 @@ def withdrawing(code: str) -> str:
 @bp.post("/proposals/<code>/withdraw")
 @allow("proposal.withdraw")
 def withdraw(code: str) -> ResponseReturnValue:
-    """Withdraw a proposal."""
     forget_submissions()
     proposal = queries.by_code(code)
     with publish() as at:
@@ -436,7 +416,6 @@ def withdraw(code: str) -> ResponseReturnValue:
 @bp.get("/proposals/<code>/appeal")
 @allow("proposal.appeal")
 def appealing(code: str) -> ResponseReturnValue:
-    """Show the form for the author's single appeal against screening (P4)."""
     return _render_appeal_page(AppealForm(), code)
 
 
@@ -456,7 +435,6 @@ def appeal(code: str) -> ResponseReturnValue:
 
 
 def _render_appeal_page(form: AppealForm, code: str, extra: Any = ()) -> str:
-    """Render the appeal form for the proposal's author."""
     details = page_queries.load_proposal_page(code)
     require_author(get_actor(), details.proposal)
     return render_template(

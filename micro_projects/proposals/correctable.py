@@ -78,7 +78,6 @@ class Title(_SharedRecord):
     hint = N_("仅用于更正标题笔误；如事项内容有变，请修改提案或提出变更。")
 
     def list_fields(self) -> Sequence[Field]:
-        """Return the title."""
         return [Field("title", N_("标题"), "line", self.rows[0].title, max_length=LONGEST_TITLE)]
 
     def find_obstacle(self) -> Refusal | None:
@@ -142,7 +141,6 @@ class _SharedNote(_SharedRecord, Note):
         return None if ruleset.resolve_by == "council" else _ON_BALLOT
 
     def list_witnesses(self) -> Collection[int]:
-        """Return the authors."""
         return authors(self._proposal.id) if self._proposal else ()
 
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:

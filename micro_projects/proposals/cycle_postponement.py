@@ -38,7 +38,6 @@ def is_ruleset_in_effect() -> ColumnElement[bool]:
 
 
 def _has_no_submissions() -> ColumnElement[bool]:
-    """Build the SQL condition that no resident has submitted a proposal in the cycle."""
     submitted = exists().where(
         ProposalCount.cycle_id == Phase.cycle_id,
         ProposalCount.in_state.not_in(_NOT_BY_RESIDENTS),

@@ -75,7 +75,6 @@ def select_closed_windows(now: Moment) -> Select[Phase]:
 
 
 def of_cycles(cycle_ids: Collection[int], state: str) -> list[tuple[int, int]]:
-    """Return (proposal id, cycle id) for these cycles' proposals in `state`."""
     query = select(Proposal.id, SubjectRow.cycle_id).join(SubjectRow, SubjectRow.id == Proposal.id)
     query = query.where(SubjectRow.cycle_id.in_(cycle_ids), Proposal.state == state)
     return [(row[0], row[1] or 0) for row in db.session.execute(query.order_by(Proposal.id))]
@@ -113,7 +112,6 @@ def _select_phases_with_proposals(name: str, state: str) -> Select[Phase]:
 
 
 def in_state(state: str) -> list[WaitingProposal]:
-    """Return all proposals in `state`, longest waiting first."""
     query = (
         select(Proposal.id, Proposal.state_since, Cycle)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
@@ -256,7 +254,6 @@ def is_list_closed(cycle_id: SQLColumnExpression[int], simplified: Simplified) -
 
 
 def is_counted(cycle_id: int, simplified: bool = False) -> bool:
-    """Return whether the cycle's voting is finished."""
     return bool(db.session.scalar(select(round_over(literal(cycle_id), simplified))))
 
 
@@ -277,12 +274,10 @@ def _has_result_notice(cycle_id: SQLColumnExpression[int], simplified: Simplifie
 
 
 def is_void(cycle_id: int, simplified: bool = False) -> bool:
-    """Return whether the cycle's latest voting round was declared void."""
     return bool(db.session.scalar(select(_is_last_round_void(literal(cycle_id), simplified))))
 
 
 def _is_last_round_void(cycle_id: SQLColumnExpression[int], simplified: Simplified) -> ColumnElement[bool]:
-    """Build the SQL condition that a cycle's latest round is void."""
     round_subject = get_alias(SubjectRow, "last round")
     last = select(func.max(round_subject.id)).where(
         round_subject.cycle_id == cycle_id, round_subject.kind == "round"
@@ -480,5 +475,4 @@ def approvals() -> dict[str, WaitingProposal]:
 
 
 def _get_latest(*instants: datetime | None) -> datetime:
-    """Return the latest of the instants that are not None."""
     return max(at for at in instants if at is not None)

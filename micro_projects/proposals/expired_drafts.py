@@ -14,7 +14,6 @@ from micro_projects.proposals.proposal.text_fields import FIELD_SPECS, Text
 
 
 def over(cycle: Cycle, now: datetime) -> bool:
-    """Return whether the cycle no longer accepts proposals."""
     ends = cycle_queries.phases(cycle.id)["proposing"].ends_at
     return cycle.state != "open" or (ends is not None and ends <= now)
 

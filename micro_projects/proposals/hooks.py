@@ -65,12 +65,10 @@ WAIT_FOR = {"D1": ("screened_in", "deliberating"), "D2": ("advanced",), "D3": ("
 
 
 def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
-    """Return the title and URL of each proposal, by id."""
     return {key: SubjectLink(title, f"/proposals/{code}") for key, code, title in listing_queries.names(ids)}
 
 
 def titles(codes: Sequence[str]) -> dict[str, str]:
-    """Return proposal titles by code."""
     return queries.titles(codes)
 
 
@@ -112,7 +110,6 @@ def readmissions(place_id: int, now: datetime) -> list[AgendaDue]:
 
 
 def readmission_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
-    """Apply the council's decision on an appeal against screening."""
     screening_actions.appeal_decided(subject_id, choice == "carry", by, now)
 
 
@@ -139,12 +136,10 @@ def refusals(place_id: int, now: datetime) -> list[AgendaDue]:
 
 
 def refusal_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
-    """Apply the council's decision on whether to refer a refusal to the district."""
     decision_actions.record_referral_vote(subject_id, choice == "carry", by, now)
 
 
 def urgent_due(place_id: int, now: datetime) -> list[AgendaDue]:
-    """Return council agenda items for urgent projects awaiting ratification."""
     return [
         AgendaDue(
             proposal.ref,
@@ -163,7 +158,6 @@ def urgent_due(place_id: int, now: datetime) -> list[AgendaDue]:
 
 
 def urgent_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
-    """Apply the council's decision on ratifying an urgent project."""
     urgent_actions.decided(queries.by_id(subject_id), choice == "carry", by, now)
 
 

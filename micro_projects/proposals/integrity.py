@@ -50,7 +50,6 @@ RESOLVED = {
 
 
 def seconds() -> Iterator[Finding]:
-    """Yield a finding for each proposal whose stored count of seconds differs from its rows."""
     rows = (
         select(func.count())
         .where(Second.proposal_id == Proposal.id, Second.disowned_at.is_(None))
@@ -74,7 +73,6 @@ def gates() -> Iterator[Finding]:
 
 
 def versions() -> Iterator[Finding]:
-    """Yield a finding for each proposal version whose stored hash does not match its text."""
     query = select(ProposalVersion, SubjectRow.code, SubjectRow.place_id)
     for row, code, place_id in db.session.execute(
         query.join(SubjectRow, SubjectRow.id == ProposalVersion.proposal_id)
@@ -163,7 +161,6 @@ def _iter_log_facts(*kinds: str) -> Iterator[tuple[str, Any]]:
 
 
 def check_explicit_decisions() -> Iterator[Finding]:
-    """Yield a finding for each approved or refused proposal that lacks a decision, or its required meeting number."""
     for state, approved in (("approved", True), ("refused", False), ("refused_finally", False)):
         decided = exists().where(
             Decision.proposal_id == Proposal.id,
@@ -177,7 +174,6 @@ def check_explicit_decisions() -> Iterator[Finding]:
 
 
 def similar_terms() -> Iterator[Finding]:
-    """Yield a finding for each proposal whose similarity index terms do not match its current text."""
     stored_terms: dict[int, set[str]] = {}
     for key, term in db.session.execute(select(SimilarTerm.proposal_id, SimilarTerm.term)):
         stored_terms.setdefault(key, set()).add(term)
@@ -195,7 +191,6 @@ def similar_terms() -> Iterator[Finding]:
 
 
 def listed() -> Iterator[Finding]:
-    """Yield a finding for each cycle whose derived proposal list or counts do not match its proposals."""
     stale_cycle_ids: set[int] = set()
     for model, query in listing_queries.derived().items():
         stored_rows = {

@@ -35,13 +35,11 @@ from micro_projects.web.formatting import ZONE
 
 
 def stale_drafts(now: datetime) -> Iterator[Due]:
-    """Yield a job item for each expired draft (P2)."""
     for proposal_id, cut_off, created_at in due_queries.list_drafts_before(now - DRAFT_LIFE):
         yield Due(str(proposal_id), compute_draft_expiry(cut_off, created_at))
 
 
 def lapse_draft(due: Due, now: datetime) -> None:
-    """Lapse the expired draft named by `due`."""
     proposal = queries.by_id(int(due.key))
     window = cycle_queries.phases(queries.cycle_of(proposal).id)["proposing"]
     require_due(
@@ -53,7 +51,6 @@ def lapse_draft(due: Due, now: datetime) -> None:
 
 
 def not_seconded(now: datetime) -> Iterator[Due]:
-    """Yield a job item for each proposal still short of seconds at the deadline (P3)."""
     short_cycles = due_queries.short_of_seconds(now)
     deadlines = {}
     if not short_cycles:
@@ -73,7 +70,6 @@ def not_seconded(now: datetime) -> Iterator[Due]:
 
 
 def fail_seconding(due: Due, now: datetime) -> None:
-    """Mark the proposal named by `due` as not seconded."""
     actions.fail_seconding(CLOCK_ACTOR, queries.by_id(int(due.key)), now)
 
 
@@ -90,7 +86,6 @@ def screening_late(now: datetime) -> Iterator[Due]:
 
 
 def note_screening(due: Due, now: datetime) -> None:
-    """Publish that the screening of the proposal named by `due` is overdue."""
     proposal = queries.by_id(int(due.key))
     require_due(proposal.state == "seconded")
     overdue_actions.note_overdue(CLOCK_ACTOR, proposal, "screening", due.due_at, now)
@@ -103,7 +98,6 @@ def d1_ready(now: datetime) -> Iterator[Due]:
 
 
 def post_d1(due: Due, now: datetime) -> None:
-    """Post the notice of proposals (D1) for the cycle named by `due`."""
     disclosure_actions.post_d1(CLOCK_ACTOR, cycle_queries.by_id(int(due.key)), now)
 
 
@@ -136,7 +130,6 @@ def ready_to_begin(now: datetime) -> Iterator[Due]:
 
 
 def begin(due: Due, now: datetime) -> None:
-    """Start deliberation on the proposal named by `due`."""
     disclosure_actions.begin(CLOCK_ACTOR, queries.by_id(int(due.key.partition(":")[0])), now)
 
 
@@ -197,7 +190,6 @@ def approval_late(now: datetime) -> Iterator[Due]:
 
 
 def note_approval(due: Due, now: datetime) -> None:
-    """Publish that the approval of the proposal named by `due` is overdue."""
     proposal = queries.by_id(int(due.key.partition(":")[0]))
     require_due(proposal.state == "selected" and notice_queries.get_result_release_time(proposal.id))
     overdue_actions.note_overdue(CLOCK_ACTOR, proposal, "approval", due.due_at, now)

@@ -39,15 +39,11 @@ def has_full_notice(kind: str) -> ColumnElement[bool]:
 
 
 def was_notice_posted(proposal_id: int, kind: str) -> bool:
-    """Return whether a full notice of `kind` was posted since the proposal entered its current state."""
     return bool(db.session.scalar(*_select_notice_posted(proposal_id, kind=kind)))
 
 
 @built_once
 def _select_notice_posted(proposal_id: int, *, kind: str) -> Select[bool]:
-    """Build the query for whether a full public notice of `kind` was posted since the proposal entered its current
-    state.
-    """
     return select(has_full_notice(kind)).select_from(Proposal).filter_by(id=proposal_id)
 
 
@@ -130,7 +126,6 @@ def get_result_release_time(proposal_id: int) -> datetime | None:
 
 @built_once
 def _select_release_time_by_id(proposal_id: int) -> Select[datetime | None]:
-    """Build the query for when the result notice (D3) ended for one proposal, which starts its approval deadline."""
     return select(select_result_release_time()).select_from(Proposal).filter_by(id=proposal_id)
 
 

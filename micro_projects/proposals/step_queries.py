@@ -68,12 +68,10 @@ class PendingProposal(NamedTuple):
     is_provisional: bool = False
 
     def link_to(self, endpoint: str) -> Link:
-        """Return a link to one of the proposal's pages."""
         return Link(endpoint, {"code": self.record.code})
 
 
 def build_record(proposal: Proposal, is_provisional: bool = False) -> OpenRecord:
-    """Describe a proposal for task lists and the board."""
     stage = (
         N_("等待表决")
         if proposal.state == "on_ballot"
@@ -110,7 +108,6 @@ def list_in_batches(scope: Scope, *states: str) -> list[tuple[PendingProposal, O
 
 
 def is_objected() -> ColumnElement[bool]:
-    """Return the SQL condition that an open objection holds a `Proposal`."""
     return (
         exists()
         .where(

@@ -47,7 +47,6 @@ class YearSections:
     """The summary, chapter and appendices on one budget year, with the figures of the overview page."""
 
     def __init__(self, scope: Scope, now: datetime, *, for_audit: bool = True) -> None:
-        """Load the year. Outside an audit, corrections that change no amount are only counted."""
         self._scope = scope
         self._now = now
         self._report = overview.load_overview(scope, now)
@@ -84,7 +83,6 @@ class YearSections:
         )
 
     def add_achievements(self, draft: Draft) -> None:
-        """Add what was built."""
         add_achievements(draft, self._report.projects)
 
     def add_chapter(self, draft: Draft) -> None:
@@ -320,10 +318,7 @@ class YearSections:
 
 
 class FindingSections:
-    """The summary and chapter on findings, with the figures of the register."""
-
     def __init__(self, findings: Sequence[Finding], now: datetime) -> None:
-        """Load the findings' rectification."""
         condition = Finding.id.in_([finding.id for finding in findings])
         self._now = now
         self._totals = load_totals(condition, now)
@@ -331,7 +326,6 @@ class FindingSections:
         self._responses = load_responses(condition)
 
     def add_summary(self, draft: Draft) -> None:
-        """Add the totals, if there are findings."""
         totals = self._totals
         if totals.findings:
             closed = sum(entry.finding.state == "closed" for entry in self._entries)
@@ -382,7 +376,6 @@ class FindingSections:
 
 
 def _describe_recovery(amount: Money, recovered: Money, outstanding: Money) -> str:
-    """Return a sentence on the money involved, or nothing if there is none."""
     if not amount:
         return (
             str(_("追回资金%(amount)s，已从拨付金额中扣除。", amount=_format_yuan(recovered)))

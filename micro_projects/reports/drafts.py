@@ -23,7 +23,6 @@ from micro_projects.web.formatting import day, get_place_name
 
 
 def write_annual_report(scope: Scope, now: datetime) -> bytes:
-    """Return a DOCX draft of an area's annual report."""
     area = {"place": get_place_name(scope.place), "year": scope.year}
     years = [YearSections(scope, now, for_audit=False)]
     findings = FindingSections(queries.list_year_findings(scope), now)
@@ -43,7 +42,6 @@ def write_annual_report(scope: Scope, now: datetime) -> bytes:
 
 
 def write_year_audit_report(scope: Scope, now: datetime, auditor: Actor | None = None) -> bytes:
-    """Return a DOCX draft of an audit report on an area's whole year."""
     area = {"place": get_place_name(scope.place), "year": scope.year}
     years = [YearSections(scope, now)]
     findings = FindingSections(queries.list_year_findings(scope), now)
@@ -88,7 +86,6 @@ def write_audit_report(
 def _start_report(
     title: str, opening: str, years: Sequence[YearSections], findings: FindingSections, now: datetime
 ) -> Draft:
-    """Start a report with its recipient, opening sentence and summary."""
     draft = Draft(title, now)
     draft.add_prompt(_("主送单位名称"), "Salutation")
     draft.add_sentences(opening, _("数据截至%(at)s。", at=day(now, weekday=False)))
@@ -100,7 +97,6 @@ def _start_report(
 
 
 def _add_samples(draft: Draft, audit: Audit) -> None:
-    """Add the outcomes of each sample, with the items that nobody has examined."""
     results = audit_queries.outcomes(audit_queries.papers(audit.id))
     outcomes = Counter((key[0], result) for key, result in results.items())
     rows = []
@@ -143,7 +139,6 @@ def _add_leads(draft: Draft, auditor: Actor, path: str, period: Period, now: dat
 
 
 def _finish_audit_report(draft: Draft, years: Sequence[YearSections], findings: FindingSections) -> bytes:
-    """Add the figures, the findings and room for the opinion, and return the file."""
     for year in years:
         year.add_chapter(draft)
     findings.add_chapter(draft)
@@ -153,7 +148,6 @@ def _finish_audit_report(draft: Draft, years: Sequence[YearSections], findings: 
 
 
 def _finish_report(draft: Draft, years: Sequence[YearSections]) -> bytes:
-    """Add the closing and the appendices, and return the file."""
     appendices = {title: write for year in years for title, write in year.list_appendices()}
     draft.add_text(_("特此报告。"))
     draft.add_closing(list(appendices))

@@ -42,7 +42,6 @@ def export_ledger(place: str, year: int) -> Response:
 @bp.get("/reports/<place>/<int:year>/disclosures.xlsx")
 @allow("reports.read")
 def export_compliance(place: str, year: int) -> Response:
-    """Send the whole compliance report."""
     scope = load_scope(place, year)
     base_url = current_app.extensions["settings"].base_url
 
@@ -58,7 +57,6 @@ def export_compliance(place: str, year: int) -> Response:
 @bp.get("/reports/<place>/<int:year>/annual.docx")
 @allow("reports.read")
 def draft_annual_report(place: str, year: int) -> Response:
-    """Send a draft of the annual report."""
     scope = load_scope(place, year)
     return send_export(f"{place}-{year}-annual.docx", lambda: drafts.write_annual_report(scope, now()))
 
@@ -66,7 +64,6 @@ def draft_annual_report(place: str, year: int) -> Response:
 @bp.get("/reports/<place>/<int:year>/audit.docx")
 @allow("audit.read")
 def draft_year_audit_report(place: str, year: int) -> Response:
-    """Send the area's auditor a draft report on the whole year."""
     scope = load_scope(place, year)
     permit(get_actor(), "audit.read", scope.place.id, scope.place.path)
     return send_export(
@@ -77,7 +74,6 @@ def draft_year_audit_report(place: str, year: int) -> Response:
 @bp.get("/audits/<code>/report.docx")
 @allow("audit.read")
 def draft_audit_report(code: str) -> Response:
-    """Send a draft of an audit's report to those who may read its working papers."""
     audit = audit_queries.audit(code)
     require(audit_queries.is_independent_auditor(get_actor(), audit), NOT_ALLOWED)
     place = audit_queries.place_of(audit)

@@ -43,7 +43,6 @@ def list_idle_batches(path: str, now: datetime) -> list[IdleBatch]:
 
 @built_once
 def _select_idle_batches(path: str, since: datetime) -> Select[*tuple[Any, ...]]:
-    """Select the unfinished batches in which no state has changed after `since`."""
     is_unfinished = Cycle.state.in_(("planned", "moved", "open")) & Cycle.id.in_(
         place_queries.subjects_below("cycle", [path])
     )

@@ -86,7 +86,6 @@ class Overview:
 
 @pause_collection()
 def load_overview(scope: Scope, now: datetime) -> Overview:
-    """Load and summarise a year's accounts, projects, overdue tasks and turnout."""
     ids = [community.id for community in scope.communities]
     totals = load_totals_by_year(ids)
     projects = queries.list_projects(scope, now)
@@ -110,7 +109,6 @@ def load_overview(scope: Scope, now: datetime) -> Overview:
 
 
 def format_figure(summary: rules.Summary, figure: str) -> str:
-    """Format one of `FIGURES`, or a dash if there is no data."""
     value = getattr(summary, figure)
     if value is None or isinstance(value, Money):
         return money(value)

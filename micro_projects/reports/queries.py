@@ -46,7 +46,6 @@ _MIRRORS = {
 
 
 def get_local_date(at: datetime | None) -> date | None:
-    """Return the local date of a time, if there is one."""
     return at.astimezone(ZONE).date() if at else None
 
 
@@ -63,7 +62,6 @@ def list_projects(scope: Scope, at: datetime) -> list[ProjectRow]:
 
 
 def _select_projects(scope: Scope, at: datetime) -> Select[*tuple[Any, ...]]:
-    """Build the query for projects with their contract, acceptance and first evaluation at the time `at`."""
     next_transition = (
         select(AuditEntry.facts)
         .where(AuditEntry.subject_id == Project.id, AuditEntry.subject_kind == "project")
@@ -290,19 +288,16 @@ def load_turnout(scope: Scope) -> dict[int, tuple[int, int]]:
 
 
 def list_findings(condition: ColumnElement[bool]) -> Sequence[Finding]:
-    """Return the findings that meet a condition, with their redacted text, except withdrawn ones."""
     query = select(Finding).options(undefer(Finding.told)).where(condition).order_by(Finding.id)
     return [finding for finding in db.session.scalars(query) if not finding.dropped]
 
 
 def list_year_findings(scope: Scope) -> Sequence[Finding]:
-    """Return the findings about the year's cycles, proposals, rounds and projects."""
     subjects = select(SubjectRow.id).where(SubjectRow.cycle_id.in_(scope.select_cycles()))
     return list_findings(Finding.about_id.in_(subjects))
 
 
 def list_audit_findings(audit_id: int) -> Sequence[Finding]:
-    """Return the findings raised during an audit."""
     return list_findings(
         Finding.id.in_(select(AuditFinding.finding_id).where(AuditFinding.audit_id == audit_id))
     )

@@ -11,7 +11,6 @@ from micro_projects.kernel.refusal import N_
 
 
 def combine_totals(totals: Sequence[Totals]) -> Totals:
-    """Add up the years of several communities."""
     names = [field.name for field in fields(Totals)]
     return Totals(**{name: Money.sum(getattr(total, name) for total in totals) for name in names})
 

@@ -125,7 +125,6 @@ def summarise(
 
 
 def divide(part: int, whole: int) -> float | None:
-    """Return the ratio, or None if `whole` is zero."""
     return part / whole if whole else None
 
 
@@ -134,7 +133,6 @@ Key = TypeVar("Key")
 
 
 def group_rows(rows: Iterable[Row], key: Callable[[Row], Key]) -> defaultdict[Key, list[Row]]:
-    """Group rows by `key`, keeping their order."""
     groups: defaultdict[Key, list[Row]] = defaultdict(list)
     for row in rows:
         groups[key(row)].append(row)

@@ -27,7 +27,6 @@ class Scope:
 
     @property
     def communities(self) -> list[Place]:
-        """The communities covered."""
         return [area for area in self.areas.values() if area.level == "community"]
 
     def get_subdistrict(self, community_id: int) -> Place:
@@ -35,18 +34,15 @@ class Scope:
         return self.areas[self.areas[community_id].parent_id or community_id]
 
     def select_cycles(self) -> Select[int]:
-        """Return a subquery for the ids of the year's batches."""
         inside = place_queries.subjects_below("cycle", [self.place.path]).correlate(None)
         return select(Cycle.id).where(Cycle.year == self.year, Cycle.id.in_(inside)).correlate(None)
 
     def select_subjects(self, kind: str) -> Select[int]:
-        """Return a subquery for the ids of the year's subjects of one kind."""
         query = select(SubjectRow.id).correlate(None)
         return query.where(SubjectRow.kind == kind, SubjectRow.cycle_id.in_(self.select_cycles()))
 
 
 def load_scope(code: str, year: int) -> Scope:
-    """Return the scope for an area code. Raises `Refused` (404) for an unknown area, a grid or an absurd year."""
     require(year in rules.YEARS, rules.NO_REPORT)
     path = select(Place.path).where(Place.code == code).correlate(None).scalar_subquery()
     related = or_(Place.path.startswith(path), path.startswith(Place.path))

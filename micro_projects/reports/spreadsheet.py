@@ -27,8 +27,6 @@ _NAMING_COLUMNS = 4
 
 
 class Link(NamedTuple):
-    """A cell's text with the URL that it opens."""
-
     text: str
     url: str
 
@@ -51,12 +49,10 @@ class Sheet(NamedTuple):
 
 
 def build_history_link(code: str) -> Link:
-    """Return the cell that leads to a corrected record's history."""
     return Link(_("已更正"), build_history_url(code))
 
 
 def write_workbook(sheets: Sequence[Sheet]) -> bytes:
-    """Return an XLSX file with one landscape worksheet per table."""
     from openpyxl import Workbook  # large, and rarely needed
 
     book = Workbook()
@@ -111,7 +107,6 @@ def _add_styles(book: Any) -> None:
 
 
 def _fill_cell(cell: Any, value: object, style: str) -> None:
-    """Store a value with its Excel type."""
     cell.style = style
     if isinstance(value, Link):
         cell.hyperlink = value.url

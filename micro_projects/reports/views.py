@@ -32,21 +32,18 @@ PAGE_SIZE = 50
 @bp.get("/reports")
 @allow("reports.read")
 def open_overview() -> ResponseReturnValue:
-    """Redirect to the overview of the user's area in its latest year."""
     return _redirect_to_latest("reports.show_overview", find_own_area())
 
 
 @bp.get("/reports/<place>")
 @allow("reports.read")
 def open_area_overview(place: str) -> ResponseReturnValue:
-    """Redirect to the overview of an area's latest year."""
     return _redirect_to_latest("reports.show_overview", place_queries.place(place))
 
 
 @bp.get("/reports/disclosures")
 @allow("reports.read")
 def open_compliance() -> ResponseReturnValue:
-    """Redirect to the compliance report of the user's area in its latest year with projects."""
     return _redirect_to_latest("reports.show_compliance", find_own_area(), needs_projects=True)
 
 
@@ -60,7 +57,6 @@ def find_own_area() -> Place:
 
 
 def _redirect_to_latest(endpoint: str, place: Place, *, needs_projects: bool = False) -> ResponseReturnValue:
-    """Redirect to a report on the area's latest year, or on this year if it has none."""
     years = load_years(place)
     year = max(
         years,
@@ -73,7 +69,6 @@ def _redirect_to_latest(endpoint: str, place: Place, *, needs_projects: bool = F
 @bp.get("/reports/<place>/<int:year>")
 @allow("reports.read")
 def show_overview(place: str, year: int) -> str:
-    """Show a year's money, progress and participation, with its communities and projects."""
     scope = load_scope(place, year)
     report = overview.load_overview(scope, now())
     filters = {name: request.args[name] for name in overview.BREAKDOWNS if request.args.get(name)}
@@ -105,7 +100,6 @@ def show_overview(place: str, year: int) -> str:
 @bp.get("/reports/<place>/<int:year>/disclosures")
 @allow("reports.read")
 def show_compliance(place: str, year: int) -> str:
-    """Show each project's three discussions and three disclosures, exceptions first."""
     scope = load_scope(place, year)
     report, computed_at = load_recent_report(scope, now())
     return _render_report(

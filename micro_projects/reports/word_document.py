@@ -70,7 +70,6 @@ class Draft:
     """An A4 report. Its formatting is in named styles, so that an office can restyle it."""
 
     def __init__(self, title: str, now: datetime) -> None:
-        """Start a document with its title."""
         from docx import Document
         from docx.shared import Mm, Pt, RGBColor
 
@@ -109,12 +108,10 @@ class Draft:
         self._document.add_heading(clean_text(text), level)
 
     def add_text(self, text: str, style: str | None = None) -> None:
-        """Append a paragraph for each line of the text."""
         for line in filter(str.strip, clean_text(text).splitlines()):
             self._document.add_paragraph(line, style)
 
     def add_sentences(self, *sentences: str) -> None:
-        """Append the sentences that are not empty as one paragraph."""
         self.add_text(("" if language() == "zh" else " ").join(filter(None, sentences)))
 
     def add_prompt(self, text: str, style: str | None = None) -> None:
@@ -199,7 +196,6 @@ class Draft:
         self.add_text(day(self._created_at, weekday=False), "Date")
 
     def start_appendix(self, title: str) -> None:
-        """Start the next appendix on a new page."""
         if not self._appendices:
             self._turn_page()
         self._appendices += 1
@@ -226,7 +222,6 @@ class Draft:
         empty.getparent().remove(empty)
 
     def save(self) -> bytes:
-        """Return the DOCX file."""
         output = BytesIO()
         self._document.save(output)
         return pin_timestamps(output, self._created_at)

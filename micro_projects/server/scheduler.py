@@ -79,10 +79,7 @@ def jobs() -> list[Job]:
 
 
 class ClockCheckedWork:
-    """A callable that runs `work` unless the system clock has jumped, which it logs once."""
-
     def __init__(self, app: Flask, work: Callable[[], None]) -> None:
-        """Wrap the scheduler's `work` in a callable that skips it when the system clock has jumped."""
         self.app = app
         self.work = work
         self.stopped = False
@@ -266,7 +263,6 @@ def _select_oldest(pending: Pending) -> Pending:
 
 @contextmanager
 def _set_context_var(variable: ContextVar[Any], value: object) -> Iterator[None]:
-    """Set a context variable for the duration of the block."""
     token = variable.set(value)
     try:
         yield
@@ -275,7 +271,6 @@ def _set_context_var(variable: ContextVar[Any], value: object) -> Iterator[None]
 
 
 def _list_due_items(tick_state: _TickState, at: datetime, names: set[str] | None = None) -> Pending:
-    """Return the due items of the named jobs or of all, recording the jobs that fail to list theirs."""
     db.session.rollback()
     items = []
     watched_values: Read = {}
@@ -344,7 +339,6 @@ def due_of(job: Job, at: datetime, read: Read | None = None) -> list[Due]:
 
 
 def list_candidate_jobs() -> list[Job]:
-    """Return the scheduled jobs that may have work due now."""
     return _list_candidate_jobs_at(now())
 
 
@@ -372,7 +366,6 @@ def _compile_precondition_query(dialect: str) -> tuple[list[Job], TextClause, li
 
 
 def _build_precondition(job: Job) -> Exists:
-    """Return the SQL precondition for a scheduled job having work due (`among`) as an EXISTS expression."""
     condition = job.among() if callable(job.among) else job.among
     return condition if isinstance(condition, Exists) else exists().where(condition)
 
@@ -418,7 +411,6 @@ def _run_item(job: Job, due: Due) -> bool:
 
 
 def _is_done(job: Job, due: Due) -> bool:
-    """Return whether the scheduled job's work item already has a completion record."""
     return db.session.get(DueWork, (job.name, due.key)) is not None
 
 
@@ -446,5 +438,4 @@ def _claim_item(work: DueWork) -> None:
 
 
 def done_work(job: str) -> list[DueWork]:
-    """Return the completion records of a job, oldest first."""
     return list(db.session.scalars(select(DueWork).where(DueWork.job == job).order_by(DueWork.done_at)))

@@ -93,5 +93,4 @@ def _name_error(content: bytes) -> str:
 
 
 def _decode(text: bytes) -> str:
-    """Return XML text as a string."""
     return html.unescape(text.decode(errors="replace"))

@@ -123,7 +123,6 @@ def _read_identifier_text(value: Value, column_format: ColumnFormat) -> tuple[st
 
 
 def _format_date(value: date) -> str:
-    """Format a date as ``YYYY-MM-DD``."""
     return value.isoformat()[:10]
 
 
@@ -173,7 +172,6 @@ def _parse_phone(value: Value, column_format: ColumnFormat) -> str:
 
 
 def _parse_date(value: Value, _: ColumnFormat) -> date:
-    """Parse a single date, year first. Raises `CellError` if it is invalid or ambiguous."""
     if isinstance(value, datetime):
         return value.date()
     if isinstance(value, date):
@@ -234,7 +232,6 @@ def money(value: Value, heading: str = "") -> Money | None:
 
 
 def _require_single_number(value: Value, message: str) -> None:
-    """Raise `CellError` if the cell holds two separate numbers."""
     if isinstance(value, str) and _TWO_NUMBERS.search(value):
         raise CellError(message, text.clean_line(value))
 
@@ -268,7 +265,6 @@ def _parse_household(value: Value, column_format: ColumnFormat) -> str:
 
 
 def _parse_name(value: Value, _: ColumnFormat) -> str:
-    """Parse a person's name, dropping remarks such as （户主）. Raises `CellError` if it is invalid."""
     if not isinstance(value, str):
         raise CellError(NOT_NAME, value)
     cell_text = standardize_characters(text.clean_line(value)).lstrip(_APOSTROPHES)
@@ -281,7 +277,6 @@ def _parse_name(value: Value, _: ColumnFormat) -> str:
 
 
 def _parse_text(value: Value, _: ColumnFormat) -> str:
-    """Parse any cell as text."""
     return as_text(value)
 
 
@@ -297,9 +292,6 @@ def as_text(value: Value) -> str:
 def _parse_choice(
     choices: Mapping[str, Any], choice_labels: str, ignored_chars: str, value: Value, _: ColumnFormat
 ) -> Any:
-    """Return the value of the choice that the cell names. Raises `CellError` listing `choice_labels` if there is
-    none.
-    """
     cell_text = _normalize_choice(value, ignored_chars)
     if cell_text not in choices:
         raise CellError(NOT_CHOICE, _parse_text(value, _), choices=choice_labels)
@@ -307,7 +299,6 @@ def _parse_choice(
 
 
 def _normalize_choice(word: Value, ignored_chars: str) -> str:
-    """Normalise a choice word for comparison, dropping the characters in `ignored_chars`."""
     normalized = compact(word).casefold().replace("~", "-")
     return "".join(
         char
@@ -359,7 +350,6 @@ def is_usual_name(typed: str) -> bool:
 
 
 def _is_usual_phone(typed: str) -> bool:
-    """Return whether the text is a mobile number, or a landline with its area code."""
     return re.fullmatch(r"1[3-9]\d{9}|0\d{2,3}-\d{7,8}", telephone(compact(typed))) is not None
 
 

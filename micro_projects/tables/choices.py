@@ -45,20 +45,16 @@ class Choices(Mapping[str, str]):
     recalled: bool = False
 
     def __getitem__(self, heading: str) -> str:
-        """Return the column key chosen for a heading."""
         return self.columns[heading]
 
     def __iter__(self) -> Iterator[str]:
-        """Iterate over the mapped headings."""
         return iter(self.columns)
 
     def __len__(self) -> int:
-        """Return the number of mapped headings."""
         return len(self.columns)
 
     @classmethod
     def of(cls, told: Mapping[str, str] | None) -> Choices:
-        """Return `told` as choices, wrapping a plain column mapping."""
         return told if isinstance(told, Choices) else cls(told or {})
 
     def to_json(self) -> str:
@@ -169,7 +165,6 @@ def sign_headings(row: Sequence[Value]) -> str:
 
 
 def letter(place: int) -> str:
-    """Return the spreadsheet letter for a zero-based column index (0 is A)."""
     letters = ""
     place += 1
     while place:
@@ -179,7 +174,6 @@ def letter(place: int) -> str:
 
 
 def parse_letter(letters: str) -> int:
-    """Return the zero-based index of a spreadsheet column (A is 0)."""
     number = 0
     for char in letters:
         number = number * 26 + ord(char) - 64

@@ -63,9 +63,6 @@ class CellError(Exception):
     """A cell is invalid for its column; `why` is a Chinese message with %(column)s and %(typed)s placeholders."""
 
     def __init__(self, why: str, typed: object = "", **facts: object) -> None:
-        """Record an invalid cell of an imported table: `why` is the message; the cell text `typed` and `facts` fill
-        it.
-        """
         super().__init__(why)
         self.why = why
         self.facts = {"typed": str(typed)[:40], **facts}
@@ -120,17 +117,14 @@ class Table:
 
     @cached_property
     def by_key(self) -> dict[str, Column]:
-        """Return the import table's columns by key."""
         return {column.key: column for column in self.columns}
 
     @property
     def headings(self) -> dict[str, tuple[str, ...]]:
-        """Return the accepted headings by column key."""
         return {column.key: column.headings for column in self.columns}
 
     @property
     def needed(self) -> tuple[str, ...]:
-        """Return the keys of the required columns."""
         return tuple(column.key for column in self.columns if column.required)
 
     @property

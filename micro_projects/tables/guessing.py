@@ -128,12 +128,10 @@ def compare_heading(heading: str, known: tuple[str, ...]) -> int:
 
 
 def _most_cells_pass(cells: Sequence[Value], test: Callable[[Value], object]) -> bool:
-    """Return whether at least two thirds of the cells pass the test."""
     return 3 * sum(1 for cell in cells if test(cell)) >= 2 * len(cells)
 
 
 def _is_valid_cell(column: Column, cell: Value, heading: str) -> bool:
-    """Return whether the cell is valid for the column."""
     try:
         column.kind.read(cell, ColumnFormat(heading, typed=True))
     except CellError:

@@ -267,7 +267,6 @@ def _score_headings(headings: Headings) -> int:
 
 
 def _apply_choices_and_guesses(headings: Headings, table: Table, choices: Choices) -> Headings:
-    """Apply the user's column choices to a candidate heading row, then guess the remaining columns."""
     chosen = choices.match_columns(headings.sheet.name, headings.written)
     chosen = {position: key if key in table.by_key else "" for position, key in chosen.items()}
     unassigned = {position: name for position, name in headings.written.items() if position not in chosen}
@@ -411,18 +410,15 @@ def is_in_yuan(sheet: Sheet, row: int, place: int) -> bool:
 
 
 def _get_data_rows(headings: Headings) -> Iterable[Sequence[Value]]:
-    """Return the sheet's rows below the headings."""
     return headings.sheet.rows[headings.below :]
 
 
 def _filter_sheets_by_name(sheets: tuple[Sheet, ...], table: Table) -> tuple[Sheet, ...]:
-    """Return the sheets whose names are in `table.sheets`, or all sheets if none is."""
     names = {normalize_heading(name) for name in table.sheets}
     return tuple(sheet for sheet in sheets if normalize_heading(sheet.name) in names) or sheets
 
 
 def _build_missing_columns_error(table: Table, required: set[str], best: Headings) -> Refused:
-    """Return the error that lists the required columns missing from the best heading row."""
     matched = best.places.keys()
     missing = "、".join(
         column.heading for column in table.columns if column.key in required and column.key not in matched
@@ -503,9 +499,6 @@ def read_groups(sheet: Sheet, row_index: int) -> list[str]:
 
 
 def _match_single_row(sheet: Sheet, row_index: int, names: Mapping[str, tuple[str, int]]) -> Headings:
-    """Match the cells of sheet row `row_index`, as a single heading row, to the known column `names`; return the
-    headings found.
-    """
     heading_texts = {
         position: cell
         for position, cell in enumerate(sheet.rows[row_index])
@@ -602,7 +595,6 @@ def _is_data(cell: Value) -> bool:
 
 
 def _get_cell_text(row: Sequence[Value], position: int) -> str:
-    """Return the stripped text at a column index, or "" if the cell is absent or not text."""
     cell = row[position] if position < len(row) else ""
     return cell.strip() if isinstance(cell, str) else ""
 

@@ -70,7 +70,6 @@ class _TableParser(HTMLParser):
     """Parser that collects table rows; the other cells covered by a merged cell are left empty."""
 
     def __init__(self) -> None:
-        """Create an HTML parser that collects the rows of every table in an imported file."""
         super().__init__(convert_charrefs=True)
         self.tables: list[_Table] = []
         self._open: list[_Table] = []
@@ -81,7 +80,6 @@ class _TableParser(HTMLParser):
         self._format_codes: dict[str | None, str] = {}
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        """Start a table, row or cell, or add a line break."""
         attributes = dict(attrs)
         self._track_format(tag.removeprefix("ss:"), attributes)
         if tag in ("table", "ss:table"):
@@ -128,9 +126,6 @@ class _TableParser(HTMLParser):
         rows.extend([] for _ in range(added))
 
     def _begin_cell(self, attributes: dict[str, str | None]) -> None:
-        """Start an HTML table cell with the attributes `attributes`, skipping columns spanned from above and recording
-        any merge.
-        """
         rows, merged, spanned, _ = self._open[-1]
         row = rows[-1]
         top = len(rows) - 1
@@ -159,7 +154,6 @@ class _TableParser(HTMLParser):
         self._cell = []
 
     def _end_cell(self) -> None:
-        """Append the current cell to its row. Raises `Refused` if the table is too big."""
         if self._cell is None:
             return
         row = self._open[-1].rows[-1]
@@ -169,12 +163,10 @@ class _TableParser(HTMLParser):
         require(self._count <= MOST_CELLS and len(row) <= 2 * WIDEST, TOO_MANY)
 
     def handle_data(self, data: str) -> None:
-        """Add text to the current cell."""
         if self._cell is not None:
             self._cell.append(data)
 
     def handle_endtag(self, tag: str) -> None:
-        """End the current cell or table."""
         if tag in _CELLS or tag in _ROWS:
             self._end_cell()
         elif tag in ("table", "ss:table") and self._open:
@@ -183,5 +175,4 @@ class _TableParser(HTMLParser):
 
 
 def _parse_int_attribute(text: str | None, default: int) -> int:
-    """Parse a numeric attribute, or return `default` if it is absent or invalid."""
     return int(text) if text and text.isascii() and text.isdigit() and len(text) < 8 else default

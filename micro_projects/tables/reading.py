@@ -116,7 +116,6 @@ class ParsedTable:
 
     @property
     def sheet(self) -> str:
-        """The name of the sheet that was read."""
         return next((layout.sheet for layout in self.layouts if layout.kind), "")
 
 
@@ -185,7 +184,6 @@ class _RowParser:
     """Single-pass row parser that accumulates rows, faults and skipped lines."""
 
     def __init__(self, at: Headings, table: Table) -> None:
-        """Prepare to parse a sheet's rows as `table`, below the headings located in `at`."""
         self.at = at
         self.table = table
         self.columns = [
@@ -298,7 +296,6 @@ class _RowParser:
         cells: dict[str, Any],
         faults: list[Fault],
     ) -> None:
-        """Record a parsed row, or its faults."""
         self._remember_cells(row, filled)
         stray_faults = list(self._beside(number, row, filled))
         if stray_faults or faults:
@@ -471,12 +468,10 @@ class _RowParser:
 
 
 def _is_blank(cell: Value) -> bool:
-    """Return whether a cell shows nothing."""
     return isinstance(cell, str) and not cell[:1].isalnum() and not (cell and clean_line(cell))
 
 
 def _get_cell(row: Sequence[Value], position: int) -> Value:
-    """Return the cell at a column index, or "" if the row is too short."""
     return row[position] if position < len(row) else ""
 
 
@@ -500,7 +495,6 @@ def _is_certain_footer(cells: Sequence[Value]) -> bool:
 
 
 def is_total(cell: Value) -> bool:
-    """Return whether a cell starts with a word for "total", such as 合计."""
     return _TOTAL.match(str(cell).strip()) is not None
 
 

@@ -16,7 +16,6 @@ _DEFAULT_TIME = datetime(2026, 1, 1, tzinfo=UTC)
 
 
 def to_xlsx_bytes(book: Workbook) -> bytes:
-    """Return the workbook as XLSX bytes with fixed timestamps."""
     buffer = BytesIO()
     book.save(buffer)
     return pin_timestamps(buffer)

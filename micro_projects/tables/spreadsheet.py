@@ -116,7 +116,6 @@ def _scan_archive(data: bytes, names: Sequence[str], with_formats: bool) -> Mapp
         paths = {path.lower(): path for path in archive.namelist()}
 
         def read_member(path: str) -> bytes:
-            """Return a member of the archive, or nothing if it is absent."""
             return archive.read(paths[path.lower()]) if path.lower() in paths else b""
 
         if "content.xml" in paths:
@@ -142,7 +141,6 @@ def _scan_archive(data: bytes, names: Sequence[str], with_formats: bool) -> Mapp
 
 
 def _add_marks(sheet: Sheet, marks: Mapping[str, RowMarks] | None) -> Sheet:
-    """Return the sheet with its marks, and with its formula errors as text."""
     sheet_marks = (marks or {}).get(sheet.name, RowMarks())
     rows = sheet.rows
     if errors := sheet_marks.errors:
@@ -165,7 +163,6 @@ def _add_marks(sheet: Sheet, marks: Mapping[str, RowMarks] | None) -> Sheet:
 
 
 def _load_sheet(book: object, name: str, uncached_formulas: Sequence[tuple[int, int]]) -> Sheet:
-    """Load a sheet of a calamine workbook, marking the formulas at `uncached_formulas` as having no result."""
     import python_calamine as calamine
 
     assert isinstance(book, calamine.CalamineWorkbook)

@@ -41,7 +41,6 @@ def as_xlsx(headings: Sequence[str], rows: Iterable[Sequence[Cell]]) -> bytes:
 
 
 def _build_workbook(headings: Sequence[str], rows: Sequence[Sequence[Cell]]) -> bytes:
-    """Build the XLSX file with fitted column widths and a frozen heading row."""
     import openpyxl
     from openpyxl.utils import get_column_letter
 

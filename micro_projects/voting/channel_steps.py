@@ -99,7 +99,6 @@ def _select_channels(round_ids: Sequence[int]) -> Executable:
 
 
 def _match_unprinted_letters() -> ColumnElement[bool]:
-    """Return the SQL condition that a round has voters whose voting letter still needs printing."""
     return exists(
         select(RoundVoter.entry_id).where(RoundVoter.round_id == Round.id, TO_PRINT).correlate(Round)
     )

@@ -86,7 +86,6 @@ _AWAITS_COUNCIL = N_("本提案按计票结果暂定入选，正在等待议事�
 
 
 def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
-    """Return the title and URL of each round, by id."""
     rows = db.session.scalars(*_select_rounds(ids))
     return {
         round_.id: SubjectLink(pages.title_of(round_), url_for("voting.round", code=round_.code))
@@ -96,7 +95,6 @@ def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
 
 @built_once
 def _select_rounds(ids: Sequence[int]) -> Select[Round]:
-    """Build the query for the rounds with these ids."""
     return select(Round).where(Round.id.in_(ids))
 
 
@@ -166,7 +164,6 @@ def voids_due(place_id: int, now: datetime) -> list[AgendaDue]:
 
 
 def void_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
-    """Apply the council's decision on a motion to void a round."""
     result_actions.void_decided(by, queries.by_id(subject_id), choice == "carry", now)
 
 
@@ -241,7 +238,6 @@ def _draft_resolution(
 
 
 def proposal_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
-    """Apply the council's recorded vote on funding one proposal."""
     proposal = proposal_queries.by_id(subject_id)
     if proposal.state != "advanced":
         result_actions.resolve_one(by, subject_id, choice == "carry", now)

@@ -126,13 +126,11 @@ def _compute_mark_root(round_: Round) -> bytes:
 
 
 def _count_rows_by_round(table: Any) -> Counter[int]:
-    """Count the rows of `table` per round id."""
     query = select(table.round_id, func.count()).group_by(table.round_id)
     return Counter({row[0]: row[1] for row in db.session.execute(query)})
 
 
 def _list_rounds() -> list[tuple[Round, str]]:
-    """Return every round with its code."""
     query = select(Round, SubjectRow.code).join(SubjectRow, SubjectRow.id == Round.id).order_by(Round.id)
     return [(row[0], row[1]) for row in db.session.execute(query)]
 
@@ -174,7 +172,6 @@ def recount() -> Iterator[Finding]:
 
 
 def _load_published_results() -> dict[int, list[Any]]:
-    """Return the facts of each round's "round.counted" public log entries, by round id."""
     facts_by_round: dict[int, list[Any]] = {}
     for round_id, _at, facts in _iter_logged_facts("round.counted"):
         if facts is not None:

@@ -56,7 +56,6 @@ def to_freeze(now: datetime) -> Iterator[Due]:
 
 
 def _list_due_freezes(now: datetime, simplified: bool) -> Iterator[Due]:
-    """Yield the due freezes and endings of one procedure."""
     due_cycles = freezing_queries.without_round(now + ANNOUNCED, simplified)
     if not due_cycles:
         return
@@ -89,7 +88,6 @@ def _list_due_freezes(now: datetime, simplified: bool) -> Iterator[Due]:
 
 
 def _read_roll(due: Due) -> enrolment.RollSnapshot:
-    """Read the voter roll for the cycle named in the job's key."""
     cycle = cycle_queries.by_id(int(due.key.split(":")[0]))
     return enrolment.read(cycle.pack.unit, cycle.place_id)
 
@@ -131,7 +129,6 @@ def _build_round_job(
     """
 
     def list_due(now: datetime) -> Iterator[Due]:
-        """Yield a job for each round in `states` whose step is due by `now`."""
         for round_ in load_rounds(*states):
             at = due_at(round_)
             if at is not None and at <= now:
@@ -139,13 +136,9 @@ def _build_round_job(
                 yield Due(f"{round_.id}:{at.isoformat()}", at)
 
     def load_round(due: Due) -> Round:
-        """Load the round named in the job's key."""
         return queries.by_id(int(due.key.split(":")[0]))
 
     def run_step(due: Due, now: datetime, *prepared: object) -> None:
-        """Run the scheduled step (such as opening, closing or counting) on the job's voting round, if it is still
-        due.
-        """
         round_ = load_round(due)
         at = due_at(round_)
         if round_.state in states and at is not None and at <= now:

@@ -31,6 +31,5 @@ PANELS: tuple[Panel, ...] = (
 
 
 def render_panels(round_: Round, actor: Actor | None, now: datetime) -> list[Markup]:
-    """Render the round page's panels that apply, in order."""
     rendered = (panel(round_, actor, now) for panel in PANELS)
     return [part for part in rendered if part is not None]

@@ -59,14 +59,12 @@ class PendingState(NamedTuple):
 
 
 def load_pending_state(round_: Round) -> PendingState:
-    """Load the round's pending motion to void, paper entry status and difference flag."""
     row = db.session.execute(*_select_pending_state(round_.id)).one()
     return PendingState(row[0], row[1] is not None, row[2])
 
 
 @built_once
 def _select_pending_state(round_id: int) -> Select[VoidRequest, int, bool]:
-    """Build the query for what a round awaits: a pending motion to void, completed paper entry and any discrepancy."""
     differs = exists().where(RoundDifference.round_id == Round.id, RoundDifference.superseded_at.is_(None))
     query = (
         select(VoidRequest, PaperFinish.round_id, differs)
@@ -158,7 +156,6 @@ def build_timeline(
 
 
 def _build_vote_step(round_: Round, state: str, now: datetime) -> Step:
-    """Build the round's timeline step for the residents' vote."""
     text = ""
     if state != "done" and round_.unit == "household":
         text = _("名册上有 %(roll)s 户，每户一张选票。", roll=round_.roll_size)
@@ -169,14 +166,12 @@ def _build_vote_step(round_: Round, state: str, now: datetime) -> Step:
 
 
 def _build_reconcile_step(round_: Round, state: str) -> Step:
-    """Build the round's timeline step for reconciling the ballot counts."""
     text = _("系统核对登记人数和选票数。如不一致，社区须书面说明。") if state != "done" else ""
     url = url_for("voting.reconciliation", code=round_.code) if state != "next" else ""
     return Step(_("核对票数"), state, text, url)
 
 
 def _build_count_step(round_: Round, state: str) -> Step:
-    """Build the round's timeline step for opening and counting the ballots, with its progress."""
     if state == "done":
         return Step(_("开票和计票"), state, at=round_.opened_at)
     if (
@@ -200,7 +195,6 @@ def _build_count_step(round_: Round, state: str) -> Step:
 
 
 def _build_adoption_step(round_: Round, state: str) -> Step:
-    """Build the round's timeline step for the council's adoption of the result."""
     if state == "done":  # Adopted by the council, or by the sub-district in its place.
         return Step(
             _("确认结果的表决无效") if round_.is_adoption_void else _("结果已确认"),
@@ -211,7 +205,6 @@ def _build_adoption_step(round_: Round, state: str) -> Step:
 
 
 def _build_result_step(round_: Round, state: str) -> Step:
-    """Build the round's timeline step for the public notice of the result."""
     url = url_for("voting.result", code=round_.code) if state == "now" else ""
     text = _("公示投票结果、各项目的说明和匿名投票记录。")
     if round_.ballots is not None and round_.ballots < round_.records_from:
@@ -220,7 +213,6 @@ def _build_result_step(round_: Round, state: str) -> Step:
 
 
 def _build_council_timeline(round_: Round) -> list[Step]:
-    """Build the timeline of a round that the council decides instead of the residents."""
     is_finished = round_.state in ("adopted", "void")
     steps = []
     if not round_.without_vote:

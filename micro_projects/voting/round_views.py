@@ -35,7 +35,6 @@ from micro_projects.web.preview import publish
 @bp.get("/c/<place>/<cycle:year>/rounds")
 @allow("round.read")
 def index(place: str, year: Slug) -> str:
-    """List a community's rounds for a year, and its imported rounds."""
     community = place_queries.place(place)
     rounds = [*queries.listed(community.id, year), *queries.imported(community.id)]
     return render_template(
@@ -58,7 +57,6 @@ def round_page(code: str) -> ResponseReturnValue:
 
 
 def _render_round_page(round_: Round, form: VoidForm, refused: Refused | None) -> str:
-    """Render a round's public page: projects, turnout, timeline and any motion to void it."""
     actor = get_actor_or_none()
     by_channel = queries.turnout(round_.id)
     pending = round_timeline.load_pending_state(round_)
@@ -127,14 +125,12 @@ def _describe_jobs(round_: Round) -> list[StepLine]:
 @bp.get("/rounds/<code>/ballot.pdf")
 @allow("round.read")
 def specimen(code: str) -> ResponseReturnValue:
-    """Download the round's specimen ballot as a PDF."""
     return documents.send_pdf(lambda: paper_specimen.specimen(queries.round_or_404(code)), f"{code}-ballot")
 
 
 @bp.post("/rounds/<code>/void")
 @allow("round.ask_void")
 def ask_void(code: str) -> ResponseReturnValue:
-    """File a motion to void the round."""
     round_ = queries.round_or_404(code)
     form = VoidForm()
     by = get_actor()
@@ -150,7 +146,6 @@ def ask_void(code: str) -> ResponseReturnValue:
 @bp.post("/rounds/<code>/void/consent")
 @allow("round.consent_void")
 def consent_void(code: str) -> ResponseReturnValue:
-    """Record the district's consent to voiding a second round in the cycle."""
     round_ = queries.round_or_404(code)
     by = get_actor()
     with publish() as at:

@@ -30,7 +30,6 @@ class OpenRound(NamedTuple):
     has_difference: bool
 
     def link_to(self, endpoint: str, **args: Any) -> Link:
-        """Return a link to one of the round's pages."""
         return Link(endpoint, {"code": self.record.code, **args})
 
     @property

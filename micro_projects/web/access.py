@@ -51,7 +51,6 @@ class Limit:
     endpoints: frozenset[str]
 
     def admits(self, endpoint: str | None) -> bool:
-        """Return whether the view at this endpoint may be used."""
         return endpoint in self.endpoints or _find_view_act(endpoint) in self.acts
 
     def hides_user(self) -> bool:
@@ -138,8 +137,6 @@ def allow(act: str, *, first: Callable[..., Any] | None = None) -> Callable[[Vie
     """
 
     def decorate(view: View) -> View:
-        """Wrap the view with the permission check, and record which permission it needs."""
-
         @wraps(view)
         def guarded(*args: Any, **kwargs: Any) -> object:
             """Try the fast path, if any; otherwise redirect anonymous users to sign in, raise `Refused` (403)
@@ -175,7 +172,6 @@ def get_view_roles() -> frozenset[str]:
 
 
 def _find_view_act(endpoint: str | None) -> str:
-    """Return the permission that a view requires, or ""."""
     view = current_app.view_functions.get(endpoint or "")
     return GUARDED.get(view, "") if view else ""
 

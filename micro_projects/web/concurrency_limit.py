@@ -46,9 +46,6 @@ def acquire_slot() -> Iterator[None]:
 
 
 def _acquire_or_refuse() -> None:
-    """Acquire one of the process's few slots for slow work (PDFs, exports), or raise `Refused` (503) after a
-    second.
-    """
     require(_slots.acquire(timeout=PATIENCE), BUSY)
 
 
@@ -60,9 +57,6 @@ class SlotHoldingStream:
     """
 
     def __init__(self, pieces: Generator[bytes, None, None]) -> None:
-        """Wrap the chunks `pieces` as a streamed response body that can hold a concurrency slot; none is acquired
-        yet.
-        """
         self._pieces = pieces
         self._seated = False
         self._own = Context()  # isolates the generator's context variables from whoever iterates or closes it
@@ -87,11 +81,9 @@ class SlotHoldingStream:
             self.sit()
 
     def __iter__(self) -> Iterator[bytes]:
-        """Return this streamed response body as its own iterator."""
         return self
 
     def __next__(self) -> bytes:
-        """Return the next chunk of the streamed response, releasing the concurrency slot at the end or on an error."""
         try:
             return self._own.run(next, self._pieces)
         except BaseException:
@@ -106,5 +98,4 @@ class SlotHoldingStream:
             _slots.release()
 
     def __del__(self) -> None:
-        """Release the concurrency slot if the streamed response was never closed."""
         self.close()

@@ -32,7 +32,6 @@ def discard_if_too_large(number: int | None) -> int | None:
 
 class _BoundedIntegerConverter(IntegerConverter):
     def __init__(self, map: Map, *args: Any, **kwargs: Any) -> None:
-        """Create a URL integer converter whose default maximum is the largest value that the database can store."""
         super().__init__(map, *args, **{"max": LARGEST, **kwargs})
 
 

@@ -158,7 +158,6 @@ def _format_fact(name: str, value: Any) -> Any:
 
 
 def _fill_placeholders(text: str, facts: dict[str, Any]) -> str:
-    """Fill a message's placeholders with `facts`, if it has any."""
     return text % facts if "%(" in text else text
 
 
@@ -198,7 +197,6 @@ def render_refusal(refusal: Refusal, facts: dict[str, Any] | None = None) -> tup
 
 
 def init(app: Flask) -> None:
-    """Register the error handlers."""
     app.register_error_handler(SecurityError, _explain_wrong_host)
 
     @app.errorhandler(Refused)
@@ -228,7 +226,6 @@ def init(app: Flask) -> None:
 
     @app.errorhandler(HTTPException)
     def http(error: HTTPException) -> ResponseReturnValue:
-        """Render an HTTP error as the application's error page or problem JSON; redirects pass through."""
         if error.code is not None and 300 <= error.code < 400:
             return error
         if isinstance(error, MethodNotAllowed):
@@ -239,7 +236,6 @@ def init(app: Flask) -> None:
 
     @app.errorhandler(InvalidTag)
     def other_key(error: InvalidTag) -> ResponseReturnValue:
-        """Log a decryption failure and render the error that says the personal data key is wrong."""
         app.logger.exception(
             "keys/people-1.key cannot decrypt the requested personal data; see micro-projects doctor"
         )

@@ -145,7 +145,6 @@ def _insert_errors_and_lost_text(
 
 
 def _remove_whitespace(text: str) -> str:
-    """Remove all whitespace, for comparing texts."""
     return "".join(text.split())
 
 
@@ -176,8 +175,6 @@ def _would_lose_text() -> bool:
 
 
 def init(app: Flask) -> None:
-    """Register a response hook that shows submitted long texts on error pages, so that they are not lost."""
-
     @app.after_request
     def give_back(response: Response) -> Response:
         """Add the submitted long texts to an error page, first replacing a sign-in redirect with such a page if it

@@ -61,9 +61,6 @@ class Form(FlaskForm):  # type: ignore[misc]  # the library has no types
             return super().render_field(field, render_kw)
 
         def bind_field(self, form: Any, unbound_field: Any, options: dict[str, Any]) -> Any:
-            """Bind a form field, adding its text-cleaning filter and remembering long text fields for redisplay
-            after an error.
-            """
             filters = unbound_field.kwargs.get("filters", [])
             cleaner = next(
                 (clean for kind, clean in _CLEANERS if issubclass(unbound_field.field_class, kind)), None
@@ -95,13 +92,11 @@ class Form(FlaskForm):  # type: ignore[misc]  # the library has no types
 
 
 def _is_secret_text(field: UnboundField) -> bool:
-    """Return whether a field is a long text that must never be sent back, such as a key share."""
     attributes = field.kwargs.get("render_kw") or {}
     return issubclass(field.field_class, TextAreaField) and attributes.get("autocomplete") == "off"
 
 
 def _is_redisplayed_long_text(field: UnboundField) -> bool:
-    """Return whether a field is a long text to redisplay after an error: not pasted rows and not a secret."""
     return issubclass(field.field_class, TextAreaField) and not (
         _is_secret_text(field) or issubclass(field.field_class, RowsField)
     )
@@ -117,14 +112,12 @@ def list_long_text_names(kind: type[Form] = Form) -> set[str]:
 
 
 def _iter_declared_fields(kind: type[Form]) -> Iterator[tuple[str, UnboundField]]:
-    """Yield (name, field) for the fields of a form class and its subclasses."""
     yield from ((name, field) for name, field in vars(kind).items() if isinstance(field, UnboundField))
     for subclass in kind.__subclasses__():
         yield from _iter_declared_fields(subclass)
 
 
 def _is_too_far_ahead(value: object) -> bool:
-    """Return whether the value is a date more than `YEARS_AHEAD` years from today."""
     if not isinstance(value, date):
         return False
     day = value.date() if isinstance(value, datetime) else value
@@ -132,7 +125,6 @@ def _is_too_far_ahead(value: object) -> bool:
 
 
 def iter_errors(fields: Iterable[Field]) -> Iterator[tuple[Field, object]]:
-    """Yield (field, error) for each validation error, including those in nested forms."""
     for field in fields:
         if isinstance(field, FormField | FieldList):
             yield from iter_errors(field)
@@ -147,14 +139,12 @@ def format_errors(form: Form) -> list[str]:
 
 @cache
 def _load_form_translations(lang: str) -> NullTranslations:
-    """Return the translations of form messages for a language code."""
     if lang == "en":
         return catalogue()  # untranslated messages keep WTForms' English
     return Translations.load(messages_path(), [Locale.parse(LOCALES[lang])], domain="wtforms")
 
 
 def _clean_line(value: Any) -> Any:
-    """Clean a single-line text field's value."""
     return text.clean_line(value) if isinstance(value, str) else _discard_file(value)
 
 
@@ -169,7 +159,6 @@ def capitals(value: Any) -> Any:
 
 
 def _clean_paragraphs(value: Any) -> Any:
-    """Clean a multi-line text field's value."""
     return text.clean_paragraphs(value) if isinstance(value, str) else _discard_file(value)
 
 
@@ -179,7 +168,6 @@ def _discard_file(value: Any) -> Any:
 
 
 def _keep_unchanged(value: Any) -> Any:
-    """Return the value unchanged."""
     return value
 
 
@@ -202,7 +190,6 @@ class _Required(DataRequired):  # type: ignore[misc]  # the library has no types
     allows_zero = False
 
     def __call__(self, form: Any, field: Any) -> None:
-        """Validate that the field is filled in, reporting unparsable input and zero as such rather than as missing."""
         if field.process_errors and any(isinstance(raw, str) and raw.strip() for raw in field.raw_data):
             raise StopValidation
         if isinstance(field.data, int | Decimal | Money) and field.data is not False and not field.data:
@@ -213,24 +200,20 @@ class _Required(DataRequired):  # type: ignore[misc]  # the library has no types
 
 
 def required(message: Any = None, *, allow_zero: bool = False) -> DataRequired:
-    """Return a validator that requires a non-empty value, which may be zero only with `allow_zero`."""
     validator = _Required(message or _l("请填写此项。"))
     validator.allows_zero = allow_zero
     return validator
 
 
 def require_choice(message: Any = None) -> InputRequired:
-    """Return a validator that requires an option to be selected."""
     return InputRequired(message or _l("请选择一项。"))
 
 
 def at_most(n: int) -> Length:
-    """Return a validator that limits text to `n` characters."""
     return Length(max=n, message=_l("最多 %(max)d 个字。"))
 
 
 def reject_personal_numbers(_form: Any, field: Field) -> None:
-    """Validate that text which will be published contains no mobile or national ID number."""
     try:
         pii.require_no_personal_numbers(field.data or "")
     except Refused as refused:
@@ -244,7 +227,6 @@ def between(field: Field, first: datetime, last: datetime, if_earlier: str = "")
     since, until = (at.astimezone(formatting.ZONE).date() for at in (first, last))
 
     def check_date_range(_form: Any, typed: Field) -> None:
-        """Raise `ValidationError` if the field's date is outside the allowed range."""
         if typed.data and not since <= typed.data <= until:
             days = {
                 "first": formatting.day(since, weekday=False),
@@ -262,13 +244,11 @@ class MoneyField(Field):  # type: ignore[misc]  # the library has no types
     widget = TextInput()
 
     def _value(self) -> str:
-        """Return the text to display: the raw input, or else the formatted amount."""
         if self.raw_data:
             return str(self.raw_data[0])
         return self.data.plain() if isinstance(self.data, Money) else ""
 
     def process_formdata(self, valuelist: list[str]) -> None:
-        """Parse the amount; an invalid one becomes a field error."""
         self.data = None
         if not valuelist or not valuelist[0].strip():
             return
@@ -289,17 +269,14 @@ class FileOrRows:
     """
 
     def __init__(self, message: Any) -> None:
-        """Create a validator that fails with `message` unless a file or pasted rows were supplied."""
         self.message = message
 
     def __call__(self, form: Any, field: Any) -> None:
-        """Fail validation if there is no uploaded file, no pasted rows and no token of an earlier upload."""
         if not field.data and not form.pasted.data and not form.data.get("token"):
             raise StopValidation(self.message)
 
 
 def pasted_rows() -> RowsField:
-    """Return a field for pasting spreadsheet rows instead of uploading a file."""
     return RowsField(
         _l("粘贴表格内容"),
         [at_most(200_000)],

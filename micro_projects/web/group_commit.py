@@ -28,8 +28,6 @@ LINGER = 0.001
 
 @dataclass(eq=False, slots=True)
 class _QueuedWrite:
-    """One thread's queued request and its result."""
-
     sent: Any
     answer: Any = None
     at: datetime | None = None
@@ -69,7 +67,6 @@ class WriteQueue:
 
 
 def get_queue(do: Callable[..., Any]) -> WriteQueue:
-    """Return this process's queue for the batch function `do`, creating it if needed."""
     queues: dict[Callable[..., Any], WriteQueue] = current_app.extensions.setdefault("together", {})
     return queues.setdefault(do, WriteQueue())
 

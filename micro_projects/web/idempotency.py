@@ -113,13 +113,11 @@ _INSERT_SUBMISSION = insert(_SUBMISSIONS)
 
 @built_once
 def _select_submitted_at(sent: bytes) -> Select[datetime]:
-    """Select the time at which a submission digest was recorded."""
     return select(_SUBMISSIONS.c.at).where(_SUBMISSIONS.c.digest == sent)
 
 
 @built_once
 def _build_cleanup(sent: bytes, before: datetime) -> Delete:
-    """Build a DELETE for the form submission digest `sent`, and for some of those recorded earlier than `before`."""
     expired = (
         select(_SUBMISSIONS.c.digest)
         .where(_SUBMISSIONS.c.at < before)
@@ -150,7 +148,6 @@ def _hash_submission(mode: str) -> bytes:
 
 
 def _measure_upload(file: FileStorage) -> int:
-    """Return an upload's size in bytes and rewind it."""
     size = file.stream.seek(0, 2)
     file.stream.seek(0)
     return size
@@ -168,8 +165,6 @@ def get_original_redirect() -> str:
 
 
 def init(app: Flask) -> None:
-    """Register the page token template global, and store the last form's redirect target in the session."""
-
     @app.template_global("page_number")
     def page_number() -> str:
         """Return the random token of the page being rendered, which its forms submit so that duplicates can be

@@ -105,6 +105,5 @@ def _group_by_sheet(flag: str) -> dict[str, str]:
 
 
 def _require_valid_flag(condition: object, message: str) -> None:
-    """Raise `click.BadParameter` unless the condition holds."""
     if not condition:
         raise click.BadParameter(message)

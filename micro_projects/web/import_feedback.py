@@ -88,17 +88,14 @@ def locate_message(why: str, lines: Iterable[int], sheet: str = "") -> str:
 
 
 def fault(fault: Fault) -> str:
-    """Return a row error as translated text with its row number."""
     return str(_("第 %(line)d 行：%(why)s", line=fault.line, why=_translate_and_fill(fault.why, fault.facts)))
 
 
 def note(one: Note) -> str:
-    """Return an import note as translated text."""
     return _translate_and_fill(one.why, one.facts)
 
 
 def _format_cell(value: Any, kind: Kind) -> str:
-    """Format a parsed cell value for the preview."""
     if isinstance(value, str) and value in kind.words:
         return kind.words[value]
     if isinstance(value, bool):
@@ -110,13 +107,9 @@ class CellValidator:
     """Validator that parses a field with a table cell type, replacing its data or reporting the cell error."""
 
     def __init__(self, kind: Kind) -> None:
-        """Create a validator that parses a form field like an imported table cell of type `kind`."""
         self.kind = kind
 
     def __call__(self, form: Any, field: Any) -> None:
-        """Validate a non-empty form field by parsing it like an imported table cell, and replace its data with the
-        result.
-        """
         if not field.data:
             return
         heading = str(field.label.text)
@@ -129,6 +122,5 @@ class CellValidator:
 
 
 def _translate_and_fill(msgid: str, facts: Mapping[str, Any]) -> str:
-    """Translate a message and fill its placeholders with `facts`."""
     text = str(_(msgid))
     return text % dict(facts) if facts else text

@@ -35,7 +35,6 @@ class ValueQuestion:
     """Whether an answer other than the options may be typed."""
 
     def label_options(self) -> list[tuple[str, str]]:
-        """Return each option with its label in the reader's language, as plain text."""
         return [(option, str(_(option))) for option in self.options if option]
 
 
@@ -62,7 +61,6 @@ class ColumnQuestions:
 
     @property
     def choices(self) -> Choices:
-        """The answers so far."""
         return Choices.of(self.told)
 
     @property
@@ -156,7 +154,6 @@ def _qualify_labels(layouts: Sequence[Layout]) -> list[Layout]:
     counts = Counter(normalize_heading(column.label) for layout in layouts for column in layout.columns)
 
     def qualify_label(sheet: str, column: SourceColumn) -> SourceColumn:
-        """Return the column with a label that is unique in the file."""
         is_ambiguous = len(layouts) > 1 and (
             counts[normalize_heading(column.label)] > 1 or column.label.startswith("@")
         )

@@ -12,13 +12,11 @@ _PRESERVED_ARGS = ("part", "kind", "year", "sort", "q")
 
 
 def read_choice(name: str, choices: Collection[str]) -> str:
-    """Return a query argument if it is one of `choices`, otherwise ""."""
     value = request.args.get(name, "")
     return value if value in choices else ""
 
 
 def list_options(labels: Mapping[str, str]) -> list[tuple[str, str]]:
-    """Return (value, translated label) pairs for a drop-down."""
     return [(value, _(label)) for value, label in labels.items()]
 
 

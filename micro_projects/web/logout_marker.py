@@ -40,6 +40,5 @@ def get_sign_out_prefix() -> str:
 
 
 def _read_sign_out_count() -> int:
-    """Return the sign-out counter from the cookie; 0 if it is absent or invalid."""
     cookie = request.cookies.get(_COOKIE, "")
     return int(cookie) if re.fullmatch("[0-9]{1,9}", cookie) else 0

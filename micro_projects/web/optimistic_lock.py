@@ -167,7 +167,6 @@ def _find_value_hashes(action: str) -> str | None:
 
 
 def init(app: Flask) -> None:
-    """Register the template globals of forms."""
     app.add_template_global(record_values)
 
     @app.template_global("page_shown")

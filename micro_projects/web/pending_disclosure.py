@@ -77,7 +77,6 @@ class WouldPublish:
 
 
 def _zones(at: datetime) -> tuple[datetime, datetime]:
-    """Return the time in its own zone and in UTC."""
     return at, at.astimezone(UTC)
 
 

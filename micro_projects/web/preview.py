@@ -196,7 +196,6 @@ def guard_disclosures() -> Iterator[list[WouldPublish]]:
 
 
 def _list_submitted_texts() -> Iterator[str]:
-    """Yield the values of the request's form and, at any depth, of its JSON body."""
     yield from (value for name, value in request.form.items(multi=True) if name not in _INTERNAL_FIELDS)
     pending = [request.get_json(silent=True)]
     while pending:
@@ -208,7 +207,6 @@ def _list_submitted_texts() -> Iterator[str]:
 
 
 def _reject_personal_numbers(disclosures: Sequence[WouldPublish]) -> None:
-    """Raise `Refused` if a phone or national ID number from the request would be published."""
     submitted_numbers = [match for submitted in _list_submitted_texts() for match in pii.numbers(submitted)]
     if submitted_numbers:
         public_text = pii.bare(canonical.dump([disclosure.told() for disclosure in disclosures]).decode())
@@ -253,12 +251,10 @@ def load_carried_upload(field: str) -> dict[str, Any] | None:
 
 
 def _build_signer() -> URLSafeTimedSerializer:
-    """Return the serializer that signs upload tokens."""
     return URLSafeTimedSerializer(str(current_app.secret_key), salt="preview-file")
 
 
 def _get_person_id() -> str | None:
-    """Return the signed-in person's id as text, or None."""
     person = get_actor_or_none()
     return str(person.person_id) if person else None
 
@@ -267,18 +263,15 @@ def _get_person_id() -> str | None:
 
 
 def init(app: Flask) -> None:
-    """Register error handlers: `PreviewRequired` renders the preview, and `GoBack` redirects to the form."""
     app.add_template_filter(label_preview, "previewed")
 
     @app.errorhandler(PreviewRequired)
     def unseen(error: PreviewRequired) -> ResponseReturnValue:
-        """Render the preview of what an action would publish, with a form to confirm it."""
         page = hookspecs.render_disclosure_preview(error.would, error.changed, list_hidden_fields(error))
         return page, 200
 
     @app.errorhandler(GoBack)
     def back(error: GoBack) -> ResponseReturnValue:
-        """Redirect from the publication preview back to the page of the original form."""
         return redirect(same_site(request.form.get(FROM), "/"), 303)
 
 

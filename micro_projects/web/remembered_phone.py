@@ -30,7 +30,6 @@ class PhoneCookie:
     renewed_at: datetime
 
     def has_expired(self, now: datetime) -> bool:
-        """Return whether the phone has gone unused for too long."""
         return now >= self.renewed_at + LIFE
 
 
@@ -54,7 +53,6 @@ def read_tokens() -> PhoneCookie | None:
 
 
 def forget_user() -> None:
-    """Make this browser remember nobody."""
     if _read_value():
         _store_value("")
 
@@ -81,8 +79,6 @@ def is_shared() -> bool:
 
 
 def _set_cookie(name: str, value: str, life: timedelta) -> None:
-    """Set a cookie on this request's response."""
-
     @after_this_request
     def add_cookie(response: Response) -> Response:
         secure = bool(current_app.config["SESSION_COOKIE_SECURE"])

@@ -35,6 +35,5 @@ def _remove_nul() -> None:
 
 
 def _strip_nul(values: MultiDict[str, str]) -> ImmutableMultiDict[str, str]:
-    """Return a copy of the request values with NUL characters removed from names and values."""
     pairs = values.items(multi=True)
     return ImmutableMultiDict([(name.replace("\0", ""), value.replace("\0", "")) for name, value in pairs])

@@ -20,11 +20,9 @@ def get_request_id() -> str:
 
 
 def init(app: Flask) -> None:
-    """Put the ID on every response and offer it to templates."""
     app.add_template_global(get_request_id)
 
     @app.after_request
     def add_request_id(response: Response) -> Response:
-        """Set the ``X-Request-ID`` header."""
         response.headers["X-Request-ID"] = get_request_id()
         return response

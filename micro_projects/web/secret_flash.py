@@ -52,6 +52,5 @@ def clear_secret(at: str, now: datetime) -> None:
 
 
 def _build_cipher() -> SecretBox:
-    """Return the cipher for session secrets, keyed from SECRET_KEY."""
     key = f"handed {current_app.extensions['settings'].secret_key}".encode()
     return SecretBox(hashlib.sha256(key).digest())

@@ -20,7 +20,6 @@ _POLICY = (
 
 
 def nonce() -> str:
-    """Return this request's Content-Security-Policy script nonce."""
     if "nonce" not in g:
         g.nonce = secrets.token_urlsafe(16)
     value: str = g.nonce
@@ -42,7 +41,6 @@ def same_site(target: str | None, default: str) -> str:
 
 
 def init(app: Flask, base_url: str) -> None:
-    """Register the Host header check and the security and cache headers."""
     base = urlsplit(base_url)
 
     @app.before_request
@@ -87,7 +85,6 @@ def referring_path() -> str:
 
 
 def is_post_from_this_site() -> bool:
-    """Return whether this is a POST whose Referer is a page of this site."""
     return request.method == "POST" and bool(referring_path())
 
 
@@ -105,6 +102,5 @@ def find_form_page() -> str:
 
 
 def if_a_page(path: str) -> str:
-    """Return `path` if it matches a route that accepts GET, else ""."""
     adapter = current_app.create_url_adapter(request)
     return path if adapter is not None and adapter.test(urlsplit(path).path, "GET") else ""

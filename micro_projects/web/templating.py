@@ -18,21 +18,18 @@ from micro_projects.web.trial import is_trial
 
 @pass_eval_context
 def _gettext(eval_context: EvalContext, message: str, /, **values: Any) -> str:
-    """Translate a template message, escaping it and filling its placeholders."""
     translated = message and (adapt_chinese(message) if language() == "zh" else catalogue().gettext(message))
     return _escape_and_fill(eval_context, adapt_to_site(message, translated), values)
 
 
 @pass_eval_context
 def _ngettext(eval_context: EvalContext, singular: str, plural: str, num: int, /, **values: Any) -> str:
-    """Translate a template message with plural forms, escaping it and filling its placeholders."""
     translated = catalogue().ngettext(singular, plural, num)
     return _escape_and_fill(eval_context, translated, {"num": num, **values})
 
 
 @pass_eval_context
 def _pgettext(eval_context: EvalContext, context: str, message: str, /, **values: Any) -> str:
-    """Translate a template message within a context, escaping it and filling its placeholders."""
     return _escape_and_fill(eval_context, str(catalogue().pgettext(context, message)), values)
 
 
@@ -40,13 +37,11 @@ def _pgettext(eval_context: EvalContext, context: str, message: str, /, **values
 def _npgettext(
     eval_context: EvalContext, context: str, singular: str, plural: str, num: int, /, **values: Any
 ) -> str:
-    """Translate a template message with a context and plural forms, escaping and filling it."""
     translated = str(catalogue().npgettext(context, singular, plural, num))
     return _escape_and_fill(eval_context, translated, {"num": num, **values})
 
 
 def _escape_and_fill(eval_context: EvalContext, translated: str, values: dict[str, Any]) -> str:
-    """Resolve a translated message's inline plurals, escape it and fill its placeholders."""
     if type(translated) is PluralMessage:
         translated = translated.agreeing(values)
     text = _escape_message(translated) if eval_context.autoescape else translated

@@ -10,7 +10,6 @@ _DOWNLOAD_ANYWAY_ARG = "in_wechat"
 
 
 def is_wechat() -> bool:
-    """Return whether the request comes from WeChat's browser."""
     return "MicroMessenger" in request.headers.get("User-Agent", "")
 
 

@@ -17,21 +17,17 @@ class _DrainableBuffer(io.RawIOBase):
     """A non-seekable write buffer that is drained as the archive is streamed."""
 
     def __init__(self) -> None:
-        """Create an empty write buffer that is drained as a ZIP archive is streamed."""
         self._pending: list[bytes] = []
 
     def writable(self) -> bool:
-        """Return True: this buffer accepts writes."""
         return True
 
     def write(self, data: object) -> int:
-        """Buffer bytes of the ZIP being streamed, and return their count."""
         chunk = bytes(data)  # type: ignore[call-overload]  # any buffer
         self._pending.append(chunk)
         return len(chunk)
 
     def emptied(self) -> bytes:
-        """Return and clear the buffered bytes."""
         chunk = b"".join(self._pending)
         self._pending = []
         return chunk
@@ -59,7 +55,6 @@ class StreamingZip:
     """A compressed ZIP that is written and streamed incrementally, so that no file has to fit in memory."""
 
     def __init__(self) -> None:
-        """Start an empty ZIP archive whose bytes are streamed as files are added."""
         self._outlet = _DrainableBuffer()
         self._archive = zipfile.ZipFile(self._outlet, "w", allowZip64=True)
 

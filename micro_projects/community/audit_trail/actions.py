@@ -29,10 +29,7 @@ FEW = 5
 def write_audit_entry(
     by: Actor, act: str, ref: Subject | None, at: datetime, *, on_behalf_of: int | None = None, **facts: Any
 ) -> None:
-    """Add an audit entry for the action `act`.
-
-    `facts` may hold codes, ids and numbers, never names, user text or ballot choices.
-    """
+    """`facts` may hold codes, ids and numbers, but never names, user text or ballot choices."""
     db.session.add(AuditEntry(**_build_entry_values(by, act, ref, at, on_behalf_of, facts)))
 
 
@@ -58,7 +55,6 @@ def write_at_once(acts: Iterable[tuple[Actor, str, Subject]], at: datetime) -> N
 def _build_entry_values(
     by: Actor, act: str, ref: Subject | None, at: datetime, on_behalf_of: int | None, facts: dict[str, Any]
 ) -> dict[str, Any]:
-    """Return the column values of an audit entry."""
     attribution = attribute_entry(ref, facts)
     return {
         "at": at,

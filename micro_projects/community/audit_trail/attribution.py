@@ -63,19 +63,15 @@ def _get_subject_kinds() -> frozenset[str]:
 
 @cache
 def _get_models_by_table() -> dict[str, Any]:
-    """Return all model classes by table name."""
     return {mapper.local_table.name: mapper.class_ for mapper in Base.registry.mappers}  # type: ignore[attr-defined]
 
 
 @cache
 def _get_subject_tables() -> frozenset[str]:
-    """Return the names of the tables that extend the subject table."""
     return frozenset(name for name, model in _get_models_by_table().items() if issubclass(model, IsSubject))
 
 
 @cache
 def _get_models_by_kind() -> dict[str, Any]:
-    """Return the model class for each record kind used in the audit trail; the kind is the table name except for
-    payments.
-    """
+    """A record's kind is its table name, except for payments."""
     return _get_models_by_table() | {"payment": _get_models_by_table()["payment_request"]}

@@ -15,7 +15,4 @@ def find_interested_people(subject_id: int, /) -> set[int]:
 
 @KindHook
 def find_interested_people_in_bulk(subject_ids: Sequence[int], /) -> dict[int, set[int]]:
-    """Return the ids of people with a conflict of interest in each subject, by subject id, in one SQL statement.
-
-    Optional to implement.
-    """
+    """Optionally return, in one query, the ids of people with a conflict of interest, by subject id."""

@@ -26,9 +26,7 @@ Move = tuple[str, str, str, int | None]
 
 
 def transitions() -> Iterator[Finding]:
-    """Yield findings where a row's state disagrees with its audit trail, or a transition was invalid or not the
-    scheduler's to make.
-    """
+    """Find states at odds with the trail, and transitions invalid or not the scheduler's to make."""
     moves = _load_transitions()
     for table, machine in MACHINES.items():
         columns = Base.metadata.tables[table].c
@@ -71,9 +69,7 @@ def _check_state_history(machine: Machine, key: int, state: str, moves: list[Mov
 
 
 def _load_transitions() -> dict[tuple[str, int], list[Move]]:
-    """Return all audited state transitions as (action, source, target, person id), in order, by the record's (kind,
-    id).
-    """
+    """Return (action, source, target, person id) tuples in order, by the record's (kind, id)."""
     by_record: dict[tuple[str, int], list[Move]] = defaultdict(list)
     kinds = {machine.kind for machine in MACHINES.values()}
     query = select(

@@ -9,10 +9,7 @@ from micro_projects.kernel.subject import Subject
 
 
 def find_by_subject(subjects: Iterable[Subject]) -> dict[int, set[int]]:
-    """Return the ids of people with a conflict of interest (authors, contractors, relatives) by subject id.
-
-    Kinds without a hook are omitted.
-    """
+    """Return who has a conflict of interest, by subject id. Kinds without a hook are omitted."""
     by_kind: dict[str, list[int]] = {}
     for subject in subjects:
         by_kind.setdefault(subject.kind, []).append(subject.id)

@@ -35,43 +35,34 @@ class SubjectRow(Base):
 
 
 class IsSubject:
-    """Mixin for models that extend `SubjectRow`: shares its id and exposes its fields."""
-
     KIND = ""
 
     @declared_attr
     def id(cls) -> Mapped[int]:
-        """Declare the primary key, which references the subject row."""
         return mapped_column(ForeignKey("subject.id"), primary_key=True)
 
     @declared_attr
     def subject(cls) -> Mapped[SubjectRow]:
-        """Declare the eagerly loaded relationship to the subject row."""
         return relationship(SubjectRow, lazy="joined", innerjoin=True, foreign_keys=[cls.id])  # type: ignore[list-item]
 
     @property
     def ref(self) -> Subject:
-        """Return a generic reference (kind and id) to this record."""
         return Subject(self.KIND, self.id)
 
     @property
     def code(self) -> str:
-        """Return the subject's public code, such as ``FT-LH-2026-001``."""
         return self.subject.code
 
     @property
     def place_id(self) -> int:
-        """Return the id of the subject's administrative area."""
         return self.subject.place_id
 
     @property
     def path(self) -> str:
-        """Return the path of the subject's administrative area."""
         return self.subject.path
 
     @property
     def cycle_id(self) -> int | None:
-        """Return the id of the subject's cycle, or None."""
         return self.subject.cycle_id
 
 

@@ -19,10 +19,7 @@ LATELY = timedelta(hours=2)
 
 
 def newest_act(now: datetime) -> int | None:
-    """Return the id of the latest audit entry, or None.
-
-    The scheduler watches it to recheck jobs that any action can make due.
-    """
+    """The scheduler watches this audit entry id to recheck jobs that any action can make due."""
     return db.session.scalar(_NEWEST)
 
 
@@ -40,23 +37,19 @@ def watch_recent_transitions(model: type[HasState]) -> Callable[[datetime], obje
 
 @built_once
 def _select_recent_transitions(since: datetime, now: datetime, *, model: type[HasState]) -> Executable:
-    """Select the model's rows whose state changed between `since` and `now`."""
     query = select(column("id", Integer), model.state, model.state_since)
     return query.where(model.state_since > since, model.state_since <= now)
 
 
 def was_done(act: str, since: datetime) -> bool:
-    """Return whether the audit trail has the action `act` after `since`."""
     query = select(AuditEntry.id).where(AuditEntry.at > since, AuditEntry.act == act)
     return db.session.scalar(query.limit(1)) is not None
 
 
 def history(ref: Subject) -> Sequence[AuditEntry]:
-    """Return a subject's audit entries, oldest first."""
     query = select(AuditEntry).where(AuditEntry.subject_id == ref.id, AuditEntry.subject_kind == ref.kind)
     return db.session.scalars(query.order_by(AuditEntry.id)).all()
 
 
 def subject(kind: str, code: str) -> SubjectRow | None:
-    """Return the subject with this kind and code, or None."""
     return db.session.scalar(select(SubjectRow).where(SubjectRow.kind == kind, SubjectRow.code == code))

@@ -20,19 +20,15 @@ class TimePlaceholder:
     """An SQL placeholder for the time of the scheduler's pass plus an offset."""
 
     def __init__(self, by: timedelta = timedelta()) -> None:
-        """Create an SQL placeholder for the time of the scheduler's pass plus the offset `by`."""
         self.by = by
 
     def __add__(self, more: timedelta) -> Self:
-        """Return a placeholder for a time that is later by `more`."""
         return type(self)(self.by + more)
 
     def __sub__(self, less: timedelta) -> Self:
-        """Return a placeholder for a time that is earlier by `less`."""
         return type(self)(self.by - less)
 
     def __clause_element__(self) -> ColumnElement[datetime]:
-        """Return the named SQL parameter that the scheduler fills with the time of its pass plus the offset."""
         return literal_column(f":{_format_parameter_name('at', self.by)}", UtcDateTime())
 
 
@@ -40,7 +36,6 @@ class DatePlaceholder(TimePlaceholder):
     """An SQL placeholder for the local date of the scheduler's pass plus an offset."""
 
     def __clause_element__(self) -> ColumnElement[Any]:
-        """Return the named SQL parameter that the scheduler fills with the local date of its pass plus the offset."""
         return literal_column(f":{_format_parameter_name('day', self.by)}", Date())
 
 
@@ -51,15 +46,12 @@ Day = date | DatePlaceholder | BindParameter[date]
 
 
 def any_of(query: Select[*tuple[Any, ...]]) -> Exists:
-    """Return an EXISTS condition that is true if `query` has any rows."""
     constant: ColumnElement[int] = literal_column("1")
     return query.with_only_columns(constant, maintain_column_froms=True).order_by(None).exists()
 
 
 def parameter(name: str) -> BindParameter[Any]:
-    """Return the date or time bind parameter for one of the scheduler's SQL placeholders, such as ``at_m3600`` (one
-    hour ago).
-    """
+    """Return the bind parameter for a scheduler placeholder such as `at_m3600` (one hour ago)."""
     return bindparam(name, type_=Date() if name.startswith("day") else UtcDateTime())
 
 

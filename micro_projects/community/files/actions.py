@@ -99,7 +99,6 @@ def destroy(row: File) -> None:
     row.invoice_reading = None
 
     def delete_content() -> None:
-        """Delete the destroyed file's content from the storage, ignoring storage errors."""
         with suppress(OSError):
             storage.discard(token)
 

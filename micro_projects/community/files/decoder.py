@@ -61,7 +61,6 @@ _LANDLOCK_FILE_RIGHTS = {1: 13, 2: 14, 3: 15, 4: 15}
 
 
 def load_plugins(image_format: str) -> None:
-    """Import everything that reading this format and writing JPEG needs."""
     Image.preinit()
     Image.MAX_IMAGE_PIXELS = (
         128_000_000  # Pillow refuses twice this; its default excludes the largest cameras
@@ -149,7 +148,6 @@ def open_upright(stream: IO[bytes], job: dict[str, Any]) -> tuple[Image.Image, d
 def encode_picture(
     picture: Image.Image, widths: list[int], exif: dict[str, Any]
 ) -> tuple[dict[str, Any], list[bytes]]:
-    """Return the JSON header and one JPEG for each width."""
     widths = [min(width, picture.width) for width in widths]
     encoded, scaled = {}, picture
     for width in sorted(set(widths), reverse=True):  # scaling each from the original would take twice as long
@@ -245,16 +243,12 @@ def _read_exif(image: Image.Image) -> dict[str, Any]:
 
 
 def _to_degrees(parts: Any) -> float:
-    """Convert EXIF GPS (degrees, minutes, seconds) to decimal degrees."""
     degrees, minutes, seconds = parts
     return float(degrees) + float(minutes) / 60 + float(seconds) / 3600
 
 
 def _turn_upright(image: Image.Image) -> None:
-    """Rotate the image by its EXIF orientation.
-
-    Other tags are dropped first, as Pillow fails to rewrite malformed ones.
-    """
+    """Drop the other EXIF tags before rotating, as Pillow fails to rewrite malformed ones."""
     tags = image.getexif()
     for tag in set(tags) - {ExifTags.Base.Orientation}:
         del tags[tag]
@@ -262,7 +256,6 @@ def _turn_upright(image: Image.Image) -> None:
 
 
 def _flatten_on_white(image: Image.Image) -> Image.Image:
-    """Return the image as RGB, with transparent areas made white."""
     if image.mode == "I;16":  # 16-bit greyscale from scanners would be clipped to white
         image = image.point(lambda shade: shade / 256).convert("L")
     if image.mode in ("RGBA", "LA", "PA") or "transparency" in image.info:

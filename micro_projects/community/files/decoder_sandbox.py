@@ -54,10 +54,7 @@ class DecodedPhoto:
 
 
 def decode_photo(body: bytes) -> DecodedPhoto:
-    """Re-encode a photo in the sandbox.
-
-    Raises `Refused` if it is unreadable, has too many pixels or exceeds the decoder's limits.
-    """
+    """Re-encode a photo in the sandbox, refusing one that is unreadable or exceeds the limits."""
     return parse_photo(*_decode_in_sandbox(body, rules.WIDTHS))
 
 
@@ -82,10 +79,7 @@ def parse_photo(header: Mapping[str, Any], jpeg_data: bytes) -> DecodedPhoto:
 
 
 def _decode_in_sandbox(body: bytes, widths: Sequence[int]) -> tuple[dict[str, Any], bytes]:
-    """Run the sandboxed image decoder and return its JSON header and the concatenated JPEG files, one per width.
-
-    Raises `Refused` on any failure.
-    """
+    """Return the decoder's JSON header and the concatenated JPEG files, one per width."""
     image_format = rules.detect_image_format(body)
     require(image_format, rules.NOT_A_PHOTO)
     job = {
@@ -167,6 +161,5 @@ def _build_environment(libraries: tuple[str, ...]) -> dict[str, str]:
 
 
 def report_failure(reason: str) -> Refused:
-    """Log a decoder failure and return the error to raise."""
     _log.warning("an upload was rejected because the image decoder failed: %.300r", reason)
     return Refused(rules.DECODER_FAILED)

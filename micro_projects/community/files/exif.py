@@ -13,9 +13,7 @@ MICRO = 1_000_000
 
 
 class ExifData(NamedTuple):
-    """Capture time (local if the camera gives no zone) and position (longitude, latitude) in millionths of a
-    degree.
-    """
+    """The time is local if the camera gives no zone; (longitude, latitude) is in microdegrees."""
 
     taken_at: datetime | None = None
     spot: tuple[int, int] | None = None
@@ -25,14 +23,11 @@ NOTHING = ExifData()
 
 
 def parse_tags(tags: Mapping[str, Any]) -> ExifData:
-    """Parse the decoder's raw EXIF values, dropping invalid ones."""
     return ExifData(_parse_time(tags), _parse_position(tags))
 
 
 def _parse_time(tags: Mapping[str, Any]) -> datetime | None:
-    """Return a photo's capture time from its EXIF values, assuming the local zone if none is given; None if
-    invalid.
-    """
+    """Assume the local zone if none is given, and return None for an invalid time."""
     timestamp, offset = (str(tags.get(name, "")).strip("\0 ") for name in ("taken", "offset"))
     if offset:  # since Python 3.15, %z also matches nothing, and the time then has no zone
         with suppress(ValueError):
@@ -43,9 +38,7 @@ def _parse_time(tags: Mapping[str, Any]) -> datetime | None:
 
 
 def _parse_position(tags: Mapping[str, Any]) -> tuple[int, int] | None:
-    """Return (longitude, latitude) in microdegrees, or None if invalid or zero, which phones write without a GPS
-    fix.
-    """
+    """Return (longitude, latitude) in microdegrees, or None if invalid or zero (no GPS fix)."""
     try:
         lon, lat = (round(float(tags[name]) * MICRO) for name in ("longitude", "latitude"))
     except (KeyError, TypeError, ValueError, OverflowError):

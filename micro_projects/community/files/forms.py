@@ -31,10 +31,7 @@ from micro_projects.web.forms import at_most, reject_personal_numbers
 
 
 class UploadField(FileField):  # type: ignore[misc]
-    """A field for a photo or PDF.
-
-    After validation, `prepared` holds the stored upload (None if no file was chosen).
-    """
+    """After validation, `prepared` holds the stored photo or PDF, or None if none was chosen."""
 
     data: Any
     prepares: Callable[[IO[bytes]], StoredUpload] = staticmethod(prepare)
@@ -42,7 +39,6 @@ class UploadField(FileField):  # type: ignore[misc]
     hint = _l("照片（不超过 30 MB）或 PDF 文件（不超过 12 MB）。")
 
     def __init__(self, label: Any = None, validators: Any = None, **kwargs: Any) -> None:
-        """Create a form field for uploading a photo or document, with a default hint and accepted file types."""
         kwargs.setdefault("description", self.hint)
         kwargs["render_kw"] = {"accept": self.accepts, **kwargs.get("render_kw", {})}
         super().__init__(label, validators, **kwargs)
@@ -78,16 +74,12 @@ class UploadField(FileField):  # type: ignore[misc]
 
 
 class PhotoField(UploadField):
-    """A photo upload field; pair it with an `AltField`."""
-
     prepares = staticmethod(prepare_photo)
     accepts = "image/*"  # given a list of types, WeChat on Android offers no camera
     hint = _l("照片不超过 30 MB，拍摄地点信息将自动清除。")
 
 
 class DocumentField(UploadField):
-    """A PDF upload field."""
-
     prepares = staticmethod(prepare_document)
     accepts = "application/pdf"
     hint = _l("PDF 文件，不超过 12 MB。")
@@ -105,7 +97,6 @@ class AltField(StringField):  # type: ignore[misc]
     """A photo's alt text; required when the field named `of` has a file."""
 
     def __init__(self, label: Any = None, *, of: str, **kwargs: Any) -> None:
-        """Create a photo's alt text field; `of` names the upload field in the same form that it describes."""
         kwargs.setdefault("description", _l("请用一句话描述照片内容，供读屏软件朗读。"))
         super().__init__(
             label or _l("照片说明"), [at_most(rules.ALT_CHARACTERS), reject_personal_numbers], **kwargs
@@ -120,7 +111,6 @@ class AltField(StringField):  # type: ignore[misc]
             self.flags.required = True
 
     def pre_validate(self, form: Any) -> None:
-        """Require a description if a photo was uploaded."""
         if form[self.of].data and not (self.data or "").strip():
             raise StopValidation(format_refusal(Refused(rules.NO_ALT)))
 

@@ -12,7 +12,6 @@ from micro_projects.kernel.check_result import Finding
 
 
 def check_files_exist() -> Iterator[Finding]:
-    """Yield a finding if the storage is unavailable, or for each file that is missing from it."""
     if fault := storage.store().fault():
         yield Finding("files", fault)
         return
@@ -21,9 +20,7 @@ def check_files_exist() -> Iterator[Finding]:
 
 
 def _exclude_destroyed(tokens: set[str]) -> set[str]:
-    """Return those of the file tokens whose files were not deliberately destroyed, using a fresh snapshot since a
-    destruction may commit during the check.
-    """
+    """Use a fresh snapshot, since a destruction may commit during the check."""
     if not tokens:
         return tokens
     begin_snapshot()

@@ -44,10 +44,7 @@ def _scan_for_orphans(due: Due) -> list[str]:
 
 
 def _list_orphaned_files(now: datetime) -> list[str]:
-    """Return the names of the day-old stored files to delete: those without a database row or destroyed.
-
-    Shortly after a restore, only the destroyed ones.
-    """
+    """List day-old files without a row or destroyed; just after a restore, only destroyed ones."""
     orphans = queries.left_over(_get_orphan_cutoff())
     if orphans and audit_trail_queries.was_done("log.succeed", now - SPARED):
         return sorted(queries.destroyed().intersection(orphans))
@@ -55,16 +52,12 @@ def _list_orphaned_files(now: datetime) -> list[str]:
 
 
 def sweep(due: Due, now: datetime, listed: Sequence[str] | None = None) -> None:
-    """Scheduled job: after commit, delete the stored files that have no database row or were destroyed.
-
-    `listed` is the result of a scan made before the write lock was taken.
-    """
+    """Delete orphaned and destroyed files after commit; `listed` was scanned before the write lock."""
     orphans = _scan_for_orphans(due) if listed is None else queries.without_row(listed)
     after_commit(lambda: _delete_files(orphans))
 
 
 def _delete_files(orphans: Sequence[str]) -> None:
-    """Delete these storage entries, logging any failure."""
     try:
         for name in orphans:
             storage.discard_old(name)
@@ -75,10 +68,7 @@ def _delete_files(orphans: Sequence[str]) -> None:
 
 
 def _get_orphan_cutoff() -> float:
-    """Return the Unix time one day ago, before which a stored file without a database row may be deleted.
-
-    It uses the system time, as file times do, not a demo clock.
-    """
+    """Return the Unix time a day ago by the system clock, which file times use, not a demo clock."""
     return time.time() - OLD
 
 

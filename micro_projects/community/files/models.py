@@ -20,8 +20,6 @@ _UNHASHED = text("perceptual_hash IS NULL AND width IS NOT NULL")
 
 
 class File(Base):
-    """An uploaded photo or document, stored under a random token."""
-
     __tablename__ = "file"
     __table_args__ = (
         CheckConstraint(
@@ -63,17 +61,14 @@ class File(Base):
 
     @property
     def is_withheld(self) -> bool:
-        """Return whether the file is redacted."""
         return self.sealed_alt is not None
 
     @property
     def is_photo(self) -> bool:
-        """Return whether the stored file is a photo rather than a document."""
         return self.media == PHOTO
 
     @property
     def suffix(self) -> str:
-        """Return the file extension for downloads."""
         return SUFFIXES.get(self.media, "jpg")
 
 

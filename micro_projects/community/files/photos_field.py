@@ -31,7 +31,6 @@ class PhotosField(MultipleFileField):  # type: ignore[misc]  # the library has n
     """Up to `limit` photos. Validation stores them in `uploads`; one bad file does not lose the others."""
 
     def __init__(self, label: Any = None, *, limit: int, **kwargs: Any) -> None:
-        """Create the field."""
         super().__init__(label, render_kw={"accept": PhotoField.accepts}, **kwargs)
         self.limit = limit
         self.prepares: Callable[[IO[bytes]], StoredUpload] = prepare_photo
@@ -57,7 +56,6 @@ class PhotosField(MultipleFileField):  # type: ignore[misc]  # the library has n
                 self.errors.append(filename + _("：") + format_refusal(refused))
 
     def _keep(self, filename: str, photo: StoredUpload) -> None:
-        """Add a stored photo and sign it for redisplay."""
         name = f"{self.name}-{len(self.uploads)}"
         preview.keep_file(name, {**photo.known(), "filename": filename})
         self.uploads.append(Upload(filename, photo, preview.get_upload_hidden_field(name)))

@@ -14,8 +14,6 @@ from micro_projects.web import preview
 
 
 class PreviewPhoto(NamedTuple):
-    """A stored photo with its caption."""
-
     token: str
     caption: str
 

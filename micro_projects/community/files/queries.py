@@ -25,18 +25,15 @@ _EXPECTED = File.alt != rules.DESTROYED_ALT
 
 
 def file(token: str) -> File:
-    """Return the file with this token. Raises `Refused` (404) if there is none."""
     return require_found(db.session.scalar(select(File).where(File.token == token)), rules.NO_FILE)
 
 
 def token_exists(token: str) -> bool:
-    """Return whether a file row has this token."""
     return db.session.scalar(*_select_id_by_token(token)) is not None
 
 
 @built_once
 def _select_id_by_token(token: str) -> Select[int]:
-    """Select the id of the file row with this storage token."""
     return select(File.id).where(File.token == token)
 
 
@@ -86,9 +83,7 @@ def list_unrestricted(condition: ColumnElement[bool]) -> Sequence[File]:
 
 
 def _may_open(by: Actor, row: File) -> bool:
-    """Return whether `by` may open a non-public file: by role, else by the `check_file_owner` hook, else as its
-    uploader.
-    """
+    """Decide by role, else by the `check_file_owner` hook, else by who uploaded the file."""
     if by.holds(rules.READERS, row.path):
         return True
     for kind in hookspecs.check_file_owner.kinds():
@@ -111,7 +106,6 @@ def _was_uploaded_in_former_role(by: Actor, row: File) -> bool:
 
 
 def by_ids(ids: Iterable[int | None]) -> dict[int, File]:
-    """Return files by id in one query, ignoring None ids."""
     wanted = {file_id for file_id in ids if file_id is not None}
     if not wanted:
         return {}
@@ -120,7 +114,6 @@ def by_ids(ids: Iterable[int | None]) -> dict[int, File]:
 
 @built_once
 def _select_by_ids(ids: list[int]) -> Select[File]:
-    """Select the files with these ids."""
     return select(File).where(File.id.in_(ids))
 
 
@@ -138,9 +131,7 @@ def to_data_url(row: File) -> str:
 
 
 def part_name(row: File, width: int | None = None) -> str:
-    """Return the name under which an upload's content is stored: the width (default the largest) for a photo, else
-    ``document``.
-    """
+    """A photo's part is named by its width (by default the largest); any other is `document`."""
     return str(width or rules.WIDTHS[-1]) if row.is_photo else "document"
 
 
@@ -153,10 +144,7 @@ class RecordedFile(NamedTuple):
 
 
 def list_recorded_files() -> list[RecordedFile]:
-    """Return the token, stored part name and recorded hash of every upload that is not destroyed.
-
-    Reads only columns that old schemas have, for pre-upgrade backups.
-    """
+    """Skip destroyed uploads, and read only columns that old schemas have, for pre-upgrade backups."""
     query = select(File).options(load_only(File.token, File.media, File.sha256))
     rows = db.session.scalars(query.where(_EXPECTED))
     return [RecordedFile(row.token, part_name(row), row.sha256) for row in rows]
@@ -183,7 +171,6 @@ def without_row(names: Sequence[str]) -> list[str]:
 
 
 def destroyed() -> set[str]:
-    """Return the tokens of deliberately destroyed files."""
     return set(db.session.scalars(select(File.token).where(File.sealed_alt == "")))
 
 

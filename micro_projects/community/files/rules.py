@@ -121,7 +121,6 @@ def detect_image_format(head: bytes) -> str:
 
 
 def is_within_size_limit(body: bytes) -> bool:
-    """Return whether a file is small enough for its kind."""
     return len(body) <= (MAX_PHOTO_BYTES if detect_image_format(body) else MOST_BYTES)
 
 
@@ -131,10 +130,7 @@ def is_complete_pdf(body: bytes) -> bool:
 
 
 def active_pdf(body: bytes, *, allow_attachments: bool = False) -> bool:
-    """Return whether a PDF visibly contains scripts or attachments.
-
-    Compressed ones are missed, so PDFs are download-only.
-    """
+    """Detect visible scripts or attachments. Compressed ones are missed, so PDFs are download-only."""
     return bool(_PDF_PROGRAM.search(body) or (not allow_attachments and _PDF_ATTACHMENT.search(body)))
 
 

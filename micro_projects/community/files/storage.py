@@ -14,7 +14,6 @@ from micro_projects.community.files import storage_backends
 
 
 def new_token() -> str:
-    """Return an unguessable token for a new file."""
     return secrets.token_urlsafe(18)
 
 
@@ -34,7 +33,6 @@ def folder(token: str) -> Path:
 
 
 def part(token: str, name: str) -> Path:
-    """Return the local storage path of one part (a photo size or ``document``) of an uploaded file."""
     return folder(token) / name
 
 
@@ -44,28 +42,20 @@ def write(token: str, bodies: Mapping[str, bytes]) -> None:
 
 
 def read(token: str, name: str) -> bytes:
-    """Return the content of one part (a photo size or ``document``) of an upload.
-
-    Raises `FileNotFoundError` if it is missing.
-    """
+    """A part is a photo size or `document`. Raises `FileNotFoundError` if it is missing."""
     return store().read(token, name)
 
 
 def sendable(token: str, name: str) -> Path | BytesIO:
-    """Return one part (a photo size or ``document``) of an upload as a path or stream for `send_file`.
-
-    Raises `FileNotFoundError` if it is missing.
-    """
+    """Return a path or stream for `send_file`. Raises `FileNotFoundError` if the part is missing."""
     return store().sendable(token, name)
 
 
 def discard(token: str) -> None:
-    """Delete all parts of a file from the storage."""
     store().discard(token)
 
 
 def tokens() -> Iterator[str]:
-    """Iterate over the tokens of all stored files."""
     return store().tokens()
 
 

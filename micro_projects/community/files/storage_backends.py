@@ -37,22 +37,13 @@ class Store(Protocol):
     """The interface of a storage backend. An unavailable backend raises `OSError`."""
 
     def write(self, token: str, bodies: Mapping[str, bytes]) -> None:
-        """Store an upload's parts (photo sizes or ``document``, by name) durably.
-
-        Call this before committing its row.
-        """
+        """Store the parts (photo sizes or `document`) durably. Call this before committing the row."""
 
     def read(self, token: str, name: str) -> bytes:
-        """Return the content of one part (a photo size or ``document``) of an upload.
-
-        Raises `FileNotFoundError` if it is missing.
-        """
+        """A part is a photo size or `document`. Raises `FileNotFoundError` if it is missing."""
 
     def sendable(self, token: str, name: str) -> Path | BytesIO:
-        """Return one part of a file as a path or stream for `send_file`.
-
-        Raises `FileNotFoundError` if it is missing.
-        """
+        """Return a path or stream for `send_file`. Raises `FileNotFoundError` if the part is missing."""
 
     def parts(self, token: str) -> list[str]:
         """Return the names of an upload's stored parts (photo sizes or ``document``); empty if it does not exist."""
@@ -82,11 +73,9 @@ class Folder:
     """Local storage with one directory per file, written atomically."""
 
     def __init__(self, root: Path) -> None:
-        """Create a store that keeps uploaded files in the local directory `root`."""
         self.root = root
 
     def place(self, token: str) -> Path:
-        """Return the directory of the file with this token."""
         return self.root / validate_token(token)[:2] / token
 
     def write(self, token: str, bodies: Mapping[str, bytes]) -> None:
@@ -105,10 +94,7 @@ class Folder:
             _fsync_directory(directory)
 
     def read(self, token: str, name: str) -> bytes:
-        """Return the content of one part (a photo size or ``document``) of an upload.
-
-        Raises `FileNotFoundError` if it is missing.
-        """
+        """A part is a photo size or `document`. Raises `FileNotFoundError` if it is missing."""
         return (self.place(token) / name).read_bytes()
 
     def sendable(self, token: str, name: str) -> Path:
@@ -119,18 +105,14 @@ class Folder:
         return path
 
     def parts(self, token: str) -> list[str]:
-        """Return the sorted names of an upload's stored parts (photo sizes or ``document``); empty if it does not
-        exist.
-        """
+        """Return the sorted part names (photo sizes or `document`), or none for a missing upload."""
         directory = self.place(token)
         return sorted(part.name for part in directory.iterdir()) if directory.is_dir() else []
 
     def discard(self, token: str) -> None:
-        """Delete a file's directory, if it exists."""
         shutil.rmtree(self.place(token), ignore_errors=True)
 
     def tokens(self) -> Iterator[str]:
-        """Iterate over the tokens of the completely written files."""
         return (directory.name for directory in self._places() if TOKEN.fullmatch(directory.name))
 
     def old(self, before: float) -> Iterator[str]:
@@ -140,7 +122,6 @@ class Folder:
                 yield directory.name
 
     def discard_old(self, name: str) -> None:
-        """Delete the directory of a stored or half-written upload by its name, as listed by `old`."""
         directory = self.place(name.removeprefix("."))
         shutil.rmtree(directory.with_name(name), ignore_errors=True)
 
@@ -149,7 +130,6 @@ class Folder:
         return ""
 
     def _places(self) -> Iterator[Path]:
-        """Yield the directory of every stored or half-written file."""
         for prefix_directory in self.root.iterdir() if self.root.is_dir() else ():
             if prefix_directory.is_dir() and len(prefix_directory.name) == 2:
                 yield from prefix_directory.iterdir()
@@ -168,7 +148,6 @@ class Bucket:
     """S3 storage under a key prefix. A partial file left by a crash has no row and is swept as an orphan."""
 
     def __init__(self, url: str, settings: Settings) -> None:
-        """Create a store for uploaded files in the S3 bucket and key prefix named by `url`."""
         self.url = url
         self._settings = settings
         parts = urlsplit(url)
@@ -176,13 +155,11 @@ class Bucket:
         self._prefix = f"{parts.path.strip('/')}/".removeprefix("/")
 
     def write(self, token: str, bodies: Mapping[str, bytes]) -> None:
-        """Upload each of a file's parts as an object."""
         with self._asking():
             for name, body in bodies.items():
                 self._client.put_object(self.name, self._key(token) + name, BytesIO(body), len(body))
 
     def read(self, token: str, name: str) -> bytes:
-        """Download one part of a file. Raises `FileNotFoundError` if it is missing."""
         with self._asking():
             response = self._client.get_object(self.name, self._key(token) + name)
             try:
@@ -200,14 +177,12 @@ class Bucket:
         return sorted(entry.object_name.rpartition("/")[2] for entry in self._listed(self._key(token)))
 
     def discard(self, token: str) -> None:
-        """Delete all objects of a file."""
         names = self.parts(token)
         with self._asking():
             for name in names:
                 self._client.remove_object(self.name, self._key(token) + name)
 
     def tokens(self) -> Iterator[str]:
-        """Iterate over the distinct tokens in the bucket."""
         return iter(self._touched())
 
     def old(self, before: float) -> Iterator[str]:
@@ -215,7 +190,6 @@ class Bucket:
         return (token for token, at in self._touched().items() if at < before)
 
     def discard_old(self, name: str) -> None:
-        """Delete all objects of an upload by its token, as listed by `old`."""
         self.discard(name)
 
     def fault(self) -> str:
@@ -242,12 +216,10 @@ class Bucket:
         return modified_at
 
     def _listed(self, prefix: str) -> list[Any]:
-        """Return all objects under a key prefix."""
         with self._asking():
             return list(self._client.list_objects(self.name, prefix, recursive=True))
 
     def _key(self, token: str) -> str:
-        """Return the key prefix of a file's parts."""
         return f"{self._prefix}{validate_token(token)[:2]}/{token}/"
 
     @cached_property

@@ -71,5 +71,4 @@ def verify_recorded_files(named: list[RecordedFile], there: Store) -> None:
 
 
 def _sha256(body: bytes) -> bytes:
-    """Return the SHA-256 digest of `body`."""
     return hashlib.sha256(body).digest()

@@ -47,9 +47,7 @@ class StoredUpload:
 
     @classmethod
     def again(cls, known: Mapping[str, Any]) -> StoredUpload:
-        """Rebuild a stored upload from the details that a resubmitted form carried, marking it as left by an
-        earlier submission.
-        """
+        """Rebuild an upload from a resubmitted form, marking it as left by an earlier submission."""
         return cls(**{**known, "sha256": bytes.fromhex(known["sha256"]), "came_back": True})
 
 
@@ -63,9 +61,7 @@ def prepare(stream: IO[bytes]) -> StoredUpload:
 
 
 def prepare_with_exif(stream: IO[bytes]) -> tuple[StoredUpload, exif.ExifData]:
-    """Validate and store an uploaded photo or PDF; return the stored upload and the photo's capture time and
-    position. Raises `Refused` if it is unacceptable.
-    """
+    """Validate and store a photo or PDF; return it with the photo's capture time and position."""
     body = stream.read(rules.MAX_PHOTO_BYTES + 1)
     require(body, rules.EMPTY)
     require(rules.is_within_size_limit(body), rules.TOO_BIG)
@@ -85,22 +81,17 @@ def store_photo(photo: decoder_sandbox.DecodedPhoto) -> StoredUpload:
 
 
 def prepare_photo(stream: IO[bytes]) -> StoredUpload:
-    """Validate and store a photo. Raises `Refused` for any other file."""
     _require_file_kind(stream, ("photo", "heic"), rules.NOT_A_PHOTO)
     return prepare(stream)
 
 
 def prepare_document(stream: IO[bytes]) -> StoredUpload:
-    """Validate and store a PDF. Raises `Refused` for any other file."""
     _require_file_kind(stream, ("pdf",), rules.NOT_A_DOCUMENT)
     return prepare(stream)
 
 
 def prepare_table(stream: IO[bytes]) -> StoredUpload:
-    """Validate and store a PDF, or an XLSX without macros or embedded objects.
-
-    Raises `Refused` for any other file.
-    """
+    """Validate and store a PDF, or an XLSX without macros or embedded objects."""
     start = stream.read(4)
     stream.seek(0)
     if start != b"PK\x03\x04":
@@ -120,10 +111,7 @@ def prepare_table(stream: IO[bytes]) -> StoredUpload:
 
 
 def prepare_as(media: str, body: bytes) -> StoredUpload:
-    """Store a document that the caller has validated as `media` (a key of `SUFFIXES`).
-
-    Raises `Refused` if it is empty or too big.
-    """
+    """Store a document that the caller has validated as `media` (a key of `SUFFIXES`)."""
     require(body, rules.EMPTY)
     require(len(body) <= rules.MOST_BYTES, rules.TOO_BIG)
     return _store_upload(media, {"document": body}, body)
@@ -145,10 +133,7 @@ def discard(*prepared: StoredUpload | None) -> None:
 
 @contextmanager
 def discard_on_failure(*prepared: StoredUpload | None) -> Iterator[None]:
-    """Wrap a write transaction and delete the uploads if it fails.
-
-    Not for forms that are redisplayed with their files.
-    """
+    """Wrap a write transaction in this, unless its form is redisplayed with its files."""
     try:
         yield
     except PreviewRequired:  # preview: the confirmation still needs the files
@@ -170,9 +155,7 @@ def _require_file_kind(stream: IO[bytes], kinds: tuple[str, ...], refusal: Refus
 def _store_upload(
     media: str, bodies: dict[str, bytes], main: bytes, width: int | None = None, height: int | None = None
 ) -> StoredUpload:
-    """Store an upload's files (photo sizes or the document, by name) under a new token and return its details; size
-    and hash are those of `main`.
-    """
+    """Store the parts under a new token; the returned size and hash are those of `main`."""
     token = storage.new_token()
     storage.write(token, bodies)
     return StoredUpload(token, media, len(main), hashlib.sha256(main).digest(), width, height)

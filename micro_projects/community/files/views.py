@@ -40,10 +40,7 @@ def document(token: str) -> ResponseReturnValue:
 
 
 def build_file_response(row: File, width: int | None = None, *, on_record: bool = False) -> Response:
-    """Return a sandboxed response with the file's content.
-
-    Raises `Refused` (410) if it is redacted, unless the access is audited (`on_record`).
-    """
+    """The response is sandboxed. A redacted file is served only if access is audited (`on_record`)."""
     require(on_record or not _is_sealed_for_viewer(row), rules.WITHHELD)
     response = _send_unless_cached(row, queries.part_name(row, width))
     response.headers["Content-Security-Policy"] = POLICY

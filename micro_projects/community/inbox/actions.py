@@ -56,9 +56,7 @@ def send_notification(
 
 
 def send_urgent_throttled(people: Iterable[int | None], sentence: Sentence, url: str, now: datetime) -> None:
-    """Send an urgent notification that others can trigger repeatedly, throttled: it is not urgent for recipients
-    with an unread one from the last day.
-    """
+    """Others can trigger this repeatedly, so it is not urgent if one from the last day is unread."""
     recipients = {person_id for person_id in people if person_id is not None}
     recently_alerted = queries.find_alerted_since(recipients, sentence.msgid, now - timedelta(days=1))
     send_notification(recipients - recently_alerted, sentence, url, now, at_once=True)
@@ -156,7 +154,6 @@ def _insert_or_queue(messages: Iterable[_Message]) -> None:
 
 
 def _insert_into_inboxes(messages: Iterable[_Message]) -> None:
-    """Insert a `Notification` row for every recipient of these messages."""
     if rows := [message.said | {"person_id": person} for message in messages for person in message.people]:
         db.session.connection().execute(_INSERT_NOTIFICATION, rows)
 
@@ -250,9 +247,7 @@ def unfollow(by: Actor, subject: SubjectRow, now: datetime) -> None:
 
 
 def add_followers(people: Iterable[int | None], ref: Subject, now: datetime) -> None:
-    """Subscribe people such as the author and supporters to a subject, except those who follow or once unfollowed
-    it.
-    """
+    """Skip those who already follow the subject or once unfollowed it."""
     existing_ids = {row.person_id for row in queries.list_follows(ref.id)}
     new_ids = sorted({person_id for person_id in people if person_id is not None} - existing_ids)
     since = bulk.encode_instant(now)

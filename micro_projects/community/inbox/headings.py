@@ -18,10 +18,7 @@ _PROJECT_SUFFIX = re.compile(r"(?<=\d{3})-[FM]\d+$")
 
 
 def build_headings(topics: Collection[str]) -> dict[str, str]:
-    """Return "community · title", as far as known, for each record code or URL.
-
-    The number of queries depends only on the kinds of record.
-    """
+    """Return "community · title" per code or URL; the query count depends only on the record kinds."""
     area_codes = {topic: rules.list_area_codes(topic) for topic in topics}
     wanted = {code for codes in area_codes.values() for code in codes}
     if not wanted:

@@ -39,7 +39,6 @@ def notify_of_disclosure(ref: Subject, kind: str, sentence: Sentence, now: datet
 
 
 def notify_of_roll_correction(person_id: int, now: datetime) -> None:
-    """Notify a resident that staff corrected their roll entry."""
     actions.send_notification(
         [person_id], build_message(MENDED, alert=True), url_for("people.roll_check"), now, at_once=True
     )
@@ -74,7 +73,6 @@ def notify_of_transition(proposal: Any, act: str, now: datetime) -> None:
 
 
 def render_follow_button(proposal: Any, actor: Actor | None) -> str:
-    """Render the follow button for a proposal's page; empty for anonymous users and drafts."""
     if actor is None or actor.person_id is None or not proposal.is_public:
         return Markup()
     following = queries.follows(actor.id, proposal.id)

@@ -19,16 +19,13 @@ from micro_projects.kernel.jobs import Due, Job
 
 
 def mailings(now: datetime) -> Iterator[Due]:
-    """Yield one due item covering all queued mailings, if there are any."""
     first, last = db.session.execute(select(func.min(Mailing.at), func.max(Mailing.at))).one()
     if first is not None:
         yield Due(last.isoformat(), first)
 
 
 def finish_mailings(due: Due, now: datetime) -> None:
-    """Do nothing: the scheduler requires a final step, but this job has already delivered the queued notifications
-    in smaller steps.
-    """
+    """Do nothing: the scheduler requires a final step, but the earlier ones delivered everything."""
 
 
 def list_settled_disputes(now: datetime) -> Iterator[Due]:

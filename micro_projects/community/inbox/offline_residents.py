@@ -17,18 +17,13 @@ from micro_projects.web.i18n.messages import Sentence
 
 
 def without_address(person_ids: Sequence[int]) -> list[int]:
-    """Return those of the people who have no address on a configured channel.
-
-    An account does not count, as nobody visits its inbox unprompted.
-    """
+    """Only configured channels count. An account does not, as nobody visits its inbox unprompted."""
     reached = activation_queries.reached_by(person_ids, ADDRESSES)
     return [person_id for person_id in dict.fromkeys(person_ids) if person_id not in reached]
 
 
 def unreached(person_ids: Sequence[int], place_id: int) -> dict[int, str]:
-    """Return roll entry codes, by person id, for those of the people on the community's roll who cannot be
-    notified.
-    """
+    """Return the roll entry codes, by person id, of those who cannot be notified."""
     unreachable_ids = without_address(person_ids)
     query = select(RollEntry.person_id, RollEntry.code).where(
         RollEntry.person_id.in_(unreachable_ids),

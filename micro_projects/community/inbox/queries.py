@@ -24,13 +24,11 @@ from micro_projects.kernel.subject import Subject
 
 
 def unread(person_id: int) -> int:
-    """Return the number of a person's unread notifications."""
     return db.session.scalar(*_select_unread_count(person_id)) or 0
 
 
 @built_once
 def _select_unread_count(person_id: int) -> Select[int]:
-    """Select the number of a person's unread notifications."""
     return select(func.count()).where(Notification.person_id == person_id, Notification.read_at.is_(None))
 
 
@@ -75,9 +73,7 @@ def build_display_columns() -> dict[str, Label[str]]:
 
 
 def load_displayed_messages(ids: Collection[int]) -> dict[int, dict[str, Any]]:
-    """Return the `msgid` and `facts` to display for each notification, by id, with references to the public log and
-    redactions resolved.
-    """
+    """Return `msgid` and `facts` by id, with public log references and redactions resolved."""
     rows = db.session.execute(*_select_displayed_messages(list(ids))) if ids else ()
     return {id_: {"facts": canonical.load(facts.encode()), "msgid": msgid} for id_, msgid, facts in rows}
 
@@ -113,7 +109,6 @@ def inbox(person_id: int, before: int, limit: int) -> Sequence[InboxRow]:
 
 @built_once
 def _select_inbox(person_id: int, limit: int) -> Select[*tuple[Any, ...]]:
-    """Select a person's newest notifications with their followed subjects."""
     return (
         select(
             Notification.id,
@@ -147,7 +142,6 @@ def titles(subjects: Iterable[Subject]) -> dict[int, str]:
 
 
 def pages(subject_ids: Collection[int]) -> dict[int, str]:
-    """Return the page URL of each subject, by id."""
     if not subject_ids:
         return {}
     rows = db.session.execute(
@@ -164,7 +158,6 @@ def pages(subject_ids: Collection[int]) -> dict[int, str]:
 
 
 def get_notification(person_id: int, letter_id: int) -> Notification:
-    """Return one of a person's notifications. Raises `Refused` (404) if it is not theirs."""
     query = select(Notification).where(Notification.id == letter_id, Notification.person_id == person_id)
     return require_found(db.session.scalar(query), rules.NO_LETTER)
 
@@ -176,9 +169,7 @@ _preloaded_followers: ContextVar[Mapping[int, set[int]]] = ContextVar(
 
 @contextmanager
 def preload_followers(subject_ids: Iterable[int]) -> Iterator[None]:
-    """Preload these subjects' followers in one query for `followers` calls in the block, which must not add
-    followers.
-    """
+    """One query serves the `followers` calls in the block, which must not add followers."""
     token = _preloaded_followers.set(_load_followers(list(subject_ids)))
     try:
         yield
@@ -216,7 +207,6 @@ def _load_followers(subject_ids: Sequence[int]) -> dict[int, set[int]]:
 
 
 def followers(subject_id: int) -> set[int]:
-    """Return the ids of the people who currently follow a subject."""
     if (preloaded := _preloaded_followers.get().get(subject_id)) is not None:
         return preloaded
     return _load_followers([subject_id])[subject_id]
@@ -231,17 +221,14 @@ def list_follows(subject_id: int, person_id: int | None = None) -> list[Follow]:
 
 
 def follows(person_id: int, subject_id: int) -> bool:
-    """Return whether a person currently follows a subject."""
     rows = list_follows(subject_id, person_id)
     return bool(rows) and rows[-1].stopped_at is None
 
 
 def followed_subject(kind: str, code: str) -> SubjectRow:
-    """Return the followable subject with this kind and code. Raises `Refused` (404) if there is none."""
     query = select(SubjectRow).where(SubjectRow.kind == kind, SubjectRow.code == code)
     return require_found(db.session.scalar(query) if kind in rules.FOLLOWED else None, rules.NO_SUBJECT)
 
 
 def subject(subject_id: int) -> SubjectRow:
-    """Return the subject row with this id, which must exist."""
     return db.session.get_one(SubjectRow, subject_id)

@@ -43,9 +43,7 @@ class Milestone(NamedTuple):
 
 
 def weight(facts: Mapping[str, Any], now: datetime) -> int:
-    """Return a notification's priority: `DEADLINE` if its placeholder values include a future time, else
-    `ORDINARY`.
-    """
+    """Return `DEADLINE` if the placeholder values include a future time, else `ORDINARY`."""
     values = (
         datetime.fromisoformat(value["moment"]) if isinstance(value, dict) and "moment" in value else value
         for value in facts.values()
@@ -54,9 +52,7 @@ def weight(facts: Mapping[str, Any], now: datetime) -> int:
 
 
 def mentions_upcoming_date(facts: Mapping[str, Any], today: date) -> bool:
-    """Return whether the message's facts include a date from `today` on; a deadline for direct recipients, but not
-    followers.
-    """
+    """A date from `today` on is a deadline for direct recipients, but not for followers."""
     days = (value["day"] for value in facts.values() if isinstance(value, dict) and "day" in value)
     return any(datetime.fromisoformat(day).date() >= today for day in days)
 

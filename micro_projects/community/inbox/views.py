@@ -66,7 +66,6 @@ def read_all() -> ResponseReturnValue:
 @bp.post("/follow/<kind>/<code>")
 @allow("letters.follow")
 def follow(kind: str, code: str) -> ResponseReturnValue:
-    """Follow a subject and redirect back."""
     with begin_write() as now:
         subject = queries.followed_subject(kind, code)
         actions.follow(get_actor(), subject, now)
@@ -76,7 +75,6 @@ def follow(kind: str, code: str) -> ResponseReturnValue:
 @bp.post("/unfollow/<kind>/<code>")
 @allow("letters.unfollow")
 def unfollow(kind: str, code: str) -> ResponseReturnValue:
-    """Unfollow a subject and redirect back."""
     with begin_write() as now:
         subject = queries.followed_subject(kind, code)
         actions.unfollow(get_actor(), subject, now)
@@ -84,12 +82,10 @@ def unfollow(kind: str, code: str) -> ResponseReturnValue:
 
 
 def _get_return_url(subject: SubjectRow) -> str:
-    """Return the form's local `next` URL, or else the subject's page."""
     return same_site(request.form.get("next"), _get_subject_url(subject))
 
 
 def _get_subject_url(subject: SubjectRow) -> str:
-    """Return the URL of a subject's page, or of the inbox if it has none."""
     descriptions = (
         hookspecs.describe_subjects(subject.kind, [subject.id])
         if hookspecs.describe_subjects.is_implemented(subject.kind)

@@ -258,10 +258,7 @@ def _build_outgoing_line(notification: Notification, url: str) -> dict[str, Any]
 
 
 def send_codes(leaving: Sequence[Outgoing], now: datetime, *, waited_for: bool) -> None:
-    """Queue activation codes, each encrypted with its recipient's key.
-
-    With `waited_for`, the recipient is waiting, so the code is sent immediately, even at night.
-    """
+    """Queue codes encrypted with each recipient's key; `waited_for` sends at once, even at night."""
     keys = queries.keys([outgoing.activation.person_id for outgoing in leaving])
     rows = []
     by_template = bool(current_app.extensions["settings"].sms_provider)
@@ -285,7 +282,6 @@ def send_codes(leaving: Sequence[Outgoing], now: datetime, *, waited_for: bool) 
 
 
 def send_phone_code(person_id: int, phone: str, code: str, until: datetime, now: datetime) -> None:
-    """Queue the SMS code that confirms a new phone number."""
     _queue_sms_code(
         prefix=f"{rules.ASKED}phone-",
         msgid=PHONE_CODE,
@@ -325,7 +321,6 @@ def _queue_sms_code(
 def build_dispatch(
     key: str, channel: str, lines: list[canonical.Value], until: datetime | None, now: datetime
 ) -> dict[str, object]:
-    """Return the column values of a new outgoing message in the delivery queue, without its recipient."""
     return {
         "key": key,
         "channel": channel,

@@ -40,10 +40,7 @@ def send_test(by: Actor, channel: str, now: datetime, group: Place | None = None
 
 
 def resend(by: Actor, channel: str, since: datetime, now: datetime, only: int | None = None) -> int:
-    """Queue a channel's failed messages in the actor's areas again, or `only` the one with that id; return how many.
-
-    The sender still drops those that have expired, and observes quiet hours.
-    """
+    """Requeue failed messages (or the id `only`) and count them; expiry and quiet hours still apply."""
     _permit_somewhere(by, "delivery.resend")
     require(channel in queries.channels(), rules.NO_CHANNEL)
     statement = (

@@ -10,8 +10,6 @@ from micro_projects.web.forms import Form, at_most, to_half_width
 
 
 class PreferencesForm(Form):
-    """Delivery channel, e-mail and WeCom addresses, and which notifications to forward."""
-
     channel = RadioField(_l("通知设置"), [Optional()])
     mail = StringField(
         _l("电子邮箱"),

@@ -19,7 +19,6 @@ _log = logging.getLogger(__name__)
 
 
 def list_states() -> dict[str, ChannelState]:
-    """Return the state of each configured channel that has been used."""
     query = select(ChannelState).where(ChannelState.channel.in_(queries.channels()))
     return {state.channel: state for state in db.session.scalars(query)} if queries.channels() else {}
 
@@ -60,7 +59,6 @@ def record_error(channel: str, error: str, now: datetime) -> None:
 
 
 def _get_state(channel: str) -> ChannelState:
-    """Return a channel's row, creating it on first use."""
     state = db.session.get(ChannelState, channel)
     if state is None:
         state = ChannelState(channel=channel, error="", failures=0)

@@ -10,16 +10,13 @@ from micro_projects.kernel.check_result import Finding
 
 
 def check_wecom_robots() -> Iterator[Finding]:
-    """Yield a doctor finding for each code in the WECOM_ROBOTS setting (WeCom group webhooks) that is no
-    community's code; none before initial setup.
-    """
+    """Report codes in WECOM_ROBOTS (group webhooks) that are no community's, once setup is done."""
     community_codes = {place.code for place in place_queries.communities()}
     for code in sorted(queries.robots().keys() - community_codes) if community_codes else ():
         yield Finding("settings", f"MICRO_PROJECTS_WECOM_ROBOTS names {code}, but no community has that code")
 
 
 def check_channels() -> Iterator[Finding]:
-    """Yield a finding for each configured channel that is failing."""
     for channel, state in sorted(health.list_states().items()):
         if state.failing_since:
             since = state.failing_since.isoformat(timespec="minutes")

@@ -21,28 +21,20 @@ _WAITING = Notification.tell_at.is_not(None)
 
 
 def open_announcements(now: datetime) -> Iterator[Due]:
-    """Yield a due item for the next batch of each unfinished announcement."""
     for announcement in db.session.scalars(_OPEN.order_by(Announcement.id).limit(AT_ONCE)):
         yield Due(f"{announcement.id}:{announcement.after}", announcement.at)
 
 
 def deliver_announcement(due: Due, now: datetime) -> None:
-    """Scheduled job: deliver the announcement named by `due` to the next batch of residents on the roll."""
     actions.announce_to_next_batch(db.session.get_one(Announcement, int(due.key.partition(":")[0])), now)
 
 
 def list_due_notifications(now: datetime) -> Iterator[Due]:
-    """Yield one scheduler work item for each batch of notifications that are due to be forwarded by SMS, e-mail or
-    WeCom.
-    """
     for person_id, notification_id, at in queries.list_due_notifications(now, AT_ONCE)[:: rules.SENT_ON]:
         yield Due(f"{person_id}:{notification_id}", at or now)
 
 
 def forward_notifications(due: Due, now: datetime) -> None:
-    """Scheduled job: queue outgoing messages for the notifications of the person named by `due`, and of those who
-    have waited longest.
-    """
     others = {person for person, _, _ in queries.list_due_notifications(now, rules.SENT_ON)}
     actions.forward_notifications(int(due.key.partition(":")[0]), now, others)
 

@@ -102,7 +102,6 @@ class Mailer:
         return connection
 
     def _disconnect(self) -> None:
-        """Close the connection, if one is open."""
         if self._connection is not None:
             with closing(self._connection), suppress(OSError):
                 self._connection.quit()
@@ -110,7 +109,6 @@ class Mailer:
 
 
 def _classify_error(error: OSError) -> SendError:
-    """Translate an SMTP or network error."""
     if isinstance(error, smtplib.SMTPRecipientsRefused):
         code, reason = next(iter(error.recipients.values()))
         hold = code in _NOT_AUTHENTICATED

@@ -23,8 +23,6 @@ from micro_projects.extensions import db
 
 
 class SlipRecipient(NamedTuple):
-    """A resident to be notified by a printed slip."""
-
     person_id: int
     grid: str
     household: str
@@ -79,15 +77,12 @@ def _load_in_door_order(entry_query: Select[RollEntry]) -> list[SlipRecipient]:
 
 
 def announcement(place_id: int, key: str, now: datetime) -> Announcement | None:
-    """Return a community's unexpired announcement with this key, or None."""
     query = select(Announcement).where(Announcement.place_id == place_id, Announcement.until > now)
     return db.session.scalar(query.where(Announcement.key == key))
 
 
 def waiting(announcement: Announcement, among: Sequence[int] | None = None) -> list[SlipRecipient]:
-    """Return the residents who still need a slip for the announcement, optionally only those `among` these person
-    ids.
-    """
+    """Return the residents who still need a slip, optionally only those `among` these person ids."""
     query = select(RollEntry).join(
         Announcement, and_(Announcement.id == announcement.id, *_build_needs_slip_conditions(open_channels()))
     )
@@ -105,13 +100,10 @@ def printed(announcement: Announcement, at: datetime) -> list[SlipRecipient]:
 
 
 def _build_slip_conditions(key: Any) -> list[ColumnElement[bool]]:
-    """Return the conditions for the printed slips of the announcement with this key."""
     return [Dispatch.channel == PAPER, Dispatch.key.startswith(key + "-")]
 
 
 class PendingSlips(NamedTuple):
-    """An active announcement and the number of residents who still need a slip."""
-
     announcement: Announcement
     place: Place
     people: int
@@ -131,9 +123,7 @@ def list_pending_slips(paths: Sequence[str], now: datetime) -> list[PendingSlips
 def _select_pending_slips(
     below: Sequence[str], now: datetime, *, channels: tuple[str, ...]
 ) -> Select[Announcement, Place, int]:
-    """Select (announcement, community, residents still needing a printed slip) for the unexpired, fully delivered
-    announcements in or below these area paths.
-    """
+    """Only unexpired, fully delivered announcements in or below these paths are included."""
     return (
         select(Announcement, Place, func.count(RollEntry.id))
         .join(Place, Place.id == Announcement.place_id)
@@ -146,8 +136,6 @@ def _select_pending_slips(
 
 
 class Batch(NamedTuple):
-    """Slips that were printed together."""
-
     announcement: Announcement
     at: datetime
     people: int

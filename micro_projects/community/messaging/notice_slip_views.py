@@ -25,7 +25,6 @@ from micro_projects.web.transactions import begin_form_write, begin_write
 @bp.get("/delivery/<place>")
 @allow("delivery.print")
 def slips(place: str) -> ResponseReturnValue:
-    """Show a community's active announcements, the slips still to print and the printed batches."""
     return _render_slips_page(_get_permitted_place(place))
 
 
@@ -55,7 +54,6 @@ def print_slips(place: str) -> ResponseReturnValue:
 @bp.get("/delivery/<place>/personal.pdf")
 @allow("delivery.print")
 def print_personal_slips(place: str) -> Response:
-    """Return the slips for personal notifications that failed."""
     community = _get_permitted_place(place)
     messages = undelivered.list_undelivered([community.path], now())
     require(messages, rules.NO_SUCH_OCCASION)
@@ -65,7 +63,6 @@ def print_personal_slips(place: str) -> Response:
 @bp.post("/delivery/<place>/personal")
 @allow("delivery.print")
 def confirm_personal_slips(place: str) -> ResponseReturnValue:
-    """Record that the slips for personal notifications were handed out."""
     community = _get_permitted_place(place)
     with begin_form_write() as at:
         undelivered.record_handed_out(get_actor(), community, request.form.get("shown", "").split(), at)
@@ -73,7 +70,6 @@ def confirm_personal_slips(place: str) -> ResponseReturnValue:
 
 
 def _get_requested_announcement(community: Place) -> Announcement:
-    """Return the active announcement named in the form. Raises `Refused` if there is none."""
     return require_found(
         notice_slip_queries.announcement(community.id, request.form.get("occasion", ""), now()),
         rules.NO_SUCH_OCCASION,
@@ -81,7 +77,6 @@ def _get_requested_announcement(community: Place) -> Announcement:
 
 
 def _parse_batch_time(text: str) -> datetime:
-    """Parse a print batch's ISO time. Raises `Refused` if it is invalid."""
     try:
         return datetime.fromisoformat(text).astimezone(UTC)
     except (ValueError, OverflowError):
@@ -89,7 +84,6 @@ def _parse_batch_time(text: str) -> datetime:
 
 
 def _build_pdf_response(community: Place, pdf: bytes) -> Response:
-    """Return the PDF as an uncached download."""
     response = Response(pdf, mimetype="application/pdf")
     save_as(response, f"{community.code}-notices.pdf")
     response.headers["Cache-Control"] = "no-store"
@@ -97,7 +91,6 @@ def _build_pdf_response(community: Place, pdf: bytes) -> Response:
 
 
 def _render_slips_page(community: Place, extra: Sequence[str] = ()) -> str:
-    """Render the notice slips page with the error lines `extra`."""
     return render_template(
         "community/messaging/slips.html",
         place=community,
@@ -111,7 +104,6 @@ def _render_slips_page(community: Place, extra: Sequence[str] = ()) -> str:
 
 
 def _get_permitted_place(code: str) -> Place:
-    """Return the area with this code. Raises `Refused` (403) unless the user may print notice slips there."""
     place = place_queries.place(code)
     require(may(get_actor(), "delivery.print", place.id, place.path), NOT_ALLOWED)
     return place

@@ -32,9 +32,7 @@ from micro_projects.web.pdf.render import draw_qr_code, typeset
 
 
 def list_next_recipients(announcement: Announcement) -> list[SlipRecipient]:
-    """Return the next residents to get a printed slip of the announcement: complete households, up to one PDF's
-    worth.
-    """
+    """Return complete households, up to one PDF's worth."""
     recipients: list[SlipRecipient] = []
     for number, (_door, people) in enumerate(
         groupby(notice_slip_queries.waiting(announcement), lambda recipient: recipient.door)
@@ -46,7 +44,6 @@ def list_next_recipients(announcement: Announcement) -> list[SlipRecipient]:
 
 
 def format_announcement(announcement: Announcement, lang: str) -> str:
-    """Return the announcement's text in the language `lang`."""
     facts: Any = canonical.load(announcement.facts.encode())
     text = site_identity.rename(announcement.msgid) if lang == "zh" else _(announcement.msgid)
     return format_message(text, facts, lang)
@@ -101,10 +98,7 @@ def render_slips(place: Place, text: str, url: str, labels: list[str], dated: da
 def record_printed(
     by: Actor, place: Place, announcement: Announcement, told: Sequence[SlipRecipient], now: datetime
 ) -> None:
-    """Record that slips were printed for the residents in `told`, so that later batches skip them.
-
-    Raises `Refused` if any already has one.
-    """
+    """Record the slips of the residents in `told`, so that later batches skip them."""
     permit(by, "delivery.print", place.id, place.path)
     waiting_ids = {
         recipient.person_id

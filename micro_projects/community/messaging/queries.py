@@ -42,14 +42,11 @@ HAS_FAILED = Dispatch.state.in_(("given_up", "waiting", "late")) & (
 
 
 def channels() -> frozenset[str]:
-    """Return the names of the configured delivery channels."""
     configured: frozenset[str] = current_app.extensions["settings"].channels
     return configured
 
 
 class Preferences(NamedTuple):
-    """A person's delivery channel and the minimum notification weight to forward."""
-
     channel: str
     least: int
 
@@ -60,9 +57,7 @@ def choice(person_id: int) -> Preferences:
 
 
 def choices(person_ids: Sequence[int]) -> dict[int, Preferences]:
-    """Return notification preferences by person id, falling back to SMS if the chosen channel's address was
-    deleted. Without SMS, the default is WeChat.
-    """
+    """Fall back to SMS if the chosen address was deleted. Without SMS, the default is WeChat."""
     default = "wechat" if "wechat" in channels() and "sms" not in channels() else "sms"
     saved = {
         row.person_id: Preferences(default if row.channel and not has_address else row.channel, row.least)
@@ -73,9 +68,7 @@ def choices(person_ids: Sequence[int]) -> dict[int, Preferences]:
 
 @built_once
 def _select_choices(person_ids: Sequence[int]) -> Select[DeliveryChoice, bool]:
-    """Select these people's notification preferences, each with whether an address is stored for the chosen
-    channel.
-    """
+    """Each preference comes with whether an address is stored for the chosen channel."""
     has_address = exists().where(
         PersonSecret.person_id == DeliveryChoice.person_id,
         PersonSecret.kind == case(ADDRESSES, value=DeliveryChoice.channel),
@@ -124,9 +117,7 @@ def find_superseded_notifications(letter_ids: Collection[int]) -> set[int]:
 
 @built_once
 def _select_replaced(letter_ids: Sequence[int]) -> Select[int, str, str]:
-    """Select (id, later facts, own facts) for each of these notifications and every later one to the same person
-    with the same URL.
-    """
+    """Pair each notification with every later one to the same person with the same URL."""
     later = get_alias(Notification, "later")
     return (
         select(Notification.id, later.facts, Notification.facts)
@@ -141,19 +132,15 @@ def _select_replaced(letter_ids: Sequence[int]) -> Select[int, str, str]:
 
 
 def announced(keys: Sequence[str]) -> set[str]:
-    """Return those of `keys` for which an announcement exists."""
     return set(db.session.scalars(select(Announcement.key).where(Announcement.key.in_(keys))))
 
 
 def find_expired_announcements(keys: Collection[str], now: datetime) -> set[str]:
-    """Return those of `keys` whose announcement has expired."""
     query = select(Announcement.key).where(Announcement.key.in_(keys), Announcement.until <= now)
     return set(db.session.scalars(query)) if keys else set()
 
 
 class RollRecipient(NamedTuple):
-    """A recipient of an announcement."""
-
     entry_id: int
     person_id: int
     has_account: bool
@@ -171,9 +158,7 @@ def next_entries(announcement: Announcement, limit: int) -> Sequence[RollRecipie
 
 @built_once
 def _select_next_entries(place_id: int, after: int, *, limit: int) -> Select[int, int, bool]:
-    """Select (roll entry id, person id, has an active account) for a community's next `limit` residents after entry
-    id `after`.
-    """
+    """Select (entry id, person id, has an active account) for the residents after entry `after`."""
     account = select(Account.person_id).where(
         Account.person_id == RollEntry.person_id, Account.closed_at.is_(None), Account.password_hash != ""
     )
@@ -196,7 +181,6 @@ def due(now: datetime, limit: int) -> Sequence[Dispatch]:
 
 
 def by_ids(ids: Sequence[int]) -> dict[int, Dispatch]:
-    """Return outgoing messages by id."""
     return {
         message.id: message for message in db.session.scalars(select(Dispatch).where(Dispatch.id.in_(ids)))
     }
@@ -238,9 +222,7 @@ class Code(NamedTuple):
 
 
 def codes(messages: Sequence[Dispatch]) -> dict[int, Code]:
-    """Return the decrypted one-time codes that outgoing messages carry, by message id, omitting codes since used or
-    cancelled.
-    """
+    """Return the decrypted one-time codes by message id, omitting those since used or cancelled."""
     sealed = {message.id: message for message in messages if message.sealed is not None}
     if not sealed:
         return {}
@@ -261,8 +243,6 @@ def codes(messages: Sequence[Dispatch]) -> dict[int, Code]:
 
 
 class MessageCount(NamedTuple):
-    """The number of messages in one state on one channel."""
-
     channel: str
     state: str
     number: int
@@ -306,10 +286,7 @@ def counts(since: datetime, paths: Sequence[str] | None = None) -> list[MessageC
 def given_up(
     since: datetime, limit: int, paths: Sequence[str] | None = None
 ) -> Sequence[tuple[Dispatch, str | None]]:
-    """Return undeliverable messages with their recipients' public names, newest first.
-
-    Voting reminders are left out: being sent one shows that a person has not voted.
-    """
+    """List undeliverable messages, but no voting reminders: they show that a person has not voted."""
     is_reminder = exists().where(
         Announcement.but != "",
         ~Announcement.key.endswith(f"-{BEGAN}"),  # the first call goes out as voting opens

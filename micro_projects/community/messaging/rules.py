@@ -100,10 +100,7 @@ def next_sending_time(at: datetime, zone: tzinfo) -> datetime:
 
 
 def earliest_send_time(key: str, written: datetime, at: datetime, zone: tzinfo) -> datetime:
-    """Return the earliest time from `at` to send a message queued at `written`.
-
-    Quiet hours apply unless it is recent and `key` marks it as awaited by the recipient.
-    """
+    """Quiet hours apply unless the message is recent and `key` marks it as awaited."""
     return at if key.startswith(ASKED) and at - written < WAITED else next_sending_time(at, zone)
 
 
@@ -147,17 +144,13 @@ def build_private_line(facts: Mapping[str, Any], written: datetime) -> dict[str,
 
 
 def fits(channel: str, text: str) -> bool:
-    """Return whether the text is within the channel's length limit."""
     if channel == "sms":
         return len(text) <= SMS_LENGTH
     return channel == "mail" or len(text.encode()) <= WECOM_BYTES
 
 
 def shortened(text: str, kept: int) -> str:
-    """Shorten text to `kept` characters at each end.
-
-    The middle is usually a quotation, and the ends carry the news.
-    """
+    """Keep `kept` characters at each end: the ends carry the news, the middle usually a quotation."""
     return f"{text[:kept]}……{text[-kept:]}" if len(text) > 2 * kept + 2 else text
 
 

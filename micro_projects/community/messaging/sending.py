@@ -64,7 +64,6 @@ _Result = SendError | str | None
 
 
 def run(app: Flask, stop: threading.Event) -> None:
-    """Send due messages in a loop until `stop` is set, logging errors and retrying."""
     channels = adapters.configured(app.extensions["settings"])
     while not stop.is_set():
         try:
@@ -104,10 +103,7 @@ class _ClaimedMessage(NamedTuple):
 
 
 def _claim_messages(due: Sequence[Dispatch], at: datetime, base_url: str) -> list[_ClaimedMessage]:
-    """Count an attempt for each due outgoing message and return those to send now, composed and addressed.
-
-    Stale ones are expired, and those in quiet hours deferred.
-    """
+    """Count an attempt for each due message; expire stale ones and defer those in quiet hours."""
     addresses = queries.addresses(due)
     codes = queries.codes(due)
     claimed = []
@@ -202,9 +198,7 @@ def _add_headings(lines: Sequence[Line]) -> None:
 
 
 def _load_current_lines(due: Sequence[Dispatch], at: datetime) -> dict[int, list[Line]]:
-    """Return each message's current lines by id, dropping those that expired or were superseded or redacted while
-    queued.
-    """
+    """Drop the lines that expired or were superseded or redacted while queued."""
     queued_lines = {dispatch: json.loads(dispatch.said) for dispatch in due}
     all_lines = [line for lines in queued_lines.values() for line in lines]
     expired_keys = queries.find_expired_announcements(
@@ -228,10 +222,7 @@ def _load_current_lines(due: Sequence[Dispatch], at: datetime) -> dict[int, list
 def _send_batch(
     channels: Mapping[str, Send], claimed: Sequence[_ClaimedMessage], settings: Settings
 ) -> list[_Result]:
-    """Send messages concurrently, and identical SMS once.
-
-    An adapter that is a context manager keeps its connection for the batch.
-    """
+    """Send concurrently, identical SMS once; a context manager adapter stays connected throughout."""
     identities = [_identify_claimed(dispatch, settings) or dispatch.id for dispatch in claimed]
     distinct = dict(zip(identities, claimed, strict=True))
     secrets = settings.sms_token, settings.wecom_secret, settings.wechat_secret
@@ -279,7 +270,6 @@ def _record_batch(claimed: Sequence[_ClaimedMessage], results: Sequence[_Result]
 
 
 def _record_result(dispatch: Dispatch, result: _Result, at: datetime) -> None:
-    """Mark a message as sent, to be retried or abandoned."""
     if not isinstance(result, SendError):
         dispatch.sent_at = at
         dispatch.error = ""

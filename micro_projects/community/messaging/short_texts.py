@@ -44,7 +44,6 @@ class Summary(NamedTuple):
 
 @cache
 def load_catalogue() -> dict[str, ShortText]:
-    """Return the short texts by message id."""
     entries = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
     return {msgid: ShortText(**entry) for msgid, entry in entries.items()}
 
@@ -92,7 +91,6 @@ def read_time(value: Any, after: datetime, zone: tzinfo, *, is_deadline: bool) -
 
 
 def _rank_summary(summary: Summary) -> tuple[int, bool]:
-    """Return a sort key that puts the most important summary first."""
     name = summary.short.sms
     return WARNINGS.index(name) if name in WARNINGS else len(WARNINGS), summary.at is None
 

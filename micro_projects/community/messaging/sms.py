@@ -55,8 +55,6 @@ def _classify_error(code: str) -> SendError:
 
 
 class Receipt(NamedTuple):
-    """The carrier's report on a message."""
-
     delivered: bool
     code: str
 
@@ -208,5 +206,4 @@ class Tencent(CloudSms):
 
 
 def _format_e164(phone: str) -> str:
-    """Add the mainland's country code to a number that has none."""
     return phone if phone.startswith("+") else f"+86{phone}"

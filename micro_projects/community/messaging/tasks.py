@@ -24,9 +24,6 @@ label_task(sms_warnings.BLOCKED, NC_("task", "检查短信发送"), Button.VIEW)
 
 
 def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
-    """Return a task list item for each of the worker's communities with a few notice slips to print, due when the
-    earliest announcement expires, and one for administrators while a channel is failing or some SMS are refused.
-    """
     paths = [holding.path for holding in actor.holdings if holding.role == "worker"]
     items_by_place: dict[str, TaskItem] = {}
     for pending in notice_slip_queries.list_pending_slips(paths, now):

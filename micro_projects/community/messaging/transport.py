@@ -39,7 +39,6 @@ class SendError(Exception):
         self.personal = personal
 
     def reword(self, why: str) -> SendError:
-        """Return the same kind of failure with another text."""
         return SendError(
             why, for_good=self.for_good, hold=self.hold, throttled=self.throttled, personal=self.personal
         )
@@ -47,10 +46,7 @@ class SendError(Exception):
 
 @dataclass(frozen=True, slots=True)
 class Message:
-    """An outgoing message: idempotency key, subject and text (including URLs).
-
-    The other fields are for providers that send only approved templates.
-    """
+    """Fields beyond the idempotency key, subject and text are for template-only providers."""
 
     key: str
     subject: str

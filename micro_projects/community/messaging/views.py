@@ -39,7 +39,6 @@ MOST = 100
 @bp.route("/letters/outside", methods=["GET", "POST"])
 @allow("delivery.choose")
 def choose() -> ResponseReturnValue:
-    """Show and save the user's notification preferences."""
     phone = queries.address(get_actor().id, "sms")
     available = [channel for channel in rules.CHANNELS if channel in queries.channels()]
 
@@ -65,7 +64,6 @@ def choose() -> ResponseReturnValue:
     form.least.choices = [SelectChoice(weight, _(label)) for weight, label in WEIGHTS.items()]
 
     def render_page(refused: Refused | None) -> str:
-        """Render the notification preferences page, with the error if the form was refused."""
         return render_template(
             "community/messaging/choose.html",
             form=form,
@@ -88,7 +86,6 @@ def choose() -> ResponseReturnValue:
 
 
 def _format_channel_label(channel: str, phone: str) -> str:
-    """Return a channel's label, showing the last digits of the phone number for SMS."""
     name = str(_(rules.CHANNELS[channel]))
     return (
         _("%(channel)s（发送至尾号 %(tail)s 的手机）", channel=name, tail=phone[-4:])
@@ -122,7 +119,6 @@ def send_test() -> ResponseReturnValue:
 @bp.post("/delivery/resend")
 @allow("delivery.resend")
 def resend() -> ResponseReturnValue:
-    """Queue one failed message again, or all those of a channel."""
     channel = request.form.get("channel", "")
     only = (parse_integer(request.form["message"]) or 0) if "message" in request.form else None
     return handle_form(
@@ -134,7 +130,6 @@ def resend() -> ResponseReturnValue:
 
 
 def _render_log(refused: Refused | None) -> str:
-    """Render the delivery report, with the error if an action was refused."""
     actor = get_actor()
     settings = current_app.extensions["settings"]
     since = now() - LOOK_BACK

@@ -150,7 +150,6 @@ class WeCom(_TokenClient):
         return request_json("GET", f"{self._settings.wecom_url}/cgi-bin/gettoken", self._timeout, params=keys)
 
     def __call__(self, to: str, message: Message) -> None:
-        """Send a message to one member."""
         if to.startswith("@"):  # "@all" would reach the entire organisation
             raise SendError("no account of one person", for_good=True)
         body = {
@@ -166,7 +165,6 @@ class WeCom(_TokenClient):
 
 
 def send_to_group(settings: Settings, timeout: float, to: str, message: Message) -> None:
-    """Post a message to the WeCom group whose webhook key is `to`."""
     url = f"{settings.wecom_url}/cgi-bin/webhook/send"
     body = {"msgtype": "text", "text": {"content": message.text}}
     _require_success(request_json("POST", url, timeout, json=body, params={"key": to}))

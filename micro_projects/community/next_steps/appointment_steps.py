@@ -26,7 +26,6 @@ label_task("role.confirm", NC_("task", "确认任职"), Button.CONFIRM)
 
 
 def list_steps(scope: Scope) -> list[NextStep]:
-    """Return the confirmation of each pending appointment, or its withdrawal if it is outdated."""
     if (scope.code and "-RZ" not in scope.code) or not scope.is_for(CONFIRMERS):
         return []
     rows = [row for row in appointment_queries.list_pending() if row.place.id in scope.paths]

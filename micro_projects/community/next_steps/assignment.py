@@ -128,12 +128,10 @@ def involves_viewer(scope: Scope, *roles: str) -> bool:
 
 
 def get_place_code(scope: Scope, place_id: int) -> str:
-    """Return the code of an area in the scope."""
     return scope.paths[place_id].rstrip("/").rpartition("/")[2]
 
 
 def build_community_record(scope: Scope, place_id: int, title: str, stage: str) -> OpenRecord:
-    """Return the record for a step that belongs to a community as a whole."""
     code = get_place_code(scope, place_id)
     return OpenRecord(
         kind="community",

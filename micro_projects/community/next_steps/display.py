@@ -36,8 +36,6 @@ ROLE_LABELS = ROLES | {
 
 @dataclass(frozen=True, slots=True)
 class StepLine:
-    """A step as one reader sees it."""
-
     step: NextStep
     what: str
     who: str
@@ -122,11 +120,9 @@ def format_roles(roles: frozenset[str]) -> str:
 
 
 def fill_message(msgid: str, facts: Mapping[str, object]) -> str:
-    """Translate a message and fill in its placeholders."""
     text: str = _(msgid)
     return format_message(text, Sentence(msgid, facts).kept(), language()) if "%(" in text else text
 
 
 def build_url(page: Link) -> str:
-    """Return a page's URL."""
     return url_for(page.endpoint, **page.args)

@@ -36,7 +36,6 @@ class Scope:
 
     @property
     def place_ids(self) -> list[int]:
-        """The ids of the areas."""
         return list(self.paths)
 
     def is_for(self, roles: Collection[str]) -> bool:
@@ -79,10 +78,7 @@ class Scope:
         return holder_ids
 
     def filter_available(self, person_ids: Iterable[int | None]) -> frozenset[int]:
-        """Return those of the given people who have a usable account and are not on leave.
-
-        People without a role cost a query when first seen, so pass them all at once before a loop.
-        """
+        """Keep those with a usable account and not on leave. Pass everyone at once to save queries."""
         ids = {person_id for person_id in person_ids if person_id is not None}
         if unknown := [person_id for person_id in ids if person_id not in self._availability]:
             available = leave_queries.find_available(unknown, self.now)

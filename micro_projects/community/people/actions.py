@@ -53,7 +53,6 @@ _RESET = N_("%(name)s重设了您的密码，原有的登录均已失效。如�
 
 
 def _generate_random_base64(length: int) -> str:
-    """Return `length` random bytes as unpadded base64."""
     return b64encode(secrets.token_bytes(length)).decode().rstrip("=")
 
 
@@ -87,7 +86,6 @@ def password_fits(account: Account | None, password: str) -> bool:
 
 
 def note_attempt(login: str, address: str, now: datetime) -> None:
-    """Record a failed sign-in for rate limiting."""
     record_attempts(attempt_keys(login, address), now)
 
 
@@ -102,15 +100,11 @@ def record_attempts(keys: Iterable[bytes], now: datetime) -> None:
 
 
 def attempt_keys(login: str, address: str) -> list[bytes]:
-    """Return the rate-limit keys for a sign-in.
-
-    Login and IP address are combined, so that nobody can lock others out.
-    """
+    """The rate-limit keys combine login and IP address, so that nobody can lock others out."""
     return [queries.vault().index("attempt", f"{rules.typed_login(login)}|{address}")]
 
 
 def record_sign_in(by: Actor, now: datetime) -> None:
-    """Write the audit entry for a sign-in."""
     audit_trail.write_audit_entry(by, "people.sign_in", None, now)
 
 
@@ -125,10 +119,7 @@ def change_password(by: Actor, account: Account, new_hash: str, now: datetime) -
 
 
 def add_person(by: Actor, name: str, now: datetime, *, in_full: bool = False, **fields: str) -> Person:
-    """Create a person with their name and `fields` (phone, address, national_id) encrypted.
-
-    The public name is masked unless `in_full`.
-    """
+    """Encrypt the name and `fields` (phone, address, national_id); mask the name unless `in_full`."""
     person = Person(
         token=secrets.token_urlsafe(12), public_name=name if in_full else public_name(name), created_at=now
     )
@@ -171,10 +162,7 @@ def keep_secret(person_id: int, kind: str, value: str) -> None:
 
 
 def keep_address(person_id: int, kind: str, value: str, now: datetime) -> None:
-    """Set or, if `value` is empty, delete a contact address, cancelling codes sent to the old one.
-
-    The caller writes the audit entry.
-    """
+    """An empty `value` deletes it. Codes sent to the old one are cancelled; the caller audits."""
     if value == (queries.secret(person_id, kind) or ""):
         return
     revocation.end_sent([person_id], [kind], now)
@@ -226,10 +214,7 @@ def open_account(
 
 
 def reset_password(by: Actor, place: Place, account: Account, new_hash: str, now: datetime) -> None:
-    """Reset a password for someone at the service counter, ending their sessions and two-step verification.
-
-    Raises `Refused` unless `by` is a worker or administrator responsible for them.
-    """
+    """Reset a password at the counter, ending the person's sessions and two-step verification."""
     permit(by, "people.reset_password", place.id, place.path)
     require(helped_by(by, place.path, [account.person_id], now), rules.NOT_THEIR_ACCOUNT)
     force_password_reset(by, place, account, new_hash, now)
@@ -334,10 +319,7 @@ def add_role_holding(
 
 
 def end_role(by: Actor, place: Place, holding: RoleHolding, on: date, now: datetime) -> None:
-    """End a role from the date `on`.
-
-    Raises `Refused` for a council seat, an invalid date or the district's last administrator.
-    """
+    """A council seat and the district's last administrator cannot be ended this way."""
     permit(by, "people.end_role", place.id, place.path)
     require(holding.place_id == place.id, rules.NO_HOLDING)
     require(holding.role not in rules.BY_SEATS, rules.THROUGH_SEATS)

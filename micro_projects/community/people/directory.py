@@ -61,12 +61,10 @@ class KnownPerson(NamedTuple):
 
     @property
     def label(self) -> str:
-        """Their name in a list of choices."""
         return " · ".join(filter(None, (self.name, self.household or self.login)))
 
 
 def load_people(person_ids: Sequence[int]) -> dict[int, KnownPerson]:
-    """Return these people by id, in two queries."""
     return {person.id: person for person in _load_matching(Person.id.in_(person_ids))}
 
 
@@ -85,10 +83,7 @@ def list_unlisted_holders(place: Place) -> list[KnownPerson]:
 
 
 def list_namesakes(place: Place, name: str, *, with_former: bool = False) -> list[KnownPerson]:
-    """Return the people of this name on an area's roll, or ever in office in or above it.
-
-    `with_former` includes those who have left the roll.
-    """
+    """Search the roll and all who ever held office in or above it; `with_former` adds those who left."""
     ever_listed = select(RollEntry.person_id).filter_by(place_id=place.id).correlate(None)
     residents = ever_listed if with_former else _select_residents(place)
     local = union(_select_holders(queries.list_ancestor_paths(place.path)), residents)
@@ -101,10 +96,7 @@ def list_namesakes(place: Place, name: str, *, with_former: bool = False) -> lis
 def find_person(
     place: Place, name: str, *, phone: str = "", household: str = "", with_former: bool = False
 ) -> KnownPerson | None:
-    """Return the namesake whom the details confirm, or else the only one, unless they contradict.
-
-    Raises `Refused` if several fit.
-    """
+    """Return the namesake whom the details confirm, or else the only one, unless they contradict."""
     people = list_namesakes(place, name, with_former=with_former)
     if not (phone or household):
         return _require_unambiguous(people, name)
@@ -126,10 +118,7 @@ def find_typed(place: Place, typed: str, *, with_former: bool = False) -> KnownP
 
 
 def find_by_login_or_name(place: Place, typed: str, *, with_former: bool = False) -> KnownPerson | None:
-    """Return the person meant by a login or a name. Raises `Refused` if it is one's login and another's name.
-
-    People choose their own logins, so a login must not outrank a neighbour's name.
-    """
+    """People choose their own logins, so a login must not outrank a neighbour's name."""
     account = queries.account(typed)
     if account is None:
         return find_typed(place, typed, with_former=with_former)
@@ -153,10 +142,7 @@ def _require_unambiguous(people: Sequence[KnownPerson], name: str) -> KnownPerso
 
 
 def resolve_roll_code(by: Actor, place_id: int, typed: str) -> str:
-    """Return the roll code of the resident whose name was typed, or else the text itself.
-
-    Only those who may read the roll can use names, so that nobody else can find out who is on it.
-    """
+    """Only those who may read the roll can use names, so that nobody else learns who is on it."""
     typed = typed.strip()
     place = db.session.get_one(Place, place_id)
     person = find_typed(place, typed) if may(by, "people.roll", place.id, place.path) else None

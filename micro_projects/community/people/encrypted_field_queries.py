@@ -19,14 +19,11 @@ _BATCH_SIZE = 30_000
 
 
 def vault() -> Vault:
-    """Return the application's `Vault`, which encrypts and indexes personal data."""
     return cast(Vault, current_app.extensions["vault"])
 
 
 def person_with(kind: str, value: str) -> int | None:
-    """Return the id of a person whose field `kind` (phone, national_id) has this value, by blind index; None if
-    there is none.
-    """
+    """Look up a person id by the blind index of the field `kind` (phone, national_id)."""
     forms = list_id_forms(value) if kind == "national_id" else [value]
     indexes = [vault().index(kind, form) for form in forms]
     query = select(PersonSecret.person_id).where(
@@ -60,7 +57,6 @@ def sealed_fields(person_ids: Sequence[int], kinds: Sequence[str]) -> Iterator[t
 def _select_sealed_fields(
     person_ids: Sequence[int], kinds: Sequence[str]
 ) -> Select[int, str, bytes | None, bytes | None]:
-    """Select (person id, kind, ciphertext, wrapped key) for these people's encrypted fields of `kinds`."""
     return (
         select(PersonSecret.person_id, PersonSecret.kind, PersonSecret.ciphertext, PersonKey.wrapped)
         .join(PersonKey, PersonKey.person_id == PersonSecret.person_id)
@@ -69,13 +65,11 @@ def _select_sealed_fields(
 
 
 def has_two_step(person_id: int) -> bool:
-    """Return whether the person has enabled two-step verification."""
     return db.session.scalar(*_select_has_two_step(person_id)) is not None
 
 
 @built_once
 def _select_has_two_step(person_id: int) -> Select[int]:
-    """Select a row if the person has enabled two-step verification."""
     return select(PersonSecret.id).where(PersonSecret.person_id == person_id, PersonSecret.kind == "two_step")
 
 

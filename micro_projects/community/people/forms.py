@@ -21,8 +21,6 @@ from micro_projects.web.forms import FileOrRows, Form, ValidationError, at_most,
 
 
 class SignIn(Form):
-    """The sign-in form."""
-
     login = StringField(
         _l("手机号或账号"),
         [required(_l("请填写手机号或账号。")), at_most(80)],
@@ -39,8 +37,6 @@ class SignIn(Form):
 
 
 class FirstPassword(Form):
-    """Form for the login and password of an account that was opened without them."""
-
     login = StringField(
         _l("账号"),
         [required(), at_most(80)],
@@ -52,8 +48,6 @@ class FirstPassword(Form):
 
 
 class ChangePassword(Form):
-    """Form for changing one's own password."""
-
     old = PasswordField(
         _l("当前密码"), [required(), at_most(256)], render_kw={"autocomplete": "current-password"}
     )
@@ -67,8 +61,6 @@ _CODE_INPUT_ATTRS = {"autocomplete": "one-time-code", "inputmode": "numeric", "s
 
 
 class SignInCode(Form):
-    """Form for the two-step verification code at sign-in."""
-
     code = StringField(
         _l("动态码"), [required(_l("请填写动态码。")), at_most(40)], render_kw=_CODE_INPUT_ATTRS
     )
@@ -76,8 +68,6 @@ class SignInCode(Form):
 
 
 class SetUpTwoStep(Form):
-    """Form for enabling two-step verification: the generated secret, a code that proves setup, and the password."""
-
     secret = HiddenField()
     code = StringField(_l("手机上显示的六位动态码"), [required(), at_most(20)], render_kw=_CODE_INPUT_ATTRS)
     password = PasswordField(
@@ -96,8 +86,6 @@ class StopTwoStep(Form):
 
 
 class ImportRoll(Form):
-    """Form for uploading or pasting a roll."""
-
     file = FileField(_l("名册文件"), [FileOrRows(_l("请选择名册文件。"))])
     pasted = pasted_rows()
     submit = SubmitField(_l("校验文件（暂不导入）"))
@@ -115,15 +103,11 @@ class ConfirmRoll(Form):
 
 
 class RemoveFromRoll(Form):
-    """Form for the reason for removing a resident from the roll."""
-
     reason = StringField(_l("移出原因"), [required(), at_most(200)])
     submit = SubmitField(_l("移出名册"))
 
 
 class OpenResidentAccount(Form):
-    """Form for creating an account for a resident on the roll."""
-
     login = StringField(_l("账号（便于居民记忆）"), [required(), at_most(80)])
     password = PasswordField(
         _l("初始密码（至少 12 个字符）"),
@@ -134,8 +118,6 @@ class OpenResidentAccount(Form):
 
 
 class ResetPassword(Form):
-    """Form for resetting the password of a person at the service counter."""
-
     password = PasswordField(
         _l("重设后的密码（至少 12 个字符）"),
         [required(), at_most(256)],
@@ -145,14 +127,10 @@ class ResetPassword(Form):
 
 
 class ResetAccount(ResetPassword):
-    """Form for resetting a password by login."""
-
     login = StringField(_l("人员账号"), [required(), at_most(80)])
 
 
 class GiveRole(Form):
-    """Form for granting a role for a term to an existing or new person."""
-
     OPEN_ENDED = ("until_on",)
     takes_name_alone = False
     """Whether a name is enough for somebody new, as where ID numbers are not used."""
@@ -171,7 +149,6 @@ class GiveRole(Form):
     submit = SubmitField(_l("授予角色"))
 
     def validate_login(self, field: StringField) -> None:
-        """Require a person who is either chosen or typed."""
         if self.takes_name_alone and self.name.data and not self.person.data:
             return
         if bool(field.data) == bool(self.person.data):
@@ -179,16 +156,12 @@ class GiveRole(Form):
 
 
 class EndRole(Form):
-    """Form for ending a role from a given date."""
-
     holding = SelectField(_l("拟结束的任职"), coerce=int, choices=[])
     on = DateField(_l("离任日期（当天起不再任职）"), [required()])
     submit = SubmitField(_l("结束任期"))
 
 
 class CloseAccount(Form):
-    """Form for choosing the account to close."""
-
     login = StringField(
         _l("姓名"), [required(), at_most(80)], description=_l("如有重名，请在姓名后空一格，加上手机号。")
     )
@@ -196,8 +169,6 @@ class CloseAccount(Form):
 
 
 class AddAccount(Form):
-    """Form for creating a new person with an account."""
-
     name = StringField(_l("姓名"), [required(), at_most(40)])
     login = StringField(_l("账号"), [required(), at_most(80)])
     password = PasswordField(

@@ -59,10 +59,7 @@ def carry_out_intent(by: Actor, pending: PendingAction, words: Mapping[str, str]
 
 @Hook
 def send_activation_codes(codes: Sequence[Outgoing], now: datetime, /, *, waited_for: bool) -> None:
-    """Send activation codes by message.
-
-    Unless the recipient is waiting for one, delivery avoids the night.
-    """
+    """Delivery avoids the night unless the recipient is waiting for the code."""
 
 
 @Hook

@@ -12,7 +12,6 @@ from micro_projects.extensions import db
 
 
 def select_households(people: Select[int] | Collection[int]) -> Select[int]:
-    """Select the ids of everyone who shares a household with one of `people`."""
     own_entry = get_alias(RollEntry, "mine")
     member_entry = get_alias(RollEntry, "theirs")
     return (
@@ -27,11 +26,9 @@ def select_households(people: Select[int] | Collection[int]) -> Select[int]:
 
 
 def with_households(people: Collection[int]) -> set[int]:
-    """Return the given person ids plus those of their household members, in one query."""
     return {*people, *db.session.scalars(*_select_with_households(list(people)))} if people else set()
 
 
 @built_once
 def _select_with_households(people: Sequence[int]) -> Select[int]:
-    """Select the ids of everyone who shares a household on the roll with one of `people`."""
     return select_households(people)

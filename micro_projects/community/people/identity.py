@@ -56,9 +56,7 @@ def match_people(said: Sequence[IdentityDetails]) -> list[int | None]:
 
 
 def by_phone(said: Sequence[IdentityDetails | None]) -> list[int | None]:
-    """Return the id of the one existing person with each entry's phone and name, in order; None where there is no
-    unique match or the entry is None.
-    """
+    """Return, in order, the id of the one person with each entry's phone and name, or None."""
     matches: list[int | None] = [None] * len(said)
     candidates = [
         (position, person) for position, person in enumerate(said) if person and person.phone and person.name
@@ -71,7 +69,6 @@ def by_phone(said: Sequence[IdentityDetails | None]) -> list[int | None]:
 
 
 def _match_batch_by_phone(identities: Sequence[IdentityDetails]) -> list[int | None]:
-    """Return the unique person matching each entry's phone and name, or None, for one batch."""
     vault = queries.vault()
     forms = [{vault.index("phone", form) for form in phone_forms(person.phone)} for person in identities]
     number = get_alias(PersonSecret, "number")
@@ -129,10 +126,7 @@ def person_for(by: Actor, said: IdentityDetails, now: datetime, *, in_full: bool
 
 
 def keep_number(person_id: int, national_id: str) -> None:
-    """Store an ID number for a person who has none.
-
-    The number can give access to their account, so the caller must check permissions and write the audit entry.
-    """
+    """Store a first ID number. It can open the account, so the caller checks permission and audits."""
     vault = queries.vault()
     kind = "national_id"
     existing = select(PersonSecret.id).where(PersonSecret.person_id == person_id, PersonSecret.kind == kind)

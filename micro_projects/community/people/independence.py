@@ -18,14 +18,11 @@ NOT_INDEPENDENT = Refusal(
 
 
 def independent(path: str, holdings: Iterable[tuple[str, str]]) -> bool:
-    """Return whether someone with these (role, area path) holdings has no operational role in, above or below
-    `path`.
-    """
+    """Return whether the holdings include no operational role in, above or below `path`."""
     return not any(role in HANDLES and overlap(path, role_path) for role, role_path in holdings)
 
 
 def overlap(one: str, other: str) -> bool:
-    """Return whether two area paths are equal or one contains the other."""
     return one.startswith(other) or other.startswith(one)
 
 

@@ -65,10 +65,7 @@ class _Term(NamedTuple):
 
 
 def check_transition_roles() -> Iterator[Finding]:
-    """Yield a finding for each transition made by someone who lacked a permitted role in that area then.
-
-    Four queries.
-    """
+    """Report each transition made by someone who lacked a permitted role in that area at the time."""
     steps = list(_load_audited_steps())
     terms = _load_terms()
     causes = {(audited.person, audited.at) for audited in steps if audited.act in CAUSES}
@@ -109,9 +106,7 @@ def check_transition_roles() -> Iterator[Finding]:
 
 
 def _has_role_for_step(terms: list[_Term], allowed_roles: frozenset[str], step: Step) -> bool:
-    """Return whether one of a person's role terms gave them a role in `allowed_roles` at the date and in the area
-    of the audited transition `step`.
-    """
+    """The role must have been held on the date and in the area of the audited transition `step`."""
     roles = allowed_roles.union(*(STANDS_FOR.get(role, ()) for role in allowed_roles))
     day = step.at.astimezone(ZONE).date()
     return any(
@@ -124,7 +119,6 @@ def _has_role_for_step(terms: list[_Term], allowed_roles: frozenset[str], step: 
 
 
 def _load_audited_steps() -> Iterator[Step]:
-    """Yield every audited transition made by a person, in order."""
     query = (
         select(
             AuditEntry.at,
@@ -150,7 +144,6 @@ def _load_audited_steps() -> Iterator[Step]:
 
 
 def _build_step_conditions() -> tuple[ColumnElement[bool], ...]:
-    """Return the conditions that select audit entries for transitions made by people."""
     return (
         AuditEntry.person_id.is_not(None),
         AuditEntry.subject_kind.in_({machine.kind for machine in MACHINES.values()}),
@@ -221,9 +214,7 @@ def one_person_each() -> Iterator[Finding]:
 
 
 def own_key() -> Iterator[Finding]:
-    """Yield a finding unless the master key unwraps both the first and the last person's data key, or the former
-    one was declared lost.
-    """
+    """The master key must unwrap the first and last data keys, unless the former was declared lost."""
     if not all(_probe_master_key()) and not (current_app.extensions["settings"].common / KEY_LOST).exists():
         yield Finding("keys", OTHER_KEY)
 
@@ -246,9 +237,7 @@ def require_own_key() -> None:
 
 
 def _probe_master_key() -> list[bool]:
-    """Return two flags: whether the master key unwraps the first and the last person's data key; empty if there are
-    no keys.
-    """
+    """Return whether the first and the last person's data keys unwrap; empty if there are none."""
     query = select(PersonKey.wrapped).where(PersonKey.wrapped.is_not(None)).limit(1)
     wrapped_keys = [
         db.session.scalar(query.order_by(ordering))

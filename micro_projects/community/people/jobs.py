@@ -32,7 +32,6 @@ _UNINDEXED = RollEntry.has_clues.is_(None) & RollEntry.removed_at.is_(None)
 
 
 def list_due_indexing(now: datetime) -> Iterator[Due]:
-    """Yield a due item if any roll entry still lacks its partial-search blind indexes."""
     first = db.session.scalar(select(RollEntry.id).where(_UNINDEXED).order_by(RollEntry.id).limit(1))
     if first is not None:
         yield Due(f"{first}:{now.isoformat()}", now)
@@ -45,10 +44,7 @@ def prepare_blind_indexes(due: Due) -> blind_index.PreparedIndex:
 
 
 def store_blind_indexes(due: Due, now: datetime, ready: blind_index.PreparedIndex) -> None:
-    """Store the prepared blind indexes.
-
-    Raises `Refused`, to retry on the next pass, if an entry changed meanwhile.
-    """
+    """Refuse if an entry changed meanwhile, so that the next pass retries."""
     change_detection.require_same(ready.seen)
     blind_index.put(ready)
 
@@ -72,12 +68,10 @@ def old_requests(now: datetime) -> Iterator[Due]:
 
 
 def lapse_request(due: Due, now: datetime) -> None:
-    """Scheduled job: expire the resident's undecided account or correction request named by `due`."""
     lapse(CLOCK_ACTOR, db.session.get_one(PersonRequest, int(due.key)), now)
 
 
 def list_due_erasures(now: datetime) -> Iterator[Due]:
-    """Yield a due item for each person whose personal data has passed its retention period."""
     cutoff = now - data_retention_rules.KEPT
     day = cutoff.astimezone(ZONE).date()
     for person_id, since in db.session.execute(
@@ -104,13 +98,11 @@ def forget(due: Due, now: datetime) -> None:
 
 
 def list_expired_substitutions(now: datetime) -> Iterator[Due]:
-    """Yield a due item for each substitution that has run out."""
     for term in leave_queries.list_expired_terms(now):
         yield Due(str(term.substitution.id), midnight(now.astimezone(ZONE).date(), ZONE))
 
 
 def expire_substitution(due: Due, now: datetime) -> None:
-    """Close the substitution named by `due`."""
     leave_actions.expire_substitution(CLOCK_ACTOR, leave_queries.get_acting_term(int(due.key)), now)
 
 

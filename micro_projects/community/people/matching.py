@@ -71,9 +71,7 @@ def mark(kind: str, value: str) -> bytes:
 
 
 def marks_of(person_ids: Collection[int]) -> dict[int, frozenset[tuple[str, bytes]]]:
-    """Return the (kind, keyed hash) pairs of each person's name, phone and address, in one query; empty for erased
-    people.
-    """
+    """Return (kind, keyed hash) pairs for name, phone and address; erased people have none."""
     marks_by_person: dict[int, set[tuple[str, bytes]]] = {person_id: set() for person_id in person_ids}
     for person_id, kind, ciphertext, wrapped in sealed_fields(list(marks_by_person), KINDS):
         if value := vault().open(wrapped, kind, ciphertext):

@@ -38,16 +38,12 @@ class FrozenRollEntry(NamedTuple):
 
     @property
     def idle(self) -> bool:
-        """Return whether this entry on a round's frozen voter roll can be dropped: it has not voted and shares no
-        household ballot.
-        """
+        """A frozen roll entry can be dropped if it has not voted and shares no household ballot."""
         return not (self.shared or self.voted)
 
 
 def doubles() -> Iterator[tuple[int, ...]]:
-    """Yield groups of duplicate person ids: the same ID number, or the same phone and name without conflicting
-    numbers.
-    """
+    """Duplicates share an ID number, or a phone and name without conflicting numbers."""
     by_number = _list_groups_sharing_field("national_id")
     yield from by_number
     numbers = dict(
@@ -73,7 +69,6 @@ def doubles() -> Iterator[tuple[int, ...]]:
 
 
 def _list_groups_sharing_field(kind: str) -> list[tuple[int, ...]]:
-    """Return the groups of person ids that share a value of the personal field `kind`."""
     query = _select_shared_secrets(kind, PersonSecret.blind_index, PersonSecret.person_id)
     groups: defaultdict[bytes | None, list[int]] = defaultdict(list)
     for index, person_id in db.session.execute(query.order_by(PersonSecret.person_id)):
@@ -82,7 +77,6 @@ def _list_groups_sharing_field(kind: str) -> list[tuple[int, ...]]:
 
 
 def _select_shared_secrets(kind: str, *columns: Any) -> Select[Any]:
-    """Select `columns` from the `PersonSecret` rows of `kind` whose value several people share."""
     shared_indexes = (
         select(PersonSecret.blind_index)
         .where(PersonSecret.kind == kind)
@@ -93,9 +87,7 @@ def _select_shared_secrets(kind: str, *columns: Any) -> Select[Any]:
 
 
 def has_acted(person_id: int) -> bool:
-    """Return whether anything beyond account, roll and inbox changes was done by or for a person, which prevents
-    merging them away.
-    """
+    """Anything beyond account, roll and inbox changes, by or for a person, prevents merging them."""
     query = select(AuditEntry.id).where(
         or_(AuditEntry.person_id == person_id, AuditEntry.on_behalf_of == person_id),
         ~AuditEntry.act.startswith("people."),
@@ -153,7 +145,6 @@ def _can_be_merged_away(person_id: int, now: datetime) -> bool:
 
 
 def _load_frozen_entries(person_id: int) -> dict[str, FrozenRollEntry]:
-    """Return a person's entries on the frozen voter rolls of unfinished voting rounds, by round code."""
     results = hookspecs.list_frozen_roll_entries.emit(person_id)
     return {code: FrozenRollEntry(*values) for by_round in results for code, values in by_round.items()}
 
@@ -193,9 +184,7 @@ def _reassign_frozen_entries(kept_id: int, duplicate_id: int, entry_ids: set[int
 
 
 def _transfer_roll_entry(kept_id: int, duplicate_id: int, now: datetime) -> None:
-    """When merging duplicate people, remove the duplicate's roll entry, recreating it for the person `kept_id` if they
-    have none.
-    """
+    """Remove the duplicate's entry, recreating it for `kept_id` if they have none."""
     entry = queries.entry_of(duplicate_id)
     if entry is None:
         return
@@ -216,9 +205,7 @@ def _transfer_roll_entry(kept_id: int, duplicate_id: int, now: datetime) -> None
 
 
 def _transfer_personal_data(kept_id: int, duplicate_id: int) -> None:
-    """When merging duplicate people, re-encrypt for the person `kept_id` the ID number and contacts that only
-    `duplicate_id` has, and delete them from `duplicate_id`.
-    """
+    """Move the ID number and contacts that only the duplicate has, re-encrypted for `kept_id`."""
     vault = queries.vault()
     key = require_found(queries.key_of(kept_id), rules.NO_PERSON)
     duplicate_key = queries.key_of(duplicate_id)

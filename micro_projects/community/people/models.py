@@ -61,8 +61,6 @@ class PersonSecret(Base):
 
 
 class Account(Base):
-    """A person's sign-in credentials."""
-
     __tablename__ = "account"
 
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), primary_key=True)

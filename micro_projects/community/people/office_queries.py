@@ -103,9 +103,7 @@ def held_beside(holding: RoleHolding, on: date) -> bool:
 
 
 def first_day_alone(holding: RoleHolding, since: date, before: date) -> date | None:
-    """Return the first day from `since` and before `before` without another holder of the same role and area, or
-    None.
-    """
+    """Return the first day in [`since`, `before`) with no other holder of the role and area."""
     query = select(RoleHolding.until_on).where(
         RoleHolding.role == holding.role,
         RoleHolding.place_id == holding.place_id,
@@ -116,7 +114,6 @@ def first_day_alone(holding: RoleHolding, since: date, before: date) -> date | N
 
 
 def administrators_terms() -> list[tuple[date, date | None]]:
-    """Return the (start, end) dates of all district administrator terms."""
     query = (
         select(RoleHolding.from_on, RoleHolding.until_on)
         .join(Place, Place.id == RoleHolding.place_id)
@@ -157,12 +154,10 @@ def offices(paths: Sequence[str], now: datetime) -> Sequence[Office]:
 
 
 def offices_of(person_id: int, now: datetime) -> Sequence[Office]:
-    """Return a person's current roles in all areas."""
     return _load_current_offices(Person.id == person_id, now)
 
 
 def _load_current_offices(condition: ColumnElement[bool], now: datetime) -> Sequence[Office]:
-    """Return the current roles that match the condition `condition`."""
     today = now.astimezone(ZONE).date()
     query = (
         select(Person.public_name, RoleHolding.role, Place.code, RoleHolding.from_on, RoleHolding.until_on)

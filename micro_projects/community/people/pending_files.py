@@ -25,9 +25,7 @@ _TOKEN = re.compile(r"[A-Za-z0-9_-]{24}")
 
 
 def keep(data: str, purpose: str) -> str:
-    """Store an upload that awaits confirmation in a temporary file, encrypted and bound to `purpose`, and return
-    the token that retrieves it. Also deletes expired ones.
-    """
+    """Store an upload encrypted and bound to `purpose`, return its token, and delete expired ones."""
     folder = _get_pending_folder()
     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
     sweep()
@@ -58,9 +56,7 @@ def load_pending_file(token: str, purpose: str) -> str:
 
 
 def read_upload(field: FileField, purpose: str) -> tuple[bytes, str]:
-    """Return the content and pending token of the uploaded file, else the pasted rows, else the earlier upload in
-    the form's token.
-    """
+    """Take the uploaded file, else the pasted rows, else the earlier upload in the form's token."""
     token = request.form.get("token", "")
     pasted = request.form.get("pasted", "")
     if token and not field.data and not pasted:
@@ -70,7 +66,6 @@ def read_upload(field: FileField, purpose: str) -> tuple[bytes, str]:
 
 
 def drop(token: str) -> None:
-    """Delete the temporary file of an upload that awaited confirmation, if it exists."""
     if _TOKEN.fullmatch(token):
         (_get_pending_folder() / token).unlink(missing_ok=True)
 
@@ -86,6 +81,5 @@ def sweep() -> None:
 
 
 def _get_pending_folder() -> Path:
-    """Return the directory for uploads that await confirmation."""
     folder: Path = current_app.extensions["settings"].common / "pending"
     return folder

@@ -63,7 +63,6 @@ class Protection:
 
     @property
     def model(self) -> Any:
-        """The mapped class of the rows."""
         return self.key[0].class_
 
 
@@ -80,7 +79,6 @@ _BY_MODEL: dict[type, list[Protection]] = {}
 
 
 def protect(*protections: Protection) -> None:
-    """Start recording these rows."""
     for protection in protections:
         _BY_MODEL.setdefault(protection.model, []).append(protection)
 

@@ -46,7 +46,6 @@ def select_token(person_id: Any) -> ColumnElement[str]:
 
 
 def find_person_id(token: str | None) -> int | None:
-    """Return the id of the person with this token, if the restored database has them."""
     return db.session.scalar(select(Person.id).filter_by(token=token))
 
 

@@ -58,9 +58,7 @@ __all__ = ["has_two_step", "key_of", "person_with", "secret", "secrets", "vault"
 
 
 def actor(person_id: int, now: datetime) -> Actor | None:
-    """Load a person as an `Actor` with current roles and roll entries, in one query; None if there is no such
-    person.
-    """
+    """Load the person with their current roles and roll entries in one query."""
     return _build_actor(person_id, db.session.execute(*_prepare_actor_query(person_id, now)).all())
 
 
@@ -77,9 +75,7 @@ def signed_in(
 
 
 def _build_actor(person_id: int, rows: Sequence[Any]) -> Actor | None:
-    """Build an `Actor` from the rows of the sign-in query, whose first column marks each as the person, a role, a
-    roll entry or the unread count; None if the person does not exist.
-    """
+    """The first column marks each row as the person, a role, a roll entry or the unread count."""
     name = next((row[2] for row in rows if row[0] == "-"), None)
     if name is None:
         return None
@@ -97,7 +93,6 @@ def _build_actor(person_id: int, rows: Sequence[Any]) -> Actor | None:
 def _prepare_actor_query(
     person_id: int, now: datetime, token: str | None = None
 ) -> tuple[Executable, dict[str, Any]]:
-    """Return the cached statement and parameters that load an actor."""
     values: dict[str, Any] = {"person_id": person_id, "today": now.astimezone(ZONE).date()}
     if token is not None:
         values["token_hash"] = hash_token(token)
@@ -138,7 +133,6 @@ def _select_actor(person_id: int, today: date, token_hash: bytes | None = None) 
 
 
 def in_force(today: Day):  # type: ignore[no-untyped-def]
-    """Return the SQL condition that a role's term includes `today`."""
     return and_(
         RoleHolding.from_on <= today, or_(RoleHolding.until_on.is_(None), RoleHolding.until_on > today)
     )
@@ -150,13 +144,11 @@ def _list_login_spellings(login: str) -> set[str]:
 
 
 def account(login: str) -> Account | None:
-    """Return the open account with this login, or None."""
     return db.session.scalars(*_select_open_accounts(_list_login_spellings(login))).first()
 
 
 @built_once
 def _select_open_accounts(logins: Collection[str]) -> Select[Account]:
-    """Select the open accounts with these logins."""
     return select(Account).where(Account.login.in_(logins), Account.closed_at.is_(None))
 
 
@@ -169,24 +161,19 @@ def login_taken(login: str) -> bool:
 
 
 def find_taken_logins(logins: Sequence[str]) -> frozenset[str]:
-    """Return those of the logins that an account, open or closed, already has."""
     return frozenset(db.session.scalars(select(Account.login).where(Account.login.in_(logins))))
 
 
 def attempts(keys: Sequence[bytes], since: datetime) -> list[datetime]:
-    """Return the times of the attempts recorded after `since` under any of the rate-limit `keys`."""
     return list(db.session.scalars(*_select_attempts(keys, since)))
 
 
 @built_once
 def _select_attempts(keys: Sequence[bytes], since: datetime) -> Select[datetime]:
-    """Select the times of the attempts under these keys after `since`."""
     return select(SignInAttempt.at).where(SignInAttempt.key.in_(keys), SignInAttempt.at > since)
 
 
 class Holder(NamedTuple):
-    """A role holding with its holder's public name and its area's name."""
-
     id: int
     person_id: int
     name: str
@@ -211,9 +198,7 @@ def holders(path: str, now: datetime, roles: Sequence[str] = ()) -> Sequence[Hol
 def _select_holders(
     today: date, paths: Sequence[str], roles: Sequence[str], *, every: bool
 ) -> Select[*tuple[Any, ...]]:
-    """Select (holding id, person id, name, role, area name, start, end, path, acting) for the roles in force on
-    `today` in the areas at `paths`; `every` disables the filter on `roles`.
-    """
+    """Select the roles in force on `today` at `paths`; `every` disables the filter on `roles`."""
     return (
         select(
             RoleHolding.id,
@@ -240,18 +225,15 @@ def list_ancestor_paths(path: str) -> list[str]:
 
 
 def roll_size(place_id: int) -> int:
-    """Return the number of residents currently on a community's roll."""
     return db.session.scalar(*_select_roll_size(place_id)) or 0
 
 
 @built_once
 def _select_roll_size(place_id: int) -> Select[int]:
-    """Select the number of residents currently on a community's roll."""
     return select(func.count()).where(RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
 
 
 def roll(place_id: int) -> Sequence[RollEntry]:
-    """Return a community's current roll entries, in id order."""
     query = select(RollEntry).where(RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
     return db.session.scalars(query.order_by(RollEntry.id)).all()
 
@@ -272,24 +254,20 @@ def roll_page(
 
 
 def entry_of(person_id: int) -> RollEntry | None:
-    """Return a person's current roll entry, or None."""
     return db.session.scalar(
         select(RollEntry).where(RollEntry.person_id == person_id, RollEntry.removed_at.is_(None))
     )
 
 
 def by_token(token: str) -> Person:
-    """Return the person with this URL token. Raises `Refused` (404) if there is none."""
     return require_found(db.session.scalar(select(Person).where(Person.token == token)), NO_PERSON)
 
 
 def persons(person_ids: Sequence[int]) -> Sequence[Person]:
-    """Return the people with these ids, in id order."""
     return db.session.scalars(select(Person).where(Person.id.in_(person_ids)).order_by(Person.id)).all()
 
 
 def names(person_ids: Sequence[int]) -> dict[int, str]:
-    """Return public names by person id, in one query."""
     if not person_ids:
         return {}
     return {row[0]: row[1] for row in db.session.execute(*_select_names(list(set(person_ids))))}
@@ -297,12 +275,10 @@ def names(person_ids: Sequence[int]) -> dict[int, str]:
 
 @built_once
 def _select_names(person_ids: Sequence[int]) -> Select[int, str]:
-    """Select the ids and public names of these people."""
     return select(Person.id, Person.public_name).where(Person.id.in_(person_ids))
 
 
 def holdings(person_id: int, now: datetime) -> Sequence[Holder]:
-    """Return a person's current roles."""
     today = now.astimezone(ZONE).date()
     query = (
         select(
@@ -325,13 +301,10 @@ def holdings(person_id: int, now: datetime) -> Sequence[Holder]:
 
 
 def holding(holding_id: int) -> RoleHolding:
-    """Return the role holding with this id. Raises `Refused` (404) if there is none."""
     return require_found(db.session.get(RoleHolding, holding_id), NO_HOLDING)
 
 
 class RollListing(NamedTuple):
-    """A current roll entry with its public name, grid name and login."""
-
     entry: RollEntry
     name: str
     grid: str | None
@@ -341,16 +314,12 @@ class RollListing(NamedTuple):
 
 
 def get_roll_listing(code: str, place_id: int) -> RollListing:
-    """Return a community's current roll entry by code. Raises `Refused` (404) if there is none."""
     row = db.session.execute(*_select_listed(code, place_id)).first()
     return RollListing(*require_found(row, NO_ENTRY))
 
 
 @built_once
 def _select_listed(code: str, place_id: int) -> Select[RollEntry, str, str, str, str]:
-    """Select a community's current roll entry by code, with the resident's public name, grid name, login and URL
-    token.
-    """
     return (
         select(RollEntry, Person.public_name, Place.name, Account.login, Person.token)
         .join(Person, Person.id == RollEntry.person_id)
@@ -361,8 +330,6 @@ def _select_listed(code: str, place_id: int) -> Select[RollEntry, str, str, str,
 
 
 class MyEntry(NamedTuple):
-    """A roll entry as shown to its resident."""
-
     community: str
     community_code: str
     grid: str | None
@@ -371,13 +338,11 @@ class MyEntry(NamedTuple):
 
 
 def my_entry(person_id: int) -> MyEntry | None:
-    """Return the community, grid and household of a person's current roll entry, or None."""
     return MyEntry(*row) if (row := db.session.execute(*_select_my_entry(person_id)).first()) else None
 
 
 @built_once
 def _select_my_entry(person_id: int) -> Select[str, str, str, str, datetime]:
-    """Select the community name and code, grid name, household and enrolment time of a person's current roll entry."""
     community = get_alias(Place, "community")
     grid = get_alias(Place, "grid")
     return (

@@ -89,5 +89,4 @@ def format_warnings(conflicts: Iterable[Conflict], now: datetime) -> list[str]:
 
 
 def format_role(assignment: Assignment) -> str:
-    """Return the translated role name with its area's name."""
     return f"{_(ROLES[assignment.role])} · {assignment.place}"

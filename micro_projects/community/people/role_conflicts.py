@@ -62,7 +62,6 @@ class Conflict(NamedTuple):
 
     @property
     def from_on(self) -> date:
-        """Return the first day on which both roles are held."""
         return max(self.first.from_on, self.second.from_on)
 
     @property
@@ -71,14 +70,11 @@ class Conflict(NamedTuple):
         return min((assignment.until_on for assignment in self if assignment.until_on), default=None)
 
     def has_ended(self, today: date) -> bool:
-        """Return whether one of the two roles has ended by `today`."""
         return self.until_on is not None and self.until_on <= today
 
 
 def find_conflicts(assignments: Iterable[Assignment]) -> list[Conflict]:
-    """Return every pair of incompatible roles that one person holds in overlapping areas and terms, latest-ending
-    first.
-    """
+    """Return one person's incompatible roles in overlapping areas and terms, latest-ending first."""
     by_person: defaultdict[Hashable, list[Assignment]] = defaultdict(list)
     for assignment in assignments:
         by_person[assignment.person].append(assignment)

@@ -71,12 +71,10 @@ def administration() -> ResponseReturnValue:
 @bp.get("/people/<place>")
 @allow("people.give_role")
 def place_roles(place: str) -> ResponseReturnValue:
-    """Show an area's role holders, with the forms for granting and ending roles."""
     return _render_roles_page(_get_permitted_place(place))
 
 
 def _render_roles_page(place: Place, **forms: Any) -> str:
-    """Render an area's roles page; `forms` passes a submitted form and its errors."""
     form_classes = {"giving": GiveRole, "ending": EndRole, "closing": CloseAccount}
     page_forms = {name: forms.get(name) or form(None, prefix=name) for name, form in form_classes.items()}
     terms = term_queries.terms_in(place.id, now())
@@ -133,7 +131,6 @@ def _find_resettable_tokens(place: Place, terms: list[term_queries.RoleTerm]) ->
 @bp.post("/people/<place>/give")
 @allow("people.give_role")
 def give_role(place: str) -> ResponseReturnValue:
-    """Process the form for granting a role."""
     area = _get_permitted_place(place)
     form = GiveRole(prefix="giving")
     form.takes_name_alone = not area.needs_id_number
@@ -156,9 +153,7 @@ def give_role(place: str) -> ResponseReturnValue:
 
 
 def _find_or_create_holder(form: GiveRole, place: Place, at: datetime) -> int:
-    """Return the id of the person whom the form chooses or names, creating them if they are new and a name is
-    given.
-    """
+    """A new person is created only if a name is given."""
     if form.person.data:
         return _require_matching_name(queries.by_token(form.person.data).id, form.name.data or "")
     newcomer = Newcomer(form.name.data or "", phone=cell_types.compact(form.phone.data or ""))
@@ -194,7 +189,6 @@ def _require_matching_name(person_id: int, name: str) -> int:
 @bp.post("/people/<place>/end")
 @allow("people.end_role")
 def end_role(place: str) -> ResponseReturnValue:
-    """Process the form for ending a role."""
     area = _get_permitted_place(place)
     form = EndRole(prefix="ending")
     form.holding.choices = _build_term_choices(term_queries.terms_in(area.id, now()))
@@ -224,7 +218,6 @@ def close_account(place: str) -> ResponseReturnValue:
     form = CloseAccount(prefix="closing")
 
     def render_page(refused: Refused | None) -> str:
-        """Render the roles page with the close-account form and its errors."""
         return _render_roles_page(area, closing=form, extra={"closing": format_refusal_lines(refused)})
 
     if token := request.form.get("person"):
@@ -243,7 +236,6 @@ def close_account(place: str) -> ResponseReturnValue:
 
 
 def _render_close_confirmation(place: Place, person_id: int) -> str:
-    """Render the page that confirms whose account will be closed."""
     require_closable(get_actor(), place, person_id, now())
     return render_template(
         "community/people/close_account.html",
@@ -268,10 +260,7 @@ def _find_person_id(place: Place, typed: str) -> int:
 @bp.post("/people/<place>/accounts")
 @allow("people.add_account")
 def add_account(place: str) -> ResponseReturnValue:
-    """Create an account with an initial password.
-
-    For scripted clients; the interface issues activation slips instead.
-    """
+    """This is for scripted clients; the interface issues activation slips instead."""
     area = _get_permitted_place(place)
     form = AddAccount(prefix="adding")
     require(form.validate(), rules.FORM_INCOMPLETE)
@@ -311,12 +300,10 @@ def _build_term_choices(terms: list[term_queries.RoleTerm]) -> list[SelectChoice
 
 
 def _redirect_to_roles(place: Place) -> ResponseReturnValue:
-    """Redirect to the area's roles page."""
     return redirect(url_for("people.place_roles", place=place.code), 303)
 
 
 def _get_permitted_place(code: str) -> Place:
-    """Return the area with this code. Raises `Refused` (403) unless the user may grant roles there."""
     place = place_queries.place(code)
     require(may(get_actor(), "people.give_role", place.id, place.path), NOT_ALLOWED)
     return place

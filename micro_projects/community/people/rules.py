@@ -171,10 +171,7 @@ WARNED = timedelta(days=31)
 
 
 def first_day_unheld(terms: Collection[tuple[date | None, date | None]], today: date) -> date | None:
-    """Return the first day within `WARNED` of `today` that none of the (start, end) terms covers, or None.
-
-    A None bound is open.
-    """
+    """Return the first day within `WARNED` of `today` that no term covers. A None bound is open."""
     days = {today, *(until for _, until in terms if until and today < until <= today + WARNED)}
     unheld = (
         day

@@ -77,9 +77,7 @@ class RoleLine:
 
     @property
     def same(self) -> tuple[str, ...]:
-        """Return the key that identifies this person in the file: login, else ID number, else name with phone or
-        area.
-        """
+        """Identify a person in the file by login, else ID number, else name with phone or area."""
         if self.login:
             return ("login", self.login)
         if self.national_id:
@@ -93,10 +91,7 @@ def read(
     taken: frozenset[str],
     grids: Mapping[int, int] | None = None,
 ) -> tuple[list[RoleLine], list[Fault]]:
-    """Validate the rows; return the valid lines and all faults.
-
-    `taken` holds existing logins, and `grids` maps grid ids to community ids.
-    """
+    """Return the valid lines and all faults; `taken` holds logins, `grids` maps grids to communities."""
     role_by_label = {**{key: key for key in ROLES}, **{name: key for key, name in ROLES.items()}}
     roles = [name for key, name in ROLES.items() if key not in BY_SEATS]
     areas = list(places)
@@ -153,9 +148,7 @@ def read(
 def _check_consistent(
     first_seen: dict[tuple[str, str], tuple[str, int]], message: str, key: str, value: str, line: int
 ) -> tuple[bool, str, dict[str, object]]:
-    """Check that a staff file gives the login or ID number `key` the same value `value` as on its first row,
-    remembered in `first_seen`; return (conflicts, message, message values).
-    """
+    """`key` must keep the `value` of its first row; return (conflicts, message, message values)."""
     first_value, first_line = (
         first_seen.setdefault((message, key), (value, line)) if key and value else (value, line)
     )
@@ -163,9 +156,7 @@ def _check_consistent(
 
 
 def namesakes(lines: Iterable[RoleLine]) -> dict[str, tuple[int, int]]:
-    """Return (row count, assumed number of people) for each name on several rows without a login, ID number or
-    phone.
-    """
+    """Return (rows, assumed people) for each repeated name without a login, ID number or phone."""
     places_by_name: dict[str, list[int]] = {}
     for line in lines:
         if not (line.login or line.national_id or line.phone):
@@ -193,7 +184,6 @@ def split_into_batches(lines: Iterable[RoleLine]) -> Iterator[list[RoleLine]]:
 
 
 def _parse_date(cell: object) -> date | None:
-    """Return a cell as a date, or None if it is blank or invalid."""
     if isinstance(cell, date):
         return cell
     try:

@@ -47,9 +47,7 @@ def import_roles(
 
 
 def _find_or_create_person(by: Actor, line: RoleLine, hashes: Mapping[str, str], now: datetime) -> int:
-    """Find or create the person of a staff file line, and their account if the line has a login; return the person
-    id.
-    """
+    """Also find or create the account if the line has a login; return the person id."""
     newcomer = Newcomer(line.name, line.national_id, line.phone)
     person_id = person_for(by, newcomer, now)
     if line.login and db.session.get(Account, person_id) is None:

@@ -18,10 +18,7 @@ from micro_projects.kernel.text import is_masked
 
 
 def find_existing_holders(lines: Sequence[RoleLine]) -> dict[RoleLine, int]:
-    """Return the person id for each line whose role is already held in that area for that exact term.
-
-    People are matched by ID number or phone; failing both, by name and any login.
-    """
+    """Match the exact role, area and term, and people by ID number or phone, else name and any login."""
     term = (RoleHolding.role, RoleHolding.place_id, RoleHolding.from_on, RoleHolding.until_on)
     query = (
         select(Person.id, Person.public_name, Account.login, *term)
@@ -72,9 +69,7 @@ def find_deceased(lines: Sequence[RoleLine]) -> set[tuple[str, str, str]]:
 
 
 def own_logins(there: Mapping[RoleLine, int]) -> set[str]:
-    """Return the logins of already imported staff file lines (`there`: line to person id) whose account belongs to
-    that same person.
-    """
+    """Return the logins whose account belongs to the line's own person (`there`: line to person id)."""
     query = select(Account.login, Account.person_id).where(Account.login.in_({line.login for line in there}))
     owner_by_login = {row.login: row.person_id for row in db.session.execute(query)}
     others = {line.login for line, person_id in there.items() if owner_by_login.get(line.login) != person_id}

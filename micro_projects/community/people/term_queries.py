@@ -35,8 +35,6 @@ def open_holding(person_id: int, role: str, place_id: int, on: date) -> RoleHold
 
 
 class RoleTerm(NamedTuple):
-    """A role term with its holder's login, for administrators."""
-
     id: int
     name: str
     login: str | None

@@ -79,10 +79,7 @@ class Vault:
         return encrypt_field
 
     def open(self, wrapped: bytes, kind: str, ciphertext: bytes) -> str:
-        """Decrypt a field. It is empty if it went with a lost master key.
-
-        Raises `InvalidTag` if the key or `kind` is wrong or the data was altered.
-        """
+        """A lost master key gives an empty field; a wrong key or `kind`, or tampering, gives `InvalidTag`."""
         return self.opener(wrapped)(kind, ciphertext)
 
     def opener(self, wrapped: bytes) -> Callable[[str, bytes], str]:

@@ -34,13 +34,11 @@ from micro_projects.web.wechat_browser import is_wechat
 @bp.get("/sign-in")
 @allow("people.sign_in")
 def sign_in() -> ResponseReturnValue:
-    """Show the sign-in page."""
     form = SignIn(next=request.args.get("next", ""))
     return _render_sign_in_page(form)
 
 
 def _render_sign_in_page(form: SignIn) -> str:
-    """Render the sign-in page, offering single sign-on if it is configured."""
     has_sso = bool(current_app.extensions["settings"].oidc_issuer)
     return render_template(
         "community/people/sign_in.html",
@@ -69,10 +67,7 @@ def _is_likely_without_password() -> bool:
 @bp.post("/sign-in")
 @allow("people.sign_in")
 def sign_in_post() -> ResponseReturnValue:
-    """Check the login and password, then sign in or ask for a two-step code.
-
-    The slow hash runs outside the write lock.
-    """
+    """The slow password hash runs outside the write lock."""
     form = SignIn()
     if not form.validate():
         return _render_sign_in_page(form), 422
@@ -103,10 +98,7 @@ def _authenticate(form: SignIn) -> Account:
 @bp.post("/sign-out")
 @allow("people.sign_out")
 def sign_out() -> ResponseReturnValue:
-    """Sign out and redirect home. This also applies to an expired session, as the browser may be shared.
-
-    Somebody without a password is first asked for one.
-    """
+    """Expired sessions count too, as browsers are shared. A user without a password is asked for one."""
     next_page = same_site(request.form.get("next"), url_for("front.home"))
     question = None if request.form.get("anyway") else ask_for_password(next_page)
     return question or sessions.sign_out(next_page)
@@ -115,10 +107,7 @@ def sign_out() -> ResponseReturnValue:
 @bp.route("/account", methods=["GET", "POST"])
 @allow("people.account")
 def account() -> ResponseReturnValue:
-    """Show the user's roles and roll entry, and process the change-password form.
-
-    A limited phone gets only its people, and what it can do.
-    """
+    """A limited phone is shown only its people and what it can do."""
     if get_phone_limit():
         require(request.method != "POST", current_user.limit.refusal)
         return render_template(

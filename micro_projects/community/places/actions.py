@@ -18,8 +18,6 @@ from micro_projects.web.formatting import ZONE
 
 
 class DayLine(NamedTuple):
-    """One day to import into the calendar."""
-
     on: date
     working: bool
     name: str
@@ -99,13 +97,11 @@ def import_calendar(by: Actor, days: Iterable[DayLine], now: datetime) -> Calend
 def _insert_calendar_rows(
     model: type[CalendarYear | CalendarDay], version: int, rows: list[dict[str, object]]
 ) -> None:
-    """Insert year or day rows for a calendar version."""
     if rows:
         db.session.connection().execute(insert(model).values(version_id=version), rows)
 
 
 def _copy_unchanged_years(previous_version: int, version: int, replaced: set[int]) -> None:
-    """Copy the years not in `replaced` from the calendar version `previous_version` to `version`."""
     years = select(literal(version), CalendarYear.year, CalendarYear.source, CalendarYear.provisional).where(
         CalendarYear.version_id == previous_version, CalendarYear.year.not_in(replaced)
     )

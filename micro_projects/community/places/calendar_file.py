@@ -91,7 +91,6 @@ def read(rows: Sequence[Row]) -> tuple[list[Day], list[Fault]]:
 
 
 def to_csv(days: Sequence[Day]) -> str:
-    """Serialise days as CSV in the import format."""
     text = StringIO()
     writer = csv.writer(text)
     for day in days:
@@ -106,10 +105,7 @@ def to_csv(days: Sequence[Day]) -> str:
 def merge_days(
     days: Sequence[Day], standing: CurrentCalendar, *, whole_years: bool = False, partly: Collection[int] = ()
 ) -> Changes:
-    """Merge imported days into the current calendar.
-
-    With `whole_years`, they replace their years entirely, except those in `partly`.
-    """
+    """With `whole_years`, the imported days replace their years entirely, except those in `partly`."""
     imported = {day.on: day for day in days}
     years = _collect_years(days)
     replaced_years = years.difference(partly) if whole_years else set()
@@ -126,12 +122,10 @@ def merge_days(
 
 
 def _collect_years(days: Sequence[Day]) -> set[int]:
-    """Return the years that the days fall in."""
     return {day.on.year for day in days}
 
 
 def _is_working_day(on: date, current: CurrentCalendar) -> bool:
-    """Return whether the date is a working day in the current calendar."""
     special_day = current.days.get(on)
     return special_day.working if special_day else on.weekday() < 5
 
@@ -139,11 +133,7 @@ def _is_working_day(on: date, current: CurrentCalendar) -> bool:
 def _apply_year_sources(
     all_days: Sequence[Day], imported: Sequence[Day], current: CurrentCalendar
 ) -> list[Day]:
-    """Return the calendar days sorted, each with its year's source and provisional flag as set by the imported days
-    `imported`.
-
-    Importing only a few days does not make a year final.
-    """
+    """Set each year's source and provisional flag; importing a few days does not make a year final."""
     source_by_year: dict[int, tuple[str, bool]] = {}
     for year in _collect_years(imported):
         lines = [day for day in imported if day.on.year == year]

@@ -52,20 +52,14 @@ class Calendar:
         return day.year not in self.years or day.year in self.provisional
 
     def provisional_between(self, start: datetime, end: datetime) -> bool:
-        """Return whether the half-open period from `start` to `end` touches a provisional year.
-
-        Check this wherever a deadline from `add_working_days` is shown.
-        """
+        """The period is half-open. Check this wherever a deadline from `add_working_days` is shown."""
         last = _local_day(max(start, end - timedelta.resolution), self)
         return _has_provisional_year(_local_day(start, self), last, self)
 
 
 @dataclass(frozen=True, slots=True)
 class Period:
-    """A notice period and the times its hold ends, in UTC; `first_day` and `last_day` are local dates.
-
-    Objections are accepted from `starts` (the posting) until before `ends`.
-    """
+    """Times are UTC and days local. Objections are accepted from `starts` until before `ends`."""
 
     starts: datetime
     ends: datetime
@@ -77,10 +71,7 @@ class Period:
 
 
 def notice_period(posted_at: datetime, days: int, calendar: Calendar) -> Period:
-    """Return the notice period of `days` working days after the day of `posted_at`.
-
-    Raises `ValueError` for a naive time or fewer than one day.
-    """
+    """Count `days` working days after the day of `posted_at`, which must have a time zone."""
     if days < 1:
         raise ValueError("a notice runs for one working day at least")
     posted = _local_day(posted_at, calendar)
@@ -113,20 +104,14 @@ def add_working_days(instant: datetime, n: int, calendar: Calendar) -> datetime:
 
 
 def take_working_days(instant: datetime, n: int, calendar: Calendar) -> datetime:
-    """Return 24:00 local on the `n`-th working day before `instant`'s day.
-
-    Raises `ValueError` for a naive time or `n` below one.
-    """
+    """Return 24:00 local on the `n`-th working day before the day of the aware time `instant`."""
     if n < 1:
         raise ValueError("at least one working day back")
     return _midnight_after(_nth_working_day(_local_day(instant, calendar), n, calendar, -DAY), calendar)
 
 
 def working_days_between(start: datetime, end: datetime, calendar: Calendar) -> int:
-    """Count the working days after `start`'s day that have fully passed by `end`; 0 if `end` is earlier.
-
-    The count reaches `n` exactly at ``add_working_days(start, n)``.
-    """
+    """Count fully passed days: the result reaches `n` exactly at `add_working_days(start, n)`."""
     day = _local_day(start, calendar) + DAY
     end_day = _local_day(end, calendar)
     count = 0
@@ -150,7 +135,6 @@ def _has_provisional_year(first: date, last: date, calendar: Calendar) -> bool:
 
 
 def _local_day(instant: datetime, calendar: Calendar) -> date:
-    """Return the date of `instant` in the calendar's time zone. Raises `ValueError` for a naive time."""
     if instant.tzinfo is None:
         raise ValueError("an instant without its zone")
     return instant.astimezone(calendar.zone).date()
@@ -162,5 +146,4 @@ def _midnight_after(day: date, calendar: Calendar) -> datetime:
 
 
 def _local_to_utc(day: date, local: time, calendar: Calendar) -> datetime:
-    """Return a local date and time as UTC."""
     return datetime.combine(day, local, calendar.zone).astimezone(UTC)

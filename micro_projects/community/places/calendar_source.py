@@ -48,9 +48,7 @@ def rows(years: Iterable[int] = YEARS) -> Iterator[Row]:
 
 
 def is_announced(year: int) -> bool:
-    """Return whether the `holidays` package has China's official holiday schedule for the year, which shows in its
-    working weekends.
-    """
+    """Working weekends show that the `holidays` package has China's official schedule for the year."""
     return any(working for working, _ in _load_special_days(year).values())
 
 
@@ -84,9 +82,7 @@ def complete_year(year: int, standing: CurrentCalendar) -> list[Day]:
 
 
 def _find_new_december_days(year: int, current: CurrentCalendar) -> list[Day]:
-    """Return `year`'s December special days that the calendar lacks; the next year's notice may add them for New
-    Year.
-    """
+    """The next year's notice may add December days for New Year."""
     return [
         Day(on, working, name, ANNOUNCED, provisional=False)
         for on, (working, name) in _load_special_days(year).items()
@@ -137,7 +133,6 @@ def _load_statutory_days(year: int) -> Mapping[date, str]:
 
 
 def _build_official_day(day: date) -> Row:
-    """Return a day according to the official holiday notice."""
     working, name = _load_special_days(day.year).get(day, (day.weekday() < 5, ""))
     return Row(day, working, name, ANNOUNCED, provisional=False)
 

@@ -13,8 +13,6 @@ from micro_projects.web.forms import Form, require_choice
 
 
 class ImportMap(Form):
-    """Form for uploading a GeoJSON map."""
-
     file = FileField(
         _l("地图文件"),
         [FileRequired(_l("请选择地图文件。"))],

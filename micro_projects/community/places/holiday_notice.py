@@ -45,9 +45,7 @@ _FEASTS = ("元旦", "春节", "清明", "劳动", "端午", "中秋", "国庆")
 
 
 def is_notice(text: str) -> bool:
-    """Return whether the text looks like the holiday notice (it has an item such as 一、元旦：1月1日…) rather than
-    a table.
-    """
+    """The notice differs from a table by having an item such as 一、元旦：1月1日…"""
     return re.search(rf"{_HEAD}{_DAY}", "".join(text.split())) is not None
 
 
@@ -60,11 +58,7 @@ def find_year(text: str) -> int:
 
 
 def read(text: str, year: int) -> list[Day]:
-    """Parse the State Council's holiday notice and return any days it names in the previous December, then every
-    day of `year`.
-
-    Raises `Refused` (422) if it is incomplete or for another year.
-    """
+    """Parse the State Council's notice into any days of the previous December, then all of `year`."""
     special: dict[date, tuple[bool, str]] = {}
     lines = filter(None, ("".join(line.split()) for line in text.splitlines()))
     for name, item_text in _ITEM.findall(_WRAPPED_LINE.sub("", "\n".join(lines))):
@@ -100,7 +94,6 @@ def _parse_date_range(sentence: str, year: int) -> list[date]:
 
 
 def _parse_dates(sentence: str, year: int) -> list[date]:
-    """Return each date mentioned in the sentence."""
     days: list[date] = []
     for match in _SINGLE_DATE.finditer(sentence):
         same_month = days and not match[2]  # a day without a month is in the last month mentioned
@@ -110,9 +103,7 @@ def _parse_dates(sentence: str, year: int) -> list[date]:
 
 
 def _build_date(groups: tuple[str | None, ...], year: int, month: int) -> date:
-    """Build a date from the (year, month, day, weekday remark) matched in a holiday notice, defaulting to `year`
-    and `month`. Raises `Refused` if it does not exist or is not the stated weekday.
-    """
+    """`year` and `month` are defaults. The date must fall on the weekday that the notice states."""
     own_year, own_month, day, remark = groups
     try:
         parsed = date(int(own_year or year), int(own_month or month), int(day or 0))

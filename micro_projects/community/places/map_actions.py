@@ -14,10 +14,7 @@ from micro_projects.web.access import permit
 
 
 def import_map(by: Actor, community: Place, map_: Map, now: datetime) -> PlaceMap:
-    """Save a new map version as the community's administrator or worker, and return it.
-
-    Older versions are retained.
-    """
+    """Save the map as a new version; older versions are retained."""
     permit(by, "places.import_map", community.id, community.path)
     return put_map(by, community, map_, now)
 

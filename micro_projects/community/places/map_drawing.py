@@ -38,18 +38,15 @@ class Projection:
     top: float
 
     def place(self, lon: int, lat: int) -> Spot:
-        """Return the drawing coordinates (x, y) of a position."""
         west, _south, _east, north = self.extent
         return round(self.left + (lon - west) * self.per_lon), round(self.top + (north - lat) * self.per_lat)
 
     def position(self, x: float, y: float) -> Position:
-        """Return the position (longitude, latitude) at the given drawing coordinates."""
         west, _south, _east, north = self.extent
         return round(west + (x - self.left) / self.per_lon), round(north - (y - self.top) / self.per_lat)
 
 
 def projection(extent: Extent) -> Projection:
-    """Return the projection that fits `extent` into the drawing box."""
     narrow = math.cos(math.radians((extent.south + extent.north) / 2_000_000))
     across = max((extent.east - extent.west) * narrow, 1.0)
     up = max(extent.north - extent.south, 1)
@@ -71,15 +68,11 @@ class Area(NamedTuple):
 
 
 class Road(NamedTuple):
-    """A road or a path."""
-
     kind: str
     course: str
 
 
 class Landmark(NamedTuple):
-    """A labelled landmark."""
-
     name: str
     x: int
     y: int
@@ -150,12 +143,10 @@ def _simplify_points(points: Sequence[Spot], step: int) -> list[Spot]:
 
 
 def _format_svg_path(points: Sequence[Spot]) -> str:
-    """Return SVG path data through the points."""
     return "M" + " ".join(f"{x} {y}" for x, y in points)
 
 
 def _find_largest_polygon(polygons: Sequence[Polygon]) -> Polygon:
-    """Return the polygon with the largest outer ring."""
     return max(polygons, key=lambda polygon: doubled_area(polygon[0]))
 
 
@@ -221,7 +212,6 @@ def _covers_label(dot: Dot, drawing: Drawing) -> bool:
 
 
 def _overlaps_marker(dot: Dot, occupied: dict[tuple[int, int], Dot]) -> bool:
-    """Return whether a marker would overlap one already placed."""
     column = dot.x // APART
     row = dot.y // APART
     near = (occupied.get((column + dx, row + dy)) for dx in (-1, 0, 1) for dy in (-1, 0, 1))

@@ -23,14 +23,11 @@ NO_MAP = Refusal("no_map", N_("本社区暂无地图。"), N_("地图由社区�
 
 
 class GridName(NamedTuple):
-    """A grid's id and names."""
-
     id: int
     name: str
     name_en: str
 
     def said(self) -> str:
-        """Return the grid's name in the request's language."""
         return self.name_en if language() == "en" and self.name_en else self.name
 
 
@@ -46,7 +43,6 @@ class Edition:
     grids: Mapping[str, GridName]
 
     def name(self, code: str) -> str:
-        """Return a grid's name in the request's language, or "" for an unknown code."""
         return self.grids[code].said() if code in self.grids else ""
 
 
@@ -74,7 +70,6 @@ def refresh_if_grid_unknown(map_id: int, grid: str) -> None:
 
 
 def edition(map_id: int) -> Edition:
-    """Return the map version with this id, cached per process."""
     return _load_edition(str(db.engine.url), map_id)
 
 
@@ -89,7 +84,6 @@ def _load_edition(database: str, map_id: int) -> Edition:
 
 
 def build_preview_edition(place: Place, map_: Map) -> Edition:
-    """Return an unsaved map as a version, for previewing."""
     grids = {grid.code: GridName(grid.id, grid.name, grid.name_en) for grid in queries.grids(place.id)}
     return Edition(0, place.code, editions(place.id) + 1, map_, draw(map_), grids)
 
@@ -100,25 +94,20 @@ def editions(place_id: int) -> int:
 
 
 class EditionSummary(NamedTuple):
-    """A map version's number and upload time."""
-
     number: int
     at: datetime
 
 
 def all_editions(place_id: int) -> Sequence[EditionSummary]:
-    """Return a community's latest 50 map versions, newest first."""
     return [EditionSummary(*row) for row in db.session.execute(*_select_all_editions(place_id))]
 
 
 @built_once
 def _select_all_editions(place_id: int) -> Select[int, datetime]:
-    """Select the number and upload time of a community's latest 50 map versions, newest first."""
     query = select(PlaceMap.edition, PlaceMap.at).where(PlaceMap.place_id == place_id)
     return query.order_by(PlaceMap.edition.desc()).limit(50)
 
 
 def get_geojson(place_id: int) -> str | None:
-    """Return the GeoJSON of a community's current map, or None."""
     query = select(PlaceMap.geojson).where(PlaceMap.place_id == place_id)
     return db.session.scalar(query.order_by(PlaceMap.id.desc()).limit(1))

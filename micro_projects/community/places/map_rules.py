@@ -97,15 +97,11 @@ class Grid(NamedTuple):
 
 
 class Road(NamedTuple):
-    """A road or path, shown for orientation."""
-
     kind: str
     points: tuple[Position, ...]
 
 
 class Spot(NamedTuple):
-    """A named landmark."""
-
     name: str
     at: Position
 
@@ -125,15 +121,12 @@ class Extent(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Map:
-    """A validated community map."""
-
     grids: tuple[Grid, ...]
     lines: tuple[Road, ...]
     spots: tuple[Spot, ...]
 
     @property
     def extent(self) -> Extent:
-        """Return the bounding box of the grids."""
         return _compute_extent(
             [point for grid in self.grids for polygon in grid.polygons for point in polygon[0]]
         )
@@ -146,9 +139,7 @@ class Map:
         return ""
 
     def near(self, lon: int, lat: int, metres: int) -> list[str]:
-        """Return the codes of the map's grids that contain a position (in millionths of a degree) or are within
-        `metres` of it.
-        """
+        """Return the codes of the grids within `metres` of a position given in millionths of a degree."""
         return [
             grid.code
             for grid in self.grids
@@ -159,7 +150,6 @@ class Map:
         ]
 
     def written(self) -> str:
-        """Serialise the validated features as compact GeoJSON."""
         features = [
             _build_feature(
                 "MultiPolygon",
@@ -242,7 +232,6 @@ def _read_system(document: Any) -> str | None:
 
 
 def _parse_json(data: bytes) -> Any:
-    """Parse UTF-8 JSON, rejecting NaN and Infinity. Raises `Refused` if it is invalid."""
     try:
         return json.loads(data.decode("utf-8-sig"), parse_constant=_reject_json_constant)
     except (ValueError, RecursionError) as error:
@@ -250,7 +239,6 @@ def _parse_json(data: bytes) -> Any:
 
 
 def _reject_json_constant(constant: str) -> NoReturn:
-    """Reject a non-standard JSON constant such as NaN."""
     raise ValueError(constant)
 
 
@@ -258,7 +246,6 @@ class _MapBuilder:
     """Accumulates and validates the features of one file."""
 
     def __init__(self, codes: Set[str], system: str) -> None:
-        """Start collecting a GeoJSON community map's features; `codes` are the grid codes it may refer to."""
         self.codes = codes
         self.system = system
         self.left = COORDINATES
@@ -295,7 +282,6 @@ class _MapBuilder:
             self.spots.append(Spot(name, self._positions(n, [coordinates])[0]))
 
     def _grid(self, feature_number: int, code: Any, polygons: Any) -> None:
-        """Validate a grid's code and polygons, and add it."""
         require(isinstance(code, str) and code.strip(), NO_CODE, n=feature_number)
         code = next(
             (grid_code for grid_code in self.codes if grid_code.casefold() == code.strip().casefold()), code
@@ -322,9 +308,7 @@ class _MapBuilder:
         return points
 
     def _positions(self, feature_number: int, coordinates: Any) -> tuple[Position, ...]:
-        """Validate the GeoJSON coordinates of feature number `feature_number`, counting them against the file's
-        limit; return them in millionths of a degree.
-        """
+        """Return the coordinates in millionths of a degree, counting them against the file's limit."""
         self.left -= len(_require_list(feature_number, coordinates))
         require(self.left >= 0, TOO_MANY)
         return tuple(_parse_position(feature_number, point, self.system) for point in coordinates)
@@ -347,7 +331,6 @@ class _MapBuilder:
 
 
 def _require_list(feature_number: int, value: Any) -> list[Any]:
-    """Return `value` if it is a non-empty list, else raise `Refused` for feature number `feature_number`."""
     require(isinstance(value, list) and value, WRONG_POSITION, n=feature_number)
     return list(value)
 
@@ -364,14 +347,12 @@ def _parse_position(feature_number: int, pair: Any, system: str) -> Position:
 
 
 def _compute_extent(points: list[Position]) -> Extent:
-    """Return the bounding box of the points."""
     lons = [point[0] for point in points]
     lats = [point[1] for point in points]
     return Extent(min(lons), min(lats), max(lons), max(lats))
 
 
 def _iter_edges(ring: Ring) -> Iterator[tuple[Position, Position]]:
-    """Iterate over the ring's edges as pairs of positions."""
     return pairwise(ring)
 
 
@@ -407,7 +388,6 @@ def _distance_to_border(polygon: Polygon, x: int, y: int) -> float:
 
 
 def _distance_to_segment(a: tuple[float, float], b: tuple[float, float]) -> float:
-    """Return the distance from the origin to the segment from `a` to `b`."""
     dx = b[0] - a[0]
     dy = b[1] - a[1]
     length = dx * dx + dy * dy
@@ -421,6 +401,5 @@ def _to_degrees(points: tuple[Position, ...]) -> list[list[float]]:
 
 
 def _build_feature(kind: str, coordinates: Any, properties: dict[str, str]) -> dict[str, Any]:
-    """Return a GeoJSON feature with this geometry type, coordinates and properties."""
     shape = {"type": kind, "coordinates": coordinates}
     return {"type": "Feature", "properties": properties, "geometry": shape}

@@ -34,9 +34,7 @@ def _strip_office_suffix(name: str) -> str:
 
 
 def standardize_name(level: str, name: str) -> str:
-    """Return an area's name in standard form, with its level suffix and no office suffix: 莲花, 莲花居委会 →
-    莲花社区.
-    """  # zh only
+    """Add the level suffix and drop any office suffix: 莲花 and 莲花居委会 become 莲花社区."""
     plain = _strip_office_suffix(name) or name
     if level == "grid" and (match := _NUMBERED_GRID.fullmatch(plain)):
         return f"第{_parse_numeral(match[1] or match[2])}网格"  # zh only
@@ -78,10 +76,7 @@ def _list_alternative_names(level: str, name: str) -> set[str]:
 
 
 def match_areas(typed: str, known: Mapping[Key, str]) -> Sequence[Key]:
-    """Return the areas that `typed` may mean, by the strictest rule that matches.
-
-    `known` maps areas to codes.
-    """
+    """Use the strictest rule that matches; `known` maps areas to codes."""
     return Names(known).found(typed, ())
 
 
@@ -89,9 +84,7 @@ class Names:
     """An index of area codes and names, for repeated lookups."""
 
     def __init__(self, known: Mapping[Key, str]) -> None:
-        """Index administrative areas for lookup by name or code; `known` maps each area's path of names to its
-        code.
-        """
+        """`known` maps each area's path of names to its code."""
         self._ways: tuple[dict[str, list[Key]], ...] = tuple(defaultdict(list) for _ in range(4))
         codes, own_names, joined, short = self._ways
         for key, code in known.items():
@@ -107,9 +100,7 @@ class Names:
                     short[name].append(key)
 
     def found(self, typed: str, under: Key = ()) -> Sequence[Key]:
-        """Return the areas below `under` that match `typed`, trying the code, own name, joined names and short name
-        in turn.
-        """
+        """Search below `under`, trying the code, own name, joined names and short name in turn."""
         stripped = _strip_office_suffix(typed)
         level = next((level for suffix, level in _OFFICES.items() if typed.endswith(suffix)), "grid")
         standard_name = standardize_name(level, typed)

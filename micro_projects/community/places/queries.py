@@ -35,41 +35,34 @@ SEVERAL_PLACES = Refusal(
 
 
 def place(code: str) -> Place:
-    """Return the area with this code. Raises `Refused` (404) if there is none."""
     return require_found(_find_by_code(code), NO_PLACE)
 
 
 def _find_by_code(code: str) -> Place | None:
-    """Return the area with this code, or None."""
     row: Place | None = db.session.scalars(*_select_by_code(code)).first()
     return row
 
 
 @built_once
 def _select_by_code(code: str) -> Select[Place]:
-    """Select the area with this code."""
     return select(Place).where(Place.code == code)
 
 
 def by_id(place_id: int) -> Place:
-    """Return the area with this id, which must exist."""
     return db.session.get_one(Place, place_id)
 
 
 def at(path: str) -> Place:
-    """Return the area with this path, which must exist."""
     row: Place = db.session.scalars(*_select_by_path(path)).one()
     return row
 
 
 @built_once
 def _select_by_path(path: str) -> Select[Place]:
-    """Select the area with this path."""
     return select(Place).where(Place.path == path)
 
 
 def community(code: str) -> Place:
-    """Return the community with this code. Raises `Refused` (404) if there is none or it is another kind of area."""
     area = _find_by_code(code)
     return require_found(area if area and area.level == "community" else None, NO_PLACE)
 
@@ -101,10 +94,7 @@ def district() -> Place | None:
 
 
 def find_sole_community(session: Session | None = None) -> sole_community.SoleCommunity | None:
-    """Return whether the root area is a community; None before setup.
-
-    It reads only columns that every such database has, since `session` may hold a backup of an earlier release.
-    """
+    """Return None before setup. Read only columns that every release has, as this may be a backup."""
     session = session or db.session()
     root = session.execute(select(Place.level, Place.code).where(Place.parent_id.is_(None))).first()
     if root is None:
@@ -121,13 +111,11 @@ def get_sole_community_code() -> str:
 
 
 def communities(path: str = "") -> Sequence[Place]:
-    """Return the communities in or below `path` (default all), ordered by code."""
     return db.session.scalars(*_select_communities(path)).all()
 
 
 @built_once
 def _select_communities(path: str) -> Select[Place]:
-    """Select the communities in or below `path`, by code."""
     query = select(Place).where(Place.level == "community", starts_with(Place.path, path))
     return query.order_by(Place.code)
 
@@ -148,7 +136,6 @@ def directory(every: Sequence[Place]) -> list[tuple[Place, list[Place]]]:
 
 @built_once
 def _select_by_ids(ids: Sequence[int | None]) -> Select[Place]:
-    """Select the areas with these ids, by code."""
     return select(Place).where(Place.id.in_(ids)).order_by(Place.code)
 
 
@@ -169,10 +156,7 @@ def choices(every: Sequence[Place], name: Callable[[Place], str] = attrgetter("n
 
 
 def ids_below(path: str) -> Select[int]:
-    """Return a subquery of the area ids in or below `path`.
-
-    Filtering by these ids uses an index; a row's own path does not.
-    """
+    """Filtering by this subquery's ids uses an index; filtering by a row's own path does not."""
     return ids_within([path])
 
 
@@ -192,10 +176,7 @@ def subjects_below(kind: str, paths: Iterable[Any]) -> Select[int]:
 
 
 def below(paths: Sequence[str], *, grids: bool = True) -> Sequence[Place]:
-    """Return the areas in or below any of `paths` in tree order.
-
-    Without `grids`, a grid is included only if listed itself.
-    """
+    """Return them in tree order. Without `grids`, a grid is included only if it is listed itself."""
     if not paths:
         return []
     query = select(Place).where(in_or_below(Place.path, paths))
@@ -205,18 +186,15 @@ def below(paths: Sequence[str], *, grids: bool = True) -> Sequence[Place]:
 
 
 def grids(community_id: int) -> Sequence[Place]:
-    """Return a community's grids in order of creation."""
     return db.session.scalars(*_select_grids(community_id)).all()
 
 
 @built_once
 def _select_grids(community_id: int) -> Select[Place]:
-    """Select a community's grids in order of creation."""
     return select(Place).where(Place.parent_id == community_id, Place.level == "grid").order_by(Place.id)
 
 
 def code_of(place_id: int) -> str:
-    """Return the code of the area with this id."""
     return db.session.scalars(select(Place.code).where(Place.id == place_id)).one()
 
 
@@ -230,7 +208,6 @@ def calendar() -> Calendar:
 
 @built_once
 def _select_newest_calendar_id() -> Executable:
-    """Select the id of the newest calendar version."""
     return select(func.max(CalendarVersion.id))
 
 
@@ -271,7 +248,6 @@ def newest_edition() -> tuple[str, str]:
 
 
 def calendar_years() -> Sequence[CalendarYear]:
-    """Return the years of the current calendar version, in order."""
     newest = select(func.max(CalendarVersion.id)).scalar_subquery()
     return db.session.scalars(
         select(CalendarYear).where(CalendarYear.version_id == newest).order_by(CalendarYear.year)
@@ -279,7 +255,6 @@ def calendar_years() -> Sequence[CalendarYear]:
 
 
 def calendar_days() -> Sequence[CalendarDay]:
-    """Return the holidays and working weekends of the current calendar version, in order."""
     newest = select(func.max(CalendarVersion.id)).scalar_subquery()
     return db.session.scalars(
         select(CalendarDay).where(CalendarDay.version_id == newest).order_by(CalendarDay.on)
@@ -287,9 +262,7 @@ def calendar_days() -> Sequence[CalendarDay]:
 
 
 def standing_calendar() -> CurrentCalendar:
-    """Return the current working-day calendar's special days, and each year's source and provisional flag, for
-    merging an import into.
-    """
+    """Return the special days, and each year's source and provisional flag, to merge an import into."""
     years = {year.year: (year.source, year.provisional) for year in calendar_years()}
     days = {day.on: Day(day.on, day.working, day.name, *years[day.on.year]) for day in calendar_days()}
     return CurrentCalendar(days, years)

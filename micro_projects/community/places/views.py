@@ -21,7 +21,6 @@ from micro_projects.web.form_handling import handle_form
 @bp.get("/c/<place>/map")
 @allow("places.map")
 def map_page(place: str) -> str:
-    """Show a community's current map and its version history."""
     community = queries.community(place)
     return render_template(
         "community/map.html",
@@ -49,7 +48,6 @@ def map_picture(place: str) -> Response:
 @bp.get("/c/<place>/map.geojson")
 @allow("places.map")
 def map_file(place: str) -> Response:
-    """Download the current map as GeoJSON."""
     geojson = require_found(map_queries.get_geojson(queries.community(place).id), map_queries.NO_MAP)
     response = Response(geojson, mimetype="application/geo+json")
     save_as(response, f"{place}.geojson")
@@ -59,7 +57,6 @@ def map_file(place: str) -> Response:
 @bp.get("/c/<place>/map/upload")
 @allow("places.import_map")
 def import_map(place: str) -> ResponseReturnValue:
-    """Show the map upload form."""
     return _render_upload_page(_get_permitted_community(place), ImportMap())
 
 
@@ -131,7 +128,6 @@ def import_map_post(place: str) -> ResponseReturnValue:
         return _render_preview(community, _parse_submitted_map(community, form, geojson), question), 422
 
     def render_page(refused: Refused | None) -> ResponseReturnValue:
-        """Render the map upload page, with any refusal as the file field's error."""
         form.file.errors = format_refusal_lines(refused) or form.file.errors
         return _render_upload_page(community, form)
 
@@ -145,14 +141,12 @@ def import_map_post(place: str) -> ResponseReturnValue:
 
 
 def _render_upload_page(community: Place, form: ImportMap) -> str:
-    """Render the page for uploading a community's map, listing its grids."""
     return render_template(
         "community/map_upload.html", place=community, form=form, grids=queries.grids(community.id)
     )
 
 
 def _get_permitted_community(code: str) -> Place:
-    """Return the community with this code. Raises `Refused` (403) unless the user may import its map."""
     community = queries.community(code)
     require(may(get_actor(), "places.import_map", community.id, community.path), NOT_ALLOWED)
     return community

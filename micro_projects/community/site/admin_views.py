@@ -27,7 +27,6 @@ from micro_projects.web.site_identity import Identity
 @bp.route("/admin/site", methods=["GET", "POST"])
 @allow("site.edit_identity")
 def edit_identity() -> ResponseReturnValue:
-    """Show and save the programme's name, operator, contact, logo and filing numbers."""
     root = _require_root("site.edit_identity")
     identity = queries.read_identity()
     form = IdentityForm(data=record_values(_read_details(identity)))
@@ -55,7 +54,6 @@ def edit_identity() -> ResponseReturnValue:
 @bp.route(f"/admin/site/<any({', '.join(rules.PAGES)}):name>", methods=["GET", "POST"])
 @allow("site.edit_page")
 def edit_page(name: str) -> ResponseReturnValue:
-    """Show and save the operator's text for a page."""
     root = _require_root("site.edit_page")
     form = PageForm(data=record_values(_read_texts(name)))
 

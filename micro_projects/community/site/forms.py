@@ -28,8 +28,6 @@ class LogoField(PhotoField):
 
 
 class IdentityForm(Form):
-    """The programme's name, its operator and the filing numbers."""
-
     programme = StringField(
         _l("本地名称"),
         [at_most(16), _check_name],
@@ -52,7 +50,6 @@ class IdentityForm(Form):
     remove_logo = BooleanField(_l("移除当前标志"))
 
     def read_details(self) -> dict[str, str]:
-        """Return the text fields by name."""
         return {name: self[name].data or "" for name in rules.DETAILS}
 
     def read_logo(self) -> bytes | None:
@@ -63,8 +60,6 @@ class IdentityForm(Form):
 
 
 class PageForm(Form):
-    """The text of a page in both languages."""
-
     text = TextAreaField(
         _l("中文内容"),
         [at_most(rules.PAGE_CHARACTERS)],

@@ -26,7 +26,6 @@ def load_identity_for_cache() -> Identity:
 
 
 def _read_identity(session: Session, *, for_cache: bool) -> Identity:
-    """Read the identity and the pages."""
     options = {"fills_process_cache": for_cache}
     row = session.scalar(select(SiteIdentity), execution_options=options)
     pages = session.scalars(select(SitePage).order_by(SitePage.name), execution_options=options)
@@ -47,6 +46,5 @@ def list_unset() -> list[str]:
 
 
 def list_acceptances(person_id: int) -> Sequence[PolicyAcceptance]:
-    """Return the versions that a person accepted, newest first."""
     query = select(PolicyAcceptance).where(PolicyAcceptance.person_id == person_id)
     return db.session.scalars(query.order_by(PolicyAcceptance.id.desc())).all()

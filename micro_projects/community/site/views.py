@@ -22,14 +22,12 @@ from micro_projects.web.i18n.locale import language
 
 @bp.app_template_global()
 def get_policy_version() -> str:
-    """Return the version of the privacy notice and terms in force."""
     return build_policy().version
 
 
 @bp.get("/<any(about, rules):name>")
 @allow("site.read")
 def show_page(name: str) -> str:
-    """Show one of the operator's own pages."""
     lines = rules.parse_page(get_page_text(name, language()))
     return render_template("community/site/page.html", name=name, title=rules.PAGES[name], lines=lines)
 
@@ -50,8 +48,6 @@ def show_policy(name: str) -> str:
 @bp.post("/privacy/accept")
 @allow("people.accept_policy")
 def accept_policy() -> ResponseReturnValue:
-    """Record that the user accepts the privacy notice and the terms."""
-
     def stop_asking(_result: None) -> str:
         """Remove the reminder and return the next page's URL."""
         session.pop(POLICY_DUE, None)

@@ -67,10 +67,7 @@ ALWAYS_ON: dict[str, Any] = {
 
 @dataclass(frozen=True, slots=True)
 class Ruleset:
-    """The rules of one cycle; the defaults are the `shenzhen` set.
-
-    Amounts are in fen, percentages in basis points.
-    """
+    """The defaults are the `shenzhen` set. Amounts are in fen, percentages in basis points."""
 
     name: str = "shenzhen"
     pool: int = 2_000_000_00

@@ -46,8 +46,6 @@ class RuleRow:
 
 @dataclass(frozen=True, slots=True)
 class RuleSection:
-    """One collapsible group of formatted rules."""
-
     title: str
     says: str
     lines: list[RuleRow]
@@ -59,9 +57,7 @@ class RuleSection:
 
 
 def lines(pack: Ruleset, only: Collection[str] = (), before: Ruleset | None = None) -> list[RuleRow]:
-    """Return display rows for the cycle rules that apply, limited to the names in `only` if given, noting changes
-    from the rules `before`.
-    """
+    """Return the rules that apply, or `only` those named, noting changes from the rules `before`."""
     return [
         _build_rule_row(pack, name, before)
         for name in LABELS
@@ -70,9 +66,7 @@ def lines(pack: Ruleset, only: Collection[str] = (), before: Ruleset | None = No
 
 
 def parts(pack: Ruleset, only: Collection[str] = (), before: Ruleset | None = None) -> list[RuleSection]:
-    """Return the applicable cycle rules formatted for display in groups, limited to the names in `only` if given
-    and noting changes from `before`. Empty groups are omitted.
-    """
+    """Group the rules that apply, or `only` those named, noting changes from the rules `before`."""
     sections = []
     for group in GROUPS:
         names = [entry.name for entry in group.entries if not only or entry.name in only]
@@ -91,7 +85,6 @@ def changed(pack: Ruleset, before: Ruleset | None = None) -> list[RuleRow]:
 
 
 def _build_rule_row(ruleset: Ruleset, name: str, before: Ruleset | None = None) -> RuleRow:
-    """Format one rule with its source, and with its default and previous values where they differ."""
     value = getattr(ruleset, name)
     standard = getattr(Ruleset(), name)
     row = RuleRow(_(LABELS[name]), format_rule(ruleset, name), usual_source(name), says=_(ENTRIES[name].says))
@@ -120,7 +113,6 @@ def format_rule(pack: Ruleset, name: str) -> str:
 
 
 def _format_in_points(name: str, value: int) -> str:
-    """Format a minimum-score rule in points, for ranked or points ballots."""
     if name == "min_score_floor":
         return str(_(_POINTS, n=value))
     return str(_(_PER_BALLOT, n=f"{(Decimal(value) / 10_000).normalize():f}"))
@@ -152,7 +144,6 @@ _EXACT = {
 
 
 def format_value(name: str, value: Any) -> str:
-    """Format a value of rule `name` as translated text with its unit."""
     entry = ENTRIES[name]
     if entry.parts:
         return str(_("；")).join(_format_rule_part(name, part, value[part]) for part in sorted(value))
@@ -168,7 +159,6 @@ def format_value(name: str, value: Any) -> str:
 
 
 def percent(basis_points: int) -> str:
-    """Format basis points as a percentage, such as ``2.5%``."""
     return f"{(Decimal(basis_points) / 100).normalize():f}%"
 
 
@@ -180,21 +170,17 @@ _UNITS: dict[str, Callable[[int], str]] = {
 
 
 def amount(unit: str, value: int) -> str:
-    """Format a rule's number with its unit."""
     return _UNITS[unit](value) if unit in _UNITS else str(_(unit, n=value))
 
 
 def _format_rule_part(name: str, part: str, value: int) -> str:
-    """Format one value of a cycle rule that has several, such as the cost cap of one category: ``工程
-    ¥400,000.00``.
-    """
+    """Format one of a rule's several values, such as one category's cost cap: `工程 ¥400,000.00`."""
     entry = ENTRIES[name]
     label = _(entry.parts.get(part, part))
     return str(_("%(what)s %(amount)s", what=label, amount=amount(entry.unit, value)))
 
 
 def format_fault(fault: Fault) -> str:
-    """Return the translated message for a rule validation error."""
     facts = {key: _(value) if isinstance(value, str) else str(value) for key, value in fault.facts.items()}
     if fault.why == OUTSIDE:
         entry = ENTRIES[fault.rule]

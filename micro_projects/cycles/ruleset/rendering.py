@@ -21,10 +21,7 @@ def render_ruleset(cycle: Cycle, before: Cycle | None) -> Markup:
 
 @lru_cache(maxsize=64)
 def _render_cached(wording: str, ruleset_json: str, previous: tuple[str, str] | None) -> Markup:
-    """Render a cycle's JSON-encoded rules as collapsible HTML groups, cached per `wording`.
-
-    `previous` is the previous cycle's (rules JSON, label), for marking changes.
-    """
+    """Cached per `wording`; `previous` is the last cycle's (rules JSON, label), for marking changes."""
     before = Ruleset.thawed(previous[0].encode()) if previous else None
     parts = display.parts(Ruleset.thawed(ruleset_json.encode()), before=before)
     compared = {"label": previous[1]} if previous else None

@@ -48,16 +48,12 @@ class RuleSpec:
 
     @property
     def parts(self) -> Mapping[str, str]:
-        """The labels, by code, of a cycle rule that has several values (such as a cost cap per category); empty
-        otherwise.
-        """
+        """The labels by code if the rule has several values (a cost cap per category), else empty."""
         return {} if self.unit in (ONE, SEVERAL) else self.words
 
 
 @dataclass(frozen=True, slots=True)
 class Group:
-    """A group of related rules, displayed as one collapsible section."""
-
     code: str
     title: str
     says: str

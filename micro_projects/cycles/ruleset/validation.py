@@ -49,7 +49,6 @@ _NEVER = N_("该金额高于各类项目的“%(other)s”，将导致所有项�
 
 
 def faults(pack: Ruleset) -> list[Fault]:
-    """Return all validation errors in the rules; empty if they are valid."""
     bound_faults = [fault for entry in ENTRIES.values() for fault in _check_bounds(pack, entry)]
     invalid_rules = {fault.rule for fault in bound_faults}
     return bound_faults + [
@@ -58,7 +57,6 @@ def faults(pack: Ruleset) -> list[Fault]:
 
 
 def _check_bounds(ruleset: Ruleset, entry: RuleSpec) -> Iterator[Fault]:
-    """Yield errors for a rule whose value is out of range or not an allowed choice."""
     value = getattr(ruleset, entry.name)
     if entry.unit == ONE and value not in entry.words:
         yield Fault(entry.name, _CHOICE)
@@ -76,10 +74,7 @@ def _check_bounds(ruleset: Ruleset, entry: RuleSpec) -> Iterator[Fault]:
 
 
 def _check_consistency(ruleset: Ruleset, invalid_rules: set[str]) -> Iterator[Fault]:
-    """Yield errors for cycle rules that contradict each other.
-
-    `invalid_rules` names the rules already found invalid; the budget checks are skipped if they depend on one.
-    """
+    """Budget checks are skipped if they depend on one of the `invalid_rules`."""
     yield from _check_voting_channels(ruleset)
     if not invalid_rules & {"pool", "variation_reserve", "urgent_reserve"}:
         yield from _check_budget(ruleset)
@@ -112,9 +107,7 @@ def _check_budget(ruleset: Ruleset) -> Iterator[Fault]:
 
 
 def _check_voting_channels(ruleset: Ruleset) -> Iterator[Fault]:
-    """Yield errors if neither web nor paper voting is enabled, or a paper-only vote enables receipts or key
-    trustees.
-    """
+    """Web or paper voting must be enabled; a paper-only vote cannot have receipts or key trustees."""
     channels = ruleset.channels.split()
     if not {"web", "paper"} & set(channels):
         yield Fault("channels", _OPEN_TO_ALL)

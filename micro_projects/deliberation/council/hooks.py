@@ -49,13 +49,11 @@ from micro_projects.web.formatting import ZONE
 
 
 def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
-    """Return the display title and URL of each session, keyed by id."""
     rows = db.session.execute(select(SubjectRow.id, SubjectRow.code).where(SubjectRow.id.in_(ids)))
     return {row[0]: SubjectLink(_("议事会会议%(code)s", code=row[1]), f"/sessions/{row[1]}") for row in rows}
 
 
 def committee_described(ids: Sequence[int]) -> dict[int, SubjectLink]:
-    """Return the display title and URL of each standing committee, keyed by id."""
     rows = db.session.execute(
         select(SubjectRow.id, SubjectRow.code, Place.code)
         .join(Place, Place.id == SubjectRow.place_id)
@@ -79,23 +77,19 @@ def panel_members(place_id: int, now: datetime | None = None) -> list[int]:
 
 
 def being_voted_on(ids: Sequence[int]) -> bool:
-    """Return whether a council vote is in progress on any of these subject ids."""
     query = select(Motion.id).join(AgendaItem, AgendaItem.id == Motion.item_id)
     query = query.where(Motion.state == "voting", AgendaItem.subject_id.in_(ids))
     return db.session.scalar(query.limit(1)) is not None
 
 
 def decided_in_office(subject_id: int, now: datetime) -> bool:
-    """Return whether the sub-district decided a motion on the subject at the instant `now`, in place of the
-    council.
-    """
+    """Return whether the sub-district decided a motion on the subject at the instant `now`."""
     query = select(Motion.id).join(AgendaItem, AgendaItem.id == Motion.item_id)
     query = query.where(AgendaItem.subject_id == subject_id, Motion.state.in_(("granted", "denied")))
     return db.session.scalar(query.where(Motion.state_since == now).limit(1)) is not None
 
 
 def is_on_agenda(subject_id: int) -> bool:
-    """Return whether a session that is convened or under way has the subject on its agenda."""
     query = select(AgendaItem.id).join(CouncilSession, CouncilSession.id == AgendaItem.session_id)
     query = query.where(
         AgendaItem.subject_id == subject_id, CouncilSession.state.in_(("convened", "checking_in", "open"))
@@ -121,9 +115,7 @@ def objection_upheld(subject_id: int, notice: Any, outcome: str, by: Actor, now:
 
 
 def proposals_moved(proposals: Sequence[Any], act: str, by: Actor, now: datetime) -> None:
-    """Void the council's decisions on these proposals if the transition `act` is ``return``: an upheld objection
-    sent them back to deliberation.
-    """
+    """Void the council's decisions on `return`: an upheld objection sent these back to deliberation."""
     if act == "return":
         decisions_void(proposals, by, now)
 
@@ -134,9 +126,7 @@ def decisions_void(proposals: Sequence[Any], by: Actor, now: datetime) -> None:
 
 
 def is_draw_needed() -> ColumnElement[bool]:
-    """Build the SQL condition that a draw of signers is still needed: it is the current draw of minutes not yet
-    final.
-    """
+    """A draw of signers is needed while it is the current draw of minutes not yet final."""
     return exists().where(
         Minutes.session_id == RandomDraw.subject_id,
         Minutes.lot_id == RandomDraw.id,

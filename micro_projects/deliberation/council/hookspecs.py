@@ -12,16 +12,12 @@ from micro_projects.kernel.money import Money
 
 @KindHook
 def get_motion_amounts(subject_ids: Sequence[int], /) -> dict[int, Money]:
-    """Return how much money a council motion on each subject involves, by subject id, to check the standing
-    committee's limit. Implementations are registered per motion purpose.
-    """
+    """Return amounts by subject id, to check the committee's limit. Register per motion purpose."""
 
 
 @KindHook
 def list_involved_firms(subject_id: int, /) -> set[str]:
-    """Return the credit codes of the contractors involved in a motion's subject; council members tied to them must
-    recuse themselves.
-    """
+    """Return the contractors' credit codes; members tied to them must recuse themselves."""
 
 
 @Hook

@@ -98,9 +98,6 @@ def results() -> Iterator[Finding]:
 
 
 def _select_vote_count(table: Any, choice: str) -> Any:
-    """Return a subquery counting the votes or secret ballots (`table`) with this choice on the outer query's
-    motion.
-    """
     query = select(func.count()).where(table.motion_id == Motion.id, table.choice == choice)
     return query.correlate(Motion).scalar_subquery()
 
@@ -238,9 +235,7 @@ def secret_votes() -> Iterator[Finding]:
 
 
 def secret_by_right() -> Iterator[Finding]:
-    """Yield a finding for each secret vote that included a recused member or the motion's target, or had to be by
-    name.
-    """
+    """Report secret votes that included a recused member or the target, or had to be by name."""
     recused = exists().where(
         Recusal.item_id == Motion.item_id,
         Recusal.person_id == SecretMark.person_id,

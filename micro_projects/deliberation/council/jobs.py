@@ -50,7 +50,6 @@ def _find_deadline(session: CouncilSession) -> datetime:
 
 
 def adjourn(due: Due, now: datetime) -> None:
-    """Adjourn the abandoned session named by `due`."""
     session = db.session.get_one(CouncilSession, int(due.key.partition(":")[0]))
     require_due(session.state in queries.LIVE and _find_deadline(session) <= now)
     actions.adjourn_forgotten(CLOCK_ACTOR, session, now)
@@ -66,7 +65,6 @@ def list_inquorate_sessions(now: datetime) -> Iterator[Due]:
 
 
 def adjourn_unrecalled(due: Due, now: datetime) -> None:
-    """Adjourn the session named by `due`, which did not regain its quorum in time."""
     session_id = int(due.key.split(":")[0])
     actions.adjourn_unrecalled(CLOCK_ACTOR, db.session.get_one(CouncilSession, session_id), now)
 
@@ -86,7 +84,6 @@ def minutes_deadline(due: Due, now: datetime) -> None:
 
 
 def overdue(now: datetime) -> Iterator[Due]:
-    """Yield a job for each successful petition whose session was not convened in time."""
     for requirement in petition_queries.requirements_overdue(now):
         assert requirement.due_at is not None
         until = load_roster([requirement.path]).extend_deadline(
@@ -97,22 +94,17 @@ def overdue(now: datetime) -> Iterator[Due]:
 
 
 def disclose_overdue(due: Due, now: datetime) -> None:
-    """Publish that the session required by the petition named by `due` was not convened in time."""
     requirement = db.session.get_one(Petition, int(due.key))
     require_due(requirement.state == "reached")
     petition_actions.overdue(CLOCK_ACTOR, requirement, now)
 
 
 def unsupported(now: datetime) -> Iterator[Due]:
-    """Yield a job for each petition to convene a session that did not collect enough signatures in time."""
     for requirement in petition_queries.requirements_open(now - rules.COLLECTING):
         yield Due(str(requirement.id), requirement.started_at + rules.COLLECTING)
 
 
 def lapse(due: Due, now: datetime) -> None:
-    """Mark the petition for a council session named by `due` as lapsed, because it collected too few signatures in
-    time.
-    """
     petition_actions.lapse(CLOCK_ACTOR, db.session.get_one(Petition, int(due.key)), now)
 
 
@@ -125,10 +117,7 @@ def keys_left(now: datetime) -> Iterator[Due]:
 
 
 def destroy_key(due: Due, now: datetime) -> None:
-    """Overwrite and delete the leftover key file named by `due`.
-
-    It is checked again under the write lock, because a vote being called writes its key before it commits.
-    """
+    """Recheck under the write lock, because a vote being called writes its key before it commits."""
     for file in secret_vote_keys.pairs().left_behind(secret_vote_queries.public_keys()):
         if file.name == due.key:
             atomic_file.shred(file)

@@ -69,14 +69,12 @@ label_task("session.decide_in_office", NC_("task", "决定移交的议题"), But
 
 
 def list_steps(scope: Scope) -> list[NextStep]:
-    """Return the steps of open sessions, and the calling of those that are needed."""
     if not involves_viewer(scope, "council_member", "worker", "affairs"):
         return []
     return list_session_steps(scope) + list_convening_steps(scope)
 
 
 def list_session_steps(scope: Scope) -> list[NextStep]:
-    """Return the steps of open sessions."""
     steps = list(_iter_referral_steps(scope))
     for row in scope.load_once(load_sessions):
         session = row.session

@@ -30,8 +30,6 @@ from micro_projects.proposals.proposal.models import Proposal
 
 
 class CouncilDecision(NamedTuple):
-    """One decision on the proposal."""
-
     outcome: outcomes.Outcome
     session: CouncilSession
     speeches: list[tuple[str, str]]
@@ -53,7 +51,6 @@ def render_decisions(proposal: Proposal) -> str:
 
 
 def list_decisions(proposal_id: int) -> list[CouncilDecision]:
-    """Return the council's decisions on a proposal, newest first."""
     decisions: dict[int, CouncilDecision] = {}
     rows = db.session.execute(*_select_motions(proposal_id))
     is_reworded = cache(lambda code: bool(list_published(code, "minutes", "attendance")))

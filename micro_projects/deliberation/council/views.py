@@ -13,12 +13,10 @@ from micro_projects.web.access import allow
 @bp.get("/c/<place>/sessions")
 @allow("session.read")
 def sessions(place: str) -> ResponseReturnValue:
-    """Show a community's council sessions and its petitions to convene one."""
     return sessions_page(place_queries.community(place))
 
 
 @bp.get("/sessions/<code>")
 @allow("session.read")
 def session(code: str) -> ResponseReturnValue:
-    """Show a session's agenda, attendance and results."""
     return session_page(code)

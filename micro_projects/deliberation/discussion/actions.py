@@ -24,10 +24,7 @@ SILENT = N_("期限内未登记社区党委 · 居委会对%(year)d年度议题�
 
 
 def opine_on_agenda(by: Actor, cycle: Cycle, words: str, now: datetime) -> None:
-    """Record and publish the committee's advisory opinion on a cycle's agenda (P7).
-
-    Raises `Refused` if one already exists or its period of five working days has not begun or is over.
-    """
+    """Publish the committee's one advisory opinion on the agenda, within five working days (P7)."""
     permit(by, "deliberation.agenda_opinion", cycle.place_id, cycle.path)
     require(not cycle.pack.prior_review_body, REPLACES_OPINION)
     require(queries.agenda_opinion(cycle.id) is None, rules.AGENDA_DONE)
@@ -42,9 +39,7 @@ def opine_on_agenda(by: Actor, cycle: Cycle, words: str, now: datetime) -> None:
 
 
 def note_silence(by: Actor, cycle: Cycle, now: datetime) -> None:
-    """Record and publish that the committee gave no opinion in time, which blocks nothing (P7); run by the
-    scheduler.
-    """
+    """Publish that the committee gave no opinion in time, which blocks nothing (P7)."""
     permit(by, "deliberation.note_silence", cycle.place_id, cycle.path)
     require(queries.agenda_opinion(cycle.id) is None, rules.AGENDA_DONE)
     db.session.add(AgendaOpinion(cycle_id=cycle.id, by_id=None, text="", at=now))

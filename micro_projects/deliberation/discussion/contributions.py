@@ -18,10 +18,7 @@ from micro_projects.web.i18n.messages import build_message
 
 
 def clean_contribution(words: str, most: int) -> str:
-    """Normalise and return user text.
-
-    Raises `Refused` if it is empty, over `most` characters or has personal numbers.
-    """
+    """Normalise user text, refusing it if it is empty, too long or contains personal numbers."""
     words = clean_paragraphs(words)
     require(words, rules.EMPTY_TEXT)
     require(len(words) <= most, rules.TEXT_TOO_LONG, most=most)

@@ -87,9 +87,7 @@ def require_may_advance(proposal: Proposal) -> None:
 
 
 def post_d2(session: IsSubject, motions: Sequence[Motion], by: Actor, now: datetime) -> None:
-    """Post the public notice of the deliberation results (D2), one per cycle and procedure, for the proposals that a
-    council session advanced, once its minutes are final (P9).
-    """
+    """Post one D2 per cycle and procedure for the advanced proposals, once the minutes are final (P9)."""
     carried = {
         motion.subject_id: motion
         for motion in motions
@@ -136,9 +134,7 @@ def _post_deliberation_notice(
 
 
 def find_superseded_notice(rows: Sequence[Proposal]) -> Any:
-    """Return the earlier public notice of deliberation (D2) that a new one for the proposals `rows` supersedes;
-    None if there is none or `rows` has more than one proposal.
-    """
+    """Return the earlier D2 notice; None if there is none or `rows` has more than one proposal."""
     older = log_queries.newest(rows[0].id, "D2") if len(rows) == 1 else None
     return older[0] if older else None
 
@@ -158,9 +154,7 @@ def build_vote_facts(motion: Motion) -> dict[str, Any]:
 
 
 def disclosed_facts(ids: Sequence[int]) -> dict[int, dict[str, Any]]:
-    """Return each proposal's data for the public notice of deliberation (D2), keyed by id: text, hash, price,
-    professional opinions, ballot conditions, comments and arguments.
-    """
+    """Return each proposal's data for the public notice of deliberation (D2), by id."""
     versions = proposal_queries.versions(ids)
     current_opinions = opinion_queries.in_force(ids)
     opinions = _build_opinion_facts(current_opinions)
@@ -219,9 +213,7 @@ def _build_card_facts(card: Any) -> dict[str, Any]:
         return {}
 
     def serialize_side(side: Sequence[Any]) -> list[dict[str, Any]]:
-        """Return the arguments on one side (for or against) of a proposal as data for a public notice: text, author
-        and agreement counts.
-        """
+        """Return the arguments for or against a proposal as data for a public notice."""
         return [
             {
                 "text": redactable_parts.mark_user_text(argument.text),
@@ -243,9 +235,7 @@ def _build_card_facts(card: Any) -> dict[str, Any]:
 
 
 def _build_opinion_facts(by_proposal: dict[int, CurrentOpinions]) -> dict[int, list[dict[str, object]]]:
-    """Return each proposal's current professional opinions, with their line items and documents, as data for a
-    public notice, keyed by proposal id. Runs two queries.
-    """
+    """Return the current opinions as data for a public notice, by proposal id, in two queries."""
     rows = {
         proposal_id: [current.of[kind] for kind in opinion_rules.KINDS if kind in current.of]
         for proposal_id, current in by_proposal.items()
@@ -260,5 +250,4 @@ def _build_opinion_facts(by_proposal: dict[int, CurrentOpinions]) -> dict[int, l
 
 
 def _get_price_fen(opinion: Any) -> int | None:
-    """Return the opinion's price in fen, or None if there is no opinion or price."""
     return opinion.price.fen if opinion is not None and opinion.price is not None else None

@@ -18,9 +18,7 @@ from micro_projects.proposals.proposal.models import Proposal
 
 
 def merges_over(now: datetime) -> list[tuple[int, datetime]]:
-    """Return (id, due time) of open merge offers that have expired or whose proposals have changed or left
-    discussion.
-    """
+    """Return (id, due time) of open offers that expired, or whose proposals changed or moved on."""
     changed = or_(Proposal.state.not_in(MERGEABLE), Proposal.version != MergePart.version)
     broken = (
         select(MergePart.merge_id)
@@ -36,9 +34,7 @@ def merges_over(now: datetime) -> list[tuple[int, datetime]]:
 
 
 def without_agenda_opinion() -> list[tuple[int, datetime]]:
-    """Return (cycle id, start of discussion) for open cycles where the community committee has neither given its
-    opinion on the agenda nor been recorded as silent.
-    """
+    """Return (cycle id, start of discussion) where neither an opinion nor silence is recorded."""
     return [(row[0], row[1]) for row in db.session.execute(select_without_agenda_opinion())]
 
 

@@ -11,8 +11,6 @@ from micro_projects.web.forms import Form, at_most, capitals, required
 
 
 class AgendaForm(Form):
-    """Form for the committee's opinion on a cycle's agenda."""
-
     text = TextAreaField(
         _l("对议题的意见"),
         [required(), at_most(rules.LONGEST_ANSWER)],
@@ -21,14 +19,10 @@ class AgendaForm(Form):
 
 
 class AmendForm(ProposalTextForm):
-    """Form for a new version of a proposal's text."""
-
     go_on = SubmitField(_l("公布新版本"))
 
 
 class MergeForm(ProposalTextForm):
-    """Form for a merge offer: the joint text and the codes of the other proposals."""
-
     others = StringField(
         _l("拟合并的提案"),
         [required(_l("请填写至少一个提案编号。")), at_most(200)],

@@ -98,7 +98,6 @@ def _draft_motions(
 
 
 def motion_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
-    """Apply the council's decision on advancing a proposal (P8)."""
     council_actions.apply_decision(subject_id, choice, by, now)
 
 

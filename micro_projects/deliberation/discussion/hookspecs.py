@@ -76,10 +76,7 @@ def find_comments_on_card(comment_ids: Sequence[int], /) -> set[int]:
 
 @Hook
 def list_hidden_card_passages(proposal_ids: Sequence[int], /) -> dict[int, list[str]]:
-    """Return, by proposal id, the passages quoted from comments as arguments and then hidden by moderation.
-
-    Public notices omit any comment that contains one.
-    """
+    """Return hidden quotations by proposal id. Public notices omit any comment that contains one."""
 
 
 @Hook

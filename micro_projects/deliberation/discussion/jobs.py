@@ -62,7 +62,6 @@ def silent_committees(now: datetime) -> Iterator[Due]:
 
 
 def note_silence(due: Due, now: datetime) -> None:
-    """Record that the committee gave no agenda opinion for the cycle named by `due`."""
     actions.note_silence(CLOCK_ACTOR, cycle_queries.by_id(int(due.key)), now)
 
 
@@ -73,7 +72,6 @@ def merges_over(now: datetime) -> Iterator[Due]:
 
 
 def end_merge(due: Due, now: datetime) -> None:
-    """End the offer to merge proposals named by `due`, because it has expired or the proposals have changed."""
     amendment_actions.end_merge(CLOCK_ACTOR, queries.merge_by_id(int(due.key)), now)
 
 

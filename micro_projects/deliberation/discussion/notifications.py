@@ -42,7 +42,6 @@ COUNCIL = {
 def send(
     people: Iterable[int | None], msgid: str, proposal: Proposal, now: datetime, *, url: str = ""
 ) -> None:
-    """Send the notification `msgid` to `people`, linking to the event at `url` or else to the proposal."""
     message = build_message(msgid, title=proposal.title)
     inbox.send_notification(
         people,
@@ -55,7 +54,6 @@ def send(
 
 
 def build_question_url(proposal: Proposal, token: str) -> str:
-    """Return the address of a question and its answer."""
     return f"/proposals/{proposal.code}/discussion#{token}"
 
 
@@ -82,7 +80,6 @@ def visit(
     token: str = "",
     **facts: str | datetime | Sentence,
 ) -> None:
-    """Send the notification `msgid` about a site visit, linking to its place on the proposal's visits page."""
     message = build_message(msgid, title=proposal.title, **facts)
     url = f"/proposals/{proposal.code}/visits" + (f"#{token}" if token else "")
     inbox.send_notification(people, message, url, now, at_once=at_once)

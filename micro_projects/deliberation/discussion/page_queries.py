@@ -45,9 +45,7 @@ class Summary(NamedTuple):
 
 
 class Visits(NamedTuple):
-    """Site visit summary: the number reported, the next start time, and the start of the oldest one awaiting a
-    report.
-    """
+    """The number of visits reported, the next start, and the start of the oldest unreported one."""
 
     reported: int = 0
     next: datetime | None = None
@@ -80,7 +78,6 @@ class DiscussionOverview(NamedTuple):
 
 
 def load_overview(proposal: Proposal, now: datetime) -> DiscussionOverview:
-    """Load the summary of a proposal's discussion, opinions, ballot conditions and site visits in one query."""
     assert proposal.cycle_id is not None
     summary = Summary(0, 0, 0, None)
     opinions = {}
@@ -121,9 +118,7 @@ def load_overview(proposal: Proposal, now: datetime) -> DiscussionOverview:
 
 @built_once
 def _select_overview(now: datetime, proposal_id: int, cycle_id: int) -> Executable:
-    """Build one union query for the summary on a proposal's page: discussion counts, professional opinions, ballot
-    conditions, the date of the deliberation notice and site visits.
-    """
+    """Build one union query for the summary on a proposal's page."""
     ids = [proposal_id]
     return union_all(
         _select_summary(proposal_id),
@@ -176,9 +171,7 @@ def _select_summary(proposal_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def _select_latest_opinions(proposal_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the query for a proposal's latest professional opinion of each kind, as rows of the proposal page's
-    union query.
-    """
+    """Select the latest opinion of each kind, as rows of the proposal page's union query."""
     newest = select(func.max(Opinion.id)).where(Opinion.proposal_id == proposal_id).group_by(Opinion.kind)
     return (
         select(
@@ -206,9 +199,7 @@ def legality_rows(ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
 
 
 def _select_first_d2(proposal_id: int, cycle_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the query for the time of the standard procedure's first deliberation notice (D2) and the latest
-    working-day calendar version, as one row of the proposal page's union query.
-    """
+    """Select the standard procedure's first D2 time and the latest calendar version, as a union row."""
     first = func.min(Notice.posted_at)
     calendar = select(func.coalesce(func.max(CalendarVersion.id), 0)).scalar_subquery()
     row = union_rows.columns(cast(proposal_id, Integer), literal("D2"), at=first, version=calendar)
@@ -216,14 +207,10 @@ def _select_first_d2(proposal_id: int, cycle_id: int) -> Select[*tuple[Any, ...]
 
 
 def _select_visit_summaries(proposal_id: int, now: datetime) -> list[Select[*tuple[Any, ...]]]:
-    """Build four queries on a proposal's site visits for the proposal page's union query: the number reported, the
-    next start, the oldest unreported start and the earliest report deadline.
-    """
+    """Select the number reported, next start, oldest unreported start and earliest report deadline."""
 
     def select_row(kind: str, **aggregates: Any) -> Select[*tuple[Any, ...]]:
-        """Build a query that selects the aggregates `given` over a proposal's site visits, as a row tagged
-        ``visit/<kind>`` in the proposal page's union query.
-        """
+        """Select the aggregates `given` as a row tagged `visit/<kind>` in the proposal page's union."""
         columns = union_rows.columns(cast(proposal_id, Integer), literal(f"visit/{kind}"), **aggregates)
         return select(*columns).where(SiteVisit.proposal_id == proposal_id)
 

@@ -19,19 +19,15 @@ from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 
 
 def merge(token: str) -> Merge:
-    """Return the merge offer with this URL token. Raises `Refused` (404) if there is none."""
     return require_found(db.session.scalar(select(Merge).where(Merge.token == token)), rules.NO_MERGE)
 
 
 def merge_by_id(merge_id: int) -> Merge:
-    """Return the merge offer with this primary key, which must exist."""
     return db.session.get_one(Merge, merge_id)
 
 
 def merge_parts(merge_id: int) -> list[tuple[MergePart, Proposal, str]]:
-    """Return (the proposal's entry in the offer, proposal, author's name) for each proposal in an offer to merge,
-    the surviving one first. The entry holds the author's answer.
-    """
+    """Return (entry with the author's answer, proposal, author's name), the surviving proposal first."""
     query = (
         select(MergePart, Proposal, authorship.PUBLIC_NAME)
         .join(Proposal, Proposal.id == MergePart.proposal_id)
@@ -57,16 +53,13 @@ def merged_texts(merge_id: int) -> dict[int, ProposalVersion]:
 
 
 def open_merges(ids: Sequence[int]) -> list[Merge]:
-    """Return the open merge offers that involve any of these proposal ids."""
     query = select(Merge).join(MergePart, MergePart.merge_id == Merge.id)
     query = query.where(MergePart.proposal_id.in_(ids), Merge.outcome == inline_literal("open"))
     return list(db.session.scalars(query.distinct().order_by(Merge.id)))
 
 
 def agenda_opinion(cycle_id: int) -> AgendaOpinion | None:
-    """Return the community committee's opinion on a cycle's agenda, or the record that it gave none; None if
-    neither exists yet.
-    """
+    """Return the committee's opinion, or the record that it gave none; None if neither exists yet."""
     return db.session.get(AgendaOpinion, cycle_id)
 
 

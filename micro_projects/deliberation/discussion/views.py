@@ -32,7 +32,6 @@ def agenda_opinion(place: str, year: Slug) -> ResponseReturnValue:
 @bp.post("/c/<place>/<cycle:year>/agenda-opinion")
 @allow("deliberation.agenda_opinion")
 def agenda_opinion_post(place: str, year: Slug) -> ResponseReturnValue:
-    """Submit the committee's opinion on a cycle's agenda (P7)."""
     form = AgendaForm()
     cycle = cycle_queries.cycle(place, year)
     return handle_form(
@@ -45,7 +44,6 @@ def agenda_opinion_post(place: str, year: Slug) -> ResponseReturnValue:
 
 
 def _render_agenda_page(place: str, year: Slug, form: AgendaForm, extra: Any = ()) -> str:
-    """Render the committee's opinion on a cycle's agenda, with the form while it can still be given."""
     community = place_queries.place(place)
     cycle = cycle_queries.cycle(place, year)
     since = queries.agenda_since(cycle.id)

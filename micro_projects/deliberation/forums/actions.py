@@ -39,8 +39,6 @@ NOT_HELD = "到期没有登记开始"  # zh only
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """Input for announcing a forum."""
-
     form: str
     topic: str
     starts_at: datetime
@@ -60,15 +58,11 @@ class Plan:
 
 
 def url(forum: Forum) -> str:
-    """Return the forum's permanent URL path."""
     return f"/forums/{forum.code}"
 
 
 def call(by: Actor, place: Place, plan: Plan, now: datetime) -> Forum:
-    """Create, publish and return a forum, notifying the authors of the proposal it concerns.
-
-    Raises `Refused` if the notice is too short or the plan is incomplete.
-    """
+    """Create and publish a forum, notifying the authors of the proposal that it concerns."""
     permit(by, "forum.call", place.id, place.path)
     ruleset = cycle_queries.ruleset_of(place.id)
     _require_valid_plan(plan, now, ruleset)
@@ -162,9 +156,7 @@ def new_participant(
     by: Actor | None = None,
     flush: bool = True,
 ) -> ForumParticipant:
-    """Add and return a forum participant who is awaiting confirmation: a resident (`person_id`) or a guest invited
-    by `name`. Pass ``flush=False`` to insert several in one batch.
-    """
+    """Add an unconfirmed resident (`person_id`) or guest (`name`); `flush=False` batches inserts."""
     row = ForumParticipant(
         forum_id=forum.id,
         person_id=person_id,
@@ -191,7 +183,6 @@ def _notify_authors(forum: Forum, message: Sentence, now: datetime, *, at_once: 
 
 
 def _announce_forum(forum: Forum, plan: Plan, now: datetime) -> None:
-    """Announce a new forum in the public log and notify those interested in its proposal."""
     starts = {"moment": forum.starts_at.isoformat()}
     _notify_authors(forum, Sentence(notifications.ABOUT_YOURS, {"at": starts, "venue": forum.venue}), now)
     facts: dict[str, Any] = {
@@ -235,7 +226,6 @@ def cancel_forums_of_ended(proposals: Sequence[Proposal], act: str, by: Actor, n
 
 
 def _cancel_forum(by: Actor, forum: Forum, act: str, reason: str, now: datetime) -> None:
-    """Cancel a forum with the transition `act`, notify those concerned and publish the reason."""
     forum.cancelled_reason = reason
     audit_trail.apply_transition(forum, rules.FORUM, act, by=by, at=now)
     is_upcoming = now < forum.starts_at
@@ -310,7 +300,6 @@ def end_abandoned(by: Actor, forum: Forum, now: datetime) -> None:
 
 
 def tell_participants(forum: Forum, told: Sentence, now: datetime, *, at_once: bool = False) -> None:
-    """Send a notification to every resident who is taking part in the forum or has been asked to."""
     rows = queries.participants(forum.id)
     people_ids: Iterable[int] = {
         participant.row.person_id
@@ -321,7 +310,6 @@ def tell_participants(forum: Forum, told: Sentence, now: datetime, *, at_once: b
 
 
 def disclose_of(forum: Forum, kind: str, sentence: Sentence, now: datetime, facts: Mapping[str, Any]) -> None:
-    """Publish a log entry about a forum."""
     disclose_about(
         forum,
         kind,

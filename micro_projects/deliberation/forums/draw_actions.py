@@ -46,10 +46,7 @@ class RollSnapshot:
 
 
 def snapshot_roll(forum: Forum) -> RollSnapshot:
-    """Snapshot the roll for a forum's draw, giving each resident a code and a stratum.
-
-    Slow for a large roll, so call it before taking the write lock.
-    """
+    """This is slow for a large roll, so call it before taking the write lock."""
     since = change_detection.get_last_audit_id()
     people = queries.population(forum.place_id)
     dimensions = forum.dimensions.split()
@@ -134,9 +131,7 @@ def _get_stratum(resident: queries.DrawCandidate, dimensions: Sequence[str]) -> 
 
 
 def _build_strata_facts(cells: Mapping[str, Cell], dimensions: Sequence[str]) -> list[dict[str, Any]]:
-    """Return the strata of a forum's random draw, each with its categories and its residents' sorted pseudonymous
-    codes, for the public log.
-    """
+    """Return each stratum's categories and sorted pseudonymous codes, for the public log."""
     codes: dict[Cell, list[str]] = defaultdict(list)
     for code in sorted(cells):
         codes[cells[code]].append(code)
@@ -144,9 +139,6 @@ def _build_strata_facts(cells: Mapping[str, Cell], dimensions: Sequence[str]) ->
 
 
 def quota_facts(quota: Quota) -> dict[str, Any]:
-    """Return a quota of a forum's stratified draw (dimension, category, minimum and maximum seats) as data for the
-    public log.
-    """
     return {
         "at_least": quota.least,
         "at_most": quota.most,
@@ -156,9 +148,7 @@ def quota_facts(quota: Quota) -> dict[str, Any]:
 
 
 def invite_drawn_residents(lot: RandomDraw, member_ids: Sequence[int], by: Actor, now: datetime) -> None:
-    """Handle a completed random draw: pick the forum's participants within the quotas, invite them and publish the
-    result.
-    """
+    """After the draw, pick the participants within the quotas, invite them and publish the result."""
     forum = db.session.get_one(Forum, lot.subject_id)
     if forum.lot_id != lot.id or forum.state != "drawing":
         return
@@ -211,10 +201,7 @@ class Lineup:
 
 
 def lineup(forum: Forum) -> Lineup | None:
-    """Load the order, strata and quotas of a forum's draw, or return None if it has not been drawn.
-
-    Slow for a large roll, so call it before taking the write lock.
-    """
+    """Return None before the draw. Slow for a large roll, so call it before taking the write lock."""
     if forum.lot_id is None or forum.drawn_at is None:
         return None
     cells = queries.cells(forum.id)

@@ -185,9 +185,7 @@ def _fits_quotas(
     dimensions: Sequence[str],
     limits: Sequence[Quota],
 ) -> bool:
-    """Return whether the candidate `code` can join those `chosen` in a stratified random draw without exceeding any
-    quota's maximum.
-    """
+    """Return whether `code` can join those `chosen` without exceeding any quota's maximum."""
     return all(
         _count_in_category(chosen, cells, index, quota.category) < quota.most
         for quota in limits
@@ -197,14 +195,12 @@ def _fits_quotas(
 
 
 def _count_in_category(chosen: Sequence[str], cells: Mapping[str, Cell], index: int, category: str) -> int:
-    """Count the chosen candidates who are in `category` on the dimension with index `index`."""
     return sum(cells[candidate][index] == category for candidate in chosen)
 
 
 def _list_unmet_quotas(
     chosen: Sequence[str], cells: Mapping[str, Cell], dimensions: Sequence[str], limits: Sequence[Quota]
 ) -> tuple[Quota, ...]:
-    """Return the quotas whose minimum the chosen candidates do not reach."""
     return tuple(
         quota
         for quota in limits
@@ -215,9 +211,7 @@ def _list_unmet_quotas(
 def _compute_shortfalls(
     chosen: Sequence[str], cells: Mapping[str, Cell], dimensions: Sequence[str], limits: Sequence[Quota]
 ) -> list[int]:
-    """Return, for each quota of a stratified random draw, how many seats the `chosen` candidates fall short of its
-    minimum.
-    """
+    """Return how many seats those `chosen` fall short of each quota's minimum."""
     return [
         max(0, quota.least - _count_in_category(chosen, cells, dimensions.index(quota.by), quota.category))
         for quota in limits

@@ -34,13 +34,10 @@ MOMENT = ["%Y-%m-%dT%H:%M", "%Y-%m-%dT%H:%M:%S"]
 
 
 def _build_choices(table: dict[str, str]) -> list[SelectChoice]:
-    """Turn a code-to-label mapping into lazily translated select choices."""
     return [SelectChoice(key, _l(label)) for key, label in table.items()]
 
 
 class Call(Form):
-    """Form for announcing a forum."""
-
     form = RadioField(
         _l("形式"),
         [require_choice()],
@@ -89,7 +86,6 @@ class Call(Form):
     responsible = SelectField(_l("反馈责任方"), choices=_build_choices(rules.RESPONSIBLE))
 
     def when(self) -> datetime:
-        """Return the entered start time as an aware datetime in the local time zone."""
         when: datetime = self.starts_at.data.replace(tzinfo=ZONE)
         return when
 
@@ -107,13 +103,10 @@ class Call(Form):
 
 
 def _split_lines(text: str | None) -> list[str]:
-    """Return the non-blank lines of the text, stripped."""
     return [line.strip() for line in (text or "").splitlines() if line.strip()]
 
 
 class SignUp(Form):
-    """Form for signing up for a forum."""
-
     why = StringField(
         _l("该事项对您的直接影响"), [at_most(200)], description=_l("例如“住在施工楼栋”，工作人员将予以核实。")
     )
@@ -136,14 +129,11 @@ class AnnounceDrawForm(Form):
     due_at = DateTimeLocalField(_l("公开号码产生时间"), [required()], format=MOMENT)
 
     def when(self) -> datetime:
-        """Return the entered time as an aware datetime in the local time zone."""
         when: datetime = self.due_at.data.replace(tzinfo=ZONE)
         return when
 
 
 class Note(Form):
-    """Form for recording a point raised at a forum."""
-
     text = TextAreaField(
         _l("意见"), [required(), at_most(400), reject_personal_numbers], render_kw={"rows": 3}
     )
@@ -156,6 +146,4 @@ class Note(Form):
 
 
 class Reason(Form):
-    """Form for a single reason that will be published."""
-
     reason = StringField(_l("理由（将公开）"), [required(), at_most(200)])

@@ -28,7 +28,6 @@ from micro_projects.web.access import may
 
 
 def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
-    """Return the display title and URL of each forum, keyed by id."""
     query = select(Forum.id, Forum.form, Forum.topic, SubjectRow.code).join(
         SubjectRow, SubjectRow.id == Forum.id
     )

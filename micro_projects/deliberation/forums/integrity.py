@@ -24,7 +24,6 @@ def check_feedback_complete() -> Iterator[Finding]:
 
 
 def check_capacity() -> Iterator[Finding]:
-    """Yield a finding for each forum with more participants than places."""
     counts = (
         select(ForumParticipant.forum_id, func.count().label("n"))
         .where(ForumParticipant.state == "taking_part")

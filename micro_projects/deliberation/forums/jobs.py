@@ -21,7 +21,6 @@ from micro_projects.kernel.jobs import Due, Job, require_due
 
 
 def list_overdue_feedback(now: datetime) -> Iterator[Due]:
-    """Yield a job for each forum whose feedback is overdue and not yet published as such."""
     for forum in queries.list_overdue_feedback(now):
         assert forum.held_at is not None and forum.feedback_due_at is not None
         roster = load_roster([forum.path])
@@ -33,7 +32,6 @@ def list_overdue_feedback(now: datetime) -> Iterator[Due]:
 
 
 def disclose_overdue(due: Due, now: datetime) -> None:
-    """Publish that the feedback on the forum named by `due` is overdue, naming the responsible role."""
     forum = db.session.get_one(Forum, int(due.key))
     require_due(forum.state == "held")
     feedback_actions.overdue(CLOCK_ACTOR, forum, now)
@@ -46,9 +44,7 @@ def list_abandoned(now: datetime) -> Iterator[Due]:
 
 
 def end(due: Due, now: datetime) -> None:
-    """End the forum named by `due`, which is still unfinished a day after its start: conclude it if it was opened,
-    otherwise cancel it.
-    """
+    """A forum unfinished a day after its start is concluded if it was opened, else cancelled."""
     actions.end_abandoned(CLOCK_ACTOR, db.session.get_one(Forum, int(due.key)), now)
 
 
@@ -60,9 +56,7 @@ def list_unresponsive_invitees(now: datetime) -> Iterator[Due]:
 
 
 def _preload_lineup(due: Due) -> draw_actions.Lineup | None:
-    """Preload the draw order, strata and quotas of the forum whose unresponsive invitee is named by `due`; None if
-    it has not been drawn.
-    """
+    """`due` names an unresponsive invitee; return None if their forum has not been drawn."""
     row = db.session.get_one(ForumParticipant, int(due.key))
     return draw_actions.lineup(db.session.get_one(Forum, row.forum_id))
 

@@ -22,7 +22,6 @@ def build_announcement_facts(
 
 
 def build_point_facts(points: Iterable[ForumPoint]) -> list[dict[str, Any]]:
-    """Return the log facts for the points raised at a forum."""
     return [
         {
             "name": mark_person_name(point.name),

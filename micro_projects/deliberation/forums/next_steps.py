@@ -37,7 +37,6 @@ label_task("forum.reply", NC_("task", "答复协商会邀请"), Button.ANSWER)
 
 
 def list_steps(scope: Scope) -> list[NextStep]:
-    """Return the steps of the unfinished forums."""
     rows = db.session.execute(*_select_forums(scope.place_ids, scope.viewer.id if scope.viewer else 0))
     return [step for row in rows for step in _iter_forum_steps(scope, *row)]
 

@@ -52,9 +52,7 @@ def confirm(by: Actor, forum: Forum, row: ForumParticipant, choice: str, now: da
 
 
 def lineup_for(by: Actor, forum: Forum) -> draw_actions.Lineup | None:
-    """Load a forum's draw order and quotas before the write transaction, for replacing an invitee who declines;
-    None unless `by` could trigger such a replacement.
-    """
+    """Preload the draw before the write lock; None unless `by` could trigger an invitee's replacement."""
     if forum.state != "drawing":
         return None
     may_decline = (
@@ -129,9 +127,7 @@ def check_in(by: Actor, forum: Forum, row: ForumParticipant, now: datetime) -> N
 
 
 def _get_leaving_person_id(by: Actor, forum: Forum, participant_id: int) -> int:
-    """Return the id of the person withdrawing: `by`, or the given participant when a community worker acts for
-    them.
-    """
+    """Return `by`, or the given participant when a community worker acts for them."""
     if not participant_id:
         return by.id
     require(by.holds(frozenset({"worker"}), forum.path), refusals.NOT_MINE)
@@ -140,9 +136,7 @@ def _get_leaving_person_id(by: Actor, forum: Forum, participant_id: int) -> int:
 
 
 def _get_participant_person_id(by: Actor, forum: Forum, entry_code: str) -> int:
-    """Return the participant's person id: `by`, who must be on the roll, or the resident a worker names by
-    `entry_code`.
-    """
+    """Return `by`, who must be on the roll, or the resident whom a worker names by `entry_code`."""
     if entry_code:
         require(by.holds(frozenset({"worker"}), forum.path), refusals.NOT_MINE)
         code = directory.resolve_roll_code(by, forum.place_id, entry_code)

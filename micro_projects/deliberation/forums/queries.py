@@ -33,8 +33,6 @@ COMING = ("called", "drawing", "open")
 
 
 class Page(NamedTuple):
-    """A forum with its community, random draw and the proposal it is about."""
-
     forum: Forum
     place: Place
     lot: RandomDraw | None
@@ -45,7 +43,6 @@ class Page(NamedTuple):
 
 
 def page(code: str) -> Page:
-    """Return the forum with this code and the related data for its page. Raises `Refused` (404) if there is none."""
     subject = get_alias(SubjectRow, "subject")
     reason = redact_column(Forum.cancelled_reason, Forum.KIND, Forum.id, "forum.cancelled", "said")
     query = (
@@ -62,22 +59,17 @@ def page(code: str) -> Page:
 
 
 def forum(code: str) -> Forum:
-    """Return the forum with this code. Raises `Refused` (404) if there is none."""
     query = _join_subject(select(Forum)).where(SubjectRow.kind == Forum.KIND, SubjectRow.code == code)
     row: Forum = require_found(db.session.scalar(query), NO_FORUM)
     return row
 
 
 def _join_subject(query: Any) -> Any:
-    """Join a forum query to its subject row and load that row eagerly."""
     return query.join(SubjectRow, SubjectRow.id == Forum.id).options(contains_eager(Forum.subject))
 
 
 def of_place(place_id: int, before: int, limit: int) -> Sequence[Forum]:
-    """Return up to `limit` of a community's forums, newest first.
-
-    `before` is a cursor id, or 0 for the first page.
-    """
+    """Return the forums newest first; `before` is a cursor id, or 0 for the first page."""
     query = _join_subject(select(Forum)).where(SubjectRow.place_id == place_id)
     if before:
         query = query.where(Forum.id < before)
@@ -86,13 +78,11 @@ def of_place(place_id: int, before: int, limit: int) -> Sequence[Forum]:
 
 
 def coming(path: str) -> Sequence[Forum]:
-    """Return the upcoming and running forums in or below an area path, soonest first."""
     return db.session.scalars(*_select_upcoming(path)).all()
 
 
 @built_once
 def _select_upcoming(path: str) -> Select[Forum]:
-    """Build the query for upcoming forums in or below an area, soonest first."""
     query: Select[Forum] = _join_subject(select(Forum))
     below = starts_with(SubjectRow.path, path)
     return query.where(below, Forum.state.in_(COMING)).order_by(Forum.starts_at)
@@ -109,13 +99,11 @@ def list_unopened(proposal_ids: Sequence[int]) -> Sequence[Forum]:
 
 
 def about(subject_id: int) -> Sequence[Forum]:
-    """Return the forums about a proposal, oldest first."""
     return db.session.scalars(*_select_about_subject(subject_id)).all()
 
 
 @built_once
 def _select_about_subject(subject_id: int) -> Select[Forum]:
-    """Build the query for the forums about a subject, oldest first."""
     query: Select[Forum] = _join_subject(select(Forum))
     return query.where(Forum.about_id == subject_id).order_by(Forum.id)
 
@@ -147,7 +135,6 @@ def next_number(code: str, year: int) -> int:
 
 
 def proposal_of(place_id: int, code: str) -> Proposal | None:
-    """Return the community's submitted proposal with this code, or None."""
     query = (
         select(Proposal)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
@@ -171,7 +158,6 @@ class Participant(NamedTuple):
 
     @property
     def shown(self) -> str:
-        """The display name: the invited name if there is one, otherwise the public name."""
         return self.row.name or self.public
 
 
@@ -187,7 +173,6 @@ class NumberedParticipant(NamedTuple):
 
     @property
     def shown(self) -> str:
-        """The display name: the invited name if there is one, otherwise the public name."""
         return self.row.name or self.public
 
 
@@ -225,10 +210,7 @@ class Invitee(NamedTuple):
 
 
 def list_invitees(forum_id: int) -> list[Invitee]:
-    """Return the person id, draw code and state of each of a forum's participants, in list order.
-
-    It skips names and redaction lookups, so it is cheap enough for write transactions.
-    """
+    """Skip names and redaction lookups, so that this is cheap enough for write transactions."""
     return [Invitee(*row) for row in db.session.execute(*_select_invitees(forum_id))]
 
 
@@ -244,7 +226,6 @@ def count_attendees(rows: Iterable[Participant | NumberedParticipant]) -> int:
 
 
 def participant(forum_id: int, participant_id: int) -> ForumParticipant | None:
-    """Return the forum's participant row with this id, or None."""
     query = select(ForumParticipant).where(
         ForumParticipant.forum_id == forum_id, ForumParticipant.id == participant_id
     )
@@ -262,7 +243,6 @@ def of_person(forum_id: int, person_id: int) -> ForumParticipant | None:
 
 
 def taking_part(forum_id: int) -> int:
-    """Count a forum's confirmed participants."""
     query = select(func.count()).where(
         ForumParticipant.forum_id == forum_id, ForumParticipant.state == "taking_part"
     )
@@ -270,7 +250,6 @@ def taking_part(forum_id: int) -> int:
 
 
 def points(forum_id: int) -> Sequence[ForumPoint]:
-    """Return the points raised at a forum, in order."""
     query = select(ForumPoint).where(ForumPoint.forum_id == forum_id)
     return db.session.scalars(query.order_by(ForumPoint.number)).all()
 
@@ -285,7 +264,6 @@ class DrawCandidate(NamedTuple):
 
 
 def population(place_id: int) -> list[DrawCandidate]:
-    """Return everyone currently on a community's roll, with their grid, age band and sex."""
     query = (
         select(RollEntry.person_id, Place.code, RollEntry.age_band, RollEntry.sex)
         .outerjoin(Place, Place.id == RollEntry.grid_id)
@@ -295,9 +273,7 @@ def population(place_id: int) -> list[DrawCandidate]:
 
 
 def cells(forum_id: int) -> dict[str, tuple[str, ...]]:
-    """Map each resident's pseudonymous code in a forum's random draw to their published stratum: a tuple of
-    categories, such as grid and age band.
-    """
+    """Map each pseudonymous code to its published stratum, a tuple such as grid and age band."""
     cell_by_code: dict[str, tuple[str, ...]] = {}
     for row in db.session.scalars(select(ForumCell).where(ForumCell.forum_id == forum_id)):
         cell_by_code |= dict.fromkeys([row.code, *row.others.split()], tuple(row.cell.split("|")))
@@ -305,13 +281,11 @@ def cells(forum_id: int) -> dict[str, tuple[str, ...]]:
 
 
 def list_drawn_codes(lot_id: int) -> Sequence[str]:
-    """Return a completed random draw's codes in the order drawn."""
     query = select(DrawEntrant.code).where(DrawEntrant.lot_id == lot_id).order_by(DrawEntrant.rank)
     return db.session.connection().scalars(query).all()
 
 
 def drawn_as(lot_id: int, code: str) -> int:
-    """Return the id of the person who has this code in a random draw."""
     return db.session.get_one(DrawEntrant, (lot_id, code)).member_id
 
 
@@ -328,7 +302,6 @@ def my_code(lot_id: int, person_id: int) -> str | None:
 
 
 def list_overdue_feedback(now: datetime) -> Sequence[Forum]:
-    """Return the forums whose feedback is overdue and not yet published as such."""
     query = _join_subject(select(Forum)).where(
         Forum.state == "held", Forum.feedback_due_at <= now, Forum.overdue_at.is_(None)
     )

@@ -121,15 +121,11 @@ def may_open(now: datetime, starts_at: datetime) -> bool:
 
 
 def reply_until(now: datetime, starts_at: datetime) -> datetime:
-    """Return the deadline for replying to an invitation: in three days or at the forum's start, but never in the
-    past.
-    """
+    """A reply is due in three days or at the forum's start, but never in the past."""
     return max(now, min(now + REPLY, starts_at))
 
 
 def standing(state: str, forum_state: str) -> str:
-    """Return the label (a message id) for a participant's state; "not confirmed" if still pending once the forum is
-    over.
-    """
+    """Return the state's message id; a participant still pending after the forum is not confirmed."""
     has_ended = forum_state in ("held", "answered", "cancelled")
     return N_("未确认") if has_ended and state == "asked" else PARTICIPANT_STATES[state]

@@ -37,12 +37,10 @@ from micro_projects.web.transactions import begin_create, begin_write
 @bp.get("/forums/<code>/run")
 @allow("forum.open")
 def run(code: str) -> ResponseReturnValue:
-    """Show the staff page for running a forum."""
     return _render_staff_page(code)
 
 
 def _render_staff_page(code: str, extra: list[str] | None = None, **forms: Any) -> str:
-    """Render the page for running a forum; raises `Refused` without permission."""
     details = queries.page(code)
     require(may(get_actor(), "forum.open", details.place.id, details.place.path), NOT_ALLOWED)
     rows = queries.numbered(details.forum.id)
@@ -87,7 +85,6 @@ def prepare_draw(code: str) -> ResponseReturnValue:
 @bp.post("/forums/<code>/open")
 @allow("forum.open")
 def open_forum(code: str) -> ResponseReturnValue:
-    """Open a forum."""
     with begin_write() as at:
         actions.open_forum(get_actor(), queries.forum(code), at)
     return _redirect_to_staff_page(code)
@@ -106,7 +103,6 @@ def confirm(code: str, number: int) -> ResponseReturnValue:
 @bp.post("/forums/<code>/participants/<int:number>/here")
 @allow("forum.check_in")
 def check_in(code: str, number: int) -> ResponseReturnValue:
-    """Record a participant's arrival at a forum."""
     with begin_write() as at:
         forum, row = _get_forum_and_participant(code, number)
         participation_actions.check_in(get_actor(), forum, row, at)
@@ -114,7 +110,6 @@ def check_in(code: str, number: int) -> ResponseReturnValue:
 
 
 def _get_forum_and_participant(code: str, number: int) -> tuple[Forum, ForumParticipant]:
-    """Return a forum and one of its participants; raises `Refused` if there is no such participant."""
     forum = queries.forum(code)
     return forum, require_found(queries.participant(forum.id, number), refusals.NOT_TAKING_PART)
 
@@ -122,7 +117,6 @@ def _get_forum_and_participant(code: str, number: int) -> tuple[Forum, ForumPart
 @bp.post("/forums/<code>/points")
 @allow("forum.note")
 def note(code: str) -> ResponseReturnValue:
-    """Record a point raised at a forum."""
     form = Note()
     return handle_form(
         form,
@@ -147,7 +141,6 @@ def hold(code: str) -> ResponseReturnValue:
 @bp.post("/forums/<code>/cancel")
 @allow("forum.cancel")
 def cancel(code: str) -> ResponseReturnValue:
-    """Cancel a forum with the submitted reason."""
     form = Reason()
     return handle_form(
         form,
@@ -161,12 +154,10 @@ def cancel(code: str) -> ResponseReturnValue:
 @bp.get("/forums/<code>/feedback")
 @allow("forum.feedback")
 def feedback(code: str) -> ResponseReturnValue:
-    """Show the form for giving feedback on each of a forum's points."""
     return _render_feedback_page(code)
 
 
 def _render_feedback_page(code: str, extra: list[str] | None = None) -> str:
-    """Render the form for feedback on a forum's points; raises `Refused` unless the user has the responsible role."""
     details = queries.page(code)
     forum = details.forum
     require(get_actor().holds(frozenset({forum.responsible}), forum.path), NOT_ALLOWED)
@@ -184,7 +175,6 @@ def _render_feedback_page(code: str, extra: list[str] | None = None) -> str:
 @bp.post("/forums/<code>/feedback")
 @allow("forum.feedback")
 def feedback_post(code: str) -> ResponseReturnValue:
-    """Publish the submitted outcome and reason for each of a forum's points."""
     submitted = request.form
     numbers = [
         parse_integer(field_name.removeprefix("why-"))
@@ -208,7 +198,6 @@ def feedback_post(code: str) -> ResponseReturnValue:
 @bp.get("/forums/<code>/sign-in-sheet.pdf")
 @allow("forum.check_in")
 def sign_in_sheet(code: str) -> ResponseReturnValue:
-    """Return a forum's sign-in sheet as a PDF."""
     details = queries.page(code)
     require(may(get_actor(), "forum.check_in", details.place.id, details.place.path), NOT_ALLOWED)
     return documents.send_pdf(lambda: _build_sign_in_sheet(code), f"{code}-sign-in")

@@ -26,7 +26,6 @@ from micro_projects.web.transactions import begin_write
 @bp.get("/c/<place>/forums")
 @allow("forum.read")
 def forums(place: str) -> str:
-    """Show a community's forums, newest first."""
     community = place_queries.community(place)
     rows = queries.of_place(community.id, after_id(), SIZE + 1)
     return render_template(
@@ -42,12 +41,10 @@ def forums(place: str) -> str:
 @bp.get("/c/<place>/forums/new")
 @allow("forum.call")
 def call(place: str) -> ResponseReturnValue:
-    """Show the form for announcing a forum."""
     return _render_call_page(_get_permitted_community(place), Call(about=request.args.get("about", "")[:40]))
 
 
 def _get_permitted_community(place: str) -> Place:
-    """Return the community with this code; raises `Refused` unless the user may call forums there."""
     community = place_queries.community(place)
     require(may(get_actor(), "forum.call", community.id, community.path), NOT_ALLOWED)
     return community
@@ -72,7 +69,6 @@ def _render_call_page(community: Place, form: Call, extra: list[str] | None = No
 @bp.post("/c/<place>/forums/new")
 @allow("forum.call")
 def call_post(place: str) -> ResponseReturnValue:
-    """Announce a forum from the submitted form and redirect to it."""
     community = _get_permitted_community(place)
     form = Call()
     return handle_form(
@@ -105,12 +101,10 @@ def _build_plan(form: Call) -> actions.Plan:
 @bp.get("/forums/<code>")
 @allow("forum.read")
 def forum(code: str) -> ResponseReturnValue:
-    """Show a forum: its topic, how to take part, the points raised and the feedback."""
     return forum_page(code, SignUp())
 
 
 def forum_page(code: str, form: SignUp, extra: list[str] | None = None) -> str:
-    """Render a forum's public page with the sign-up `form` and its error messages `extra`."""
     details = queries.page(code)
     forum_row = details.forum
     place = details.place
@@ -164,7 +158,6 @@ def forum_page(code: str, form: SignUp, extra: list[str] | None = None) -> str:
 @bp.post("/forums/<code>/sign-up")
 @allow("forum.sign_up")
 def sign_up(code: str) -> ResponseReturnValue:
-    """Sign the current user, or a resident assisted by a community worker, up for a forum."""
     form = SignUp()
     return handle_form(
         form,

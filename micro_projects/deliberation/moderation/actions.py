@@ -29,10 +29,7 @@ def enforce_posting_limit(
 
 
 def require_below_hourly_limit(speaker: int, pack: Ruleset, now: datetime) -> None:
-    """Raise `Refused` (429) if the person has reached the hourly posting limit.
-
-    Checks no permission, so it suits posts from people who are not on the roll.
-    """
+    """This checks no permission, so it suits posts from people who are not on the roll."""
     newest = queries.newest_of(speaker, pack.said_per_hour)
     allowed_at = rules.next_allowed_time(newest, pack.said_per_hour, now)
     require(allowed_at is None, rules.TOO_MANY, most=pack.said_per_hour, opens=allowed_at)

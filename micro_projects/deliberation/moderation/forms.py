@@ -15,8 +15,6 @@ _GROUNDS = [SelectChoice(code, _l(label)) for code, label in rules.GROUNDS.items
 
 
 class ReportForm(Form):
-    """Form for reporting a contribution."""
-
     ground = RadioField(_l("举报理由"), [require_choice()], choices=_GROUNDS)
     text = TextAreaField(
         _l("具体说明"),
@@ -26,8 +24,6 @@ class ReportForm(Form):
 
 
 class DecideForm(Form):
-    """Form for hiding or keeping a reported contribution."""
-
     outcome = RadioField(
         _l("处理结果"),
         [require_choice()],
@@ -48,8 +44,6 @@ class DecideForm(Form):
 
 
 class HideForm(Form):
-    """Form for hiding a post at once."""
-
     ground = RadioField(_l("隐藏理由"), [require_choice()], choices=_GROUNDS)
     reason = TextAreaField(
         _l("说明"),
@@ -59,8 +53,6 @@ class HideForm(Form):
 
 
 class HoldPolicyForm(Form):
-    """Form for the operator's choice of review before publication."""
-
     mode = RadioField(
         _l("居民和共建单位发表的内容"),
         [require_choice()],
@@ -76,8 +68,6 @@ class HoldPolicyForm(Form):
 
 
 class AppealForm(Form):
-    """Form for the author's appeal against hiding."""
-
     text = TextAreaField(
         _l("申请恢复显示的理由"),
         [required(_l("请填写内容，一两句话即可。")), at_most(rules.LONGEST)],
@@ -86,8 +76,6 @@ class AppealForm(Form):
 
 
 class DecideAppealForm(Form):
-    """Form for upholding or rejecting an appeal."""
-
     upheld = RadioField(
         _l("申诉是否成立"),
         [require_choice()],
@@ -102,8 +90,6 @@ class DecideAppealForm(Form):
 
 
 class AbridgeForm(Form):
-    """Form for the passages that an author leaves out."""
-
     passages = TextAreaField(
         _l("需略去的语句"),
         [required(), at_most(rules.LONGEST_PASSAGES)],
@@ -112,8 +98,6 @@ class AbridgeForm(Form):
 
 
 class ReadForm(Form):
-    """Form for the reason a staff member must give to view hidden text."""
-
     reason = TextAreaField(
         _l("查看理由"),
         [required(_l("请填写内容，一两句话即可。")), at_most(rules.LONGEST)],

@@ -27,9 +27,7 @@ def close(due: Due, now: datetime) -> None:
 
 
 def late(now: datetime) -> Iterator[Due]:
-    """Yield a job for each overdue review of a user's post, or appeal against hiding it, once per role that misses
-    its deadline.
-    """
+    """Yield a job for each overdue review or appeal, once per role that misses its deadline."""
     done = done_keys(OVERDUE)
     for review in review_queries.list_past_deadline(rules.WAITING, now):
         key = f"{review.id}:{review.state}:{review.office}"

@@ -47,7 +47,6 @@ assert set(OVERDUE) == set(REVIEWERS)
 
 
 def hidden(review: ModerationReview, ground: str, reason: str, office: str, now: datetime) -> None:
-    """Publish a log entry that a contribution was hidden, with the ground, reason and appeal deadline."""
     facts = {
         "ground": ground,
         "reason": redactable_parts.mark_user_text(reason),
@@ -80,7 +79,6 @@ def disclose_interim_hiding(
 
 
 def disclose_release(review: ModerationReview, reason: str, office: str, now: datetime) -> None:
-    """Publish that a review reversed an interim hiding."""
     facts = {"reason": redactable_parts.mark_user_text(reason), "decided_by": office}
     message = build_message(RELEASED, code=_get_record_code(review))
     _disclose_review("conduct.released", message, review, facts, now)
@@ -97,7 +95,6 @@ def _get_record_code(review: ModerationReview) -> str:
 
 
 def appeal_decided(review: ModerationReview, upheld: bool, reason: str, office: str, now: datetime) -> None:
-    """Publish a log entry with the outcome of an appeal against hiding."""
     facts = {"upheld": upheld, "reason": redactable_parts.mark_user_text(reason), "decided_by": office}
     _disclose_review(
         "conduct.appeal_decided", build_message(RESTORED if upheld else CONFIRMED), review, facts, now
@@ -105,7 +102,6 @@ def appeal_decided(review: ModerationReview, upheld: bool, reason: str, office: 
 
 
 def overdue(review: ModerationReview, office: str, until: datetime, now: datetime) -> None:
-    """Publish a log entry that the role `office` missed the deadline `until` on a report or appeal."""
     facts = {
         "step": {"appealed": "appeal", "held": "hold"}.get(review.state, "report"),
         "until": until.isoformat(),
@@ -119,7 +115,6 @@ def overdue(review: ModerationReview, office: str, until: datetime, now: datetim
 def _disclose_review(
     kind: str, sentence: Sentence, review: ModerationReview, facts: dict[str, Any], now: datetime
 ) -> None:
-    """Append an entry about a moderation review to the public log."""
     disclose(
         kind,
         sentence,

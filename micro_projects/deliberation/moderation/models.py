@@ -20,10 +20,7 @@ from micro_projects.extensions import Base
 
 
 class Contribution(Base):
-    """Index entry for a user post, used for rate limits and statistics.
-
-    The text stays in the package that owns it.
-    """
+    """An index of posts for rate limits and statistics; the text stays in the package that owns it."""
 
     __tablename__ = "contribution"
     __table_args__ = (

@@ -45,7 +45,6 @@ CONFIRMED = N_("您的申诉不成立，发言维持隐藏，理由见处理决�
 
 
 def notify(people: Iterable[int | None], msgid: str, review: ModerationReview, now: datetime) -> None:
-    """Send the notification `msgid` to `people`, linking to the moderation review's page."""
     facts: dict[str, object] = {"until": review.due_at} if "%(until)" in msgid else {}
     if msgid in (HID, KEPT):
         facts["private"] = True

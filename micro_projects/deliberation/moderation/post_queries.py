@@ -45,22 +45,18 @@ class Post(NamedTuple):
 
     @property
     def key(self) -> rules.PostKey:
-        """The post's kind and number."""
         return rules.PostKey(self.kind, self.said_id)
 
     @property
     def url(self) -> str:
-        """The page that shows the post."""
         return build_record_url(self.record, self.code) + POST_SOURCES[self.kind].page
 
 
 def build_record_url(record: str, code: str) -> str:
-    """Return the URL of a record's own page."""
     return f"/{SECTIONS[record]}/{code}"
 
 
 def get_post(kind: str, said_id: int) -> Post:
-    """Return a post. Raises `Refused` (404) if there is none."""
     source = POST_SOURCES[kind]
     query = source.query.where(source.key == said_id)
     return _build_post(kind, require_found(db.session.execute(query).first(), rules.NO_WORDS))
@@ -75,7 +71,6 @@ def is_public(key: rules.PostKey) -> bool:
 
 
 def load_row(kind: str, said_id: int) -> Any:
-    """Return the model instance that stores a post."""
     source = POST_SOURCES[kind]
     return db.session.scalars(select(source.model).where(source.key == said_id)).one()
 
@@ -103,7 +98,6 @@ def list_posts(kind: str, code: str, before: int, limit: int) -> list[Post]:
 
 
 def find_record(record: str, code: str) -> SubjectRow | None:
-    """Return the subject with this kind and code, or None."""
     return db.session.scalar(select(SubjectRow).filter_by(kind=record, code=code))
 
 

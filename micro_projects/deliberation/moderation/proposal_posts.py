@@ -22,7 +22,6 @@ from micro_projects.proposals.proposal.text_fields import FIELD_SPECS
 
 
 def load_texts(proposal_ids: Sequence[int]) -> dict[int, rules.ContributionText]:
-    """Return each proposal's author, current text and page."""
     return {
         proposal.id: rules.ContributionText(
             proposal.author_id,

@@ -37,7 +37,6 @@ class MonthlyCounts:
     """Number of hidden contributions per ground."""
 
     def add(self, other: MonthlyCounts) -> None:
-        """Add another month's counts to these, in place."""
         for name in ("said", "reported", "kept", "hidden", "restored"):
             setattr(self, name, getattr(self, name) + getattr(other, name))
         self.by_ground += other.by_ground
@@ -61,7 +60,6 @@ class HiddenPostRow(NamedTuple):
 
     @property
     def shown_again(self) -> bool:
-        """Whether the contribution is visible again."""
         return self.review.state not in HIDING
 
 
@@ -70,7 +68,6 @@ def months(place_id: int) -> dict[str, MonthlyCounts]:
     by_month: dict[str, MonthlyCounts] = {}
 
     def get_month(at: datetime) -> MonthlyCounts:
-        """Return the moderation counters for the month containing `at`, creating them if needed."""
         return by_month.setdefault(month_of(at), MonthlyCounts())
 
     post_counts = select(Contribution.month, func.count()).where(Contribution.place_id == place_id)
@@ -102,7 +99,6 @@ def months(place_id: int) -> dict[str, MonthlyCounts]:
 
 
 def total(by_month: dict[str, MonthlyCounts]) -> MonthlyCounts:
-    """Return the sum of all months' moderation counts."""
     totals = MonthlyCounts()
     for month in by_month.values():
         totals.add(month)
@@ -119,7 +115,6 @@ def waiting(place_id: int, now: datetime) -> list[PendingCounts]:
 
 @built_once
 def _select_waiting(place_id: int, now: datetime) -> Select[str, int, Any]:
-    """Build the query counting a community's pending and overdue reviews per responsible role."""
     late = func.sum(case((ModerationReview.due_at <= now, 1), else_=0))
     return (
         select(ModerationReview.office, func.count(), late)
@@ -130,10 +125,7 @@ def _select_waiting(place_id: int, now: datetime) -> Select[str, int, Any]:
 
 
 def list_hidden_posts(place_id: int, before: int, limit: int) -> Sequence[HiddenPostRow]:
-    """Return up to `limit` of a community's reviews that hid a contribution, newest first.
-
-    `before` is the pagination cursor: a review id, or 0 for the first page.
-    """
+    """Return the reviews that hid a post, newest first; `before` is a review id, or 0 at first."""
     appeal_decision = get_alias(ModerationDecision, "second")
     view_count = select(func.count()).where(HiddenReading.review_id == ModerationReview.id)
     query = (
@@ -166,10 +158,7 @@ def list_hidden_posts(place_id: int, before: int, limit: int) -> Sequence[Hidden
 
 
 def as_json(by_month: dict[str, MonthlyCounts], pending: Sequence[PendingCounts]) -> dict[str, object]:
-    """Return the monthly, total and pending moderation counts as a JSON-ready dict."""
-
     def serialize_counts(month: MonthlyCounts) -> dict[str, object]:
-        """Return one month's moderation counts as a JSON-ready dict."""
         return {
             "said": month.said,
             "reported": month.reported,

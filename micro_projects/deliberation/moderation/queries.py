@@ -26,18 +26,12 @@ def newest_of(person_id: int, most: int) -> list[datetime]:
 
 
 def hidden(kind: str, ids: Sequence[int]) -> dict[int, Hidden]:
-    """Return why, when and by which role each hidden post among `ids` was hidden, keyed by id.
-
-    `kind` is the type of post, such as ``comment``.
-    """
+    """Return why, when and by which role each hidden post of this `kind` was hidden, by id."""
     return {key[1]: details for key, details in hidden_of({kind: ids}).items()}
 
 
 def hidden_of(wanted: Mapping[str, Sequence[int]]) -> dict[tuple[str, int], Hidden]:
-    """Return why, when and by which role each hidden post was hidden, keyed by (kind, id).
-
-    `wanted` maps each kind of post, such as ``comment``, to the ids to check.
-    """
+    """Return why, when and by which role, by (kind, id); `wanted` maps each kind of post to ids."""
     query = (
         select(ModerationReview, ModerationDecision, InterimHiding)
         .outerjoin_from(ModerationReview, InterimHiding, InterimHiding.review_id == ModerationReview.id)
@@ -75,7 +69,6 @@ def _match_contributions(
 
 
 def _describe_hiding(review: ModerationReview, decision: ModerationDecision | InterimHiding | None) -> Hidden:
-    """Describe why, when and by which role a contribution was hidden."""
     if decision is None:
         return Hidden(review.token, "", "", review.state_since, review.office, review.author_id, review.state)
     return Hidden(
@@ -105,12 +98,10 @@ def load_moderation_status(wanted: Mapping[str, Sequence[int]]) -> dict[tuple[st
 
 @built_once
 def _select_status_for_kind(kind: str, ids: Sequence[int]) -> Executable:
-    """Build the moderation status query for contributions of a single kind."""
     return _select_status({kind: ids})
 
 
 def _select_status(ids_by_kind: Mapping[str, Sequence[int]]) -> Executable:
-    """Build the query for the given contributions, each with the review and decision hiding it, if any."""
     return (
         select(Contribution, ModerationReview, ModerationDecision, InterimHiding)
         .select_from(Contribution)
@@ -130,22 +121,17 @@ def _select_status(ids_by_kind: Mapping[str, Sequence[int]]) -> Executable:
 
 
 def find_contribution(token: str) -> Contribution | None:
-    """Return the contribution with this URL token, or None."""
     return db.session.scalar(select(Contribution).where(Contribution.token == token))
 
 
 def hidden_ids(kind: str) -> Select[int]:
-    """Build a subquery for the ids of all hidden contributions of one kind."""
     return select(ModerationReview.said_id).where(
         ModerationReview.kind == kind, ModerationReview.state.in_(HIDING)
     )
 
 
 def author_if_hidden(kind: str, said_id: Any, *which: ColumnElement[bool]) -> ScalarSelect[int]:
-    """Build a scalar subquery for the author of the contribution matching `which`; NULL unless it is hidden.
-
-    `said_id` is the id column of the contribution's own table.
-    """
+    """The subquery is NULL unless the post is hidden; `said_id` is the id column of its own table."""
     picked = select(said_id).where(*which).correlate_except(said_id.class_).limit(1).scalar_subquery()
     hidden_ = hidden_ids(kind).where(ModerationReview.said_id == picked)  # a join would scan the entire kind
     return hidden_.with_only_columns(ModerationReview.author_id).limit(1).scalar_subquery()

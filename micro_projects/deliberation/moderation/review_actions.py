@@ -112,9 +112,7 @@ def _can_escalate(review: ModerationReview, deciders: review_queries.Deciders) -
 def _escalate_review(
     review: ModerationReview, deciders: review_queries.Deciders, msgid: str, now: datetime
 ) -> None:
-    """Assign a moderation review to the next eligible role, restart its deadline and send that role the
-    notification `msgid`.
-    """
+    """Assign the review to the next eligible role, restart its deadline and send it `msgid`."""
     review.office = deciders.office(review.office)
     review.due_at = due_after(now, cycle_queries.ruleset_of(review.place_id).report_days)
     db.session.flush()
@@ -124,7 +122,6 @@ def _escalate_review(
 def open_review(
     key: rules.PostKey, content: rules.ContributionText, office: str, now: datetime, token: str = ""
 ) -> ModerationReview:
-    """Create and return a moderation review of a post."""
     review = ModerationReview(
         token=token or secrets.token_hex(8),  # letters and digits only: it appears in public log entries
         kind=key.kind,
@@ -223,10 +220,7 @@ def needs_second_person(review: ModerationReview, now: datetime) -> bool:
 
 
 def hold_post(by: Actor, key: rules.PostKey, now: datetime) -> None:
-    """Keep a post that was just written or edited from the public until it is reviewed.
-
-    `by` is the scheduler's actor, since the policy holds the post and no person decides to.
-    """
+    """`by` is the scheduler's actor, since the policy holds the post and no person decides to."""
     content = review_queries.get_contribution_text(*key)
     permit(by, "conduct.hold", content.place_id, content.path)
     review = review_queries.find_latest_review(*key)
@@ -321,10 +315,7 @@ def _require_no_quotation(review: ModerationReview, reason: str) -> None:
 
 
 def appeal(by: Actor, review: ModerationReview, text: str, now: datetime) -> None:
-    """File the author's one appeal against hiding and assign it to a later role than the one that decided.
-
-    Raises `Refused` if `by` is not the author or the appeal period is over.
-    """
+    """The author may appeal once; it goes to a later role than the one that decided."""
     permit(by, "conduct.appeal", review.place_id, review.path)
     require(by.person_id == review.author_id, rules.NOT_AUTHOR)
     require(review.state == "hidden", WRONG_STATE)
@@ -406,10 +397,7 @@ def may_abridge(by: Actor, review: ModerationReview, now: datetime) -> bool:
 
 
 def read_hidden(by: Actor, review: ModerationReview, reason: str, now: datetime) -> str:
-    """Return a hidden contribution's text, recording the viewing in the audit trail and the public count.
-
-    Raises `Refused` (403) unless `may_read` allows it.
-    """
+    """Each viewing is recorded in the audit trail and the public count."""
     permit(by, "conduct.read_hidden", review.place_id, review.path)
     require(review.state in rules.MASKING, WRONG_STATE)
     reason = _validate_reason(reason)
@@ -429,10 +417,7 @@ def read_signed(by: Actor, review: ModerationReview, reason: str, now: datetime)
 
 
 def close(by: Actor, review: ModerationReview, now: datetime) -> None:
-    """Confirm the hiding once the appeal period has expired; run by the scheduler.
-
-    If downtime or a holiday change cost the author days, extend the deadline and notify them instead.
-    """
+    """Confirm the hiding after the appeal period, or extend it for days lost to downtime or holidays."""
     permit(by, "conduct.close", review.place_id, review.path)
     require(review.state == "hidden", WRONG_STATE)
     since = review.state_since
@@ -526,7 +511,6 @@ def _store_decision(
     reason: str,
     now: datetime,
 ) -> None:
-    """Store a moderation decision, either the first one or the one on appeal."""
     db.session.add(
         ModerationDecision(
             review_id=review.id,
@@ -543,7 +527,6 @@ def _store_decision(
 
 
 def _validate_reason(text: str) -> str:
-    """Return the cleaned text of a reason; raises `Refused` if it is empty or too long."""
     text = clean_paragraphs(text)
     require(text, rules.NO_REASON)
     require(len(text) <= rules.LONGEST, rules.TOO_LONG, most=rules.LONGEST)
@@ -551,5 +534,4 @@ def _validate_reason(text: str) -> str:
 
 
 def _to_subject(review: ModerationReview) -> Subject:
-    """Return the reference that identifies the review in the audit trail."""
     return Subject(MACHINE.kind, review.id)

@@ -32,7 +32,6 @@ from micro_projects.proposals.photos.queries import list_photos
 
 
 def get_contribution(token: str) -> tuple[Contribution, ContributionText]:
-    """Return the contribution with this URL token and its text. Raises `Refused` (404) if there is none."""
     row = require_found(db.session.scalar(select(Contribution).where(Contribution.token == token)), NO_WORDS)
     return row, get_contribution_text(row.kind, row.said_id)
 
@@ -47,7 +46,6 @@ def get_post_key(token: str) -> rules.PostKey:
 
 
 def get_contribution_text(kind: str, said_id: int) -> ContributionText:
-    """Fetch a contribution's text, author and location from its owning package. Raises `Refused` (404) if missing."""
     if not hookspecs.get_contributions.is_implemented(kind):
         post = post_queries.get_post(kind, said_id)
         return ContributionText(post.author_id, post.text, post.url, post.place_id, post.path)
@@ -73,10 +71,7 @@ def list_attachments(key: rules.PostKey) -> list[File]:
 
 
 def list_earlier_texts(review: ModerationReview, now_said: ContributionText) -> list[str]:
-    """Return a contribution's earlier texts that were reported or are still displayed, oldest first.
-
-    Texts contained in the current one, `now_said`, are left out.
-    """
+    """Return earlier texts that were reported or are still shown, unless `now_said` contains them."""
     if now_said.edition == 1 or not hookspecs.list_contribution_versions.is_implemented(review.kind):
         return []
     texts = [
@@ -87,17 +82,13 @@ def list_earlier_texts(review: ModerationReview, now_said: ContributionText) -> 
 
 
 def _list_card_quotations(review: ModerationReview) -> list[str]:
-    """Return the passages of the reviewed post that are quoted on the voters' argument card; empty if its kind is
-    never quoted.
-    """
+    """Return the post's passages that are quoted on the voters' argument card."""
     is_quotable = hookspecs.list_card_quotations.is_implemented(review.kind)
     return list(hookspecs.list_card_quotations(review.kind, review.said_id)) if is_quotable else []
 
 
 def with_earlier_texts(review: ModerationReview, now_said: ContributionText) -> ContributionText:
-    """Return a reported post's current content `now_said`, with its earlier reported or still displayed versions
-    prepended to the text. For a hidden post these are the originals.
-    """
+    """Prepend the earlier reported or displayed versions; for a hidden post these are the originals."""
     if review.state in rules.MASKING and (originals := mask_queries.list_originals(review.token)):
         return now_said._replace(text="\n\n".join(originals))
     return now_said._replace(text="\n\n".join([*list_earlier_texts(review, now_said), now_said.text]))
@@ -109,37 +100,31 @@ def is_auditing(by: Actor, review: ModerationReview, now: datetime) -> bool:
 
 
 def review(token: str) -> ModerationReview:
-    """Return the moderation review with this URL token. Raises `Refused` (404) if there is none."""
     return require_found(
         db.session.scalar(select(ModerationReview).where(ModerationReview.token == token)), NO_REVIEW
     )
 
 
 def by_id(review_id: int) -> ModerationReview:
-    """Return the moderation review with this primary key, which must exist."""
     return db.session.get_one(ModerationReview, review_id)
 
 
 def find_latest_review(kind: str, said_id: int) -> ModerationReview | None:
-    """Return a contribution's most recent review, or None if it was never reported."""
     query = select(ModerationReview).where(ModerationReview.kind == kind, ModerationReview.said_id == said_id)
     return db.session.scalar(query.order_by(ModerationReview.id.desc()).limit(1))
 
 
 def my_report(review_id: int, person_id: int | None) -> Report | None:
-    """Return the report that a person filed about the post under a moderation review, or None."""
     query = select(Report).where(Report.review_id == review_id, Report.reporter_id == person_id)
     return db.session.scalar(query)
 
 
 def reports(review_id: int) -> Sequence[Report]:
-    """Return the users' reports in a moderation review, oldest first and limited to `MOST` rows."""
     query = select(Report).where(Report.review_id == review_id)
     return db.session.scalars(query.order_by(Report.id).limit(MOST)).all()
 
 
 def newest_reports(person_id: int, most: int) -> list[datetime]:
-    """Return when a person last reported other users' posts: up to `most` times, newest first."""
     query = select(Report.at).where(Report.reporter_id == person_id)
     return list(db.session.scalars(query.order_by(Report.at.desc()).limit(most)))
 
@@ -201,7 +186,6 @@ def find_next_held(review: ModerationReview) -> ModerationReview | None:
 
 
 def appeal(review_id: int) -> ModerationAppeal | None:
-    """Return the author's appeal against the hiding of their post in this moderation review, or None."""
     return db.session.get(ModerationAppeal, review_id)
 
 
@@ -223,7 +207,6 @@ class Deciders:
         return bool(frozenset().union(*self.holders.values()) - self.concerned - self.holders[rules.AUTHOR])
 
     def find_eligible(self, role: str) -> frozenset[int]:
-        """Return who may decide in a role."""
         return self.holders[role] if role == rules.AUTHOR else self.holders[role] - self.apart
 
     def resolve_role(self, assigned: str) -> str:
@@ -236,9 +219,7 @@ class Deciders:
         return self.office(assigned) if self.is_oversight and not self.find_eligible(assigned) else assigned
 
     def office(self, after: str = "") -> str:
-        """Return the role that should decide a moderation review: the first after `after` in the escalation order
-        with a non-recused holder, or else the last role.
-        """
+        """Return the first role after `after` with a non-recused holder, or else the last role."""
         choose = rules.choose_oversight_reviewer if self.is_oversight else rules.choose_deciding_role
         return choose(self.holders, self.apart, after)
 
@@ -305,10 +286,7 @@ def load_deciders(review: ModerationReview, now: datetime) -> Deciders:
 
 
 def still_disclosed(review: ModerationReview, ground: str, words: str) -> list[log_queries.QuotingPart]:
-    """Return the places where the public log still quotes a hidden contribution.
-
-    The list is empty unless the contribution is hidden on a ground that also allows redaction.
-    """
+    """Return where the log still quotes a post, if it was hidden on a ground that allows redaction."""
     if review.state not in rules.HIDING or ground not in rules.WITHHELD_FOR:
         return []
     copies = [words, *_list_card_quotations(review)]

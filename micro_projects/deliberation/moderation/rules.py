@@ -247,10 +247,7 @@ class Hidden(NamedTuple):
 
 
 def next_allowed_time(newest: Sequence[datetime], most: int, now: datetime) -> datetime | None:
-    """Return when a limit of `most` per hour next allows a post, or None if it does now.
-
-    `newest` holds the times of the person's previous posts, newest first.
-    """
+    """Return None if a post is allowed now; `newest` holds earlier posts' times, newest first."""
     recent = [at for at in newest if at > now - HOUR]
     return recent[most - 1] + HOUR if len(recent) >= most else None
 
@@ -261,9 +258,7 @@ def mentions_any_name(words: str, names: Collection[str]) -> bool:
 
 
 def about_office(words: str, office: str) -> bool:
-    """Return whether the role `office` is the moderator and the text mentions that title, which bars moderators
-    from reviewing it. Always False for other roles.
-    """
+    """A text that mentions the moderator's title bars moderators, and no other role, from review."""
     return office == "moderator" and OFFICES["moderator"] in words
 
 
@@ -289,7 +284,6 @@ def choose_oversight_reviewer(
 
 
 def parse_post_token(token: str) -> PostKey | None:
-    """Return the key whose `PostKey.token` this is, or None."""
     match = re.fullmatch(r"([a-z_]+)\.([0-9]{1,9})", token)
     return PostKey(match[1], int(match[2])) if match and disclosure_codes.word("words", match[1]) else None
 

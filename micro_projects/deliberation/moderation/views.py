@@ -59,14 +59,12 @@ _GUEST_REPORTER = "guest_reporter"
 @bp.get("/words/<token>/report")
 @allow("conduct.report_as_guest")
 def report(token: str) -> ResponseReturnValue:
-    """Show a contribution with the form for reporting it."""
     return _render_report_page(token, ReportForm())
 
 
 @bp.post("/words/<token>/report")
 @allow("conduct.report_as_guest")
 def report_post(token: str) -> ResponseReturnValue:
-    """Submit a report of a contribution."""
     form = ReportForm()
     actor = get_actor_or_none()
 
@@ -106,7 +104,6 @@ def _find_own_report(review: ModerationReview) -> Report | None:
 
 
 def _render_report_page(token: str, form: ReportForm, extra: Any = ()) -> str:
-    """Render the form for reporting a contribution, with the user's earlier report if there is one."""
     key = review_queries.get_post_key(token)
     content = review_queries.get_contribution_text(*key)
     review = review_queries.find_latest_review(*key)
@@ -312,12 +309,10 @@ def _describe_post(
 
 
 def _has_decided(actor: Actor | None, decisions: dict[bool, ModerationDecision]) -> bool:
-    """Return whether `actor` made any of these moderation decisions."""
     return actor is not None and any(row.by_id == actor.person_id for row in decisions.values())
 
 
 def _assert_signed_in(actor: Actor | None) -> Actor:
-    """Return `actor`, asserting that someone is signed in."""
     assert actor is not None, "only somebody who is signed in holds an office"
     return actor
 
@@ -329,9 +324,7 @@ def _handle_review_form(
     action: Callable[[ModerationReview, datetime], object],
     within: TransactionFactory,
 ) -> ResponseReturnValue:
-    """Handle a form on the moderation review page: run `action` in the `within` transaction and redirect, or redisplay
-    form `name` with errors.
-    """
+    """Run `action` in the `within` transaction and redirect, or redisplay form `name` with errors."""
     row = review_queries.review(token)
     return handle_form(
         form,
@@ -347,7 +340,6 @@ def _handle_review_form(
 @bp.post("/words/reviews/<token>/decide")
 @allow("conduct.decide")
 def decide(token: str) -> ResponseReturnValue:
-    """Submit the decision to hide or keep a reported contribution."""
     form = DecideForm()
 
     def record_decision(row: ModerationReview, at: datetime) -> None:
@@ -362,7 +354,6 @@ def decide(token: str) -> ResponseReturnValue:
 @bp.post("/words/reviews/<token>/appeal")
 @allow("conduct.appeal")
 def appeal(token: str) -> ResponseReturnValue:
-    """Submit the author's appeal against hiding."""
     form = AppealForm()
     return _handle_review_form(
         token,
@@ -376,11 +367,9 @@ def appeal(token: str) -> ResponseReturnValue:
 @bp.post("/words/reviews/<token>/decide-appeal")
 @allow("conduct.decide_appeal")
 def decide_appeal(token: str) -> ResponseReturnValue:
-    """Submit the decision on an appeal: restore the contribution or leave it hidden."""
     form = DecideAppealForm()
 
     def record_appeal_decision(row: ModerationReview, at: datetime) -> None:
-        """Record the submitted decision on an appeal against hiding a post."""
         review_actions.decide_appeal(get_actor(), row, form.upheld.data == "yes", form.reason.data or "", at)
 
     return _handle_review_form(token, "decide_appeal", form, record_appeal_decision, publish)
@@ -453,7 +442,6 @@ def public(place: str) -> str:
 @bp.get("/c/<place>/words.json")
 @allow("conduct.read")
 def public_json(place: str) -> ResponseReturnValue:
-    """Return a community's moderation statistics as JSON."""
     community = place_queries.community(place)
     at = now()
     statistics = public_queries.as_json(
@@ -463,5 +451,4 @@ def public_json(place: str) -> ResponseReturnValue:
 
 
 def _format_instant(at: datetime) -> str:
-    """Format a time as ISO 8601, to the second."""
     return at.isoformat(timespec="seconds")

@@ -36,10 +36,7 @@ def open_conversation(
     *,
     proposal: Proposal | None = None,
 ) -> Conversation:
-    """Create and return a viewpoint survey on `question`, with the initial statements `seeds`.
-
-    `period` is (opens at, closes at). The question and period cannot be changed afterwards.
-    """
+    """`seeds` are the initial statements. The question and `period` (opens, closes) cannot change."""
     permit(by, "conversation.open", place.id, place.path)
     question = clean_line(question)
     about = clean_paragraphs(about)
@@ -113,10 +110,7 @@ def add_statement(
 def _store_statement(
     conversation: Conversation, number: int, text: str, author: int, seed: bool, now: datetime
 ) -> Statement:
-    """Store and return a new statement in a viewpoint survey; `seed` marks an initial one.
-
-    Raises `Refused` if it contains personal numbers, such as a phone number.
-    """
+    """`seed` marks an initial statement. Personal numbers, such as a phone number, are refused."""
     pii.require_no_personal_numbers(text)
     row = Statement(
         conversation_id=conversation.id,
@@ -136,11 +130,7 @@ def _store_statement(
 
 
 def answer(by: Actor, conversation: Conversation, number: int, answer: str, now: datetime) -> None:
-    """Record `by`'s answer (``agree``, ``disagree`` or ``pass``) to statement `number`; it can change until
-    closing.
-
-    The audit trail records only that the person took part, and only once.
-    """
+    """Answers can change until closing. The audit trail records only that the person took part, once."""
     permit(by, "conversation.answer", conversation.place_id, conversation.path)
     entry_id = by.roll_entry(conversation.place_id)
     require(entry_id is not None, rules.NOT_LISTED)
@@ -196,16 +186,12 @@ def _record_answers(
 
 
 def _require_open(conversation: Conversation, now: datetime) -> None:
-    """Raise `Refused` unless the viewpoint survey is open for answers at `now`."""
     open_now = rules.open_now(conversation.state, conversation.opens_at, conversation.closes_at, now)
     require(open_now and not queries.has_proposal_ended(conversation), rules.NOT_OPEN)
 
 
 def get_author_id(by: Actor, subject: Conversation | Proposal, entry: RollEntry | None) -> int:
-    """Return the id of the resident contributing: `by`, or the roll entry a community worker acts for.
-
-    Raises `Refused` if that resident is not on the community's roll.
-    """
+    """Return `by`, or the resident for whom a community worker acts; either must be on the roll."""
     if entry is None:
         require(by.roll_entry(subject.place_id) is not None, rules.NOT_LISTED)
         return by.id

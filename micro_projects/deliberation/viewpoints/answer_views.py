@@ -64,9 +64,7 @@ def answering(code: str) -> str:
 
 
 def _read_skipped_numbers() -> list[int]:
-    """Return the numbers of the survey statements that the user most recently skipped, from the request's `skip`
-    parameter.
-    """
+    """Return the most recently skipped statement numbers, from the `skip` parameter."""
     parts = request.values.get("skip", "", type=str)[:400].split(",")
     return [number for part in parts if (number := parse_integer(part))][-MOST_SKIPPED:]
 
@@ -74,7 +72,6 @@ def _read_skipped_numbers() -> list[int]:
 @bp.post("/conversations/<code>/answer")
 @allow("conversation.answer")
 def answer(code: str) -> ResponseReturnValue:
-    """Save the user's answer to one statement and redirect to the next."""
     Form().validate()
     with begin_write() as at:
         conversation = queries.conversation(code)
@@ -87,18 +84,15 @@ def answer(code: str) -> ResponseReturnValue:
 @bp.get("/conversations/<code>/statements/new")
 @allow("conversation.say")
 def saying(code: str) -> ResponseReturnValue:
-    """Show the form for adding a statement to a survey."""
     return _render_statement_page(code, StatementForm())
 
 
 @bp.post("/conversations/<code>/statements/new")
 @allow("conversation.say")
 def say(code: str) -> ResponseReturnValue:
-    """Add the submitted statement to a survey."""
     form = StatementForm()
 
     def add_statement(at: datetime) -> None:
-        """Add the submitted statement to the viewpoint survey."""
         conversation = queries.conversation(code)
         entry = resident(form.resident.data, conversation.place_id)
         actions.add_statement(get_actor(), conversation, form.text.data, at, entry=entry)
@@ -118,9 +112,6 @@ def resident(typed: str | None, place_id: int) -> RollEntry | None:
 
 
 def _render_statement_page(code: str, form: StatementForm, extra: Any = ()) -> str:
-    """Render the form for adding a statement; raises `Refused` unless the user is on the roll or a community
-    worker.
-    """
     page = queries.load_survey_page(code)
     actor = get_actor()
     conversation = page.conversation
@@ -142,21 +133,16 @@ def _render_statement_page(code: str, form: StatementForm, extra: Any = ()) -> s
 @bp.get("/conversations/<code>/counter")
 @allow("conversation.answer_for")
 def counter(code: str) -> ResponseReturnValue:
-    """Show all of a survey's statements for a community worker assisting a resident.
-
-    Earlier answers are not revealed.
-    """
+    """Show all statements to a worker who assists a resident, without revealing earlier answers."""
     return _render_counter_page(code, CounterForm())
 
 
 @bp.post("/conversations/<code>/counter")
 @allow("conversation.answer_for")
 def counter_post(code: str) -> ResponseReturnValue:
-    """Save the answers that a community worker entered for a resident."""
     form = CounterForm()
 
     def record_answers(at: datetime) -> None:
-        """Record the selected answers on behalf of the resident named in the form."""
         conversation = queries.conversation(code)
         entry = proposal_queries.entry_typed(form.resident.data, conversation.place_id, get_actor())
         actions.answer_for(get_actor(), conversation, entry, _read_answers(), at)
@@ -171,13 +157,11 @@ def counter_post(code: str) -> ResponseReturnValue:
 
 
 def _read_answers() -> dict[int, str]:
-    """Return the survey answers submitted in the form, keyed by statement number, omitting those left blank."""
     fields = {name.removeprefix("statement-"): value for name, value in request.form.items() if value}
     return {number: value for name, value in fields.items() if (number := parse_integer(name))}
 
 
 def _render_counter_page(code: str, form: CounterForm, extra: Any = ()) -> str:
-    """Render the assisted service form for entering a resident's answers; raises `Refused` without permission."""
     page = queries.load_survey_page(code)
     conversation = page.conversation
     require(

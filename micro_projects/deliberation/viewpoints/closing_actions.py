@@ -50,10 +50,7 @@ def keep_groups(
     clusters: dict[int, int | None],
     now: datetime,
 ) -> None:
-    """Store the opinion groups computed for one `version` of an open survey's answers.
-
-    `clusters` maps roll entry ids to groups; each participant is shown only their own.
-    """
+    """`clusters` maps roll entry ids to groups; each participant is shown only their own."""
     permit(by, "conversation.group", conversation.place_id, conversation.path)
     require(conversation.state == "open", rules.NOT_OPEN)
     _store_result(conversation.id, version, found, now)
@@ -74,7 +71,6 @@ def _store_clusters(conversation_id: int, clusters: Mapping[int, int | None]) ->
 
 
 def _store_result(conversation_id: int, version: int, result: Result, now: datetime) -> None:
-    """Store a conversation's opinion grouping, replacing the previous one."""
     row = db.session.get(OpinionResult, conversation_id)
     content = results.serialise(result)
     if row is None:
@@ -113,9 +109,7 @@ def close(by: Actor, conversation: Conversation, found: Result, now: datetime) -
 
 
 def disclose_closed(conversation: Conversation, answers_hash: str, now: datetime) -> None:
-    """Publish a closed survey's aggregate result with `answers_hash`, the hash of its anonymised answers, and
-    notify the person who opened it.
-    """
+    """Publish the aggregate result with the hash of the anonymised answers, and notify the opener."""
     sealed_answers.get_key(conversation.id).destroy_after_commit()
     result = results.read(db.session.get_one(OpinionResult, conversation.id).content)
     sentence = TOO_FEW if rules.missing(conversation.participants) else CLOSED
@@ -137,7 +131,6 @@ def disclose_closed(conversation: Conversation, answers_hash: str, now: datetime
 
 
 def _build_survey_url(conversation: Conversation) -> str:
-    """Return the URL path of the conversation's page."""
     return f"/conversations/{conversation.code}"
 
 
@@ -175,9 +168,7 @@ def anonymise_batch(conversation_id: int, *, is_whole: bool = False) -> bool:
 
 
 def commitment(conversation_id: int) -> str:
-    """Return the hex SHA-256 of a survey's anonymised answers and their random keys, which commits without
-    revealing them.
-    """
+    """Hash the anonymised answers with their random keys, which commits without revealing them."""
     query = select(AnonymisedStance.key, AnonymisedStance.statement_id, AnonymisedStance.value)
     query = query.where(AnonymisedStance.conversation_id == conversation_id)
     digest = hashlib.sha256()
@@ -189,7 +180,6 @@ def commitment(conversation_id: int) -> str:
 
 
 def _build_log_facts(conversation: Conversation, result: Result) -> dict[str, object]:
-    """Return the public log facts for a conversation's statements and opinion groups."""
     return {
         "conversation": conversation.code,
         "participants": conversation.participants,

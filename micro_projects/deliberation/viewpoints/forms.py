@@ -20,8 +20,6 @@ from micro_projects.web.forms import (
 
 
 class ConversationForm(Form):
-    """Form for opening a viewpoint survey: question, period and initial statements."""
-
     question = StringField(
         _l("征集问题"),
         [required(_l("请填写问题。")), at_most(rules.LONGEST_QUESTION), reject_personal_numbers],
@@ -52,8 +50,6 @@ class ConversationForm(Form):
 
 
 class StatementForm(Form):
-    """Form for adding a statement to a survey."""
-
     text = TextAreaField(
         _l("您的观点"),
         [required(_l("请用一句话简要填写。")), at_most(rules.LONGEST)],
@@ -79,8 +75,6 @@ class CounterForm(Form):
 
 
 class ArgumentForm(Form):
-    """Form for an argument for or against a proposal."""
-
     side = RadioField(
         _l("您的立场"),
         [require_choice()],
@@ -100,8 +94,6 @@ class ArgumentForm(Form):
 
 
 class PickForm(Form):
-    """Form for quoting a comment, or a passage of it, as an argument."""
-
     side = RadioField(
         _l("您的立场"),
         [require_choice()],

@@ -22,17 +22,13 @@ from micro_projects.proposals import hookspecs as proposal_hookspecs
 
 
 def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
-    """Return the display title and URL of each survey, keyed by id."""
     query = select(Conversation.id, Conversation.question, SubjectRow.code)
     query = query.join(SubjectRow, SubjectRow.id == Conversation.id).where(Conversation.id.in_(ids))
     return {row[0]: SubjectLink(row[1], f"/conversations/{row[2]}") for row in db.session.execute(query)}
 
 
 def load_statement_texts(ids: Sequence[int]) -> dict[int, ContributionText]:
-    """Return each statement's author, text and location for moderation, keyed by id.
-
-    Survey pages never show the author.
-    """
+    """The author is returned for moderation; survey pages never show it."""
     query = (
         select(Statement, SubjectRow.code, SubjectRow.place_id, SubjectRow.path)
         .join(SubjectRow, SubjectRow.id == Statement.conversation_id)
@@ -45,7 +41,6 @@ def load_statement_texts(ids: Sequence[int]) -> dict[int, ContributionText]:
 
 
 def load_argument_texts(ids: Sequence[int]) -> dict[int, ContributionText]:
-    """Return each argument's author, text and location for moderation, keyed by id."""
     query = (
         select(Argument, SubjectRow.code, SubjectRow.place_id, SubjectRow.path)
         .join(SubjectRow, SubjectRow.id == Argument.proposal_id)

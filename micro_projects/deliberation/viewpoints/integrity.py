@@ -54,9 +54,7 @@ def counters() -> Iterator[Finding]:
 
 
 def links() -> Iterator[Finding]:
-    """Yield a finding for each closed survey still linked to roll entries, or open one with a wrong participant
-    count.
-    """
+    """Report closed surveys still linked to roll entries, and open ones with a wrong head count."""
     query = (
         select(SubjectRow.code)
         .join(Conversation, Conversation.id == SubjectRow.id)
@@ -74,10 +72,7 @@ def links() -> Iterator[Finding]:
 
 
 def results_again() -> Iterator[Finding]:
-    """Recompute each closed survey's opinion groups and yield a finding if they differ from the stored result.
-
-    The comparison is skipped if a statement has since been hidden or restored.
-    """
+    """Recompute closed surveys' groups, except where a statement was since hidden or restored."""
     query = (
         select(OpinionResult, SubjectRow.code, Conversation.answers)
         .join(Conversation, Conversation.id == OpinionResult.conversation_id)

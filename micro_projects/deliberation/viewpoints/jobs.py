@@ -43,9 +43,7 @@ def compute_groups(due: Due) -> Found:
 
 
 def store_groups(due: Due, now: datetime, found: Found) -> None:
-    """Store the precomputed opinion groups `found` (version of the answers, result, group by roll entry) for the
-    survey named by `due`.
-    """
+    """`found` is the precomputed (version of the answers, result, group by roll entry)."""
     conversation = queries.by_id(int(due.key.partition(":")[0]))
     closing_actions.keep_groups(CLOCK_ACTOR, conversation, *found, now)
 
@@ -57,25 +55,20 @@ def find_ended_surveys(now: datetime) -> Iterator[Due]:
 
 
 def compute_final_groups(due: Due) -> Result:
-    """Compute the final opinion groups of the survey named by `due`, from all its answers."""
     answers = group_queries.load_open_answers(int(due.key))
     return results.compute_result(answers.matrix, answers.numbers)[0]
 
 
 def close(due: Due, now: datetime, found: Result) -> None:
-    """Close the survey named by `due`, with the final grouping `found`."""
     closing_actions.close(CLOCK_ACTOR, queries.by_id(int(due.key)), found, now)
 
 
 def _compute_versioned_groups(due: Due) -> tuple[int, Result]:
-    """Return the version of the conversation's answers and its final opinion grouping."""
     return group_queries.version(int(due.key)), compute_final_groups(due)
 
 
 def _close_if_unchanged(due: Due, now: datetime, precomputed: tuple[int, Result]) -> None:
-    """Close the survey only if its answers and visible statements are unchanged since `precomputed`; otherwise retry
-    later.
-    """
+    """Retry later if the answers or visible statements have changed since `precomputed`."""
     version, result = precomputed
     require_due(version == group_queries.version(int(due.key)))
     require_due(result.numbers == group_queries.numbers(int(due.key)))
@@ -83,9 +76,7 @@ def _close_if_unchanged(due: Due, now: datetime, precomputed: tuple[int, Result]
 
 
 def find_surveys_to_anonymise(now: datetime) -> Iterator[Due]:
-    """Yield a job for each closed survey that was too large to anonymise in one transaction and is not yet
-    published.
-    """
+    """Yield the closed, unpublished surveys that were too large to anonymise in one transaction."""
     for conversation, since in queries.list_being_anonymised():
         yield Due(str(conversation), since)
 

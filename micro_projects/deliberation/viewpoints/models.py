@@ -98,9 +98,7 @@ class AnonymisedStance(Base):
 
 
 class OpinionResult(Base):
-    """A survey's latest opinion groups (观点分组) and the version of the answers used, stored so that pages only
-    read it.
-    """
+    """A survey's latest opinion groups (观点分组) are stored so that pages only read them."""
 
     __tablename__ = "opinion_result"
 

@@ -29,12 +29,10 @@ from micro_projects.proposals.proposal.models import Proposal
 
 
 def _build_code_filter(code: str) -> ColumnElement[bool]:
-    """Return the SQL condition that selects the viewpoint survey with this code."""
     return and_(SubjectRow.kind == "conversation", SubjectRow.code == code)
 
 
 def conversation(code: str) -> Conversation:
-    """Return the survey with this code. Raises `Refused` (404) if there is none."""
     query = (
         select(Conversation)
         .join(SubjectRow, SubjectRow.id == Conversation.id)
@@ -44,13 +42,10 @@ def conversation(code: str) -> Conversation:
 
 
 def by_id(conversation_id: int) -> Conversation:
-    """Return the survey with this primary key, which must exist."""
     return db.session.get_one(Conversation, conversation_id)
 
 
 class SurveyPage(NamedTuple):
-    """A survey with its community, related proposal and latest result."""
-
     conversation: Conversation
     place: Place
     title: str | None
@@ -60,12 +55,10 @@ class SurveyPage(NamedTuple):
 
     @property
     def read(self) -> Result | None:
-        """The parsed grouping result, or None if there is none yet."""
         return read(self.result.content) if self.result else None
 
 
 def load_survey_page(code: str) -> SurveyPage:
-    """Return the survey with this code and the related data for its page. Raises `Refused` (404) if there is none."""
     proposal_subject = get_alias(SubjectRow, "of")
     query = (
         select(Conversation, Place, Proposal.title, proposal_subject.code, OpinionResult)
@@ -81,10 +74,7 @@ def load_survey_page(code: str) -> SurveyPage:
 
 
 def of_place(place_id: int, before: int, limit: int) -> list[Conversation]:
-    """Return up to `limit` of a community's surveys, newest first.
-
-    `before` is a cursor id, or 0 for the first page.
-    """
+    """Return the surveys newest first; `before` is a cursor id, or 0 for the first page."""
     query = select(Conversation).join(SubjectRow, SubjectRow.id == Conversation.id)
     query = query.where(SubjectRow.place_id == place_id)
     if before:
@@ -99,7 +89,6 @@ def next_code(place_id: int, place_code: str) -> str:
 
 
 def statements(conversation_id: int) -> list[Statement]:
-    """Return a survey's statements that are not hidden, in number order."""
     query = select(Statement).where(
         Statement.conversation_id == conversation_id,
         Statement.id.not_in(moderation_queries.hidden_ids("statement")),
@@ -176,7 +165,6 @@ _OF_ENDED_PROPOSAL = (
 
 
 def has_proposal_ended(conversation: Conversation) -> bool:
-    """Return whether a survey is about a proposal that has ended."""
     proposal = db.session.get(Proposal, conversation.proposal_id) if conversation.proposal_id else None
     return proposal is not None and proposal.state in ENDED_STATES
 
@@ -195,9 +183,6 @@ def waiting_for(entries: Sequence[int], now: datetime) -> list[tuple[Conversatio
 
 @built_once
 def _select_open_surveys(entries: Sequence[int], now: datetime) -> Executable:
-    """Build the query for viewpoint surveys now open to the given roll entries, and whether the entry has taken
-    part in each.
-    """
     query = (
         select(Conversation, Participant.sealed.is_not(None))
         .join(SubjectRow, SubjectRow.id == Conversation.id)

@@ -132,7 +132,6 @@ def whole_sentences(text: str, passage: str) -> bool:
 
 
 def open_now(state: str, opens_at: datetime, closes_at: datetime, now: datetime) -> bool:
-    """Return whether a survey accepts answers and statements at `now`."""
     return state == "open" and opens_at <= now < closes_at
 
 
@@ -142,9 +141,7 @@ def right_period(opens_at: datetime, closes_at: datetime, now: datetime) -> bool
 
 
 def right_seeds(seeds: Collection[str]) -> bool:
-    """Return whether a survey's initial statements are valid: 3 to 20 of them, distinct, non-empty and short
-    enough.
-    """
+    """There must be 3 to 20 initial statements, distinct, non-empty and short enough."""
     fits = all(0 < len(seed) <= LONGEST for seed in seeds)
     return SEEDS[0] <= len(seeds) <= SEEDS[1] and fits and len(set(seeds)) == len(seeds)
 
@@ -195,7 +192,5 @@ def missing(participants: int) -> int:
 
 
 def tenths(n: int, of: int) -> int:
-    """Return `n` out of `of` rounded to tenths (0 to 10), which is too coarse to identify one person; 0 if `of` is
-    0.
-    """
+    """Tenths (0 to 10) are too coarse to identify one person. Return 0 if `of` is 0."""
     return (20 * n + of) // (2 * of) if of else 0

@@ -34,7 +34,6 @@ class Sheet(NamedTuple):
 
 
 def get_key(conversation_id: int) -> ServerKey:
-    """Return a survey's key."""
     return ServerKey(f"surveys/{conversation_id}")
 
 
@@ -75,7 +74,6 @@ def load_clusters(conversation_id: int) -> dict[int, int]:
 
 
 def store_sheets(conversation_id: int, sheets: dict[int, Sheet]) -> None:
-    """Replace the sheets of these participants."""
     key = get_key(conversation_id)
     rows = [
         {"conversation_id": conversation_id, "entry_id": entry, "sealed": seal_sheet(key, sheet)}
@@ -86,18 +84,15 @@ def store_sheets(conversation_id: int, sheets: dict[int, Sheet]) -> None:
 
 
 def count_answers(sheets: Iterable[Sheet]) -> Totals:
-    """Return the totals of these sheets."""
     return Counter(cell for sheet in sheets for cell in sheet.values.items())
 
 
 def read_totals(conversation: Conversation) -> Totals:
-    """Return an open survey's totals."""
     plain = get_key(conversation.id).open(conversation.sealed_totals)
     return +Counter(dict(zip(_CELLS, _TOTALS.unpack(plain), strict=True))) if plain else Counter()
 
 
 def store_totals(conversation: Conversation, totals: Totals) -> None:
-    """Replace an open survey's totals."""
     conversation.sealed_totals = get_key(conversation.id).seal(
         _TOTALS.pack(*(totals[cell] for cell in _CELLS))
     )
@@ -119,7 +114,6 @@ def ensure_sealed(conversation: Conversation) -> None:
 
 
 def seal_open_surveys() -> None:
-    """Apply `ensure_sealed` to the open surveys that need it."""
     for conversation in db.session.scalars(select(Conversation).filter_by(state="open")).all():
         if not _is_sealed(conversation):
             with write_transaction(db.session()):

@@ -32,7 +32,6 @@ from micro_projects.web.transactions import begin_create
 @bp.get("/c/<place>/conversations")
 @allow("viewpoint.read")
 def listing(place: str) -> str:
-    """Show a community's viewpoint surveys, newest first."""
     community = place_queries.place(place)
     rows = queries.of_place(community.id, paging.after_id(), paging.SIZE + 1)
     return render_template(
@@ -47,19 +46,16 @@ def listing(place: str) -> str:
 @bp.get("/c/<place>/conversations/new")
 @allow("conversation.open")
 def opening(place: str) -> ResponseReturnValue:
-    """Show the form for opening a viewpoint survey."""
     return _render_new_survey_form(place, ConversationForm())
 
 
 @bp.post("/c/<place>/conversations/new")
 @allow("conversation.open")
 def opening_post(place: str) -> ResponseReturnValue:
-    """Open a viewpoint survey from the submitted form and redirect to it."""
     form = ConversationForm()
     community = place_queries.place(place)
 
     def open_survey(at: datetime) -> str:
-        """Open the viewpoint survey described in the form and return its code."""
         proposal = proposal_queries.by_code(form.proposal.data) if form.proposal.data else None
         seeds = [seed for seed in (form.seeds.data or "").split("\n") if seed.strip()]
         fields = (
@@ -85,7 +81,6 @@ def period(opens_on: Any, closes_on: Any, at: datetime) -> tuple[datetime, datet
 
 
 def _render_new_survey_form(place: str, form: ConversationForm, extra: Any = ()) -> str:
-    """Render the form for opening a viewpoint survey; raises `Refused` without permission."""
     community = place_queries.place(place)
     require(may(get_actor(), "conversation.open", community.id, community.path), NOT_ALLOWED)
     return render_template("deliberation/viewpoints/new.html", place=community, form=form, extra=list(extra))
@@ -132,9 +127,7 @@ def conversation(code: str) -> str:
 
 
 def get_survey_status(c: Conversation, at: datetime) -> str:
-    """Return a survey's display status at `at`: ``before``, ``open``, ``over`` (awaiting the scheduler) or
-    ``closed``.
-    """
+    """Return `before`, `open`, `over` (awaiting the scheduler) or `closed`."""
     if c.state != "open":
         return "closed"
     return "before" if at < c.opens_at else "open" if at < c.closes_at else "over"

@@ -111,6 +111,5 @@ def _confirm_damage(
 
 
 def _get_notice_owner(notice: Notice) -> Subject:
-    """Return a reference to the cycle or project that a notice is filed under."""
     entry = log_queries.entry_of(notice)
     return Subject(entry.subject_kind or "", entry.subject_id or 0)

@@ -18,12 +18,10 @@ KNOWN = 12
 
 
 def is_posted() -> ColumnElement[bool]:
-    """Return the SQL condition that a `Notice` is posted on at least one board."""
     return exists().where(PostingReport.notice_id == Notice.id, ~_is_confirmed_down())
 
 
 def has_pending_report() -> ColumnElement[bool]:
-    """Return the SQL condition that a `Notice` has an unchecked report of a missing or damaged copy."""
     return exists().where(
         PostingReport.notice_id == Notice.id,
         DamageReport.report_id == PostingReport.id,
@@ -32,16 +30,11 @@ def has_pending_report() -> ColumnElement[bool]:
 
 
 def _is_confirmed_down() -> ColumnElement[bool]:
-    """Return the SQL condition that the printed notice recorded by a `PostingReport` was confirmed missing or
-    damaged.
-    """
     return exists().where(DamageReport.report_id == PostingReport.id, DamageReport.found.is_(True))
 
 
 def select_last_down_times() -> Subquery:
-    """Return a subquery of `notice_id` and `at`, the latest time since which a printed copy of that notice was
-    confirmed missing or damaged.
-    """
+    """Select `notice_id` and `at`, the latest time since which a copy was confirmed down or damaged."""
     return (
         select(PostingReport.notice_id.label("notice_id"), func.max(DamageReport.told_at).label("at"))
         .join(DamageReport, and_(DamageReport.report_id == PostingReport.id, DamageReport.found.is_(True)))
@@ -67,9 +60,6 @@ class PostedCopy(NamedTuple):
 
 
 def select_pending_report_count() -> ScalarSelect[int]:
-    """Return a correlated subquery counting the unchecked reports that a `PostingReport`'s printed notice is
-    missing or damaged.
-    """
     return (
         select(func.count())
         .where(DamageReport.report_id == PostingReport.id, DamageReport.found.is_(None))
@@ -92,7 +82,6 @@ def list_posted_copies(notice_id: int) -> Sequence[PostedCopy]:
 
 
 def list_pending_reports(report_id: int) -> Sequence[DamageReport]:
-    """Return the unchecked reports that a posted copy is missing or damaged, oldest first."""
     query = select(DamageReport).where(DamageReport.report_id == report_id, DamageReport.found.is_(None))
     return db.session.scalars(query.order_by(DamageReport.told_at, DamageReport.id)).all()
 
@@ -104,7 +93,6 @@ def boards(place_id: int) -> Sequence[str]:
 
 @built_once
 def _select_boards(place_id: int) -> Select[str]:
-    """Build the query for the names of the notice boards an area has posted on, most recently used first."""
     return (
         select(PostingReport.board)
         .join(Notice, Notice.id == PostingReport.notice_id)

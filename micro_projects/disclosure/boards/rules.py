@@ -42,8 +42,5 @@ def whole_day(since: datetime, until: datetime, calendar: Calendar) -> bool:
 
 
 def compute_keep_until(issued_at: datetime, objections_end: datetime, calendar: Calendar) -> datetime:
-    """Return until when a sheet stays on the board.
-
-    It is printed before it is posted, so the days count from the deadline for posting it.
-    """
+    """A sheet is printed before it is posted, so the days count from the deadline for posting it."""
     return max(objections_end, add_working_days(issued_at, 1, calendar) + KEEP_POSTED)

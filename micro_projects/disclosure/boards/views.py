@@ -29,7 +29,6 @@ from micro_projects.web.preview import publish
 @bp.get("/notices/<code>/down")
 @allow("notice.tell_down")
 def down_form(code: str) -> ResponseReturnValue:
-    """Show the form for reporting a posted notice as missing or damaged."""
     notice = queries.notice(code)
     return _render_damage_form(
         notice, _fill_choices(DamageReportForm(), board_queries.list_posted_copies(notice.id))
@@ -39,7 +38,6 @@ def down_form(code: str) -> ResponseReturnValue:
 @bp.post("/notices/<code>/down")
 @allow("notice.tell_down")
 def tell_down(code: str) -> ResponseReturnValue:
-    """Handle a report that a posted notice is missing or damaged."""
     notice = queries.notice(code)
     form = _fill_choices(DamageReportForm(), board_queries.list_posted_copies(notice.id))
     return handle_form(
@@ -68,16 +66,12 @@ def look_down(code: str, nth: int, word: str) -> ResponseReturnValue:
 
 @bp.app_template_global()
 def hints_shown(report_id: int) -> str:
-    """Return a hash of the pending damage reports on a posted notice, for the dismissal form to detect newer
-    reports.
-    """
+    """Hash the pending damage reports, so that the dismissal form can detect newer ones."""
     return hash_version(_serialise_pending_report_ids(report_id))
 
 
 def _serialise_pending_report_ids(report_id: int) -> str:
-    """Return the ids of the pending damage reports on a posted notice as one string, to be hashed for detecting
-    changes.
-    """
+    """The string is hashed to detect changes."""
     return str([report.id for report in board_queries.list_pending_reports(report_id)])
 
 
@@ -88,9 +82,6 @@ def _get_posted_copy(notice: Notice, nth: int) -> PostedCopy:
 
 
 def _fill_choices(form: DamageReportForm, copies: Any) -> DamageReportForm:
-    """Fill the form for reporting a damaged printed notice with the copies in `copies` that are still posted and the
-    damage types, and return it.
-    """
     form.sheet.choices = [
         SelectChoice(str(nth), posted_copy.report.board)
         for nth, posted_copy in enumerate(copies, 1)
@@ -103,7 +94,6 @@ def _fill_choices(form: DamageReportForm, copies: Any) -> DamageReportForm:
 
 
 def _render_damage_form(notice: Notice, form: DamageReportForm, refused: Refused | None = None) -> str:
-    """Render the form for reporting a missing or damaged notice, with any error."""
     return render_template(
         "disclosure/down.html",
         notice=notice,

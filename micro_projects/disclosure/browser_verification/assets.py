@@ -69,9 +69,7 @@ def get_messages(lang: str, *, script: bool = True) -> dict[str, str]:
 
 @cache
 def script() -> str:
-    """Return the in-browser log verification script as one JavaScript module: the vendored Ed25519 library, then
-    our modules.
-    """
+    """Return one JavaScript module: the vendored Ed25519 library, then our own modules."""
     vendored = (TOP / "static" / "vendor" / ED25519).read_text(encoding="utf-8")
     library = _EXPORTED.sub(r"return {\1};", _STATIC.sub("", vendored))
     pieces = [f"const ed25519 = (() => {{\n{library}}})();\n"]
@@ -97,10 +95,7 @@ def policy() -> str:
 
 @cache
 def page_bytes() -> bytes:
-    """Return the standalone `check.html`, with script, style and both languages inlined.
-
-    The bytes are reproducible for a given release.
-    """
+    """Return `check.html` with everything inlined; the bytes are reproducible for a given release."""
     environment = Environment(loader=FileSystemLoader(TOP / "templates"), autoescape=True)
     page = environment.get_template("disclosure/check_file.html").render(
         policy=policy(),
@@ -121,13 +116,11 @@ def page_hash() -> str:
 
 
 def _build_inline_script() -> str:
-    """Return the exact content of the inline script element in `check.html`, the standalone log verification page."""
     return "\n" + script()
 
 
 @cache
 def _build_inline_style() -> str:
-    """Return the exact content of the inline style element in `check.html`, the standalone log verification page."""
     css = TOP / "static" / "css"
     return (
         "\n"
@@ -137,6 +130,5 @@ def _build_inline_style() -> str:
 
 
 def _build_csp_hash(text: str) -> str:
-    """Return the Content-Security-Policy hash source for inline `text`."""
     digest = hashlib.sha256(text.encode()).digest()
     return f"'sha256-{b64encode(digest).decode()}'"

@@ -13,8 +13,6 @@ from micro_projects.extensions import db
 
 
 class LogPosition(NamedTuple):
-    """The position of a log entry: log code and index."""
-
     log: str
     number: int
 

@@ -36,9 +36,7 @@ def check(log: str, index: int) -> str:
 @bp.get("/disclosures/<log>/<int:index>/withheld.json")
 @allow("disclosure.read")
 def withheld(log: str, index: int) -> ResponseReturnValue:
-    """Return JSON that maps each redacted content part of a log entry to the log entry recording its redaction, for
-    clients to verify.
-    """
+    """Map each redacted part to the log entry that records its redaction, for clients to verify."""
     positions = queries.redactions_of(page_queries.load_entry_page(log, index).entry, log)
     parts = {name: {"log": position.log, "index": position.number} for name, position in positions.items()}
     return _add_cors_and_etag(jsonify(log=log, index=index, parts=parts))
@@ -54,7 +52,6 @@ def witnesses(log: str) -> ResponseReturnValue:
 
 
 def _add_cors_and_etag(response: Response) -> Response:
-    """Add CORS and ETag revalidation headers to the response and return it."""
     response.headers["Access-Control-Allow-Origin"] = "*"
     response.headers["Cache-Control"] = "public, no-cache"
     response.add_etag()
@@ -65,9 +62,7 @@ def _add_cors_and_etag(response: Response) -> Response:
 @bp.get("/check.js")
 @allow("disclosure.read")
 def check_script() -> ResponseReturnValue:
-    """Serve the JavaScript that verifies public log entries in the browser, identical to the copy inlined in
-    `check.html`.
-    """
+    """The script is identical to the copy inlined in `check.html`."""
     response = Response(assets.script(), mimetype="text/javascript")
     if request.args.get("v") == assets.script_hash():
         response.headers["Cache-Control"] = "public, max-age=31536000, immutable"
@@ -77,9 +72,7 @@ def check_script() -> ResponseReturnValue:
 @bp.get("/check.html")
 @allow("disclosure.read")
 def check_file() -> ResponseReturnValue:
-    """Serve `check.html`, the standalone page for verifying public log entries, matching the hash shown on printed
-    notices.
-    """
+    """Serve the standalone `check.html`, which matches the hash shown on printed notices."""
     response = Response(assets.page_bytes(), mimetype="text/html")
     response.headers["Content-Security-Policy"] = f"{assets.policy()}; frame-ancestors 'none'"
     response.headers["Cache-Control"] = "public, no-cache"

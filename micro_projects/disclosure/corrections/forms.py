@@ -34,8 +34,6 @@ PREFIX = "new-"
 
 
 class DecideCorrectionForm(Form):
-    """The second person's answer."""
-
     choice = RadioField(choices=[SelectChoice("confirm", ""), SelectChoice("decline", "")])
     note = StringField(_l("退回原因"), [at_most(rules.MAX_REASON)])
 

@@ -50,12 +50,10 @@ class Correction(Base):
 
     @property
     def confirming_roles(self) -> frozenset[str]:
-        """The roles that may confirm it."""
         return frozenset(self.confirmers.split())
 
     @property
     def barred_ids(self) -> frozenset[int]:
-        """The people who may not confirm it."""
         return frozenset(map(int, self.barred.split()))
 
 

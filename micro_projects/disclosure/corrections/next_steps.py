@@ -22,7 +22,6 @@ label_task("correction.confirm", NC_("task", "确认一项更正"), Button.CHECK
 
 
 def list_correction_steps(scope: Scope) -> list[NextStep]:
-    """Return the confirmation of each pending correction."""
     if scope.viewer is not None and not scope.viewer.holdings:
         return []
     query = (

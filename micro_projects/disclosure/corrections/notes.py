@@ -32,11 +32,9 @@ class Note(Correctable):
     hint = N_("记录与实际情况不符又无法更正的，请写明实际情况。说明与原记录一并显示，并署两位经办人的姓名。")
 
     def list_fields(self) -> Sequence[Field]:
-        """Return a blank note."""
         return [Field("note", rules.NOTE, "text", "", max_length=rules.MAX_REASON)]
 
     def list_interested(self) -> Collection[int]:
-        """Return those with an interest in the record."""
         return audit_trail_hookspecs.find_interested_people(self.subject.kind, self.subject.id)
 
     def list_witnesses(self) -> Collection[int]:
@@ -44,7 +42,6 @@ class Note(Correctable):
         return ()
 
     def assess(self, edit: Edit, now: datetime) -> Assessment:
-        """Say that nothing follows from it."""
         return Assessment([build_message(_CHANGES_NOTHING)])
 
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:

@@ -55,23 +55,19 @@ def list_records(code: str) -> list[Correctable]:
 
 
 def pick_record(records: Sequence[Correctable], kind: str, number: int) -> Correctable | None:
-    """Return the record of this kind and number, if it is among them."""
     return next((record for record in records if (record.kind, record.number) == (kind, number)), None)
 
 
 def get_record(code: str, kind: str, number: int = 1) -> Correctable:
-    """Return one correctable record. Raises `Refused` (404) if there is none."""
     return require_found(pick_record(list_records(code), kind, number), rules.NO_RECORD)
 
 
 def get_correction(code: str, number: int) -> Correction:
-    """Return a correction. Raises `Refused` (404) if there is none."""
     query = select(Correction).filter_by(code=code, number=number)
     return require_found(db.session.scalar(query), rules.NO_RECORD)
 
 
 def list_pending(code: str) -> Sequence[Correction]:
-    """Return the corrections that wait for a second person."""
     query = select(Correction).filter_by(code=code, decided_at=None)
     return db.session.scalars(query.order_by(Correction.number)).all()
 

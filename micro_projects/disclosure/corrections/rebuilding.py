@@ -60,7 +60,6 @@ class Rebuilding(Correctable):
         return cls(record.subject, record.code, record.subject.id, label, record.page)
 
     def list_fields(self) -> Sequence[Field]:
-        """Return one box to tick."""
         return [Field(self.BOX, self.heading, "flag", False)]
 
     def assess(self, edit: Edit, now: datetime) -> Assessment:

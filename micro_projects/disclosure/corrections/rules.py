@@ -51,7 +51,6 @@ def annotate_place(actual: str, recorded: str) -> str:
 
 
 def get_recorded_place(place: str) -> str:
-    """Return a place without its note."""
     return place.partition(_RECORDED)[2][:-1] or place
 
 

@@ -13,14 +13,12 @@ from micro_projects.kernel.money import Money
 
 
 def encode_value(value: Any) -> Any:
-    """Return a value in its JSON form."""
     if isinstance(value, Money):
         return value.fen
     return value.isoformat() if isinstance(value, date | time) else value
 
 
 def decode_value(field: Field, stored: Any) -> Any:
-    """Return the value that `encode_value` stored."""
     if field.type == "money":
         return Money(stored)
     if field.type == "time":

@@ -157,7 +157,6 @@ bp.add_app_template_global(queries.list_notes)
 
 
 def _find_title(records: Sequence[Correctable]) -> str:
-    """Return the title of the proposal or project that the records belong to, if any."""
     record = queries.pick_record(records, "description", 1) or queries.pick_record(records, "title", 1)
     return str(record.list_fields()[0].value) if record else ""
 

@@ -36,12 +36,10 @@ class Departure(NamedTuple):
 
 
 def list_departures(subject: Subject) -> list[Departure]:
-    """Return the departures of a meeting or project, oldest first."""
     return list_matching(and_(LogEntry.subject_kind == subject.kind, LogEntry.subject_id == subject.id))
 
 
 def list_matching(condition: ColumnElement[bool]) -> list[Departure]:
-    """Return the departures whose log entries meet a condition, oldest first."""
     is_reason = and_(
         ContentPart.log_id == LogEntry.log_id,
         ContentPart.index == LogEntry.index,

@@ -92,10 +92,7 @@ def posted(by: Actor, notice: Notice, now: datetime) -> None:
 
 
 def posted_again(by: Actor, notice: Notice, since: datetime, now: datetime) -> None:
-    """Restart a notice's period on reposting, if it was on no board for a full working day after `since`.
-
-    This happens only once, so that repeatedly tearing it down cannot block a step forever.
-    """
+    """Restart after a full working day off the boards, only once, so tearing it down cannot stall."""
     calendar, days = _get_calendar_and_days(notice)
     if notice.ends_at is None or all(subject.released_at for subject in log_queries.subjects(notice.id)):
         return
@@ -128,7 +125,6 @@ def restart_after_correction(by: Actor, notice: Notice, now: datetime) -> None:
 
 
 def _get_calendar_and_days(notice: Notice) -> tuple[Calendar, int]:
-    """Return the calendar that a notice uses and the length of its period in working days."""
     days = (
         cycle_queries.by_id(notice.cycle_id)
         .pack.for_procedure(notice.simplified)
@@ -146,9 +142,7 @@ def _extend_period(
     now: datetime,
     outage: Outage | None = None,
 ) -> None:
-    """Extend a notice to the period `new_period`, then publish that and notify. Raises `Refused` unless it is
-    longer.
-    """
+    """Extend the notice to a longer period, then publish that and notify."""
     old_end = notice.ends_at
     assert old_end is not None
     require(new_period.ends > old_end, rules.NOT_LONGER)
@@ -195,7 +189,6 @@ def _extend_period(
 
 
 def _build_outage_facts(outage: Outage | None) -> dict[str, str | None] | None:
-    """Return a finished outage's start and end as log facts, or None."""
     if outage is None or outage.ends_at is None:
         return None
     return {"ends_at": outage.ends_at.isoformat(), "starts_at": outage.starts_at.isoformat()}

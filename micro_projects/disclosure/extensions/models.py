@@ -14,8 +14,6 @@ _ONCE = text("reason NOT IN ('outage', 'calendar', 'corrected')")
 
 
 class NoticeExtension(Base):
-    """One extension of a notice's period, with its reason."""
-
     __tablename__ = "notice_extension"
     __table_args__ = (
         UniqueConstraint("notice_id", "outage_id"),

@@ -20,9 +20,7 @@ DURING = N_("%(late)s（期限届满前后，系统从%(since)s起无法访问�
 
 
 def outage_before(now: datetime) -> Outage | None:
-    """Return the system outage that took up most of the 24 hours before `now`, or None if none took 15 minutes of
-    them.
-    """
+    """Return the outage that took most of the 24 hours before `now`, or None if none took 15 minutes."""
     since = now - timedelta(days=1)
     recent = db.session.scalars(*_select_outage_before(since))
     overlaps = {
@@ -35,7 +33,6 @@ def outage_before(now: datetime) -> Outage | None:
 
 @built_once
 def _select_outage_before(since: datetime) -> Select[Outage]:
-    """Build the query for the outages that are ongoing or ended after `since`."""
     return select(Outage).where(or_(Outage.ends_at > since, Outage.ends_at.is_(None)))
 
 

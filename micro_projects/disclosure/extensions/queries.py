@@ -26,13 +26,11 @@ from micro_projects.extensions import db
 
 
 def of_notice(notice_id: int) -> Sequence[NoticeExtension]:
-    """Return a notice's extensions, oldest first."""
     return db.session.scalars(*_select_extensions(notice_id)).all()
 
 
 @built_once
 def _select_extensions(notice_id: int) -> Select[NoticeExtension]:
-    """Build the query for a notice's extensions, oldest first."""
     query = select(NoticeExtension).where(NoticeExtension.notice_id == notice_id)
     return query.order_by(NoticeExtension.id)
 
@@ -52,9 +50,6 @@ def owed(notice_id: int | None = None) -> Sequence[PendingExtension]:
 
 @built_once
 def _select_pending_extensions(notice_id: int | None, *, of_one: bool) -> Select[Notice, Outage]:
-    """Build the query for (notice, outage) pairs where a system outage overlapped the notice period and has not yet
-    extended it, limited to `notice_id` if `of_one`.
-    """
     query = (
         select(Notice, Outage)
         .join(Outage, (Outage.starts_at < Notice.ends_at) & (Outage.ends_at > Notice.posted_at))
@@ -107,10 +102,7 @@ def unaccounted() -> ColumnElement[bool]:
 
 
 def seems_over_after(notice: Notice, outages: Iterable[Outage], now: datetime) -> bool:
-    """Return whether a notice's end has passed but is about to be extended for a system outage.
-
-    `outages` are its preloaded outages not yet compensated, which avoid a query where possible.
-    """
+    """Return whether the end has passed but an outage will extend it; `outages` can save a query."""
     since = notice.posted_at
     until = notice.ends_at
     lost = until and any(
@@ -120,9 +112,7 @@ def seems_over_after(notice: Notice, outages: Iterable[Outage], now: datetime) -
 
 
 def select_counted_before() -> Select[Notice]:
-    """Return a query for the still extendable notices whose period was computed with an older working-day calendar
-    and was unfinished when it changed.
-    """
+    """Select extendable notices counted with an older calendar and unfinished when it changed."""
     newest = select(CalendarVersion).order_by(CalendarVersion.id.desc()).limit(1)
     adopted_at = newest.with_only_columns(CalendarVersion.made_at).scalar_subquery()
     return select(Notice).where(
@@ -160,9 +150,7 @@ def runs_again(notice: Notice, now: datetime) -> bool:
 
 @built_once
 def _select_unposted_notice(notice_id: int, now: datetime) -> Select[Notice, datetime]:
-    """Build the query that returns (notice, unposted since) if this notice ended while on no notice board and has
-    not been extended for that.
-    """
+    """Select (notice, unposted since) if it ended on no board and has not been extended for that."""
     return select_never_posted(now).where(Notice.id == notice_id)
 
 
@@ -189,7 +177,6 @@ def _was_down_full_day(notice: Notice, since: datetime) -> bool:
 
 
 def lengthened(notice_id: int, reason: str) -> bool:
-    """Return whether a notice has already been extended for `reason`."""
     query = select(NoticeExtension.id).where(
         NoticeExtension.notice_id == notice_id, NoticeExtension.reason == reason
     )
@@ -197,12 +184,10 @@ def lengthened(notice_id: int, reason: str) -> bool:
 
 
 def reported(notice_id: int) -> bool:
-    """Return whether a notice has ever been reported as posted on a board."""
     return db.session.scalar(select(PostingReport.id).where(PostingReport.notice_id == notice_id)) is not None
 
 
 def _is_holding_subject() -> ColumnElement[bool]:
-    """Return the SQL condition that a `Notice` still holds a subject."""
     return Notice.id.in_(_select_holding_notice_ids())
 
 
@@ -213,7 +198,6 @@ def _is_extendable() -> ColumnElement[bool]:
 
 
 def _select_holding_notice_ids() -> Select[int]:
-    """Return a query for the ids of notices that still hold a subject."""
     return select(NoticeSubject.notice_id).where(NoticeSubject.waits())
 
 

@@ -73,10 +73,7 @@ def lost_days(
 def after_outage(
     starts: datetime, ends: datetime, posted_at: datetime, ends_at: datetime, calendar: Calendar
 ) -> ExtendedPeriod:
-    """Return the period extended by the working days lost to an outage.
-
-    The days are added after service resumes; the day it resumes counts if that is by noon.
-    """
+    """Add the lost working days after service resumes; that day counts if it resumes by noon."""
     days = lost_days(starts, ends, posted_at, ends_at, calendar)
     return by_days(max(ends_at, ends - timedelta(hours=12)), days, calendar)
 
@@ -123,9 +120,7 @@ def no_sooner(gate: datetime, before: datetime | None) -> datetime:
 
 
 def _build_period(ends: datetime, calendar: Calendar) -> ExtendedPeriod:
-    """Return a notice period ending at `ends`, with the times its hold is released with and without a letter box
-    check.
-    """
+    """The period includes when its hold is released, with and without a letter box check."""
 
     def get_noon_after(days: int) -> datetime:
         """Return noon on the `days`th working day after the notice period's last day."""
@@ -142,5 +137,4 @@ def _get_last_instant(ends: datetime) -> datetime:
 
 
 def _to_local_date(at: datetime, calendar: Calendar) -> date:
-    """Return the date of `at` in the calendar's time zone."""
     return at.astimezone(calendar.zone).date()

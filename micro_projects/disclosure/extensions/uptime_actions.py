@@ -24,10 +24,7 @@ LASTS = N_(
 
 
 def beat(by: Actor, served: bool, now: datetime) -> None:
-    """Record a scheduler heartbeat and whether a page was just `served`, starting or ending an outage as needed.
-
-    The probe runs on this host, so external network faults are not detected.
-    """
+    """Start or end an outage as needed. The probe is local, so external network faults go unseen."""
     permit(by, "uptime.beat", 0, "")
     clock = uptime_queries.heartbeat("clock")
     scheduler_was_down = _is_stale(clock, now)
@@ -67,10 +64,7 @@ def may_be_down(now: datetime) -> bool:
 
 
 def record_probe(by: Actor, served: bool, now: datetime) -> None:
-    """Record an occasional uptime probe made without the scheduler; `served` is whether the home page loaded.
-
-    A successful probe does not count the time since the last one as an outage.
-    """
+    """Record a probe made without the scheduler; if `served`, the gap since the last is no outage."""
     permit(by, "uptime.beat", 0, "")
     if served and uptime_queries.current_outage() is None:
         _record_heartbeat("pages", now)
@@ -94,7 +88,6 @@ def _record_heartbeat(part: str, now: datetime) -> None:
 
 
 def _end_outage(outage: Outage, now: datetime) -> None:
-    """Mark an outage as ended at `now` and publish it."""
     outage.ends_at = now
     outage.seconds = int((now - outage.starts_at).total_seconds())
     db.session.flush()

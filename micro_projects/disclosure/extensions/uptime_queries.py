@@ -21,21 +21,17 @@ MOST_EXTENSIONS = 50
 
 
 def heartbeat(part: str) -> Heartbeat | None:
-    """Return the uptime heartbeat of `clock` (the scheduler) or `pages` (the web server), or None if it was never
-    seen.
-    """
+    """Return the heartbeat of `clock` (the scheduler) or `pages` (the web server), if ever seen."""
     return db.session.get(Heartbeat, part)
 
 
 def current_outage() -> Outage | None:
-    """Return the ongoing outage, or None."""
     outage: Outage | None = db.session.scalar(*_select_current_outage())
     return outage
 
 
 @built_once
 def _select_current_outage() -> Select[Outage]:
-    """Build the query for the ongoing outage."""
     return select(Outage).where(Outage.ends_at.is_(None))
 
 
@@ -47,14 +43,11 @@ def district() -> Place:
 
 
 class OutageRow(NamedTuple):
-    """An outage and the number of notices extended because of it."""
-
     outage: Outage
     notices: int
 
 
 def outages(limit: int = MOST_OUTAGES) -> Sequence[OutageRow]:
-    """Return the latest outages with their counts of extended notices, newest first."""
     extension_count = (
         select(func.count()).where(NoticeExtension.outage_id == Outage.id).correlate(Outage).scalar_subquery()
     )
@@ -63,7 +56,6 @@ def outages(limit: int = MOST_OUTAGES) -> Sequence[OutageRow]:
 
 
 def times_down() -> int:
-    """Return the total number of outages."""
     return db.session.scalar(select(func.count(Outage.id))) or 0
 
 
@@ -84,14 +76,11 @@ def total() -> UptimeTotals:
 
 
 class ExtensionRow(NamedTuple):
-    """A notice extension with the notice's code."""
-
     extension: NoticeExtension
     code: str
 
 
 def extensions(limit: int = MOST_EXTENSIONS) -> Sequence[ExtensionRow]:
-    """Return the latest notice extensions, newest first."""
     query = (
         select(NoticeExtension, Notice.code)
         .join(Notice, Notice.id == NoticeExtension.notice_id)

@@ -16,7 +16,6 @@ from micro_projects.web.context import now
 @bp.get("/uptime")
 @allow("uptime.read")
 def uptime() -> str:
-    """Show the outages, the notice extensions and how uptime is measured."""
     total = uptime_queries.total()
     outages = uptime_queries.outages()
     extensions = uptime_queries.extensions(uptime_queries.MOST_EXTENSIONS + 1)

@@ -32,7 +32,6 @@ class Watch:
     """A periodic uptime probe of the web server listening on `port` on this host."""
 
     def __init__(self, app: Flask, port: int) -> None:
-        """Create an uptime probe for the web server listening on `port` on this host."""
         self._app = app
         self._port = port
         self._next = 0.0

@@ -45,8 +45,6 @@ _RECEIPTS_CHECK = "票据和实际花费相符"  # zh only: as signed in E3
 
 @dataclass(frozen=True, slots=True)
 class Table:
-    """A titled table of formatted facts."""
-
     title: str
     columns: Sequence[tuple[str, str]]
     """A (label, style) pair per column."""
@@ -54,7 +52,6 @@ class Table:
 
     @property
     def hashed(self) -> list[int]:
-        """Return the indexes of the columns that contain hashes."""
         return sorted({n for row in self.rows for n, cell in enumerate(row) if cell and cell.kind == "hash"})
 
 
@@ -72,7 +69,6 @@ class FactBlock:
 
     @property
     def empty(self) -> bool:
-        """Return whether the block has nothing to show."""
         return not (self.lines or self.prose or self.tables or self.inner)
 
 
@@ -274,9 +270,7 @@ def _format_inline(key: str, value: Any, context: FactContext) -> str:
 
 
 def _format_truncated_list(key: str, values: list[Any], context: FactContext) -> str:
-    """Format a list from a log entry's facts on one line, giving only its first items and its length if it is very
-    long.
-    """
+    """A very long list shows only its first items and its length."""
     if len(values) <= LONG:
         return _format_inline(key, values, context)
     first = _format_inline(key, values[:BEGINNING], context)
@@ -284,7 +278,6 @@ def _format_truncated_list(key: str, values: list[Any], context: FactContext) ->
 
 
 def _build_nested_block(key: str, value: Mapping[str, Any], context: FactContext) -> FactBlock:
-    """Format the dict nested under `key` in a log entry's facts as a titled block for display."""
     if key in MAPS or key in BOOLEANS:
         lines = [
             (_format_map_key(key, name, context), _format_map_value(key, item, context))
@@ -299,19 +292,14 @@ def _build_nested_block(key: str, value: Mapping[str, Any], context: FactContext
 
 
 def _format_map_key(key: str, map_key: str, context: FactContext) -> str:
-    """Return the display label of `map_key`, a date or code that is a key of the dict under `key` in a log entry's
-    facts.
-    """
+    """`map_key` is a date or code in the dict under `key` in a log entry's facts."""
     if DATE.fullmatch(map_key):
         return day(datetime.fromisoformat(map_key).date())
     return str(_(disclosure_codes.word(MAPS[key], map_key, context.kind) or map_key))
 
 
 def _format_map_value(key: str, value: Any, context: FactContext) -> FormattedFact:
-    """Format for display one value of a dict in a log entry's facts.
-
-    The dict's own name, `key`, decides whether it is money or a labelled boolean.
-    """
+    """The dict's own name, `key`, decides whether the value is money or a labelled boolean."""
     if isinstance(value, bool) and key in BOOLEANS:
         return FormattedFact(_(BOOLEANS[key][0 if value else 1]))
     return format_fact("fen" if get_format(key) == "money" else key, value, context)
@@ -325,9 +313,7 @@ def _append_table_or_blocks(
     inner: list[FactBlock],
     short: bool,
 ) -> None:
-    """Format a list of dicts from a log entry's facts: append one table to `tables` if they are flat, otherwise one
-    block per dict to `inner`.
-    """
+    """Append one table to `tables` if the dicts are flat, otherwise one block per dict to `inner`."""
     if all(not isinstance(item, dict | list) for row in rows for item in row.values()):
         tables.append(table(key, rows, context))
         return
@@ -359,13 +345,11 @@ def table(key: str, rows: Sequence[Mapping[str, Any]], at: FactContext = NOWHERE
 
 
 def _is_integer_column(key: str, rows: Sequence[Mapping[str, Any]]) -> bool:
-    """Return whether the column `key` has values and they are all integers."""
     values = [row[key] for row in rows if row.get(key) is not None]
     return bool(values) and all(type(value) is int for value in values)
 
 
 def _format_cell(key: str, value: Any, context: FactContext = NOWHERE) -> FormattedFact | None:
-    """Format a table cell, or return None if the value is empty."""
     return None if _is_empty_fact(value) else format_fact(key, value, context)
 
 
@@ -392,9 +376,7 @@ _COLUMNS = (
 
 
 def _build_overview_row(row: Mapping[str, Any]) -> list[FormattedFact | None]:
-    """Return one proposal's cells for a notice's summary table: title, code, outcome, reason, amount and council
-    vote, with None for empty ones.
-    """
+    """Return title, code, outcome, reason, amount and council vote, with None for empty cells."""
     text = row["text"] if isinstance(row.get("text"), dict) else {}
     amount = row.get("price") or row.get("estimate") or text.get("estimate") or None
     reason = _("：").join(
@@ -412,7 +394,6 @@ def _build_overview_row(row: Mapping[str, Any]) -> list[FormattedFact | None]:
 
 
 def _format_vote_counts(vote: Any) -> FormattedFact | None:
-    """Format a council vote's yes, no and abstain counts, or return None if they are missing."""
     if not isinstance(vote, dict) or not all(
         isinstance(vote.get(choice), int) for choice in ("yes", "no", "abstain")
     ):

@@ -37,9 +37,7 @@ _NUMBER = re.compile(r"([a-z]+)-([0-9]+)")
 
 
 def part_name(name: str) -> str:
-    """Return the translated display name of a log entry's content part, such as `photo-2`, or `name` itself if it
-    has none.
-    """
+    """Return the translated name of a part such as `photo-2`, or `name` itself if it has none."""
     if name.startswith(COPY):
         return str(_("%(part)s（替代文本）", part=part_name(name.removeprefix(COPY))))
     match = _NUMBER.fullmatch(name)

@@ -18,9 +18,7 @@ class RedactableText(str):
     about: str
 
     def __new__(cls, text: str, about: str) -> RedactableText:
-        """Create a string marked to be stored in a log entry as a separately redactable part; `about` (`person` or
-        `said`) prefixes the part's name.
-        """
+        """Mark a string as a separately redactable part; `about` (`person` or `said`) prefixes its name."""
         instance = super().__new__(cls, text)
         instance.about = about
         return instance
@@ -47,9 +45,7 @@ def take_apart(facts: Mapping[str, Any]) -> tuple[dict[str, Any], dict[str, str]
     counts: dict[str, int] = {}
 
     def replace_with_references(value: Any) -> Any:
-        """Return a copy of `value` with each redactable string replaced by a reference, collecting its text in
-        `parts`.
-        """
+        """Return a copy of `value`, collecting the text of each redactable string in `parts`."""
         if type(value) is str:
             return value
         if isinstance(value, RedactableText):
@@ -77,9 +73,7 @@ WITHHELD = RedactedText()
 
 
 def put_together(facts: Any, texts: Mapping[str, str | None]) -> Any:
-    """Return a log entry's facts with each reference such as `{"part": "person-1"}` replaced by its text from
-    `texts`, or by the `WITHHELD` placeholder if it is redacted.
-    """
+    """Replace each part reference with its text from `texts`, or with `WITHHELD` if it is redacted."""
     if isinstance(facts, dict):
         if is_reference(facts):
             text = texts.get(facts["part"])
@@ -91,9 +85,7 @@ def put_together(facts: Any, texts: Mapping[str, str | None]) -> Any:
 
 
 def is_reference(value: Mapping[str, Any]) -> bool:
-    """Return whether a dict in a log entry's facts stands for separately stored text, as `{"part": "person-1"}`
-    does.
-    """
+    """A reference such as `{"part": "person-1"}` stands for separately stored text."""
     return len(value) == 1 and isinstance(value.get("part"), str)
 
 

@@ -51,7 +51,6 @@ class FactContext:
     key: str = ""
 
     def under(self, key: str) -> FactContext:
-        """Return the label lookup context for log entry facts nested under `key`, keeping the entry kind."""
         return FactContext(self.kind, key)
 
     @property
@@ -64,9 +63,7 @@ NOWHERE = FactContext()
 
 
 def label(key: str, at: FactContext = NOWHERE) -> str:
-    """Return the translated label of a key in a log entry's facts, preferring one specific to the entry kind or
-    parent key in `at`. An unknown key is returned with spaces for underscores.
-    """
+    """Prefer a label specific to the kind or parent key in `at`; an unknown key is shown with spaces."""
     found = disclosure_facts.labels_at.get(at.named, {}).get(key) or disclosure_facts.labels.get(key)
     return str(_(found)) if found else key.replace("_", " ")
 

@@ -59,9 +59,7 @@ class DrawResult(NamedTuple):
 
 
 def begin(by: Actor, lots: Sequence[RandomDraw], now: datetime) -> None:
-    """Rank and publish as many of these random draws as fit in one short transaction, leaving the rest to the
-    scheduler.
-    """
+    """Publish as many draws as fit in one short transaction, leaving the rest to the scheduler."""
     sizes = _count_entrants([draw.id for draw in lots])
     space = AT_ONCE
     for draw in lots:
@@ -87,7 +85,6 @@ def compute_order(lot: RandomDraw) -> DrawResult:
 
 
 def _count_entrants(draw_ids: Sequence[int]) -> dict[int, int]:
-    """Return the number of stored entrants (`DrawEntrant` rows) of each random draw that has any, by draw id."""
     query = (
         select(DrawEntrant.lot_id, func.count())
         .where(DrawEntrant.lot_id.in_(draw_ids))
@@ -172,9 +169,7 @@ def _precompute_order(due: Due) -> DrawResult:
 
 
 def _continue_draw(due: Due, now: datetime, result: DrawResult) -> None:
-    """Write the next batch of entrant ranks of a job item's random draw, or complete and publish the draw if all
-    are written.
-    """
+    """Write the next batch of ranks, or complete and publish the draw if all are written."""
     draw, ranked_count = _load_draw_progress(due)
     if ranked_count < len(result.members):
         _store_ranks(draw, result, ranked_count, ranked_count + RANKS)

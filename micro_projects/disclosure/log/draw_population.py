@@ -29,9 +29,7 @@ class Population(dict[str, int]):
 
 
 def load_packed_entrants(lot_id: int) -> dict[str, int]:
-    """Return the entrants' member ids by draw code for a large random draw that is not complete; empty for any
-    other draw.
-    """
+    """Return member ids by draw code for a large, incomplete draw; empty for any other."""
     tokens = (
         db.session.scalar(select(DrawPopulation.places).where(DrawPopulation.lot_id == lot_id)) or ""
     ).split()
@@ -39,7 +37,6 @@ def load_packed_entrants(lot_id: int) -> dict[str, int]:
 
 
 def load_entrants(lot_id: int) -> dict[str, int]:
-    """Return a draw's member ids by code, sorted by code."""
     query = (
         select(DrawEntrant.code, DrawEntrant.member_id)
         .where(DrawEntrant.lot_id == lot_id)

@@ -28,10 +28,7 @@ Parts = Mapping[str, ContentPart]
 def serialise_entry(
     log: str, entry: LogEntry, parts: Parts, folder: str = "parts", *, unmasked: bool = False
 ) -> bytes:
-    """Return a log entry with its manifest and parts as UTF-8 JSON. Binary parts are referenced under `folder`.
-
-    `unmasked` includes hidden text, for auditors.
-    """
+    """Binary parts are referenced under `folder`. `unmasked` includes hidden text, for auditors."""
     signed: dict[str, Any] = {}
     masked: dict[str, Any] = {}
     for line in manifest(entry):
@@ -79,14 +76,11 @@ def manifest(entry: LogEntry) -> list[dict[str, Any]]:
 
 
 def compute_etag(form: bytes) -> str:
-    """Return the ETag for a response body."""
     return hashlib.sha256(form).hexdigest()[:32]
 
 
 def batch_size(log: Log, number: int) -> int:
-    """Return how many entries the log currently has in download batch `number`, counting from 0; a full batch has
-    256.
-    """
+    """Download batches count from 0, and a full one has 256 entries."""
     return max(0, min(BATCH, log.size - number * BATCH))
 
 
@@ -108,9 +102,7 @@ def batch_tag(log: Log, number: int) -> str:
 
 
 def batch(log_id: int, code: str, number: int, size: int) -> Iterator[bytes]:
-    """Yield the first `size` log entries of download batch `number` (256 each) as JSON lines, streaming from two
-    queries.
-    """
+    """Stream the first `size` entries of batch `number` (256 each) as JSON lines, from two queries."""
     low = number * BATCH
     for entry, parts in read(log_id, LogEntry.index.between(low, low + size - 1)):
         yield serialise_entry(code, entry, parts) + b"\n"
@@ -119,10 +111,7 @@ def batch(log_id: int, code: str, number: int, size: int) -> Iterator[bytes]:
 def read(
     log_id: int, which: ColumnElement[bool], *, as_text: bool = False
 ) -> Iterator[tuple[LogEntry, Parts]]:
-    """Yield the log entries matching `which` with their parts, in index order, streaming from two queries.
-
-    `as_text` sorts indexes like file names: 1, 10, 2.
-    """
+    """Stream entries with their parts in index order; `as_text` sorts like file names: 1, 10, 2."""
     order = cast(LogEntry.index, String) if as_text else LogEntry.index
     entries = db.session.scalars(
         select(LogEntry)

@@ -94,10 +94,7 @@ def calendar_made(top: Place, now: datetime) -> None:
 
 
 def roll_drawn_up(place: Place, added: int, now: datetime) -> None:
-    """Publish to the public log the size of a community's resident roll after `added` people were entered.
-
-    Names are never published.
-    """
+    """Publish the roll's size after `added` people were entered. Names are never published."""
     if not has_log():
         return
     size = people_queries.roll_size(place.id)
@@ -174,9 +171,7 @@ def role_ended(holding: RoleHolding, now: datetime) -> None:
 
 
 def _publish_role_change(kind: str, msgid: str, holding: RoleHolding, now: datetime) -> None:
-    """Publish the start or end of a role as a public log entry of `kind`, except for resident supervisors and
-    contractors.
-    """
+    """The roles of resident supervisors and contractors are not published."""
     if holding.role in UNNAMED or not has_log():
         return
     place = db.session.get_one(Place, holding.place_id)
@@ -196,7 +191,6 @@ def _publish_role_change(kind: str, msgid: str, holding: RoleHolding, now: datet
 
 
 def _build_holder_facts(office: office_queries.Office) -> dict[str, Any]:
-    """Return a role holder's facts for a log entry, with the name marked as redactable."""
     return {
         "from_on": office.from_on.isoformat(),
         "name": mark_person_name(office.name),
@@ -223,15 +217,12 @@ def password_reset(person_id: int, place: Place, now: datetime) -> None:
 
 
 def cycle_opened(cycle: Cycle, by: Actor, now: datetime) -> None:
-    """Publish the role holders of the community and its parent areas to the public log when a budgeting cycle
-    opens.
-    """
+    """Publish the role holders of the community and its parent areas."""
     place = db.session.get_one(Place, cycle.place_id)
     _publish_role_holders(place, people_queries.list_ancestor_paths(place.path), now)
 
 
 def _publish_role_holders(place: Place, paths: list[str], now: datetime) -> None:
-    """Publish the current role holders of the areas at `paths` as an entry for `place`."""
     offices = [office for office in office_queries.offices(paths, now) if office.role not in UNNAMED]
     disclose(
         "people.holders",
@@ -256,7 +247,6 @@ def phases_of(cycle: Cycle) -> list[dict[str, str | None]]:
 
 
 def cycle_postponed(cycle: Cycle, days: int, now: datetime) -> None:
-    """Publish a cycle's new phase dates after it was postponed by `days`."""
     ends = cycle_queries.phases(cycle.id)["proposing"].ends_at
     disclose_about(
         cycle,

@@ -63,15 +63,11 @@ ESCALATED = N_("您的异议%(code)s到期尚无办结记录，已转交下一�
 def notify_about_objection(
     people: Iterable[int | None], msgid: str, code: str, now: datetime, **facts: Any
 ) -> None:
-    """Send `people` a notification about the objection `code`, linking to its page."""
     send_notification(people, build_message(msgid, code=code, **facts), f"/objections/{code}", now)
 
 
 def pass_on(decided: Sequence[Objection], notice: Notice, now: datetime) -> None:
-    """Ask workers to pass on appealable rejections to offline objectors with no contact address.
-
-    The notification does not name the objector.
-    """
+    """Ask workers to tell unreachable objectors of appealable rejections, without naming them."""
     offline_rejections = [
         objection for objection in decided if objection.state == "rejected" and objection.channel != "web"
     ]
@@ -110,10 +106,7 @@ def interested(notice: Notice) -> set[int]:
 
 
 def extended(notice: Notice, reason: str, now: datetime) -> None:
-    """Notify interested people, possible appellants and objectors that a notice was extended.
-
-    Workers are notified too if the reason is that it was not posted.
-    """
+    """Notify interested people, possible appellants and objectors; workers too if it was not posted."""
     people = interested(notice) | disclosure_hookspecs.find_possible_appellants(notice)
     if reason == "unposted":
         people |= {holder.person_id for holder in holders(notice.path, now, ("worker",))}
@@ -123,10 +116,7 @@ def extended(notice: Notice, reason: str, now: datetime) -> None:
 def notify_of_end_time(
     people: set[int], objectors: set[int], msgid: str, notice: Notice, now: datetime
 ) -> None:
-    """Notify `people` and `objectors` of a notice's end time.
-
-    The notification is marked private for anyone who receives it only as a confidential objector.
-    """
+    """The notification is private for anyone who receives it only as a confidential objector."""
     facts = {"notice": notice.code, "ends": notice.ends_at}
     shielded = (
         (objectors & objection_queries.objectors(notice.id, shielded=True)) - people if objectors else set()
@@ -143,7 +133,6 @@ def notify_of_end_time(
 
 
 def released(notice: Notice, subject: Subject, title: str, now: datetime) -> None:
-    """Notify the people interested in a subject that its notice hold was released."""
     if audit_trail_hookspecs.find_interested_people.is_implemented(subject.kind):
         people = set(audit_trail_hookspecs.find_interested_people(subject.kind, subject.id))
         send_notification(
@@ -156,16 +145,13 @@ def released(notice: Notice, subject: Subject, title: str, now: datetime) -> Non
 
 
 def held(people: Iterable[int], objection: str, about: str, due: datetime | None, now: datetime) -> None:
-    """Notify `people` that an objection is holding back the subject `notify_about_objection`, without naming the
-    objector.
-    """
+    """Tell `people` that an objection is holding the subject back, without naming the objector."""
     send_notification(
         people, build_message(HELD, code=objection, subject=about, due=due), f"/objections/{objection}", now
     )
 
 
 def ended(people: Iterable[int], objection: str, about: str, outcome: str, now: datetime) -> None:
-    """Notify `people` of the outcome of an objection to the subject `notify_about_objection`."""
     send_notification(
         people,
         build_message(ANSWERED[outcome], code=objection, subject=about),
@@ -175,5 +161,4 @@ def ended(people: Iterable[int], objection: str, about: str, outcome: str, now: 
 
 
 def _build_notice_url(notice: Notice) -> str:
-    """Return the URL path of a notice's page."""
     return f"/notices/{notice.code}"

@@ -31,32 +31,26 @@ from micro_projects.kernel.subject import Subject
 
 
 def notice(code: str) -> Notice:
-    """Return the notice with this code. Raises `Refused` (404) if there is none."""
     return require_found(db.session.scalar(*_select_notice(code)), NO_NOTICE_FOUND)
 
 
 @built_once
 def _select_notice(code: str) -> Select[Notice]:
-    """Build the query for the notice with this code."""
     return select(Notice).where(Notice.code == code)
 
 
 def posted(code: str) -> bool:
-    """Return whether a notice with this code exists."""
     return db.session.scalar(select(Notice.id).where(Notice.code == code)) is not None
 
 
 def newest(subject_id: int, kind: str) -> tuple[Notice, NoticeSubject] | None:
-    """Return a subject's newest public notice of `kind` with the row recording whether it released the subject, or
-    None.
-    """
+    """Return the newest notice of `kind` with the row that says whether it released the subject."""
     row = db.session.execute(*_select_newest_notice(subject_id, kind)).first()
     return (row[0], row[1]) if row else None
 
 
 @built_once
 def _select_newest_notice(subject_id: int, kind: str) -> Select[Notice, NoticeSubject]:
-    """Build the query for a subject's newest notice of `kind` and its hold row."""
     return (
         select(Notice, NoticeSubject)
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
@@ -67,14 +61,12 @@ def _select_newest_notice(subject_id: int, kind: str) -> Select[Notice, NoticeSu
 
 
 def newest_of_each(subject_ids: Sequence[int], kind: str) -> dict[int, Notice]:
-    """Return each subject's newest notice of `kind`, by subject id, in one query."""
     query = select(NoticeSubject.subject_id, Notice).join(Notice, Notice.id == NoticeSubject.notice_id)
     query = query.where(NoticeSubject.subject_id.in_(subject_ids), Notice.kind == kind)
     return {row[0]: row[1] for row in db.session.execute(query.order_by(Notice.id))}
 
 
 def count_notices(owner_code: str, kind: str, simplified: bool) -> int:
-    """Return how many notices of `kind` a batch has under one procedure."""
     query = select(func.count(Notice.id)).filter_by(owner_code=owner_code, kind=kind, simplified=simplified)
     return db.session.scalar(query) or 0
 
@@ -86,9 +78,6 @@ def next_number(owner_code: str, kind: str) -> int:
 
 @built_once
 def _select_last_notice_number(owner_code: str, kind: str) -> Select[int]:
-    """Build the query for the highest sequence number among the notices of `kind` filed under a cycle or project
-    code.
-    """
     return select(func.max(Notice.number)).where(Notice.owner_code == owner_code, Notice.kind == kind)
 
 
@@ -99,7 +88,6 @@ def open_objections(subject_id: int, kind: str) -> int:
 
 @built_once
 def _select_open_objection_count(subject_id: int, kind: str) -> Select[int]:
-    """Build the query that counts the open objections holding a subject in notices of `kind`."""
     return (
         select(func.count(func.distinct(Objection.id)))
         .join(Notice, Notice.id == Objection.notice_id)
@@ -123,7 +111,6 @@ def upheld(notice_id: int, subject_id: int) -> bool:
 
 @built_once
 def _select_upheld_objection(notice_id: int, subject_id: int) -> Select[int]:
-    """Build the query for the id of an upheld objection to the notice that concerns the subject."""
     query = select(Objection.id).where(
         Objection.notice_id == notice_id,
         Objection.state == "upheld",
@@ -144,7 +131,6 @@ def is_releasable(notice_id: int, subject_id: int, now: datetime) -> bool:
 
 @built_once
 def _select_releasable_hold(notice_id: int, subject_id: int, now: datetime) -> Select[int, int, datetime]:
-    """Build the query that returns a row if this notice's hold on the subject can be released."""
     is_this_hold = (NoticeSubject.notice_id == notice_id) & (NoticeSubject.subject_id == subject_id)
     return select_releasable(now).where(is_this_hold)
 
@@ -207,10 +193,7 @@ def is_release_pending() -> ColumnElement[bool]:
 
 
 def select_full_notice_times(kind: str, subject_id: object) -> Select[datetime]:
-    """Return a query for the posting times of a subject's notices of `kind`, excluding supplements.
-
-    It matches the trigger condition in `models.build_not_released_sql`.
-    """
+    """Supplements are excluded, as in the trigger condition in `models.build_not_released_sql`."""
     return (
         select(Notice.posted_at)
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
@@ -259,9 +242,7 @@ def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
 
 
 def unfinished(cycle_id: int) -> bool:
-    """Return whether a cycle has an open objection, or a notice of proposals, deliberation or results (D1–D3) that
-    is still holding a subject back.
-    """
+    """Return whether a cycle has an open objection, or a notice D1–D3 that still holds a subject."""
     return bool(db.session.scalar(select(cycle_waits(literal(cycle_id)))))
 
 
@@ -322,7 +303,6 @@ def of_cycle(cycle_id: int) -> Sequence[Notice]:
 
 
 def of_subject(subject_id: int) -> Sequence[Notice]:
-    """Return the notices that list a subject, oldest first."""
     query = select(Notice).join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
     return db.session.scalars(query.where(NoticeSubject.subject_id == subject_id).order_by(Notice.id)).all()
 
@@ -334,10 +314,7 @@ def running(path: str, now: datetime, limit: int = 20) -> Sequence[Notice]:
 
 
 def last_entry_position(now: datetime) -> tuple[int, ...]:
-    """Return (log id, index) of the last public log entry issued by `now`, or an empty tuple.
-
-    Scheduled jobs use it to detect that something new was published.
-    """
+    """Return (log id, index) or an empty tuple; jobs use it to detect that something was published."""
     return tuple(db.session.execute(*_select_last_entry_position(now)).first() or ())
 
 
@@ -349,13 +326,11 @@ def _select_last_entry_position(now: datetime) -> Select[int, int]:
 
 
 def entry(log_code: str, index: int) -> LogEntry | None:
-    """Return the log entry at `index` in the log `log_code`, or None."""
     query = select(LogEntry).join(Log, Log.id == LogEntry.log_id)
     return db.session.scalar(query.where(Log.code == log_code, LogEntry.index == index))
 
 
 def entry_of(notice: Notice) -> LogEntry:
-    """Return the log entry that published a notice."""
     return db.session.get_one(LogEntry, (notice.log_id, notice.log_index))
 
 
@@ -366,24 +341,20 @@ def was_disclosed(notice: Notice, kind: str) -> bool:
 
 
 def codes(ids: Sequence[int]) -> dict[int, str]:
-    """Return subject codes by id, in one query."""
     return {row[0]: row[1] for row in db.session.execute(*_select_subject_codes(ids))}
 
 
 @built_once
 def _select_subject_codes(ids: Sequence[int]) -> Select[int, str]:
-    """Build the query for (id, code) of these subjects."""
     return select(SubjectRow.id, SubjectRow.code).where(SubjectRow.id.in_(ids))
 
 
 def parts(entry: LogEntry) -> Sequence[ContentPart]:
-    """Return a log entry's content parts, sorted by name."""
     query = select(ContentPart).where(ContentPart.log_id == entry.log_id, ContentPart.index == entry.index)
     return db.session.scalars(query.order_by(ContentPart.name)).all()
 
 
 def entries_of(ref: Subject) -> Sequence[LogEntry]:
-    """Return all log entries about a subject, oldest first."""
     query = select(LogEntry).where(LogEntry.subject_kind == ref.kind, LogEntry.subject_id == ref.id)
     return db.session.scalars(query.order_by(LogEntry.log_id, LogEntry.index)).all()
 
@@ -423,8 +394,6 @@ def draw_entrants(lot_id: int) -> Sequence[DrawEntrant]:
 
 
 class QuotingPart(NamedTuple):
-    """The location and time of a log entry part that quotes user text."""
-
     log: str
     entry: int
     part: str
@@ -432,9 +401,7 @@ class QuotingPart(NamedTuple):
 
 
 def quoting(place_id: int, kinds: Sequence[str], words: str) -> list[QuotingPart]:
-    """Return the log code, entry index, part name and time of each unredacted content part that equals `words`,
-    among an area's log entries of these kinds, oldest first.
-    """
+    """Return (log code, index, part name, time) for unredacted parts equal to `words`, oldest first."""
     query = (
         select(Log.code, LogEntry.index, ContentPart.name, LogEntry.issued_at)
         .join(LogEntry, LogEntry.log_id == Log.id)

@@ -165,7 +165,6 @@ def _find_outage_before(at: datetime) -> Outage | None:
 
 @built_once
 def _select_place_code(place_id: int) -> Select[str]:
-    """Build the query for an area's code."""
     return select(Place.code).where(Place.id == place_id)
 
 
@@ -266,16 +265,12 @@ def append(log: Log, entry: LogEntry) -> None:
 
 @built_once
 def _build_size_increment(log_id: int) -> ReturningUpdate[int]:
-    """Build the statement that increments a log's size and returns the new value."""
     log = cast(Table, Log.__table__)
     return update(log).where(log.c.id == log_id).values(size=log.c.size + 1).returning(log.c.size)
 
 
 def reader(log_id: int) -> merkle.Read:
-    """Return a function that reads a stored Merkle node of the log by level and index."""
-
     def read_node(level: int, index: int) -> bytes:
-        """Return the stored hash of the Merkle node at this level and index."""
         stored: bytes = db.session.scalars(*_select_node_hash(log_id, level, index)).one()
         return stored
 
@@ -284,7 +279,6 @@ def reader(log_id: int) -> merkle.Read:
 
 @built_once
 def _select_node_hash(log_id: int, level: int, index: int) -> Select[bytes]:
-    """Build the query for the hash of one stored Merkle node."""
     return select(LogNode.hash).where(
         LogNode.log_id == log_id, LogNode.level == level, LogNode.index == index
     )
@@ -299,7 +293,6 @@ _ANY_LOG = select(Log.id).limit(1)
 
 
 def has_log() -> bool:
-    """Return whether the district's public log has been created."""
     return _current_batch.get() is not None or db.session.scalar(_ANY_LOG) is not None
 
 

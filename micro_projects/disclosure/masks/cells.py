@@ -22,7 +22,6 @@ class Record(NamedTuple):
 
     @classmethod
     def of(cls, row: Base) -> Record:
-        """Return the reference to a flushed model instance."""
         return cls(row.__tablename__, " ".join(map(str, object_mapper(row).primary_key_from_instance(row))))
 
     def match(self) -> ColumnElement[bool]:
@@ -45,7 +44,6 @@ class Cell(NamedTuple):
 
     @property
     def record(self) -> Record:
-        """The row."""
         return Record(self.table_name, self.row_key)
 
     def rewrite(self, value: str, rewrite: rules.Rewrite) -> str:
@@ -55,7 +53,6 @@ class Cell(NamedTuple):
         return rewrite(self.column_name, value)
 
     def write(self, value: str) -> None:
-        """Store a value."""
         write_cells({self: value})
 
 
@@ -76,7 +73,6 @@ def write_cells(values: Mapping[Cell, str]) -> None:
 
 
 def get_table(name: str) -> Table:
-    """Return the table with this name."""
     return Base.metadata.tables[name]
 
 

@@ -67,7 +67,6 @@ def read_written(record: Record) -> dict[Cell, str]:
 
 
 def list_files(record: Record) -> Sequence[File]:
-    """Return the photos and documents uploaded with a record."""
     name = record.table_name
     row = record.load()
     ids = [value for column, value in row.items() if column.endswith("file_id") and value]

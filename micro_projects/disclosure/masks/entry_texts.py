@@ -84,10 +84,7 @@ class EntryTexts:
         ]
 
     def mask(self, quoted: Mapping[str, Sequence[Quotation]]) -> dict[str, str]:
-        """Return these parts without their quotations.
-
-        Summaries and minutes are composed again from masked values, so their figures and wording cannot be covered.
-        """
+        """Summaries and minutes are recomposed from masked values, so their figures cannot be covered."""
         masked = {}
         list_foreign_parts = cache(self.list_foreign_parts)
         for name in quoted.keys() & self.bodies.keys():

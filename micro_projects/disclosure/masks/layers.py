@@ -162,11 +162,9 @@ class Layers:
 
 
 def load_layers(mask: Mask) -> Layers:
-    """Return the layers of the cells that a mask covers."""
     cells = map(get_cell, db.session.scalars(select(MaskedText).filter_by(mask_id=mask.id)).all())
     return Layers({cell: cell.record.load().get(cell.column_name) or "" for cell in cells}, Sources())
 
 
 def get_cell(layer: MaskedText) -> Cell:
-    """Return the cell that a layer covers."""
     return Cell(layer.table_name, layer.row_key, layer.column_name)

@@ -19,12 +19,10 @@ from micro_projects.extensions import Base, db
 
 
 def list_masks(cause: str) -> Sequence[Mask]:
-    """Return the masks of a review or redaction."""
     return db.session.scalars(select(Mask).filter_by(cause=cause).order_by(Mask.id)).all()
 
 
 def get_record(mask: Mask) -> Record:
-    """Return the record that a mask covers."""
     return Record(mask.table_name, mask.row_key)
 
 
@@ -135,12 +133,10 @@ def list_files(cause: str) -> Sequence[File]:
 
 
 def load_masked_tokens() -> set[str]:
-    """Return the tokens of the files that masks seal."""
     return set(" ".join(db.session.scalars(select(Mask.files).where(Mask.files != ""))).split())
 
 
 def load_redacted_tokens() -> set[str]:
-    """Return the tokens of the files that redactions seal."""
     return set(
         " ".join(db.session.scalars(select(Redaction.files).where(Redaction.state.in_(IN_FORCE)))).split()
     )

@@ -35,7 +35,6 @@ STILL_IN_LOG = N_("有内容已被隐藏，但公开日志中仍有原文，请�
 
 
 def load_mask(cause: str) -> tuple[Mask, Place]:
-    """Return the mask of hidden content and its area. Raises `Refused` (404) if there is none."""
     query = select(Mask).filter_by(cause=cause, placeholder=HIDDEN).order_by(Mask.id)
     mask = require_found(db.session.scalar(query), NO_REDACTION)
     return mask, db.session.get_one(Place, mask.place_id)
@@ -61,10 +60,7 @@ def request_redaction(by: Actor, cause: str, ground: str, now: datetime) -> None
 
 
 def file_requests(by: Actor, cause: str, ground: str, reference: str, now: datetime) -> Redaction:
-    """Request the redaction of all signed copies and return the first request.
-
-    An entry with another pending request is left for later, and the officer's task stays open.
-    """
+    """An entry with another pending request is left for later, and the officer's task stays open."""
     mask, place = load_mask(cause)
     permit(by, "redaction.request", place.id, place.path)
     parts = signed_parts.find_signed_copies(cause)

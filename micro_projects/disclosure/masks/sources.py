@@ -50,6 +50,5 @@ class Sources(dict[tuple[Record, int], Source]):
     """Sources by (record, area id), each loaded once."""
 
     def __missing__(self, key: tuple[Record, int]) -> Source:
-        """Load and keep a source."""
         self[key] = load_source(*key)
         return self[key]

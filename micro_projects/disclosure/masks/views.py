@@ -22,7 +22,6 @@ from micro_projects.web.transactions import begin_form_write
 @bp.get("/redactions/copies/<cause>")
 @allow("redaction.request")
 def show_signed_copies(cause: str) -> ResponseReturnValue:
-    """List the log entries that still show hidden content."""
     return _render_page(cause, _build_form(cause))
 
 

@@ -143,7 +143,6 @@ def _build_notice(
     calendar: str,
     period: calendar_rules.Period | None,
 ) -> Notice:
-    """Build an unsaved `Notice` row for its log entry and period."""
     return Notice(
         code=code,
         owner_code=owner.code,
@@ -167,7 +166,6 @@ def _build_notice(
 def _build_period_facts(
     days: int | None, period: calendar_rules.Period | None, calendar: str
 ) -> dict[str, canonical.Value]:
-    """Return a notice period's calendar version, length, end and release times as log facts."""
     return {
         "calendar": calendar,
         "days": days,
@@ -273,7 +271,6 @@ def shut_gates(notices: Iterable[Notice], subject_ids: Sequence[int]) -> None:
 
 
 def _disclose_release(notice: Notice, subject: Subject, msgid: str, now: datetime) -> None:
-    """Publish that a notice released its hold on `subject`."""
     gate = rules.gate_at(
         notice.gate_confirmed_at, notice.gate_unconfirmed_at, notice.letter_box_at is not None
     )
@@ -344,7 +341,6 @@ def _explain_wait(notice: Notice, now: datetime) -> Refused:
 
 
 def _disclose_about_notice(notice: Notice, kind: str, msgid: str, now: datetime, **facts: Any) -> None:
-    """Publish a log entry of `kind` about a notice, with the message `msgid` and these facts."""
     disclose(
         kind,
         Sentence(msgid, {"notice": notice.code, **facts}),
@@ -360,13 +356,11 @@ def _disclose_about_notice(notice: Notice, kind: str, msgid: str, now: datetime,
 def _disclose_and_audit(
     by: Actor, notice: Notice, kind: str, msgid: str, now: datetime, **facts: Any
 ) -> None:
-    """Publish a log entry of `kind` about a notice and record the action in the audit trail."""
     _disclose_about_notice(notice, kind, msgid, now, **facts)
     audit_trail.write_audit_entry(by, kind, _get_notice_owner(notice), now, notice=notice.code)
 
 
 def _get_notice_owner(notice: Notice) -> Subject:
-    """Return a reference to the cycle or project that a notice is filed under."""
     entry = queries.entry_of(notice)
     assert entry.subject_kind is not None and entry.subject_id is not None
     return Subject(entry.subject_kind, entry.subject_id)

@@ -171,11 +171,9 @@ class NoticeText(Correctable):
         voiding.ask_to_repost(notice, now)
 
     def find_entry(self) -> LogEntry:
-        """Return the entry whose QR code is on the current sheet."""
         return current_text.find_latest_correction(self.notice) or log_queries.entry_of(self.notice)
 
     def list_related(self) -> Sequence[tuple[str, str]]:
-        """Return the proposals or the project that the notice is about."""
         listed = [
             row for row in log_queries.subjects(self.notice.id) if row.subject.kind in ("proposal", "project")
         ]
@@ -194,7 +192,6 @@ class Posting(Correctable):
     report: PostingReport
 
     def list_fields(self) -> Sequence[Field]:
-        """Return the board and the photo."""
         return [
             Field("board", N_("张贴地点"), "line", self.report.board, max_length=80),
             Field("photo", N_("张贴后的照片"), "photo", self.report.file_id),
@@ -239,7 +236,6 @@ def _build_notice_text(notice: Notice) -> NoticeText:
 
 
 def list_notice_records(notice: Notice) -> list[Correctable]:
-    """Return a notice's text and each report of its posting."""
     text = _build_notice_text(notice)
     records: list[Correctable] = [text]
     reports = db.session.scalars(

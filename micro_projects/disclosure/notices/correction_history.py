@@ -26,9 +26,7 @@ def chain(entry: LogEntry) -> Sequence[LogEntry]:
 
 @built_once
 def _select_correction_chain(log_id: int, index: int) -> Executable:
-    """Build a recursive query that follows `supersedes` back to the original entry, then forward to all
-    corrections.
-    """
+    """Follow `supersedes` back to the original entry, then forward to all corrections."""
     entries = select(LogEntry.index, LogEntry.supersedes)
     in_log = LogEntry.log_id == log_id
     start = entries.where(in_log, LogEntry.index == index).cte("earlier", recursive=True)
@@ -53,9 +51,7 @@ class Change(NamedTuple):
 
 
 def changes(old: dict[str, ContentPart], new: dict[str, ContentPart], kind: str = "") -> list[Change]:
-    """Return labelled word-level differences between the content of a log entry and its correction: the summary
-    text, then each fact. Redacted content is skipped.
-    """
+    """Return word-level differences in the summary, then in each fact, skipping redacted content."""
     differences = []
     before = _get_summary_text(old)
     after = _get_summary_text(new)
@@ -79,15 +75,12 @@ def changes(old: dict[str, ContentPart], new: dict[str, ContentPart], kind: str 
 
 
 def _get_summary_text(parts: dict[str, ContentPart]) -> str | None:
-    """Return a log entry's summary text from its content parts, or None if it is redacted."""
     part = parts.get("text")
     return part.shown_body.decode() if part is not None and part.shown_body is not None else None
 
 
 def _flatten_facts(facts: dict[str, Any] | None, kind: str) -> dict[str, str]:
-    """Flatten a log entry's facts into display strings keyed by label path, such as `FT-LH-2026-001 坡道 › 估价`,
-    for comparing versions. The notice period and cycle rules are left out.
-    """
+    """Key the display strings by label path for comparison, leaving out the period and cycle rules."""
     lines: dict[str, str] = {}
     if facts:
         _collect_block_lines(

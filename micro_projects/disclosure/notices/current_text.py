@@ -73,12 +73,10 @@ def _mark_void(notice: Notice, facts: dict[str, Any]) -> dict[str, Any]:
 
 
 def read_summary(notice: Notice, entry: LogEntry) -> str:
-    """Return a notice's summary as corrected."""
     return read_notice(notice, entry, None)[0]
 
 
 def find_latest_correction(notice: Notice) -> LogEntry | None:
-    """Return the log entry of the latest correction of a notice's text."""
     query = (
         select(LogEntry)
         .join(Correction, (Correction.log_id == LogEntry.log_id) & (Correction.log_index == LogEntry.index))

@@ -123,7 +123,6 @@ def _list_rows(facts: _Facts) -> list[_Facts]:
 
 
 def _build_item(row: _Facts) -> Item:
-    """Format one listed proposal."""
     text = row["text"] if isinstance(row.get("text"), dict) else {}
     row = {**text, **{key: value for key, value in row.items() if value is not None}}
     code = row.get("proposal") or row.get("code") or ""
@@ -157,7 +156,6 @@ def _read_text(facts: _Facts, key: str) -> str:
 
 
 def _format_outcome(row: _Facts) -> str:
-    """Return what became of a listed proposal."""
     if row.get("void"):
         return str(_("依据已失效"))
     if row.get("merged_into"):

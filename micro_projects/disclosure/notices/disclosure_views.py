@@ -106,7 +106,6 @@ def part(log: str, index: int, name: str) -> ResponseReturnValue:
 
 
 def _add_cors_and_etag(response: Response, etag: str) -> Response:
-    """Add CORS and ETag revalidation headers to the response and return it."""
     response.headers["Access-Control-Allow-Origin"] = "*"
     response.headers["Cache-Control"] = "public, no-cache"
     response.set_etag(etag)

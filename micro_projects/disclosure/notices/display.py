@@ -64,10 +64,7 @@ OF_A_YEAR = ("C1", "D1", "D2", "D3")
 
 @dataclass(frozen=True, slots=True)
 class NoticeStatus:
-    """A notice's status for display.
-
-    `word` is `running`, `held` (by an objection), `waiting` (for release), `open` (released) or `none` (no period).
-    """
+    """`word` is `running`, `held` (objection), `waiting`, `open` (released) or `none` (no period)."""
 
     word: str
     gate_at: datetime | None
@@ -146,7 +143,6 @@ def format_ruleset(facts: Mapping[str, Any]) -> RulesetDisplay | None:
 
 
 def kind_name(kind: str) -> str:
-    """Return the translated name of a log entry kind."""
     return str(_(disclosure_kinds[kind].name))
 
 

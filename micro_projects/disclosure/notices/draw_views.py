@@ -29,7 +29,6 @@ SHOWN = 100
 @bp.get("/lots/<code>")
 @allow("lot.read")
 def lot(code: str) -> ResponseReturnValue:
-    """Show a random draw's page."""
     return _render_draw_page(code, EnterNumber())
 
 
@@ -55,17 +54,13 @@ def _get_search_prefix() -> str:
 def _paginate_entrants(
     codes: Sequence[tuple[str, int | None]], prefix: str
 ) -> paging.Page[tuple[str, int | None]]:
-    """Return the requested page of a random draw's (entrant code, rank) pairs whose code starts with `prefix`.
-
-    Offsets are stable because the entrants are fixed.
-    """
+    """Page the (code, rank) pairs by `prefix`; offsets are stable because the entrants are fixed."""
     offset = paging.after_id()
     matching = [entrant for entrant in codes if entrant[0].lower().startswith(prefix)]
     return paging.page(matching[offset : offset + SHOWN + 1], lambda _: offset + SHOWN, SHOWN)
 
 
 def _render_draw_page(code: str, form: EnterNumber, refused: Refused | None = None) -> str:
-    """Render a random draw's page with its number form and any error."""
     page = page_queries.load_draw_page(code)
     at = now()
     draw_row = page.lot

@@ -46,8 +46,6 @@ Made = TypeVar("Made")
 
 
 class NoticePage(NamedTuple):
-    """A notice with its log entry, log and area."""
-
     notice: Notice
     entry: LogEntry
     log: Log
@@ -60,24 +58,19 @@ class NoticePage(NamedTuple):
     """Whether an outage overlapped the notice's period."""
 
     def sheets(self, disclosed: Mapping[str, ContentPart]) -> dict[str, int]:
-        """Return the size in bytes of each printable PDF of the notice, by paper format.
-
-        It is 0 if its parts in `disclosed` cannot be printed, and `UNKNOWN_SIZE` if the stored PDF was erased.
-        """
+        """Return PDF bytes by paper format: 0 if it cannot be printed, `UNKNOWN_SIZE` if it was erased."""
         is_printable = all(part.shown_body for name, part in disclosed.items() if name in PRINTED_PARTS)
         pairs = (pair.split(":") for pair in (self.made or "").split(",") if pair)
         return {form: (int(size) or UNKNOWN_SIZE) if is_printable else 0 for form, size in pairs}
 
 
 def load_notice_page(code: str) -> NoticePage:
-    """Load the notice with this code and its page data. Raises `Refused` (404) if there is none."""
     row = require_found(db.session.execute(*_select_notice_page(code)).first(), NO_NOTICE_FOUND)
     return NoticePage(*row)
 
 
 @built_once
 def _select_notice_page(code: str) -> Executable:
-    """Build the query for a notice with its entry, log, area, PDF sizes, cycle and outage flag."""
     size = cast(func.coalesce(func.length(NoticeSheet.pdf), 0), String)
     pdf_sizes = (
         select(func.aggregate_strings(NoticeSheet.form + ":" + size, ","))
@@ -98,13 +91,11 @@ def _select_notice_page(code: str) -> Executable:
 
 
 def parts(entry: LogEntry) -> dict[str, ContentPart]:
-    """Return a log entry's content parts by name."""
     return {part.name: part for part in db.session.scalars(*_select_content_parts(entry.log_id, entry.index))}
 
 
 @built_once
 def _select_content_parts(log_id: int, index: int) -> Select[ContentPart]:
-    """Build the query for a log entry's parts, sorted by name."""
     query = select(ContentPart).where(ContentPart.log_id == log_id, ContentPart.index == index)
     return query.order_by(ContentPart.name)
 
@@ -136,8 +127,6 @@ def described(subjects: Iterable[Subject]) -> dict[int, SubjectLink]:
 
 
 class Report(NamedTuple):
-    """A posting report with its photo, reporter, confirmed damage report and count of pending damage reports."""
-
     report: PostingReport
     photo: File | None
     by: str
@@ -146,15 +135,11 @@ class Report(NamedTuple):
 
 
 def reports(notice_id: int) -> Sequence[Report]:
-    """Return the reports of where and when a notice was posted on boards, oldest first."""
     return [Report(*row) for row in db.session.execute(*_select_posting_reports(notice_id))]
 
 
 @built_once
 def _select_posting_reports(notice_id: int) -> Executable:
-    """Build the query for where a notice was posted on boards, oldest first: posting report, photo, reporter's
-    name, confirmed damage report and number of unchecked damage reports.
-    """
     query = (
         select(
             PostingReport, File, Person.public_name, DamageReport, board_queries.select_pending_report_count()
@@ -186,9 +171,6 @@ def siblings(notice: Notice) -> Sequence[Sibling]:
 
 @built_once
 def _select_sibling_notices(owner_code: str, kind: str) -> Executable:
-    """Build the query for the notices of `kind` filed under a cycle or project code, in sequence order: code,
-    number, posting time, log index and the log index it corrects.
-    """
     return (
         select(Notice.code, Notice.number, Notice.posted_at, Notice.log_index, LogEntry.supersedes)
         .join(LogEntry, (LogEntry.log_id == Notice.log_id) & (LogEntry.index == Notice.log_index))
@@ -198,8 +180,6 @@ def _select_sibling_notices(owner_code: str, kind: str) -> Executable:
 
 
 class NoticeListRow(NamedTuple):
-    """A row in an area's list of notices."""
-
     notice: Notice
     entry: LogEntry
     rank: int
@@ -210,10 +190,7 @@ class NoticeListRow(NamedTuple):
 def listed(
     path: str, now: datetime, after: tuple[int, int] | None, limit: int, *, batch: str = "", kind: str = ""
 ) -> Sequence[NoticeListRow]:
-    """Return a page of notices in an area and its subareas: running ones first, then newest first.
-
-    `after` is the (rank, id) pagination cursor. `batch` (a slug) and `kind` narrow the list.
-    """
+    """Running notices come first, then the newest; `after` is a (rank, id) cursor, `batch` a slug."""
     query, params = _select_notice_list(path, now, *(after or (-1, 0)), limit)
     if batch:
         query = query.where(
@@ -252,14 +229,12 @@ def _select_notice_list(
 
 
 def log(code: str) -> Log:
-    """Return the log with this code. Raises `Refused` (404) if there is none."""
     row: Log | None = db.session.scalars(*_select_log(code)).first()
     return require_found(row, NO_LOG)
 
 
 @built_once
 def _select_log(code: str) -> Select[Log]:
-    """Build the query for the log with this code."""
     return select(Log).where(Log.code == code)
 
 
@@ -279,13 +254,10 @@ def entries(
 
 @built_once
 def _select_newest_entries(log_id: int, limit: int) -> Select[LogEntry]:
-    """Build the query for a log's newest `limit` entries."""
     return select(LogEntry).where(LogEntry.log_id == log_id).order_by(LogEntry.index.desc()).limit(limit)
 
 
 class EntryPage(NamedTuple):
-    """A log entry with its log, its area and, if it is a notice, the notice's code."""
-
     entry: LogEntry
     log: Log
     place: Place
@@ -293,14 +265,12 @@ class EntryPage(NamedTuple):
 
 
 def load_entry_page(log_code: str, index: int) -> EntryPage:
-    """Load a log entry with its log and area. Raises `Refused` (404) if there is none."""
     row = require_found(db.session.execute(*_select_entry_page(log_code, index)).first(), NO_ENTRY)
     return EntryPage(row[0], row[1], row[2], row[3])
 
 
 @built_once
 def _select_entry_page(log_code: str, index: int) -> Executable:
-    """Build the query for a log entry with its log, area and notice code."""
     return (
         select(LogEntry, Log, Place, Notice.code)
         .join(Log, Log.id == LogEntry.log_id)
@@ -311,10 +281,7 @@ def _select_entry_page(log_code: str, index: int) -> Executable:
 
 
 def with_nodes(log_id: int, work: Callable[[merkle.Read], Made]) -> Made:
-    """Run the Merkle function `work` on a log's stored nodes and return its result.
-
-    A dry run finds which nodes it reads, so that they can be fetched in one query.
-    """
+    """A dry run of the Merkle function `work` finds its nodes, so that one query can fetch them."""
     wanted: list[tuple[int, int]] = []
 
     def record_needed_node(level: int, index: int) -> bytes:
@@ -342,8 +309,6 @@ def with_nodes(log_id: int, work: Callable[[merkle.Read], Made]) -> Made:
 
 
 class DrawPage(NamedTuple):
-    """A random draw with its area, the names of the two people who entered its number, and any related objection."""
-
     lot: RandomDraw
     place: Place
     first: str | None
@@ -352,14 +317,12 @@ class DrawPage(NamedTuple):
 
 
 def load_draw_page(code: str) -> DrawPage:
-    """Load the page data of the random draw with this code. Raises `Refused` (404) if there is none."""
     row = require_found(db.session.execute(*_select_draw_page(code)).first(), NO_LOT)
     return DrawPage(*row)
 
 
 @built_once
 def _select_draw_page(code: str) -> Select[RandomDraw, Place, str, str, str]:
-    """Build the query for a draw with its area, the two people who entered its number, and its objection."""
     first = get_alias(Person, "first")
     second = get_alias(Person, "second")
     return (

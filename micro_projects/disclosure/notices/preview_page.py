@@ -30,8 +30,6 @@ MOST_PICTURE = 2 * 1024 * 1024
 
 @dataclass(frozen=True, slots=True)
 class AttachmentPreview:
-    """An attachment prepared for the preview, with its text or image data URL."""
-
     name: str
     media: str
     text: str = ""
@@ -40,8 +38,6 @@ class AttachmentPreview:
 
 @dataclass(frozen=True, slots=True)
 class EntryPreview:
-    """One prospective log entry, formatted for the preview page."""
-
     name: str
     text: str
     """The binding Chinese text."""
@@ -75,7 +71,6 @@ def page(would: Sequence[WouldPublish], changed: bool, fields: Sequence[tuple[st
 
 
 def build_previews(would: Sequence[WouldPublish]) -> list[EntryPreview]:
-    """Format prospective log entries for display on a preview page."""
     return [_build_entry_preview(publication) for publication in would]
 
 

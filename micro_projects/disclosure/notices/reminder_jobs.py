@@ -40,9 +40,7 @@ def ending(now: datetime) -> Iterator[Due]:
 
 
 def remind_of_end(due: Due, now: datetime) -> None:
-    """Remind interested people, objectors and, for decision-stage notices (D1–D3), the council that a notice is
-    about to end.
-    """
+    """Remind interested people, objectors and, for decision-stage notices (D1–D3), the council."""
     reminder_notifications.ending(_load_notice(due), now)
 
 
@@ -58,7 +56,6 @@ def find_unposted_notices(now: datetime) -> Iterator[Due]:
 
 
 def remind_of_sheet(due: Due, now: datetime) -> None:
-    """Remind the community workers to post a notice on the board."""
     reminder_notifications.remind_to_post(_load_notice(due), now)
 
 
@@ -74,7 +71,6 @@ def find_unchecked_letter_boxes(now: datetime) -> Iterator[Due]:
 
 
 def remind_of_box(due: Due, now: datetime) -> None:
-    """Remind the community workers to check a notice's letter box."""
     reminder_notifications.remind_to_check_letter_box(_load_notice(due), now)
 
 
@@ -111,13 +107,11 @@ def remind_of_objection_deadline(due: Due, now: datetime) -> None:
 
 
 def _can_decide(person_id: int, objection: Objection, notice: Notice, now: datetime) -> bool:
-    """Return whether the person is currently entitled to decide the objection."""
     actor = people_queries.actor(person_id, now)
     return actor is not None and decision_actions.is_handler(actor, objection, notice)
 
 
 def _load_notice(due: Due) -> Notice:
-    """Load the notice that a job item refers to."""
     return db.session.get_one(Notice, int(due.key.split(":")[0]))
 
 

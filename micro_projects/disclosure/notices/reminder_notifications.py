@@ -48,7 +48,6 @@ def ending(notice: Notice, now: datetime) -> None:
 
 
 def remind_to_post(notice: Notice, now: datetime) -> None:
-    """Remind the community workers that a notice is not yet posted on a board."""
     midnight = datetime.combine(now.astimezone(ZONE).date() + timedelta(days=1), time(), ZONE)
     message = build_message(
         SHEET, notice=notice.code, until=midnight
@@ -57,30 +56,25 @@ def remind_to_post(notice: Notice, now: datetime) -> None:
 
 
 def remind_to_check_letter_box(notice: Notice, now: datetime) -> None:
-    """Remind the community workers to check a notice's letter box."""
     message = build_message(BOX, notice=notice.code, until=notice.gate_confirmed_at)
     send_notification(_get_worker_ids(notice, now), message, f"/notices/{notice.code}", now)
 
 
 def handle(people: Iterable[int], one: Objection, now: datetime) -> None:
-    """Remind `people` that the deadline for handling an objection is near."""
     _send_objection_reminder(people, HANDLE, one, now)
 
 
 def appeal(people: Iterable[int], one: Objection, now: datetime) -> None:
-    """Remind `people` that the deadline for appealing a rejected objection is near."""
     _send_objection_reminder(people, APPEAL, one, now, private=one.shielded)
 
 
 def warn_no_handler(people: Iterable[int], one: Objection, now: datetime) -> None:
-    """Notify `people` that no impartial handler could be found for an objection."""
     _send_objection_reminder(people, NOBODY, one, now)
 
 
 def _send_objection_reminder(
     people: Iterable[int], msgid: str, objection: Objection, now: datetime, **more: bool
 ) -> None:
-    """Send `people` the reminder `msgid` with an objection's code and deadline."""
     send_notification(
         people,
         build_message(msgid, code=objection.code, due=objection.due_at, **more),
@@ -90,5 +84,4 @@ def _send_objection_reminder(
 
 
 def _get_worker_ids(notice: Notice, now: datetime) -> set[int]:
-    """Return the ids of the community workers responsible for a notice's area."""
     return {holder.person_id for holder in holders(notice.path, now, ("worker",))}

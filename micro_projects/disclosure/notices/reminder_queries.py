@@ -28,7 +28,6 @@ def ending(now: datetime) -> Sequence[Notice]:
 
 
 def select_ending(now: Moment) -> Select[Notice]:
-    """Return a query for the public notices that end within 39 hours of `now`, earliest first."""
     query = select(Notice).where(Notice.ends_at > now, Notice.ends_at <= now + BEFORE)
     return query.order_by(Notice.ends_at, Notice.id)
 
@@ -39,7 +38,6 @@ def unposted(now: datetime) -> Sequence[Notice]:
 
 
 def select_unposted(now: Moment) -> Select[Notice]:
-    """Return a query for the recent running notices that have no posting report."""
     query = select(Notice).where(
         few_after(Notice.ends_at, now),
         Notice.posted_at > now - LONGEST_HOLIDAY,
@@ -54,7 +52,6 @@ def unconfirmed(now: datetime) -> Sequence[Notice]:
 
 
 def select_unconfirmed(now: Moment) -> Select[Notice]:
-    """Return a query for the ended notices with a held subject whose letter box check is due or late."""
     query = select(Notice).where(
         Notice.ends_at <= now,
         Notice.has_box,
@@ -75,7 +72,6 @@ def running_out(now: datetime) -> Sequence[Objection]:
 
 
 def processed_keys(job: str, keys: Iterable[str]) -> set[str]:
-    """Return those of `keys` that the scheduled job `job` has already processed."""
     key_list = list(keys)
     if not key_list:
         return set()

@@ -21,7 +21,6 @@ def format_objection_title(notice: Notice, target: SubjectLink | None) -> str:
 
 
 def find_titles(codes: Collection[str]) -> dict[str, str]:
-    """Return the titles of the notices and objections among these codes."""
     query = (
         select(Notice, Objection.code, Nullable(SubjectRow))
         .select_from(Notice)

@@ -63,11 +63,7 @@ class ObjectionInput:
 
 
 def file_objection(by: Actor, notice: Notice, said: ObjectionInput, now: datetime) -> Objection:
-    """File an objection online and return it.
-
-    Raises `Refused` if the notice is not running, the daily limit is reached, the person has no standing, or they
-    already have the same objection open.
-    """
+    """File an objection online and return it."""
     permit(by, "objection.file", notice.place_id, notice.path)
     _require_objection_period(notice, now)
     filed_today = filing_queries.filed_since(notice.id, by.id, rules.day_began(now, ZONE))
@@ -268,24 +264,18 @@ def _notify_if_assisted(objection: Objection, objector_id: int | None, now: date
 
 
 def _require_objection_period(notice: Notice, now: datetime) -> None:
-    """Raise `Refused` unless the notice is open to objections at `now`."""
     require(notice.ends_at is not None, rules.NO_PERIOD)
     require(not awaits_extension(notice, now), DAYS_OWED)
     require(rules.running(notice.posted_at, notice.ends_at, now), rules.PERIOD_OVER, ends=notice.ends_at)
 
 
 def _is_extension_pending(notice: Notice, received_at: datetime, now: datetime) -> bool:
-    """Return whether an objection letter was received after the notice's end while an extension of that end is
-    still pending.
-    """
+    """Return whether the letter arrived after the notice's end while an extension is still pending."""
     return notice.ends_at is not None and notice.ends_at <= received_at and gains_days(notice, now)
 
 
 def _require_objector_or_helper(by: Actor, act: str, objection: Objection, notice: Notice) -> int | None:
-    """Require the actor to be the objector, or a worker acting for an offline objector.
-
-    Return the objector's id in the second case and None in the first.
-    """
+    """Return the objector's id if a worker acts for an offline objector, or None for the objector."""
     permit(by, act, notice.place_id, notice.path)
     if by.id == objection.person_id:
         return None

@@ -42,9 +42,6 @@ def subjects(objections: Sequence[Objection]) -> Sequence[SubjectRow]:
 
 @built_once
 def _select_subjects(notice_id: int, named: Sequence[int | None], *, whole: bool) -> Select[SubjectRow]:
-    """Build the query for the subjects (proposals, projects) listed in a notice whose ids are in `named`, or all of
-    them if `whole`.
-    """
     return (
         select(SubjectRow)
         .where(SubjectRow.id.in_(_select_subject_ids(notice_id, named, whole)))
@@ -135,7 +132,6 @@ def list_conflicted_objections(person_id: int) -> Sequence[Objection]:
 
 @built_once
 def _select_conflicted_objections(person_id: Any) -> Select[Objection]:
-    """Build the query for a handler's undecided objections in which they have a conflict of interest."""
     return select(Objection).where(Objection.handler_id == person_id, _UNDECIDED, has_conflict(person_id))
 
 
@@ -181,9 +177,7 @@ def is_overtaken(notice: Notice, at: datetime) -> bool:
 
 
 def effective_release_time() -> ColumnElement[datetime | None]:
-    """Return a SQL expression for when a notice, or a later one replacing it, released its hold on a subject
-    (`NoticeSubject`); NULL if neither has.
-    """
+    """Give when the notice, or a later one replacing it, released the subject; NULL if neither has."""
     later = get_alias(Notice, "later")
     later_subject = get_alias(NoticeSubject, "of_later")
     later_release = (
@@ -201,10 +195,7 @@ def effective_release_time() -> ColumnElement[datetime | None]:
 
 
 def _follows_from_upholding(notice_id: Any) -> ColumnElement[bool]:
-    """Return the SQL condition that a `AuditEntry` is only a consequence of upholding an objection.
-
-    Posting this notice as a correction does not count: whoever corrected it is its author.
-    """
+    """Posting this notice as a correction does not count: whoever corrected it is its author."""
     upheld = get_alias(AuditEntry, "upheld")
     posted = select(Notice.posted_at).where(Notice.id == notice_id).correlate(NoticeSubject).scalar_subquery()
     return (

@@ -83,10 +83,7 @@ def decide(by: Actor, objection: Objection, outcome: str, answer: str, now: date
 
 
 def acknowledge_together(by: Actor, chosen: Sequence[Objection], now: datetime) -> None:
-    """Acknowledge several objections, each with its own log entry and decision deadline.
-
-    Raises `Refused` unless the actor handles them all and has no conflict of interest.
-    """
+    """Each objection gets its own log entry and decision deadline."""
     require(chosen, rules.NONE_CHOSEN)
     for _, group in groupby(chosen, lambda objection: objection.notice_id):
         objections = list(group)
@@ -244,10 +241,7 @@ def replace_handler(by: Actor, objection: Objection, now: datetime) -> None:
 
 
 def lapse(by: Actor, objection: Objection, now: datetime) -> None:
-    """Close a rejected objection whose appeal period has expired. Called by the scheduler.
-
-    If days were lost to an outage or new holidays, extend the appeal period instead.
-    """
+    """Close a rejection after its appeal period, or extend that for days lost to outages or holidays."""
     notice = queries.notice_of(objection)
     permit(by, "objection.lapse", notice.place_id, notice.path)
     due = objection.due_at
@@ -329,7 +323,6 @@ def _require_valid_decision(notice: Notice, outcome: str, answer: str) -> None:
 
 
 def _join_majority_replies(votes: list[ObjectionVote], outcome: str) -> str:
-    """Join the written replies of the objection panel members who voted for the `outcome` outcome."""
     return "\n\n".join(dict.fromkeys(seat.answer or "" for seat in votes if seat.outcome == outcome))
 
 

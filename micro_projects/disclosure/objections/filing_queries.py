@@ -18,13 +18,11 @@ from micro_projects.kernel.subject import Subject
 
 
 def next_number(notice_id: int) -> int:
-    """Return the sequence number for the next objection to a notice, starting at 1."""
     return (db.session.scalar(*_select_next_number(notice_id)) or 0) + 1
 
 
 @built_once
 def _select_next_number(notice_id: int) -> Select[int]:
-    """Build the query for the highest sequence number among a notice's objections."""
     return select(func.max(Objection.number)).where(Objection.notice_id == notice_id)
 
 
@@ -44,14 +42,12 @@ def open_of_person(
 
 
 def in_notice(notice_id: int, subject_id: int) -> Subject | None:
-    """Return the subject with this id if the notice lists it, otherwise None."""
     row = db.session.execute(*_select_in_notice(notice_id, subject_id)).first()
     return Subject(row[0], row[1]) if row else None
 
 
 @built_once
 def _select_in_notice(notice_id: int, subject_id: int) -> Select[str, int]:
-    """Build the query for a subject's kind and id if the notice lists it."""
     return (
         select(SubjectRow.kind, SubjectRow.id)
         .join(NoticeSubject, NoticeSubject.subject_id == SubjectRow.id)
@@ -60,7 +56,6 @@ def _select_in_notice(notice_id: int, subject_id: int) -> Select[str, int]:
 
 
 def by_code_in_notice(notice_id: int, code: str) -> Subject | None:
-    """Return the subject with this code if the notice lists it, otherwise None."""
     query = (
         select(SubjectRow.kind, SubjectRow.id)
         .join(NoticeSubject, NoticeSubject.subject_id == SubjectRow.id)
@@ -71,13 +66,11 @@ def by_code_in_notice(notice_id: int, code: str) -> Subject | None:
 
 
 def filed_since(notice_id: int, person_id: int, since: datetime) -> int:
-    """Count the objections to a notice that a person has filed online since `since`."""
     return db.session.scalar(*_select_filed_since(notice_id, person_id, since)) or 0
 
 
 @built_once
 def _select_filed_since(notice_id: int, person_id: int, since: datetime) -> Select[int]:
-    """Build the query that counts a person's online objections to a notice since `since`."""
     return select(func.count()).where(
         Objection.notice_id == notice_id,
         Objection.person_id == person_id,

@@ -44,7 +44,6 @@ DRAW_HOUR = 22
 
 
 def ruleset_of(notice: Notice) -> Ruleset:
-    """Return the cycle rules that set the deadlines for a notice's objections."""
     return cycle_queries.by_id(notice.cycle_id).pack
 
 
@@ -113,10 +112,7 @@ class Assignment(NamedTuple):
 
 
 def list_with_departed_handler(now: datetime, *only: ColumnElement[bool]) -> Sequence[Objection]:
-    """Return the undecided objections whose handler, or every panel member yet to vote, has left or is away.
-
-    `only` adds SQL conditions.
-    """
+    """Return undecided objections whose handler, or every panellist yet to vote, has left or is away."""
     today = now.astimezone(ZONE).date()
     can_act = exists().where(
         in_force(today),

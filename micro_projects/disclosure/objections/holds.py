@@ -37,7 +37,6 @@ def of_subject(subject_id: int) -> SubjectHolds:
 
 @built_once
 def _select_subject_holds(subject_id: int) -> Executable:
-    """Build the query for a subject's notices, each joined to the open objections that hold it."""
     holds = and_(Objection.notice_id == Notice.id, Objection.holds(subject_id))
     return (
         select(Notice, Objection)

@@ -36,7 +36,6 @@ from micro_projects.web.transactions import begin_write
 @bp.get("/c/<place>/objections")
 @allow("objection.read")
 def objections_of_place(place: str) -> str:
-    """Show an area's paginated list of objections, with a count per state."""
     area = place_queries.place(place)
     rows = queries.listed(area.path, paging.after_id(), paging.SIZE + 1)
     return render_template(
@@ -60,7 +59,6 @@ def together(code: str) -> ResponseReturnValue:
 @bp.post("/objections/<code>/together/acknowledge")
 @allow("objection.acknowledge")
 def acknowledge_together(code: str) -> ResponseReturnValue:
-    """Acknowledge the selected objections."""
     return _apply_to_selected(
         code,
         DecisionForm(formdata=None),
@@ -100,9 +98,6 @@ def _apply_to_selected(
         return redirect(url_for("notices.objection", code=code), 303)
 
     def apply_action(at: datetime) -> None:
-        """Pass the handler's undecided objections that were ticked in the form to `do`, inside the write
-        transaction.
-        """
         case = queries.find(code)
         action(
             [

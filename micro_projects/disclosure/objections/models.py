@@ -38,10 +38,7 @@ class Objection(HasState, Base):
 
     @classmethod
     def holds(cls, subject_id: object) -> ColumnElement[bool]:
-        """Return the SQL condition that an objection is open and so holds back (暂缓) this subject's next step.
-
-        The triggers use the same rule.
-        """
+        """Match an open objection that holds back (暂缓) the subject; the triggers use the same rule."""
         return and_(cls.state.in_(OPEN_STATES), cls.concerns(subject_id))
 
     __table_args__ = (

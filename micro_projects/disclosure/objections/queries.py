@@ -32,8 +32,6 @@ from micro_projects.kernel.subject import Subject
 
 
 class Case(NamedTuple):
-    """An objection with its notice, area and subject (None for the procedure)."""
-
     objection: Objection
     notice: Notice
     about: SubjectRow | None
@@ -41,7 +39,6 @@ class Case(NamedTuple):
 
 
 def find(code: str) -> Case:
-    """Load the objection with this code, with its notice and subject. Raises `Refused` (404) if there is none."""
     query = (
         select(Objection, Notice, SubjectRow, Place)
         .join(Notice, Notice.id == Objection.notice_id)
@@ -54,7 +51,6 @@ def find(code: str) -> Case:
 
 
 def notice_of(objection: Objection) -> Notice:
-    """Return the notice that an objection is against."""
     return db.session.get_one(Notice, objection.notice_id)
 
 
@@ -86,7 +82,6 @@ def holders(path: str, now: datetime) -> tuple[list[int], list[int]]:
 
 @built_once
 def _select_holders(ids: Sequence[int]) -> Select[int | None, int]:
-    """Build the query that counts the undecided objections assigned to each of these people."""
     return (
         select(Objection.handler_id, func.count())
         .where(Objection.handler_id.in_(ids), Objection.state.in_(("received", "acknowledged")))
@@ -95,7 +90,6 @@ def _select_holders(ids: Sequence[int]) -> Select[int | None, int]:
 
 
 def panel(objection: Objection) -> Sequence[ObjectionVote]:
-    """Return the seats and votes of an objection's current panel."""
     query = select(ObjectionVote).where(ObjectionVote.lot_id == objection.panel_lot_id)
     return db.session.scalars(query.order_by(ObjectionVote.person_id)).all()
 
@@ -107,15 +101,11 @@ def earlier_panelists(objection_id: int) -> set[int]:
 
 
 def of_draw(lot_id: int) -> Objection | None:
-    """Return the objection whose current panel comes from this draw, or None."""
     return db.session.scalar(select(Objection).where(Objection.panel_lot_id == lot_id))
 
 
 def upheld_answer(notice_id: int, subject_id: int, outcome: str = "fact") -> str | None:
-    """Return the reply to the latest objection about a subject that was upheld as `outcome`, or None.
-
-    Objections to this notice and to earlier ones of the same kind and owner are considered.
-    """
+    """Return the latest reply upheld as `outcome`, also on earlier notices of the kind and owner."""
     corrected = get_alias(Notice, "corrected")
     first = get_alias(Notice, "first")
     query = (
@@ -135,9 +125,7 @@ def upheld(subject_id: int, outcome: str = "fact") -> ColumnElement[bool]:
 
 
 def _has_same_objector(objection: Objection) -> ColumnElement[bool]:
-    """Return the SQL condition for the objector's objections. A confidential one is linked to no other, as that
-    would identify them without an audit record.
-    """
+    """A confidential objection is linked to no other, as that would identify its author unaudited."""
     if objection.shielded:
         return Objection.id == objection.id
     return (Objection.person_id == objection.person_id) & ~Objection.shielded
@@ -191,8 +179,6 @@ def list_related(objection: Objection) -> Sequence[RelatedObjection]:
 
 
 class ObjectionListRow(NamedTuple):
-    """A row in an area's public list of objections."""
-
     objection: Objection
     notice: Notice
     about: SubjectRow | None
@@ -214,7 +200,6 @@ def listed(path: str, before: int, limit: int) -> Sequence[ObjectionListRow]:
 
 
 def counts(path: str) -> dict[str, int]:
-    """Return the number of objections in each state for an area and its subareas."""
     query = (
         select(Objection.state, func.count())
         .join(Notice, Notice.id == Objection.notice_id)
@@ -230,13 +215,11 @@ def objectors(notice_id: int, **only: bool) -> set[int]:
 
 
 def open_objectors(notice_id: int) -> set[int]:
-    """Return the ids of people with an open objection to a notice."""
     query = select(Objection.person_id).where(Objection.notice_id == notice_id, Objection.state.in_(OPEN))
     return set(db.session.scalars(query))
 
 
 def decisions(objection_id: int) -> Sequence[ObjectionDecision]:
-    """Return the decisions on an objection, lowest level first."""
     query = select(ObjectionDecision).where(ObjectionDecision.objection_id == objection_id)
     return db.session.scalars(query.order_by(ObjectionDecision.level)).all()
 
@@ -247,7 +230,6 @@ def list_answers(objection_id: int) -> Sequence[Row[*tuple[Any, ...]]]:
 
 
 def select_answers() -> Select[*tuple[Any, ...]]:
-    """Build the query for decisions as the public may read them, lowest level first."""
     answer = _redact_answer(ObjectionDecision.answer, ObjectionDecision.at).label("answer")
     return select(
         ObjectionDecision.level,
@@ -266,13 +248,11 @@ def _redact_answer(answer: Any, decided_at: Any) -> ColumnElement[str]:
 
 
 def appeals(objection_id: int) -> Sequence[ObjectionAppeal]:
-    """Return an objection's appeals, earliest first."""
     query = select(ObjectionAppeal).where(ObjectionAppeal.objection_id == objection_id)
     return db.session.scalars(query.order_by(ObjectionAppeal.level)).all()
 
 
 def panel_draws(objection: Objection) -> Sequence[RandomDraw]:
-    """Return the random draws of an objection's current and earlier panels, oldest first."""
     earlier = select(ObjectionVote.lot_id).where(ObjectionVote.objection_id == objection.id)
     query = select(RandomDraw).where(or_(RandomDraw.id == objection.panel_lot_id, RandomDraw.id.in_(earlier)))
     return db.session.scalars(query.order_by(RandomDraw.id)).all()
@@ -285,7 +265,6 @@ def of_notice(notice_id: int) -> Sequence[tuple[Objection, SubjectRow | None]]:
 
 @built_once
 def _select_notice_objections(notice_id: int) -> Executable:
-    """Build the query for a notice's objections with their subjects, oldest first."""
     query = select(Objection, SubjectRow).outerjoin(SubjectRow, SubjectRow.id == Objection.subject_id)
     return query.where(Objection.notice_id == notice_id).order_by(Objection.number)
 
@@ -326,19 +305,16 @@ def overdue(now: datetime) -> Sequence[Objection]:
 
 
 def unappealed(now: datetime) -> Sequence[Objection]:
-    """Return the rejected objections whose appeal period has expired."""
     query = select(Objection).where(Objection.state == "rejected", Objection.due_at <= now)
     return db.session.scalars(query.order_by(Objection.due_at, Objection.id)).all()
 
 
 def owner_row(notice: Notice) -> SubjectRow:
-    """Return the cycle or project that a notice is filed under."""
     return db.session.scalars(*_select_owner_row(notice.log_id, notice.log_index)).one()
 
 
 @built_once
 def _select_owner_row(log_id: int, log_index: int) -> Select[SubjectRow]:
-    """Build the query for the subject of the log entry at this position."""
     return (
         select(SubjectRow)
         .join(LogEntry, LogEntry.subject_id == SubjectRow.id)
@@ -347,16 +323,13 @@ def _select_owner_row(log_id: int, log_index: int) -> Select[SubjectRow]:
 
 
 def with_phone_and_name(phone: str, name: str) -> int | None:
-    """Return the id of the existing person with this phone number and exact name, or None."""
     return match_people([Newcomer(name, phone=phone)])[0]
 
 
 def pick_panel_candidates(
     members: Sequence[int], barred: AbstractSet[int], used: AbstractSet[int], size: int
 ) -> list[int]:
-    """Return the council members to draw an objection panel from: those not `barred`, also leaving out earlier
-    panellists (`used`) if at least `size` remain.
-    """
+    """Leave out those `barred`, and earlier panellists (`used`) too if at least `size` remain."""
     eligible = [member for member in members if member not in barred]
     unused = [member for member in eligible if member not in used]
     return unused if len(unused) >= size else eligible

@@ -235,15 +235,12 @@ def running(posted_at: datetime, ends_at: datetime | None, at: datetime) -> bool
 
 
 def in_box_at(on: date, now: datetime, zone: ZoneInfo) -> datetime:
-    """Return when an objection letter put in the letter box on day `on` counts as received: the day's last second,
-    or now if earlier.
-    """
+    """A letter put in the box on day `on` counts as received at its last second, or now if earlier."""
     end = midnight(on, zone, 1) - timedelta(seconds=1)
     return min(end, now)
 
 
 def day_began(now: datetime, zone: ZoneInfo) -> datetime:
-    """Return the midnight that began the local day of `now`."""
     return midnight(now.astimezone(zone).date(), zone)
 
 
@@ -257,7 +254,6 @@ def standing(on_roll: bool, supplier: bool, affected: str) -> str:
 
 
 def may_uphold_as(kind: str, outcome: str) -> bool:
-    """Return whether `outcome` is allowed for an objection to a notice of `kind`."""
     return outcome == REJECTED or outcome in CONSEQUENCES.get(kind, ())
 
 

@@ -61,7 +61,6 @@ ONLY_ONE = 3
 @bp.get("/notices/<code>/object")
 @allow("objection.file")
 def object_form(code: str) -> ResponseReturnValue:
-    """Show the form for objecting to a notice."""
     notice = queries.notice(code)
     form = SharedPhoneObjectionForm() if current_user.limit else ObjectionForm()
     offer_subjects(form, notice)
@@ -73,7 +72,6 @@ def object_form(code: str) -> ResponseReturnValue:
 @bp.post("/notices/<code>/object")
 @allow("objection.file")
 def object_post(code: str) -> ResponseReturnValue:
-    """File an objection from the submitted form."""
     notice = queries.notice(code)
     form = offer_subjects(SharedPhoneObjectionForm() if current_user.limit else ObjectionForm(), notice)
     return handle_form(
@@ -93,7 +91,6 @@ def _open_filed(filed: Objection) -> str:
 @bp.get("/notices/<code>/enter")
 @allow("objection.enter")
 def enter_form(code: str) -> ResponseReturnValue:
-    """Show the worker's form for an objection made in person, by phone or by letter."""
     resident = helped(request.args.get("resident"))
     form = AssistedObjectionForm(
         resident=resident.entry.code if resident else "", channel="counter" if resident else None
@@ -104,7 +101,6 @@ def enter_form(code: str) -> ResponseReturnValue:
 @bp.post("/notices/<code>/enter")
 @allow("objection.enter")
 def enter_post(code: str) -> ResponseReturnValue:
-    """Record an objection that a worker enters on someone's behalf."""
     notice = queries.notice(code)
     form = offer_subjects(AssistedObjectionForm(), notice)
     valid = form.validate()
@@ -125,10 +121,7 @@ def enter_post(code: str) -> ResponseReturnValue:
     person = resident.entry.person_id if resident else None
 
     def enter_objection(at: datetime) -> Objection:
-        """Record and return the objection that a worker entered on someone's behalf.
-
-        Raises `Refused` if no objector is named.
-        """
+        """Record the objection that a worker entered on someone's behalf."""
         require(resident or name, rules.FORM_INCOMPLETE)
         return actions.enter_objection(
             get_actor(),
@@ -152,7 +145,6 @@ def enter_post(code: str) -> ResponseReturnValue:
 
 
 def offer_subjects(form: ObjectionForm, one: Notice) -> ObjectionForm:
-    """Fill the form's choices with the procedure and the notice's subjects, and return it."""
     subjects = queries.subjects(one.id)
     titles = page_queries.described(item.subject for item in subjects)
     form.about.choices = [
@@ -167,14 +159,12 @@ def offer_subjects(form: ObjectionForm, one: Notice) -> ObjectionForm:
 
 
 def _format_subject_label(listed_subject: queries.ListedSubject, described: SubjectLink | None) -> str:
-    """Return the label of a notice's subject in the objection form."""
     if listed_subject.subject.kind == objection_rules.WHOLE:
         return str(_("%(round)s的全部结果（按程序异议登记，各项均暂缓）", round=listed_subject.code))
     return f"{listed_subject.code} {described.title}" if described else listed_subject.code
 
 
 def read_objection(form: ObjectionForm, one: Notice) -> ObjectionInput:
-    """Return the content of a new objection from the submitted form."""
     subject = None
     if form.about.data != PROCEDURE:
         subject = filing_queries.by_code_in_notice(one.id, form.about.data)
@@ -209,12 +199,10 @@ def _render_objection_form(notice: Notice, form: ObjectionForm, refused: Refused
 @bp.get("/objections/<code>")
 @allow("objection.read")
 def objection(code: str) -> ResponseReturnValue:
-    """Show an objection's status, its replies and the actions available to the viewer."""
     return _render_objection_page(objection_queries.find(code))
 
 
 def _render_objection_page(case: Case, status: int = 200, **context: Any) -> ResponseReturnValue:
-    """Render an objection's page for the current user, with `more` as extra context; return (HTML, status)."""
     objection_row = case.objection
     by = get_actor_or_none()
     panel = objection_queries.panel(objection_row) if objection_row.panel_lot_id else []
@@ -270,7 +258,6 @@ def _render_objection_page(case: Case, status: int = 200, **context: Any) -> Res
 
 
 def _is_handler(by: Actor | None, objection: Objection, notice: Notice) -> bool:
-    """Return whether `by` is signed in and is the objection's handler or on its panel."""
     return by is not None and decision_actions.is_handler(by, objection, notice)
 
 
@@ -293,10 +280,7 @@ def outcomes(kind: str, *, overtaken: bool = False) -> list[SelectChoice]:
 
 
 def _apply_step(code: str, step: Callable[[Actor, Objection, datetime], None]) -> ResponseReturnValue:
-    """Apply `step` to an objection in a write transaction and redirect to its page.
-
-    Raises `Refused` if it was appealed since the form was loaded.
-    """
+    """Apply `step` in a write transaction, unless the objection was appealed since the form loaded."""
     case = objection_queries.find(code)
     with begin_form_write() as at:
         require_unchanged(case.objection.level)
@@ -307,7 +291,6 @@ def _apply_step(code: str, step: Callable[[Actor, Objection, datetime], None]) -
 @bp.post("/objections/<code>/acknowledge")
 @allow("objection.acknowledge")
 def acknowledge(code: str) -> ResponseReturnValue:
-    """Acknowledge an objection as its handler."""
     return _apply_step(code, decision_actions.acknowledge)
 
 
@@ -315,7 +298,6 @@ def acknowledge(code: str) -> ResponseReturnValue:
 @allow("objection.withdraw")
 @ask_first(N_("撤回后，该异议不再办理，且无法恢复。"))
 def withdraw(code: str) -> ResponseReturnValue:
-    """Withdraw an objection for the objector."""
     return _apply_step(code, actions.withdraw)
 
 
@@ -323,7 +305,6 @@ def withdraw(code: str) -> ResponseReturnValue:
 @allow("objection.accept")
 @ask_first(N_("接受答复后，将无法再申请复核。"))
 def accept(code: str) -> ResponseReturnValue:
-    """Record that the objector accepts the rejection of their objection."""
     return _apply_step(code, actions.accept)
 
 
@@ -340,7 +321,6 @@ def renew_objection(code: str) -> ResponseReturnValue:
 @bp.post("/objections/<code>/decide")
 @allow("objection.decide")
 def decide(code: str) -> ResponseReturnValue:
-    """Decide an objection, after a preview of the reply and consequences that will be published."""
     return _handle_decision_form(code, decision_actions.decide, publish)
 
 
@@ -356,17 +336,13 @@ def _handle_decision_form(
     step: Callable[[Actor, Objection, str, str, datetime], None],
     within: Callable[[], AbstractContextManager[datetime]],
 ) -> ResponseReturnValue:
-    """Handle an objection's decision form by passing its outcome and reply to `step` in the transaction `within`;
-    redirect to the objection or show the errors.
-    """
+    """Pass the outcome and reply to `step` in the transaction `within`."""
     case = objection_queries.find(code)
     form = DecisionForm()
     form.outcome.choices = outcomes(case.notice.kind)
 
     def apply_decision(at: datetime) -> None:
-        """Apply the submitted outcome and reply to the objection, unless its appeal level changed since the page
-        was loaded.
-        """
+        """Refuse if the appeal level has changed since the page was loaded."""
         require_unchanged(case.objection.level)
         step(get_actor(), case.objection, form.outcome.data, form.answer.data, at)
 
@@ -384,14 +360,11 @@ def _handle_decision_form(
 @bp.post("/objections/<code>/appeal")
 @allow("objection.appeal")
 def appeal(code: str) -> ResponseReturnValue:
-    """Appeal a rejected objection to the next level."""
     case = objection_queries.find(code)
     form = Appeal()
 
     def file_appeal(at: datetime) -> None:
-        """File the submitted appeal against the objection's rejection, unless its level changed since the page was
-        loaded.
-        """
+        """Refuse if the appeal level has changed since the page was loaded."""
         require_unchanged(case.objection.level)
         actions.appeal(get_actor(), case.objection, form.text.data, at)
 

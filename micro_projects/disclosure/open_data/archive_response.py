@@ -21,10 +21,7 @@ from micro_projects.web.concurrency_limit import SlotHoldingStream
 
 
 def stream_archive(district: Place, in_words: bool) -> Response:
-    """Return a streamed response with the district's ZIP archive, or 304.
-
-    Raises `Refused` with 404 if nothing is published, or 503 if too many archives are being generated.
-    """
+    """Stream the district's ZIP or answer 304; refuse with 503 if too many are being generated."""
     communities = {place.id: place for place in place_queries.communities()}
     states = {
         (communities[place].code, split_slug(year)): (communities[place], state)

@@ -26,8 +26,6 @@ from micro_projects.web.concurrency_limit import acquire_slot
 
 
 class File(NamedTuple):
-    """A generated data file and its SHA-256."""
-
     body: bytes
     sha256: str
     at: datetime | None
@@ -43,10 +41,7 @@ class _CacheKey(NamedTuple):
 
 
 def file(place: Place, year: Slug, name: str) -> File:
-    """Return a cycle's data file by name. Raises `Refused` (404) if there is none.
-
-    Takes one query if cached, otherwise five.
-    """
+    """This takes one query if the file is cached, otherwise five."""
     return require_found(
         _generate_file(_build_cache_key(place, queries.state(place, year)), _UnkeyedPlace(place), name),
         NO_FILE,
@@ -65,7 +60,6 @@ def sizes(place: Place, year: Slug, state: LogVersion | None = None) -> dict[str
 
 
 def _build_cache_key(place: Place, state: LogVersion) -> _CacheKey:
-    """Return the cache key for a cycle's data files in this database and state."""
     base: str = current_app.extensions["settings"].base_url
     return _CacheKey(str(db.engine.url), base, place.code, state, state.masked)
 
@@ -86,14 +80,12 @@ class _UnkeyedPlace(NamedTuple):
 
 @lru_cache(maxsize=8)
 def _load_cycle_dataset(key: _CacheKey, place_ref: _UnkeyedPlace) -> Dataset:
-    """Load and cache the log entries from which the open data files of the cycle in `key` are generated."""
     with acquire_slot():
         return export.dataset(place_ref.place, key.state.year)
 
 
 @lru_cache(maxsize=256)
 def _generate_file(key: _CacheKey, place_ref: _UnkeyedPlace, name: str) -> File | None:
-    """Generate and cache a cycle's data file `name`; None if there is no such file."""
     with acquire_slot():
         data = _load_cycle_dataset(key, place_ref)
         body = file_generators.make(data, name)
@@ -109,10 +101,7 @@ FEEDS: dict[str, Callable[[Dataset], bytes]] = {
 
 
 def feed(place: Place, name: str) -> File:
-    """Return an area's cached feed or calendar by file name.
-
-    If nothing was published there, a calendar is empty and the Atom feed raises `Refused` (404).
-    """
+    """If nothing was published in the area, a calendar is empty and the Atom feed is a 404."""
     base: str = current_app.extensions["settings"].base_url
     key = (str(db.engine.url), base, place.code, queries.place_state(place.path))
     return _generate_feed(key, _UnkeyedPlace(place), name)
@@ -150,10 +139,7 @@ def _generate_feed(key: tuple[object, ...], place_ref: _UnkeyedPlace, name: str)
 
 
 def contractor_payments(district: Place, ending: str) -> File:
-    """Return the cached district-wide table of payments per contractor.
-
-    Raises `Refused` (404) for an unknown format.
-    """
+    """Return the cached district-wide table of payments per contractor."""
     base: str = current_app.extensions["settings"].base_url
     key = (str(db.engine.url), base, district.code, queries.district_state())
     return _generate_contractor_table(
@@ -170,7 +156,6 @@ FIRMS: dict[str, Callable[[Dataset], bytes]] = {
 
 @lru_cache(maxsize=6)
 def _generate_contractor_table(key: tuple[object, ...], place_ref: _UnkeyedPlace, extension: str) -> File:
-    """Generate and cache the district's table of payments per contractor in the format `extension`."""
     with acquire_slot():
         data = export.of_district(place_ref.place)
         body = FIRMS[extension](data)
@@ -187,7 +172,6 @@ def catalog() -> File:
 
 @lru_cache(maxsize=1)
 def _generate_catalog(key: tuple[object, ...]) -> File:
-    """Generate the DCAT catalogue, cached under `key`."""
     with acquire_slot():
         body, at = catalogs.catalog()
     return File(body, hashlib.sha256(body).hexdigest(), at)

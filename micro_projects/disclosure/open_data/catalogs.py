@@ -66,12 +66,10 @@ def catalog() -> tuple[bytes, datetime | None]:
 
 
 def _build_absolute_url(endpoint: str, **values: Any) -> str:
-    """Return the absolute URL of an endpoint."""
     return f"{current_app.extensions['settings'].base_url}{url_for(endpoint, **values)}"
 
 
 def _build_cycle_dataset(place: Place, year: Slug, state: LogVersion) -> Json:
-    """Return the DCAT dataset entry for one community's cycle."""
     page = _build_absolute_url("open_data.cycle", place=place.code, year=year)
     return {
         "@id": page,
@@ -89,7 +87,6 @@ def _build_cycle_dataset(place: Place, year: Slug, state: LogVersion) -> Json:
 
 
 def _build_district_dataset(catalog_url: str, newest: datetime | None) -> Json:
-    """Return the DCAT dataset entry for the district-wide ZIP archives."""
     base = catalog_url.rpartition("/")[0]
     return {
         "@id": f"{base}/district",
@@ -104,7 +101,6 @@ def _build_district_dataset(catalog_url: str, newest: datetime | None) -> Json:
 
 
 def _build_contractors_dataset(catalog_url: str) -> Json:
-    """Return the DCAT dataset entry for the district-wide table of payments per contractor."""
     table = TABLES["firms"]
     base = catalog_url.rpartition("/")[0]
     return {
@@ -121,7 +117,6 @@ def _build_contractors_dataset(catalog_url: str) -> Json:
 
 
 def _build_distribution(url: str, zh: str, en: str, extension: str) -> Json:
-    """Return the DCAT distribution for the file at `url`."""
     return {
         "@type": "dcat:Distribution",
         "dct:title": _build_bilingual_text(zh, en),
@@ -132,10 +127,8 @@ def _build_distribution(url: str, zh: str, en: str, extension: str) -> Json:
 
 
 def _build_bilingual_text(zh: str, en: str) -> list[Json]:
-    """Return Chinese and English text as JSON-LD language-tagged values."""
     return [{"@language": "zh", "@value": zh}, {"@language": "en", "@value": en}]
 
 
 def _build_modified_property(at: datetime | None) -> Json:
-    """Return the `dct:modified` property for a time, or an empty dict if it is None."""
     return {"dct:modified": {"@type": "xsd:dateTime", "@value": instant(at)}} if at else {}

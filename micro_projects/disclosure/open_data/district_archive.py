@@ -74,9 +74,7 @@ def archive(
 
 
 def _append_table_rows(spool: IO[bytes], name: str, data: Dataset) -> None:
-    """Append one cycle's rows of the open data table `name` to a temporary CSV file, prefixed with community code,
-    name and year.
-    """
+    """Append a cycle's rows to a temporary CSV file, prefixed with community code, name and year."""
     prefix_cells = [data.where.place, data.where.name, str(data.where.year)]
     _write_csv_rows(
         spool,
@@ -88,7 +86,6 @@ def _append_table_rows(spool: IO[bytes], name: str, data: Dataset) -> None:
 
 
 def _write_csv_rows(spool: IO[bytes], rows: Iterable[list[str]], prefix: str = "") -> None:
-    """Write `prefix` and then the rows as UTF-8 CSV to a spool file."""
     text = io.StringIO(newline="")
     csv.writer(text, lineterminator="\r\n").writerows(rows)
     spool.write((prefix + text.getvalue()).encode())
@@ -98,14 +95,12 @@ class _OcdsPackageWriter:
     """A streaming writer for one OCDS release package. It writes nothing if empty, as OCDS forbids empty packages."""
 
     def __init__(self, growing: StreamingZip, district: Place, newest: datetime) -> None:
-        """Prepare to write a district's OCDS release package, dated `newest`, into the streamed ZIP `growing`."""
         self._growing = growing
         self._district = district
         self._newest = newest
         self._file: IO[bytes] | None = None
 
     def add(self, data: Dataset) -> None:
-        """Append a cycle's OCDS releases to the package."""
         for _ocid, process_releases in releases.iter_by_project(data):
             for release in process_releases:
                 if self._file is None:

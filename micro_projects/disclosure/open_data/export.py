@@ -44,17 +44,13 @@ def files_of_project(
 
 
 def _generate_all_files(data: Dataset) -> dict[str, bytes]:
-    """Generate every non-empty data file of the dataset, by name."""
     return {name: body for name in names(data) if (body := make(data, name)) is not None}
 
 
 def dataset(
     place: Place, year: Slug, upto: Mapping[str, int] | None = None, only: str = "", also: queries.Also = ()
 ) -> Dataset:
-    """Load a cycle's log entries as a `Dataset`, optionally for `only` one project.
-
-    Raises `Refused` (404) if empty.
-    """
+    """Load a cycle's log entries, optionally for `only` one project."""
     state = queries.state(place, year)
     entries = queries.of_cycle(state.cycle_id, upto, also)
     if only:

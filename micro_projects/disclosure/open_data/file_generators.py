@@ -17,7 +17,6 @@ Make = Callable[[Dataset], bytes | None]
 
 
 def _list_generators() -> Iterator[tuple[str, Make]]:
-    """Yield (file name, generator function) for each of a cycle's standard data files."""
     for name in TABLES:
         yield f"{name}.csv", partial(tables.table_csv, name=name)
         yield f"{name}.json", partial(tables.table_json, name=name)
@@ -32,7 +31,6 @@ def _list_generators() -> Iterator[tuple[str, Make]]:
 
 
 def _build_atom_feed(data: Dataset) -> bytes:
-    """Return the Atom feed of a cycle's notices."""
     return atom.feed(data, f"{data.where.folder}/notices.atom")
 
 

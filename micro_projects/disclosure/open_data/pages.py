@@ -42,10 +42,7 @@ ROUND_FILES = {
 
 
 def index(only: Place | None = None) -> dict[str, Any]:
-    """Return the index page's context: each community, or `only` one, with its years, in two queries.
-
-    If there are many communities, only a directory of their names is included.
-    """
+    """List each community, or `only` one, with its years; if there are many, list only their names."""
     communities = [only] if only else place_queries.communities()
     directory = place_queries.directory(communities)
     states = {} if directory else queries.states(only.id if only else None, parts=False)
@@ -69,7 +66,6 @@ def index(only: Place | None = None) -> dict[str, Any]:
 
 
 def cycle(place: Place, year: Slug) -> dict[str, Any]:
-    """Return the context for a cycle's open data page: its files with their sizes and URLs."""
     state = queries.state(place, year)
     sizes = cache.sizes(place, year, state)
 
@@ -109,12 +105,10 @@ def cycle(place: Place, year: Slug) -> dict[str, Any]:
 
 
 def _get_place_name(place: Place) -> str:
-    """Return an area's name in the reader's language."""
     return place.name_en if language() == "en" and place.name_en else place.name
 
 
 def _build_file_url(place: Place, year: Slug, name: str) -> str:
-    """Return the URL path of a cycle's data file."""
     folder, _slash, last = name.rpartition("/")
     endpoint = "open_data.round_file" if folder else "open_data.file"
     return url_for(endpoint, place=place.code, year=year, name=last)

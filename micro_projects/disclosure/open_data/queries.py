@@ -42,10 +42,7 @@ class LogVersion(NamedTuple):
 def states(
     place_id: int | None = None, year: Slug | None = None, *, parts: bool = True
 ) -> dict[tuple[int, Slug], LogVersion]:
-    """Return the version stamp of each cycle with log entries, by (area id, slug), in one query.
-
-    Counting `parts` reads all published content, so listings that need no file version turn it off.
-    """
+    """Return version stamps by (area id, slug). Counting `parts` reads all content, so lists skip it."""
     query = (
         select(
             SubjectRow.place_id,
@@ -92,7 +89,6 @@ def state(place: Place, year: Slug) -> LogVersion:
 
 
 def _build_subject_join() -> Any:
-    """Return the join condition between `LogEntry` and its subject row."""
     return and_(SubjectRow.kind == LogEntry.subject_kind, SubjectRow.id == LogEntry.subject_id)
 
 
@@ -154,7 +150,6 @@ def district_state() -> tuple[int | None, int | None]:
 
 
 def _select_entries() -> Select[*tuple[Any, ...]]:
-    """Return the base query for (log entry, log code, subject kind, subject code), in log order."""
     query: Select[*tuple[Any, ...]] = (
         select(LogEntry, Log.code, SubjectRow.kind, SubjectRow.code)
         .join(Log, Log.id == LogEntry.log_id)
@@ -197,7 +192,6 @@ def _load_disclosures(query: Select[*tuple[Any, ...]], upto: Mapping[str, int] |
 def _build_disclosure(
     entry: LogEntry, log: str, kind: str, code: str, parts: Mapping[str, bytes]
 ) -> Disclosure:
-    """Build a `Disclosure` from a log entry and its unredacted parts."""
     return Disclosure(
         log,
         entry.index,

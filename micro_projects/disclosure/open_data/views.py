@@ -40,7 +40,6 @@ def index() -> str:
 @bp.get("/open-data/<place>/<cycle:year>")
 @allow("open_data.read")
 def cycle(place: str, year: Slug) -> str:
-    """Show a cycle's data files with their descriptions, sizes and licence."""
     return render_template(
         "disclosure/open_data/cycle.html", **pages.cycle(place_queries.community(place), year)
     )
@@ -49,7 +48,6 @@ def cycle(place: str, year: Slug) -> str:
 @bp.get("/open-data/<place>/<cycle:year>/<name>")
 @allow("open_data.read")
 def file(place: str, year: Slug, name: str) -> ResponseReturnValue:
-    """Serve one of a cycle's data files."""
     return _serve_file(place, year, name)
 
 
@@ -61,7 +59,6 @@ def round_file(place: str, year: Slug, name: str) -> ResponseReturnValue:
 
 
 def _serve_file(place: str, year: Slug, name: str) -> Response:
-    """Return the response for a cycle's data file `name`."""
     data_file = cache.file(place_queries.community(place), year, name)
     saved_as = f"{place}-{year}-{name.rpartition('/')[2]}"
     return responses.file_response(data_file.body, data_file.sha256, data_file.at, name, saved_as)
@@ -70,7 +67,6 @@ def _serve_file(place: str, year: Slug, name: str) -> Response:
 @bp.get("/open-data/firms.<ending>")
 @allow("open_data.read")
 def firms(ending: str) -> ResponseReturnValue:
-    """Serve the district-wide table of payments per contractor and year."""
     data_file = cache.contractor_payments(require_found(place_queries.district(), NO_FILE), ending)
     return responses.file_response(data_file.body, data_file.sha256, data_file.at, f"firms.{ending}")
 
@@ -94,14 +90,12 @@ def catalog() -> ResponseReturnValue:
 @bp.get("/open-data/dictionary")
 @allow("open_data.read")
 def dictionary() -> str:
-    """Show the data dictionary, which describes every column."""
     return render_template("disclosure/open_data/dictionary.html", tables=TABLES.values(), licence=LICENCE)
 
 
 @bp.get("/open-data/dictionary.<ending>")
 @allow("open_data.read")
 def dictionary_as(ending: str) -> ResponseReturnValue:
-    """Serve the data dictionary as CSV or JSON."""
     data_file = cache.dictionary(ending)
     return responses.file_response(data_file.body, data_file.sha256, data_file.at, f"dictionary.{ending}")
 

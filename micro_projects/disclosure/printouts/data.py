@@ -35,10 +35,7 @@ def notice(
     base_url: str,
     correction: page_queries.EntryPage | None = None,
 ) -> Data:
-    """Return the template data for a notice's PDF in the format `form`, with proof under checkpoint `head`.
-
-    With its latest `correction`, the sheet has the corrected text and that entry's QR code.
-    """
+    """Prove the notice under checkpoint `head`; a `correction` supplies its own text and QR code."""
     notice_row = posted.notice
     place = posted.place
     parts = page_queries.parts(posted.entry)
@@ -180,7 +177,6 @@ def _build_deadline_notes(notice_row: Notice) -> str:
 
 
 def _build_period_data(notice_row: Notice) -> Data:
-    """Return the print data for a notice's deadline, its length and its legal basis."""
     assert notice_row.ends_at is not None
     ruleset = cycle_queries.by_id(notice_row.cycle_id).pack
     days = ruleset.for_procedure(notice_row.simplified).get_notice_days(notice_row.kind)
@@ -203,7 +199,6 @@ def _build_period_data(notice_row: Notice) -> Data:
 
 
 def _build_proof(log: str, entry: LogEntry, head: SignedHead, base_url: str) -> Proof:
-    """Return the verification data to print for a log entry under checkpoint `head`."""
     return Proof(
         base_url=base_url,
         log=log,

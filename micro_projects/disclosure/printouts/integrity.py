@@ -22,9 +22,7 @@ AT_ONCE = 50
 
 
 def missing() -> Iterator[Finding]:
-    """Yield an integrity finding for each notice signed more than ten minutes ago that lacks one of its printable
-    PDFs.
-    """
+    """Report each notice signed more than ten minutes ago that lacks one of its PDFs."""
     signed = exists().where(
         LogCheckpoint.log_id == Notice.log_id,
         LogCheckpoint.size > Notice.log_index,
@@ -40,7 +38,6 @@ def missing() -> Iterator[Finding]:
 
 
 def unchanged() -> Iterator[Finding]:
-    """Yield a finding for each stored PDF that does not match its hash."""
     query = (
         select(Notice.code, NoticeSheet.form, NoticeSheet.sha256, NoticeSheet.pdf)
         .join(Notice, Notice.id == NoticeSheet.notice_id)

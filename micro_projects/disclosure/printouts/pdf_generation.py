@@ -32,12 +32,9 @@ MOST = 20
 
 
 class Progress:
-    """This process's progress: notices up to id `done` have PDFs, and `failed` ones are left for `doctor` to
-    report.
-    """
+    """Notices up to id `done` have PDFs; this process leaves `failed` ones for `doctor` to report."""
 
     def __init__(self) -> None:
-        """Start tracking which notices this process has generated PDFs for, and which have failed."""
         self.done = 0
         self.longer = 0
         self.failed: set[int] = set()

@@ -90,18 +90,12 @@ def _select_current_log_id() -> ColumnElement[int]:
 
 
 def newest_head(log_id: int, index: int) -> SignedHead:
-    """Return the log's newest checkpoint.
-
-    Raises `Refused` if it does not cover `index` and the log is still active.
-    """
+    """The checkpoint must cover `index` unless the log has ended."""
     return _find_covering_checkpoint(log_id, index, newest=True)
 
 
 def first_head(log_id: int, index: int) -> SignedHead:
-    """Return the first checkpoint covering `index`, or the last one of a log that ended without covering it.
-
-    Raises `Refused` if the entry is still waiting to be signed.
-    """
+    """Return the first checkpoint covering `index`, or the last of a log that ended without one."""
     return _find_covering_checkpoint(log_id, index, newest=False)
 
 
@@ -136,7 +130,6 @@ def forms_made(notice_id: int) -> dict[str, int]:
 
 @built_once
 def _select_pdf_sizes(notice_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the query for (format, size) of a notice's PDFs, oldest edition first."""
     is_unprintable = _is_notice_redacted().where(
         ContentPart.name.in_(PRINTED_PARTS), ContentPart.shown_instead.is_(None)
     )
@@ -204,7 +197,6 @@ def hash_of(notice_id: int) -> bytes | None:
 
 
 def photo_hash(file_id: int | None) -> bytes | None:
-    """Return the SHA-256 of a stored photo, or None if there is no such photo."""
     if file_id is None:
         return None
     query = select(File.sha256).where(File.id == file_id, File.media == PHOTO)

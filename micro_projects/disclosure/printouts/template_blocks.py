@@ -136,7 +136,6 @@ def build_proposal_table(items: Sequence[Item]) -> Data:
 
 
 def _has_hash(cells: Iterable[FormattedFact | None]) -> bool:
-    """Return whether any of the cells holds a hash."""
     return any(cell is not None and cell.kind == "hash" for cell in cells)
 
 
@@ -169,7 +168,6 @@ def _format_rule_value(line: RuleRow, previous_year: int | None) -> str:
 
 
 def _get_cell_text(cell: FormattedFact | None) -> str:
-    """Return a cell's text, or an empty string for an empty cell."""
     return cell.text if cell else ""
 
 

@@ -23,26 +23,22 @@ from micro_projects.web.pdf.render import typeset
 @bp.get("/notices/<code>.pdf")
 @allow("notice.read")
 def sheet(code: str) -> ResponseReturnValue:
-    """Serve a notice's A4 PDF for the notice board."""
     return _serve_notice_pdf(code, "a4", code)
 
 
 @bp.get("/notices/<code>/poster.pdf")
 @allow("notice.read")
 def poster(code: str) -> ResponseReturnValue:
-    """Serve a notice's A3 poster PDF."""
     return _serve_notice_pdf(code, "a3", f"{code}-A3")
 
 
 @bp.get("/notices/<code>/large.pdf")
 @allow("notice.read")
 def large(code: str) -> ResponseReturnValue:
-    """Serve a notice's large-print PDF."""
     return _serve_notice_pdf(code, "large", f"{code}-large")
 
 
 def _serve_notice_pdf(code: str, form: str, name: str) -> Response:
-    """Return a notice's PDF as the download `name`. Raises `Refused` if it is not generated yet or is redacted."""
     row = printout_queries.sheet(code, form)
     notice = queries.notice(code)
     require(row is not None, rules.NO_SHEET_YET)

@@ -151,9 +151,7 @@ def _store_requests(
 
 
 def build_redaction_part(row: Redaction, name: str) -> RedactionPart:
-    """Return an unsaved row recording that a redaction covers its log entry's content part `name`; it holds no copy
-    of the content yet.
-    """
+    """The row is unsaved and holds no copy of the content yet."""
     return RedactionPart(
         redaction_id=row.id,
         name=name,
@@ -196,10 +194,7 @@ def _confirm_request(by: Actor, row: Redaction, log: Log, now: datetime) -> LogE
 
 
 def hide(row: Redaction) -> None:
-    """Move a redaction's parts and salts from the log to the sealed copy, and seal its files.
-
-    The entry's stored PDFs are no longer served.
-    """
+    """Move the parts and salts to the sealed copy, seal the files, and stop serving the entry's PDFs."""
     db.session.flush()
     content = queries.content(row.log_id, row.index)
     for sealed in queries.parts(row.id):
@@ -252,7 +247,6 @@ def disclose_hidden(row: Redaction, log: Log, now: datetime) -> LogEntry:
 
 
 def decline(by: Actor, row: Redaction, now: datetime) -> None:
-    """Decline a redaction request, leaving the content public, and notify the requester."""
     permit(by, "redaction.decline", row.place_id, row.path)
     for declined in (row, *queries.list_companions(row)):
         audit_trail.apply_transition(declined, rules.MACHINE, "decline", by=by, at=now, code=declined.code)
@@ -260,10 +254,7 @@ def decline(by: Actor, row: Redaction, now: datetime) -> None:
 
 
 def appeal(by: Actor, row: Redaction, text: str, now: datetime) -> None:
-    """Record and publish an appeal against a redaction and those confirmed with it.
-
-    Raises `Refused` if the appeal period is over, no reason is given or this person already has an open appeal.
-    """
+    """The appeal also covers the redactions confirmed with this one."""
     permit(by, "redaction.appeal", row.place_id, row.path)
     in_time = row.state == "hidden" and row.appeal_until is not None and now < row.appeal_until
     if not in_time and row.state == "hidden" and (since := row.confirmed_at):
@@ -418,10 +409,7 @@ def lengthen(by: Actor, row: Redaction, now: datetime, *, is_reversed: bool = Fa
 
 
 def destroy(by: Actor, row: Redaction, now: datetime) -> None:
-    """Destroy a redaction's sealed content after the appeal period and publish that. Project files stay sealed.
-
-    Raises `Refused` while an appeal is open.
-    """
+    """Destroy the sealed content after the appeal period and publish that. Project files stay sealed."""
     permit(by, "redaction.destroy", row.place_id, row.path)
     require(not queries.open_appeals(row.id), rules.APPEAL_OPEN)
     audit_trail.apply_transition(row, rules.MACHINE, "destroy", by=by, at=now, code=row.code)
@@ -457,7 +445,6 @@ def _set_message_arguments(row: Redaction, facts: str) -> None:
 def _disclose_about_redaction(
     row: Redaction, kind: str, message: Sentence, now: datetime, facts: dict[str, object]
 ) -> LogEntry:
-    """Publish and return a log entry about a redaction, under the redacted entry's subject."""
     entry = db.session.get_one(LogEntry, (row.log_id, row.index))
     ref = None
     if entry.subject_kind is not None and entry.subject_id is not None:
@@ -476,12 +463,10 @@ def _disclose_about_redaction(
 
 
 def _notify_people(people: Iterable[int | None], row: Redaction, message: Sentence, now: datetime) -> None:
-    """Send `people` a notification that links to the redaction's page."""
     send_notification(people, message, f"/redactions/{row.code}", now)
 
 
 def _get_audit_subject(row: Redaction) -> Subject:
-    """Return a redaction's reference for the audit trail."""
     return Subject("redaction", row.id)
 
 

@@ -15,7 +15,6 @@ from micro_projects.extensions import db
 
 
 def load_corrected_subjects(place_ids: Collection[int]) -> set[int | None]:
-    """Return the ids of the subjects that have corrections in these areas."""
     return set(
         db.session.scalars(
             select(LogEntry.subject_id).where(LogEntry.kind == ENTRY_KIND, LogEntry.place_id.in_(place_ids))

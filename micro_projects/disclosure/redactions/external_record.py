@@ -32,9 +32,7 @@ Line = dict[str, Any]
 
 
 def lines(home: Path) -> list[Line]:
-    """Return the redaction records in `withheld.jsonl`, oldest first, skipping any line truncated by a crash; empty
-    if there is no file.
-    """
+    """Return the records in `withheld.jsonl`, oldest first, skipping any line truncated by a crash."""
     path = home / FILE
     if not path.is_file():
         return []
@@ -48,10 +46,7 @@ def lines(home: Path) -> list[Line]:
 
 
 def unlisted(home: Path) -> list[Redaction]:
-    """Return the confirmed redactions whose current state is not in `withheld.jsonl`, in one query.
-
-    They are matched by request time too, because a code can be reused after a restore.
-    """
+    """Find states missing from `withheld.jsonl` by code and request time, as a restore reuses codes."""
     recorded = _load_recorded_keys(home)
     query = select(Redaction).where(Redaction.state.in_(rules.SHOWN_STATES)).order_by(Redaction.id)
     return [
@@ -87,9 +82,7 @@ _TIME_FIELDS = ("requested_at", "confirmed_at", "appeal_until", "due_at", "state
 
 
 def list_lost_in_restore(home: Path) -> list[Line]:
-    """Return the redactions and reversals recorded in `withheld.jsonl` that the database lacks because an older
-    backup was restored.
-    """
+    """Return the redactions and reversals in `withheld.jsonl` that a restored database lacks."""
     if not (records := lines(home)):
         return []
     query = select(Redaction.code, Redaction.state).where(Redaction.state.in_(rules.SHOWN_STATES))
@@ -130,10 +123,7 @@ def _should_replay_reversal(record: Line) -> bool:
 
 
 def was_destroyed(home: Path, row: Redaction) -> bool:
-    """Return whether `withheld.jsonl` records the redaction as destroyed.
-
-    A restore then opens no new appeal period.
-    """
+    """If `withheld.jsonl` records the destruction, a restore opens no new appeal period."""
     return (row.code, row.requested_at, "destroyed") in _load_recorded_keys(home)
 
 
@@ -143,9 +133,7 @@ def _load_recorded_keys(home: Path) -> set[tuple[str, datetime | None, str]]:
 
 
 def _find_log_entry(record: Line) -> LogEntry | None:
-    """Return the log entry that a redaction record in `withheld.jsonl` refers to, or None if the restored database
-    predates it (even if its index was reused).
-    """
+    """Return None if the restored database predates the entry, even if its index was reused."""
     if "issued_at" in record:
         same_entry = LogEntry.issued_at == _parse_timestamp(record["issued_at"])
     else:  # recorded by an older release
@@ -201,7 +189,6 @@ def reapply(line: Line, now: datetime) -> None:
 
 
 def _recreate_redaction(record: Line, entry: LogEntry, now: datetime) -> Redaction:
-    """Recreate and return a redaction request from its record in `withheld.jsonl`."""
     row = Redaction(
         code=record["code"],
         log_id=entry.log_id,
@@ -227,10 +214,8 @@ def _recreate_redaction(record: Line, entry: LogEntry, now: datetime) -> Redacti
 
 
 def _keep_if_person_exists(person_id: int | None) -> int | None:
-    """Return the person id if this database has that person, otherwise None."""
     return person_id if person_id is not None and db.session.get(Person, person_id) is not None else None
 
 
 def _parse_timestamp(text: str | None) -> datetime | None:
-    """Parse an ISO timestamp, or return None if there is none."""
     return datetime.fromisoformat(text) if text else None

@@ -10,8 +10,6 @@ from micro_projects.web.forms import Form, at_most, reject_personal_numbers, req
 
 
 class RequestRedaction(Form):
-    """The form for requesting a redaction: the parts, the ground and the legal reference."""
-
     parts = SelectMultipleField(
         _l("要遮盖的部分"),
         [require_choice(_l("请至少勾选一个部分。"))],
@@ -40,8 +38,6 @@ class RequestRedaction(Form):
 
 
 class AppealRedaction(Form):
-    """The form for appealing against a redaction."""
-
     text = TextAreaField(
         _l("应当公开的理由"),
         [required(_l("请简要填写应当公开的理由。")), at_most(2000)],
@@ -52,8 +48,6 @@ class AppealRedaction(Form):
 
 
 class DecideRedaction(Form):
-    """The form for deciding appeals against a redaction."""
-
     upheld = RadioField(
         _l("裁决"),
         [require_choice(_l("请选择裁决结果。"))],

@@ -21,9 +21,7 @@ WITHHELD = "12 withheld"
 
 
 def withheld() -> Iterator[Finding]:
-    """Yield an integrity finding for each content part of a log entry that is missing without a redaction, or
-    present despite one.
-    """
+    """Report each content part that is missing without a redaction, or present despite one."""
     in_force = (
         select(RedactionPart.name)
         .join(Redaction, Redaction.id == RedactionPart.redaction_id)

@@ -28,7 +28,6 @@ def find_due_for_destruction(now: datetime) -> Iterator[Due]:
 
 
 def destroy(due: Due, now: datetime) -> None:
-    """Destroy a redaction's sealed content, unless its appeal period must be extended first."""
     row = _load_redaction(due.key.partition(":")[0])
     if external_record.was_destroyed(_get_record_folder(), row) or not actions.lengthen(
         CLOCK_ACTOR, row, now
@@ -55,25 +54,18 @@ def lengthen(due: Due, now: datetime) -> None:
 
 
 def find_unrecorded(now: datetime) -> Iterator[Due]:
-    """Yield a scheduler job item for each redaction whose current state is not yet in `withheld.jsonl`, the record
-    that survives database restores.
-    """
+    """Yield the redactions whose state is not yet in `withheld.jsonl`, which survives restores."""
     for row in external_record.unlisted(_get_record_folder()):
         yield Due(f"{row.code}:{row.state}", row.state_since)
 
 
 def record_externally(due: Due, now: datetime) -> None:
-    """Append the current state of a job item's redaction to `withheld.jsonl`, the record that survives database
-    restores.
-    """
+    """Append the redaction's state to `withheld.jsonl`, which survives database restores."""
     external_record.append_state(_get_record_folder(), _load_redaction(due.key.rpartition(":")[0]))
 
 
 def find_lost_in_restore(now: datetime) -> Iterator[Due]:
-    """Yield a job item for each recorded redaction or restoration that a restored database lacks.
-
-    Restorations are backdated so that they run before any destruction.
-    """
+    """Restorations are backdated so that they run before any destruction."""
     for line in external_record.list_lost_in_restore(_get_record_folder()):
         if line["state"] == "restored":
             yield Due(f"{line['code']}:restored", datetime.fromisoformat(line["requested_at"]))
@@ -89,7 +81,6 @@ def reapply_redaction(due: Due, now: datetime) -> None:
 
 
 def _load_redaction(code: str) -> Redaction:
-    """Load the redaction with this code."""
     return db.session.scalars(select(Redaction).where(Redaction.code == code)).one()
 
 
@@ -100,7 +91,6 @@ def _get_record_folder() -> Path:
 
 
 def late(now: datetime) -> Iterator[Due]:
-    """Yield a job item for each redaction appeal that is newly overdue."""
     for late_appeal in overdue.late(now):
         yield Due(str(late_appeal.appeal.id), late_appeal.due_at)
 

@@ -31,7 +31,6 @@ label_task("redaction.wait", NC_("task", "等待遮盖结果"), Button.VIEW)
 
 
 def list_redaction_steps(scope: Scope) -> list[NextStep]:
-    """Return a step for each redaction that is unconfirmed or can still be undone."""
     appeals: dict[Redaction, list[RedactionAppeal]] = defaultdict(list)
     first_requests: dict[tuple[object, ...], Redaction] = {}
     for redaction, appeal in db.session.execute(*_select_open_redactions(scope.place_ids)):

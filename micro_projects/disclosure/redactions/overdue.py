@@ -37,13 +37,10 @@ ANOTHER = N_("对遮盖%(code)s的申诉须在%(due)s前裁决，但街道和区
 
 
 def due_of(appeal: RedactionAppeal) -> datetime:
-    """Return the deadline for deciding a redaction appeal."""
     return place_queries.due_after(appeal.at, rules.DECIDE_DAYS)
 
 
 class OverdueAppeal(NamedTuple):
-    """An overdue appeal with its redaction and deadline."""
-
     appeal: RedactionAppeal
     redaction: Redaction
     due_at: datetime
@@ -88,7 +85,6 @@ def ask_for_another(row: Redaction, due: datetime, now: datetime) -> None:
 
 
 def publish_overdue(by: Actor, appeal: RedactionAppeal, now: datetime) -> None:
-    """Publish that a redaction appeal is overdue and notify everyone who may decide it."""
     row = db.session.get_one(Redaction, appeal.redaction_id)
     permit(by, "redaction.escalate", row.place_id, row.path)
     due = due_of(appeal)

@@ -33,15 +33,12 @@ from micro_projects.kernel.refusal import require_found
 
 
 class Case(NamedTuple):
-    """A redaction with its log entry and log."""
-
     redaction: Redaction
     entry: LogEntry
     log: Log
 
 
 def case(code: str) -> Case:
-    """Load the redaction with this code, with its log entry. Raises `Refused` (404) if there is none."""
     query = (
         select(Redaction, LogEntry, Log)
         .join(LogEntry, and_(LogEntry.log_id == Redaction.log_id, LogEntry.index == Redaction.index))
@@ -53,7 +50,6 @@ def case(code: str) -> Case:
 
 
 def entry(log: str, index: int) -> tuple[LogEntry, Log]:
-    """Return the log entry at `index` and its log. Raises `Refused` (404) if there is none."""
     query = select(LogEntry, Log).join(Log, Log.id == LogEntry.log_id)
     row = require_found(
         db.session.execute(query.where(Log.code == log, LogEntry.index == index)).first(), NO_ENTRY
@@ -62,13 +58,11 @@ def entry(log: str, index: int) -> tuple[LogEntry, Log]:
 
 
 def parts(redaction_id: int) -> Sequence[RedactionPart]:
-    """Return the parts that a redaction covers, sorted by name."""
     query = select(RedactionPart).where(RedactionPart.redaction_id == redaction_id)
     return db.session.scalars(query.order_by(RedactionPart.name)).all()
 
 
 def files(row: Redaction) -> Sequence[File]:
-    """Return the photos and documents that a redaction covers."""
     query = select(File).where(File.token.in_(row.files.split())).order_by(File.id)
     return db.session.scalars(query).all() if row.files else []
 
@@ -81,9 +75,7 @@ def archived(row: Redaction) -> set[int]:
 
 
 def redactable_files(one: LogEntry, tokens: Sequence[str]) -> Sequence[File]:
-    """Return the public files that can be redacted with an entry: its subject's, plus those in `tokens` in its
-    area.
-    """
+    """Return the public files of the entry's subject, plus those in `tokens` in its area."""
     subject = select(SubjectRow.id).where(
         SubjectRow.id == one.subject_id, SubjectRow.kind == one.subject_kind
     )
@@ -205,8 +197,6 @@ def load_readable_parts(entries: Collection[LogEntry]) -> set[tuple[int, int, st
 
 
 class RedactedPart(NamedTuple):
-    """A redaction and the name of one part it covers."""
-
     redaction: Redaction
     part: str
 
@@ -220,7 +210,6 @@ def of_entry(log_id: int, index: int) -> Sequence[RedactedPart]:
 
 @built_once
 def _select_entry_redactions(log_id: int, index: int) -> Select[Redaction, str]:
-    """Build the query for an entry's confirmed redactions and their part names."""
     return (
         select(Redaction, RedactionPart.name)
         .join(RedactionPart, RedactionPart.redaction_id == Redaction.id)
@@ -230,11 +219,7 @@ def _select_entry_redactions(log_id: int, index: int) -> Select[Redaction, str]:
 
 
 def withheld_in(place_id: int, kinds: Sequence[str], states: Sequence[str]) -> list[tuple[Any, str]]:
-    """Return (entry facts, name of the redacted content part) for the redactions in `states` of an area's log
-    entries of `kinds`.
-
-    The facts are empty if they are redacted too.
-    """
+    """Return (entry facts, redacted part's name); the facts are empty if they are redacted too."""
     return [
         (json.loads(body or b"{}"), name)
         for body, name in db.session.execute(*_select_withheld_in(place_id, kinds, states))
@@ -281,10 +266,7 @@ def load_user_texts(log_id: int, index: int) -> tuple[set[int], list[str]]:
 
 
 def sentence_entered(subject_id: Any, at: Any, facts: Any) -> list[ScalarSelect[str]]:
-    """Return subqueries for the message id and arguments of the project log entry that a notification references.
-
-    Both are NULL while the entry's summary is redacted or masked.
-    """
+    """Select the referenced entry's message id and arguments; NULL while it is redacted or masked."""
     entry_reference = '{"entry":"' + cast(LogEntry.log_id, String) + "-" + cast(LogEntry.index, String) + '"}'
     conditions = (
         LogEntry.subject_kind == "project",
@@ -340,13 +322,11 @@ def listed(before: int | None, limit: int) -> Sequence[Case]:
 
 
 def appeals(redaction_id: int) -> Sequence[RedactionAppeal]:
-    """Return the appeals against a redaction, oldest first."""
     query = select(RedactionAppeal).where(RedactionAppeal.redaction_id == redaction_id)
     return db.session.scalars(query.order_by(RedactionAppeal.id)).all()
 
 
 def open_appeals(redaction_id: int) -> Sequence[RedactionAppeal]:
-    """Return the undecided appeals against a redaction, oldest first."""
     return [appeal for appeal in appeals(redaction_id) if appeal.decided_at is None]
 
 
@@ -356,7 +336,6 @@ def took_part(row: Redaction, person_id: int | None) -> bool:
 
 
 def list_involved(row: Redaction, its_appeals: Sequence[RedactionAppeal]) -> set[int | None]:
-    """Return who requested, confirmed or appealed a redaction."""
     return {row.requested_by, row.confirmed_by, *(appeal.person_id for appeal in its_appeals)}
 
 

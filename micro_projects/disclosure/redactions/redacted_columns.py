@@ -41,7 +41,6 @@ class _Utf8Bytes(FunctionElement[bytes]):
 
 @compiles(_Utf8Bytes)
 def _compile_utf8_bytes(element: _Utf8Bytes, compiler: SQLCompiler, **options: Any) -> str:
-    """Compile `_Utf8Bytes` to SQLite's or PostgreSQL's text-to-bytes conversion."""
     text = compiler.process(element.clauses, **options)
     return f"CAST({text} AS BLOB)" if compiler.dialect.name == "sqlite" else f"convert_to({text}, 'UTF8')"
 
@@ -79,10 +78,7 @@ def or_blank(told_: str) -> str:
 
 
 def is_withheld(subject_kind: str, subject_id: Any, kind: str, part: str) -> ColumnElement[bool]:
-    """Return the SQL condition that a part of a subject's entries is redacted and not replaced.
-
-    `kind` and `part` are prefixes.
-    """
+    """Match a subject with a part that is redacted and not replaced. `kind` and `part` are prefixes."""
     return _select_subject_parts(subject_kind, subject_id, kind, part).where(
         ContentPart.body.is_(None), ~_select_replacement()
     )
@@ -119,18 +115,14 @@ def select_by_id(column: Any, key: Any) -> ScalarSelect[Any]:
 
 
 def _select_subject_parts(subject_kind: Any, subject_id: Any, kind: str, part: str) -> Exists:
-    """Return an EXISTS clause for the content parts of a subject's log entries whose entry kind starts with `kind`
-    and whose name starts with `part`.
-    """
+    """Return an EXISTS clause; `kind` and `part` are prefixes of the entry kind and the part name."""
     kind_expression = _inline_literal(subject_kind) if isinstance(subject_kind, str) else subject_kind
     of_subject = (LogEntry.subject_kind == kind_expression, LogEntry.subject_id == subject_id)
     return _select_content_parts(part, *of_subject, LogEntry.kind.startswith(_inline_literal(kind)))
 
 
 def _select_content_parts(name: str, *conditions: Any) -> Exists:
-    """Return an EXISTS clause for content parts whose name starts with `name`, in log entries matching the SQL
-    conditions `entries`.
-    """
+    """Return an EXISTS clause for parts whose name starts with `name`, in the matching `entries`."""
     return (
         exists()
         .where(*conditions, ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index)

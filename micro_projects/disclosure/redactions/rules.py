@@ -116,7 +116,6 @@ APPEAL_OPEN = Refusal(
 
 
 def may_be_withheld(kind: str) -> bool:
-    """Return whether entries of this kind can be redacted."""
     return not kind.startswith(NEVER)
 
 
@@ -136,7 +135,5 @@ def office(roles: Collection[str]) -> str:
 
 
 def other(asked: str, roles: Iterable[str]) -> bool:
-    """Return whether a person with `roles` belongs to the second authority (sub-district or district) needed to
-    confirm a redaction that the authority `asked` requested.
-    """
+    """Return whether `roles` belong to the second authority, which confirms what `asked` requested."""
     return any(role in OFFICES and role != asked for role in roles)

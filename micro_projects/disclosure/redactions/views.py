@@ -39,7 +39,6 @@ EXCERPT = 60
 @bp.get("/redactions")
 @allow("redaction.read")
 def redactions() -> str:
-    """Show the public list of confirmed redactions, newest first."""
     before = paging.after_id() if paging.after() else None
     page = paging.page(queries.listed(before, paging.SIZE + 1), lambda case: case.redaction.id)
     return render_template(
@@ -50,7 +49,6 @@ def redactions() -> str:
 @bp.get("/redactions/<code>")
 @allow("redaction.read")
 def redaction(code: str) -> ResponseReturnValue:
-    """Show a redaction: what it covers, its ground, the two authorities and the appeal deadline."""
     return _render_redaction_page(code)
 
 
@@ -104,10 +102,7 @@ def _render_redaction_page(
 
 
 def describe_parts(parts: Mapping[LogEntry, set[str]]) -> list[dict[str, Any]]:
-    """Return each entry's link and an excerpt of each of its named parts, in the order of the log.
-
-    Hidden text stays masked: it is read on its review's page, where each reading is counted.
-    """
+    """Hidden text stays masked: it is read on its review's page, where each reading is counted."""
     return [
         {
             "url": url_for(
@@ -130,7 +125,6 @@ def describe_parts(parts: Mapping[LogEntry, set[str]]) -> list[dict[str, Any]]:
 
 @bp.app_template_global()
 def may_withhold_file(file: File) -> bool:
-    """Return whether the current user may request the redaction of this file."""
     is_visible = file.public and not file.is_withheld
     return is_visible and may(get_actor_or_none(), "redaction.request", file.place_id, file.path)
 
@@ -155,7 +149,6 @@ def withhold_form(log: str, index: int) -> ResponseReturnValue:
 @bp.post("/disclosures/<log>/<int:index>/withhold")
 @allow("redaction.request")
 def withhold(log: str, index: int) -> ResponseReturnValue:
-    """Create a redaction request from the submitted form."""
     entry, log_row = queries.entry(log, index)
     form = _fill_part_choices(RequestRedaction(), entry)
     return handle_form(
@@ -169,7 +162,6 @@ def withhold(log: str, index: int) -> ResponseReturnValue:
 
 
 def _fill_part_choices(form: RequestRedaction, entry: LogEntry) -> RequestRedaction:
-    """Fill the form's choices with the entry's redactable parts and files, and return it."""
     content = queries.content(entry.log_id, entry.index)
     form.parts.choices = [
         SelectChoice(
@@ -186,7 +178,6 @@ def _fill_part_choices(form: RequestRedaction, entry: LogEntry) -> RequestRedact
 
 
 def _build_excerpt(name: str, media: str, body: bytes) -> str:
-    """Return a short preview of a part's content for the redaction form."""
     if name == "facts":
         return str(_("数字、编号和日期，不含单列的姓名和原话"))
     if not media.startswith("text/"):
@@ -196,7 +187,6 @@ def _build_excerpt(name: str, media: str, body: bytes) -> str:
 
 
 def _render_request_form(log: str, index: int, form: RequestRedaction, refused: Refused | None = None) -> str:
-    """Render the redaction request form for a log entry. Raises `Refused` without permission."""
     entry, log_row = queries.entry(log, index)
     require(may(get_actor(), "redaction.request", entry.place_id, entry.path), NOT_ALLOWED)
     if form.parts.choices is None:
@@ -215,14 +205,12 @@ def _render_request_form(log: str, index: int, form: RequestRedaction, refused: 
 
 
 def _load_redaction(code: str) -> Redaction:
-    """Return the redaction with this code. Raises `Refused` (404) if there is none."""
     return queries.case(code).redaction
 
 
 @bp.post("/redactions/<code>/confirm")
 @allow("redaction.confirm")
 def confirm_redaction(code: str) -> ResponseReturnValue:
-    """Confirm a redaction request for the second authority."""
     with begin_form_write() as at:
         case = queries.case(code)
         actions.confirm(get_actor(), case.redaction, case.log, at)
@@ -233,7 +221,6 @@ def confirm_redaction(code: str) -> ResponseReturnValue:
 @allow("redaction.decline")
 @ask_first(DECLINE_IS_FINAL)
 def decline_redaction(code: str) -> ResponseReturnValue:
-    """Decline a redaction request, leaving the content public."""
     with begin_form_write() as at:
         actions.decline(get_actor(), _load_redaction(code), at)
     return redirect(url_for("notices.redaction", code=code), 303)
@@ -242,7 +229,6 @@ def decline_redaction(code: str) -> ResponseReturnValue:
 @bp.post("/redactions/<code>/appeal")
 @allow("redaction.appeal")
 def appeal_redaction(code: str) -> ResponseReturnValue:
-    """File an appeal against a redaction."""
     form = AppealRedaction()
     return handle_form(
         form,
@@ -255,7 +241,6 @@ def appeal_redaction(code: str) -> ResponseReturnValue:
 @bp.post("/redactions/<code>/reveal")
 @allow("redaction.reveal")
 def reveal_redaction(code: str) -> ResponseReturnValue:
-    """Show a redaction's sealed content to an officer deciding an appeal."""
     with begin_write() as at:
         actions.reveal(get_actor(), _load_redaction(code), at)
     return _render_redaction_page(code, sealed=True)
@@ -264,7 +249,6 @@ def reveal_redaction(code: str) -> ResponseReturnValue:
 @bp.post("/redactions/<code>/decide")
 @allow("redaction.decide_appeal")
 def decide_redaction(code: str) -> ResponseReturnValue:
-    """Decide the open appeals against a redaction."""
     form = DecideRedaction()
 
     def decide_appeals(at: datetime) -> None:

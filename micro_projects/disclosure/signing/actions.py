@@ -81,10 +81,7 @@ def add_key(by: Actor, log: Log, make: Callable[[int], bytes], now: datetime) ->
 
 
 def end_key(by: Actor, log: Log, now: datetime) -> LogKey:
-    """Finish a key rotation: retire the older key, publish that and return it.
-
-    Raises `Refused` until the new key has signed a checkpoint and, if there are witnesses, one has cosigned it.
-    """
+    """Retire the older key once the new one has signed a checkpoint, cosigned if there are witnesses."""
     place = _require_district()
     permit(by, "log.rotate", place.id, place.path)
     active = [key for key in queries.keys(log.id) if key.until_size is None]
@@ -237,7 +234,6 @@ def raise_alarm(by: Actor, log_id: int, what: str, now: datetime) -> None:
 
 
 def end_alarms(by: Actor, log_id: int, now: datetime) -> None:
-    """Mark a log's open signing alarms as resolved."""
     _permit_signer(by)
     db.session.execute(
         update(LogAlarm).where(LogAlarm.log_id == log_id, LogAlarm.over_at.is_(None)).values(over_at=now)
@@ -245,7 +241,6 @@ def end_alarms(by: Actor, log_id: int, now: datetime) -> None:
 
 
 def _permit_signer(by: Actor) -> None:
-    """Raise `Refused` unless the actor has the `log.sign` permission."""
     place = _require_district()
     permit(by, "log.sign", place.id, place.path)
 
@@ -261,12 +256,10 @@ def _choose_successor_code() -> str:
 
 
 def _get_log_size(log: Log) -> int:
-    """Return a log's current size from the database."""
     return db.session.scalar(select(Log.size).where(Log.id == log.id)) or 0
 
 
 def _require_district() -> Place:
-    """Return the top-level area. Raises `Refused` before initial setup."""
     query = select(Place).where(Place.parent_id.is_(None)).order_by(Place.id).limit(1)
     return require_found(db.session.scalar(query), refusals.NO_LOG_YET)
 
@@ -274,5 +267,4 @@ def _require_district() -> Place:
 def _publish_entry(
     kind: str, message: Sentence, facts: Mapping[str, Any], place: Place, now: datetime
 ) -> None:
-    """Publish a log entry of `kind` for an area, with no subject."""
     disclose(kind, message, place_id=place.id, path=place.path, at=now, facts=facts)

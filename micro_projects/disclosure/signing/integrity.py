@@ -109,9 +109,7 @@ def signer() -> Iterator[Finding]:
 
 
 def _check_key_folder(head: queries.LogStatus, folder: Path) -> Iterator[Finding]:
-    """Yield integrity findings if the log signer's key directory is readable by others, lacks an active key, or has
-    saved checkpoints that disagree with the database.
-    """
+    """The directory must be private, hold an active key, and agree with the database's checkpoints."""
     if line := keys.exposed(folder):
         yield Finding(SIGNED, line)
     codes = {log.code for log in _list_logs()}
@@ -183,7 +181,6 @@ def succession() -> Iterator[Finding]:
 
 
 def _list_logs() -> list[Log]:
-    """Return all logs, oldest first."""
     return list(db.session.scalars(select(Log).order_by(Log.id)))
 
 

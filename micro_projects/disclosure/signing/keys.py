@@ -38,9 +38,7 @@ def check(folder: Path) -> None:
 
 
 def exposed(folder: Path) -> str:
-    """Return a message naming the signing key file or directory with a wrong owner or permissions, or an empty
-    string if all are secure.
-    """
+    """Name the key file or directory with a wrong owner or permissions; empty if all are secure."""
     try:
         check(folder)
     except Exposed as refusal:
@@ -49,7 +47,6 @@ def exposed(folder: Path) -> str:
 
 
 def files(folder: Path) -> list[Path]:
-    """Return the key and checkpoint files in the signer's directory, sorted by name."""
     return sorted(path for path in folder.glob("log-*") if _NAME.fullmatch(path.name))
 
 
@@ -63,10 +60,7 @@ def lock_folder(folder: Path) -> Iterator[None]:
 
 
 def is_taken(folder: Path) -> bool:
-    """Return whether a process holds the key directory's lock.
-
-    This never creates the lock file, since one owned by another account would lock the signer out.
-    """
+    """Never create the lock file here: one owned by another account would lock the signer out."""
     try:
         with (folder / _LOCK).open("rb") as lock_file:
             fcntl.flock(lock_file, fcntl.LOCK_SH | fcntl.LOCK_NB)
@@ -86,7 +80,6 @@ def make(folder: Path, code: str, number: int, name: str) -> note.Signer:
 
 
 def read(folder: Path, code: str, number: int) -> note.Signer | None:
-    """Return a log's private key `number`, or None if it is missing, unreadable or invalid."""
     try:
         return note.parse_secret(
             _get_key_path(folder, code, number).read_text(encoding="utf-8").removesuffix("\n")
@@ -96,7 +89,6 @@ def read(folder: Path, code: str, number: int) -> note.Signer | None:
 
 
 def signers(folder: Path, code: str) -> list[note.Signer]:
-    """Return all of a log's readable private keys in the directory."""
     numbers = (
         path.name.removeprefix(f"log-{code}-").removesuffix(".key")
         for path in files(folder)
@@ -118,12 +110,10 @@ def destroy(folder: Path, code: str, number: int) -> None:
 
 
 def save_checkpoint(folder: Path, code: str, signed: str) -> None:
-    """Durably save `signed` as the log's last signed checkpoint."""
     atomic_file.write_atomically(_get_checkpoint_path(folder, code), signed.encode())
 
 
 def read_checkpoint(folder: Path, code: str) -> str | None:
-    """Return the text of the log's last saved checkpoint, or None if it is missing or unreadable."""
     try:
         return _get_checkpoint_path(folder, code).read_text("utf-8", "replace")
     except (FileNotFoundError, PermissionError):
@@ -137,7 +127,6 @@ def forget(folder: Path, code: str) -> None:
 
 
 def list_checkpointed_logs(folder: Path) -> list[str]:
-    """Return the codes of the logs that have a saved checkpoint in the directory."""
     names = (path.name for path in files(folder))
     return [
         name.removeprefix("log-").removesuffix(".checkpoint")
@@ -158,12 +147,10 @@ def set_aside(folder: Path) -> None:
 
 
 def _get_key_path(folder: Path, code: str, number: int) -> Path:
-    """Return the path of a log's private key file `number`."""
     return _get_validated_path(folder, f"log-{code}-{number}.key")
 
 
 def _get_checkpoint_path(folder: Path, code: str) -> Path:
-    """Return the path of a log's saved checkpoint file."""
     return _get_validated_path(folder, f"log-{code}.checkpoint")
 
 

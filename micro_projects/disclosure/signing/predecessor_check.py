@@ -20,10 +20,7 @@ from micro_projects.kernel.tlog.checkpoint import Checkpoint, parse
 
 
 def find_refusal_reason(head: LogStatus, folder: Path) -> str:
-    """Return why the signer must not sign the new log `head`, given the checkpoints saved in `folder`.
-
-    Return an empty string if it continues them or none are saved.
-    """
+    """Return why `head` must not be signed; empty if it continues the saved checkpoints, if any."""
     signed_codes = [code for code in keys.list_checkpointed_logs(folder) if code != head.code]
     if not signed_codes:
         return ""
@@ -52,7 +49,6 @@ def _load_opening_facts(log_id: int) -> dict[str, Any]:
 
 
 def _read_saved_checkpoint(folder: Path, code: str) -> Checkpoint | None:
-    """Return the signer's saved checkpoint for a log, or None if it is missing or unreadable."""
     try:
         return parse(note.split(keys.read_checkpoint(folder, code) or "")[0])
     except note.BadNote:

@@ -33,8 +33,6 @@ MOST_SHOWN = 20
 
 
 class LogStatus(NamedTuple):
-    """The current log's status: its size, signed size and any alarm."""
-
     id: int
     code: str
     origin: str
@@ -52,7 +50,6 @@ def head() -> LogStatus | None:
 
 @built_once
 def _select_log_status() -> Select[Any]:
-    """Build the query for the current log's id, code, origin, size, signed size and open signing alarm id."""
     signed = select(func.max(LogCheckpoint.size)).where(LogCheckpoint.log_id == Log.id).scalar_subquery()
     alarm = (
         select(func.max(LogAlarm.id))
@@ -86,12 +83,10 @@ class SignedLog(NamedTuple):
 
     @property
     def size(self) -> int:
-        """Return the number of signed entries."""
         return self.checkpoint.size if self.checkpoint else 0
 
 
 def signed(code: str) -> SignedLog:
-    """Return the log `code` with its newest checkpoint. Raises `Refused` (404) if there is no such log."""
     row = require_found(
         db.session.execute(_select_logs_with_checkpoint().where(Log.code == code)).first(), NO_LOG
     )
@@ -99,7 +94,6 @@ def signed(code: str) -> SignedLog:
 
 
 def all_signed() -> Sequence[SignedLog]:
-    """Return every log with its newest checkpoint, oldest first."""
     return [
         SignedLog(row[0], row[1])
         for row in db.session.execute(_select_logs_with_checkpoint().order_by(Log.id))
@@ -108,7 +102,6 @@ def all_signed() -> Sequence[SignedLog]:
 
 @cache
 def _select_logs_with_checkpoint() -> Select[Log, LogCheckpoint]:
-    """Return a query for each log joined to its newest checkpoint, if any."""
     any_checkpoint = aliased(LogCheckpoint)
     newest = select(func.max(any_checkpoint.size)).where(any_checkpoint.log_id == Log.id).scalar_subquery()
     is_newest = and_(LogCheckpoint.log_id == Log.id, LogCheckpoint.size == newest)
@@ -124,7 +117,6 @@ def unsigned_entries(row: SignedLog) -> Sequence[LogEntry]:
 
 
 def signed_size(log_id: int) -> int:
-    """Return how many of a log's entries are signed."""
     query = select(func.max(LogCheckpoint.size)).where(LogCheckpoint.log_id == log_id)
     return db.session.scalar(query) or 0
 
@@ -136,7 +128,6 @@ def cosigned_size(log_id: int) -> int:
 
 
 def by_id(log_id: int) -> Log:
-    """Return the log with this id."""
     return db.session.get_one(Log, log_id)
 
 
@@ -146,7 +137,6 @@ def has_ended(log_id: int) -> bool:
 
 
 def last_signed(head: LogStatus) -> Checkpoint | None:
-    """Return the log's newest checkpoint in the database, or None if it was never signed."""
     if not head.signed:
         return None
     row = db.session.get_one(LogCheckpoint, (head.id, head.signed))
@@ -154,7 +144,6 @@ def last_signed(head: LogStatus) -> Checkpoint | None:
 
 
 def checkpoint(log_id: int, size: int) -> LogCheckpoint:
-    """Return a log's checkpoint at exactly `size`. Raises `Refused` (404) if there is none."""
     return require_found(db.session.get(LogCheckpoint, (log_id, size)), NO_CHECKPOINT)
 
 
@@ -165,13 +154,11 @@ def covering(log_id: int, index: int) -> LogCheckpoint | None:
 
 @built_once
 def _select_covering(log_id: int, index: int) -> Select[LogCheckpoint]:
-    """Build the query for the first checkpoint that covers the entry at `index`."""
     query = select(LogCheckpoint).where(LogCheckpoint.log_id == log_id, LogCheckpoint.size > index)
     return query.order_by(LogCheckpoint.size).limit(1)
 
 
 def checkpoints(log_id: int) -> Sequence[LogCheckpoint]:
-    """Return all of a log's checkpoints, smallest first."""
     query = select(LogCheckpoint).where(LogCheckpoint.log_id == log_id)
     return db.session.scalars(query.order_by(LogCheckpoint.size)).all()
 
@@ -190,25 +177,20 @@ def keys_valid_at(every: Sequence[LogKey], size: int) -> list[LogKey]:
 
 
 def verifiers(origin: str, every: Sequence[LogKey]) -> list[note.Verifier]:
-    """Return a signed-note verifier for each of the keys."""
     return [note.Verifier(origin, key.public) for key in every]
 
 
 class WitnessStatus(NamedTuple):
-    """A registered witness and its latest cosignature, if any."""
-
     witness: LogWitness
     cosignature: LogCosignature | None
 
 
 def witnesses(log_id: int) -> Sequence[WitnessStatus]:
-    """Return every registered witness with its latest cosignature on a log, in one query."""
     return [WitnessStatus(row[0], row[1]) for row in db.session.execute(*_select_witness_statuses(log_id))]
 
 
 @built_once
 def _select_witness_statuses(log_id: int) -> Executable:
-    """Build the query for each witness with its latest cosignature on a log."""
     rank = func.row_number().over(
         partition_by=LogCosignature.witness_id,
         order_by=(LogCosignature.size.desc(), LogCosignature.seen_at.desc()),
@@ -235,7 +217,6 @@ def _select_witness_statuses(log_id: int) -> Executable:
 
 
 def registered_witnesses() -> Sequence[LogWitness]:
-    """Return all registered witnesses."""
     return db.session.scalars(select(LogWitness).order_by(LogWitness.id)).all()
 
 
@@ -259,7 +240,6 @@ def cosigned_at(log_id: int, size: int) -> set[tuple[int, datetime]]:
 
 
 def alarm(log_id: int) -> LogAlarm | None:
-    """Return a log's open signing alarm, or None."""
     query = select(LogAlarm).where(LogAlarm.log_id == log_id, LogAlarm.over_at.is_(None))
     return db.session.scalar(query.order_by(LogAlarm.id.desc()).limit(1))
 
@@ -291,6 +271,5 @@ def entry_bytes(log_id: int, start: int, end: int) -> Iterator[bytes]:
 
 
 def _select_entry_bytes(log_id: int, start: int, end: int) -> Select[bytes]:
-    """Return a query for the canonical bytes of a log's entries from `start` up to but excluding `end`."""
     within: ColumnElement[bool] = and_(LogEntry.index >= start, LogEntry.index < end)
     return select(LogEntry.entry).where(LogEntry.log_id == log_id, within).order_by(LogEntry.index)

@@ -36,7 +36,6 @@ class NotSigned(Exception):  # noqa: N818 - an answer, not an error
     """The signer refuses to sign. `what` is one of `models.ALARMS` and `why` explains it to the operator."""
 
     def __init__(self, what: str, why: str) -> None:
-        """Record the signer's refusal to sign a log checkpoint: `what` is the alarm code, `why` the explanation."""
         super().__init__(f"{what}: {why}")
         self.what = what
         self.why = why
@@ -153,10 +152,7 @@ def _load_keyring(head: LogStatus, folder: Path) -> Keyring:
 
 
 def _read_saved_checkpoint(head: LogStatus, folder: Path, ring: Keyring) -> SavedCheckpoint | None:
-    """Return the last checkpoint that the log signer saved in its key directory, or None if there is none.
-
-    Raises `NotSigned` if its signature is invalid.
-    """
+    """Return the last saved checkpoint, or None. Raises `NotSigned` if its signature is invalid."""
     text = keys.read_checkpoint(folder, head.code)
     if text is None:
         return None
@@ -179,9 +175,7 @@ def saved_checkpoint(head: LogStatus, folder: Path) -> Checkpoint | None:
 
 
 def diagnose_divergence(head: LogStatus, last: Checkpoint) -> str | None:
-    """Return why the log in the database does not extend the signed checkpoint `last`: `restored` if it is shorter,
-    `differs` if it diverges. None if it extends it.
-    """
+    """Return `restored` if the log is shorter than `last`, `differs` if it diverges, else None."""
     if head.size < last.size:
         return "restored"
     try:
@@ -237,11 +231,7 @@ def _require_matches_saved(head: LogStatus, saved: SavedCheckpoint) -> None:
 
 
 def verify_extension(head: LogStatus, kept: Checkpoint | None) -> bytes:
-    """Return the log's current Merkle root after verifying that its stored tree extends the checkpoint `kept` and
-    matches the new entries.
-
-    Raises `NotSigned` otherwise.
-    """
+    """Return the Merkle root; raise `NotSigned` unless the tree extends `kept` by the new entries."""
     old_size, old_root = (kept.size, kept.root) if kept else (0, merkle.EMPTY_ROOT)
     try:
         new_root, peaks, proof = page_queries.with_nodes(
@@ -301,7 +291,6 @@ def _raise_alarm(head: LogStatus, refusal: Exception) -> None:
 
 
 def _end_alarms(head: LogStatus) -> None:
-    """Resolve the log's open signing alarm, if any, in its own transaction."""
     open_alarm = queries.alarm(head.id)
     db.session.rollback()
     if open_alarm is not None:

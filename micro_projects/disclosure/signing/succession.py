@@ -44,9 +44,6 @@ def after_restore(folder: Path, base_url: str) -> Log | None:
 
 
 def _start_successor_if_diverged(folder: Path, base_url: str) -> Log | None:
-    """Start and return a successor log if, after a database restore, the current log no longer extends the signer's
-    saved checkpoint; otherwise None.
-    """
     with keys.lock_folder(folder):
         head = queries.head()
         last = signer.saved_checkpoint(head, folder) if head else None
@@ -57,10 +54,7 @@ def _start_successor_if_diverged(folder: Path, base_url: str) -> Log | None:
 
 
 def after_loss(folder: Path, base_url: str) -> Log:
-    """Start and return a successor to a log that can no longer be signed.
-
-    Raises `Refused` if its keys are still usable or have not been created yet.
-    """
+    """Start a successor to a log whose keys were created but are no longer usable."""
     with keys.lock_folder(folder):
         head = require_found(queries.head(), refusals.NO_LOG_YET)
         if signer.has_old_copy(head, folder):

@@ -43,9 +43,7 @@ def checkpoint(log: str) -> ResponseReturnValue:
 @allow("log.cosign")
 @skip_form_parsing
 def cosign(log: str) -> ResponseReturnValue:
-    """Accept witness cosignature lines for the newest checkpoint or the one at `?size=`; respond with the new
-    count.
-    """
+    """Accept cosignatures for the newest checkpoint or the one at `?size=`; answer with the new count."""
     body = request.stream.read(MOST_SENT + 1)
     require(len(body) <= MOST_SENT, refusals.BAD_COSIGNATURE, why="too long")
     lines = body.decode(errors="replace").removesuffix("\n").split("\n")
@@ -74,7 +72,6 @@ def key(log: str) -> ResponseReturnValue:
 @bp.get("/log/<log>/handovers")
 @allow("disclosure.read")
 def handovers(log: str) -> ResponseReturnValue:
-    """Serve the proofs of the log's key rotations as JSON."""
     row = queries.signed(log)
     body = key_rotation_proofs.serialise(key_rotation_proofs.within(row.log, row.size))
     return _build_public_response(body, "application/json", FRESH)
@@ -139,13 +136,11 @@ def consistency(log: str) -> ResponseReturnValue:
 
 
 def _build_proof_response(**fields: Any) -> Response:
-    """Return a proof's fields as a JSON response with CORS and ETag headers."""
     response = jsonify(fields)
     return _build_public_response(response.get_data(), "application/json", FRESH)
 
 
 def _to_hex(proof: Sequence[bytes]) -> list[str]:
-    """Return a proof's hashes as hex strings."""
     return [node.hex() for node in proof]
 
 

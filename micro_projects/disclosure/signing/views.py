@@ -52,9 +52,6 @@ def logs() -> ResponseReturnValue:
 
 
 def _summarise_log(signed_log: SignedLog, all_logs: Sequence[SignedLog]) -> dict[str, Any]:
-    """Return a log's JSON summary: id, origin, signed size, whether it is the current log, and its successor among
-    `all_logs`.
-    """
     later = [other.log.code for other in all_logs if other.log.id > signed_log.log.id]
     return {
         "id": signed_log.log.code,
@@ -68,7 +65,6 @@ def _summarise_log(signed_log: SignedLog, all_logs: Sequence[SignedLog]) -> dict
 @bp.get("/log/<log>")
 @allow("disclosure.read")
 def one_log(log: str) -> str:
-    """Show a log's latest checkpoint, keys, witnesses and unsigned entries."""
     row = queries.signed(log)
     all_logs = queries.all_signed()
     alarm = queries.alarm(row.log.id)
@@ -90,7 +86,6 @@ def one_log(log: str) -> str:
 @bp.get("/log/<log>/entries")
 @allow("disclosure.read")
 def log_entries(log: str) -> str:
-    """Show a log's entries, newest first, optionally filtered by kind and community."""
     row = page_queries.log(log)
     communities = place_queries.communities()
     kind = paging.after("kind") if paging.after("kind") in disclosure_kinds else ""

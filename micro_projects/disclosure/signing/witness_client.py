@@ -21,11 +21,7 @@ NO_ANSWER = Refusal(
 
 
 def request_cosignature(code: str, address: str, client: httpx.Client | None = None) -> int:
-    """Send a log's newest checkpoint to the witness at `address`; store its cosignatures and return how many are
-    new.
-
-    Raises `Refused` if the witness is unreachable or declines.
-    """
+    """Send the newest checkpoint to the witness, store its cosignatures and return how many are new."""
     row = queries.signed(code)
     head = require_found(row.checkpoint, refusals.NO_LOG_YET)
     text, _signatures = note.split(head.note)
@@ -50,10 +46,7 @@ def request_cosignature(code: str, address: str, client: httpx.Client | None = N
 
 
 def _post_checkpoint(http: httpx.Client, url: str, head: LogCheckpoint, old_size: int) -> httpx.Response:
-    """POST a checkpoint and its consistency proof from size `old_size` to a witness.
-
-    Raises `Refused` on a network error.
-    """
+    """Send the checkpoint with its consistency proof from size `old_size`."""
     proof = page_queries.with_nodes(
         head.log_id, lambda read: merkle.consistency_proof(old_size, head.size, read)
     )

@@ -95,10 +95,7 @@ def request_acceptance(
     after_file_id: int | None = None,
     feedback: Feedback | None = None,
 ) -> Acceptance:
-    """Request acceptance as the contractor, create the checklist and notify the supervisors.
-
-    Returns the new acceptance. Raises `Refused` if a milestone is unverified or a variation is open.
-    """
+    """Request acceptance as the contractor, create the checklist and notify the supervisors."""
     permit(by, "project.request_acceptance", project.place_id, project.path)
     contract = parties.require_contractor(by, project)
     require_unblocked(project, "request_acceptance")
@@ -121,7 +118,6 @@ def request_acceptance(
 
 
 def _add_acceptance(project: Project, acceptance: Acceptance, now: datetime) -> None:
-    """Store a new acceptance as the project's next one."""
     acceptance.project_id = project.id
     acceptance.requested_at = now
     acceptance.number = queries.next_number(Acceptance, project.id)
@@ -140,7 +136,6 @@ def _create_checklist(project: Project, acceptance: Acceptance, now: datetime) -
 
 
 def _ask_to_cosign(project: Project, now: datetime) -> None:
-    """Give the project's supervisors a task to co-sign the acceptance, and notify them."""
     due = place_queries.due_after(now, get_ruleset(project).inspect_days)
     task_actions.open_task(project, "cosign", "supervisor", now, due=due)
     inbox.send_notification(
@@ -234,10 +229,7 @@ def _post_acceptance_notice(
     corrects: Notice | None = None,
     reason: str = "",
 ) -> None:
-    """Post the public notice (E3) that the project passed acceptance, with its checklist and maintainer.
-
-    `corrects` is the earlier notice that this one corrects, if any.
-    """
+    """Post notice E3; `corrects` is the earlier notice that this one corrects, if any."""
     figures = build_delivery_figures(parties.contract_in_force(project), now)
     message = _describe_acceptance(project, acceptance, figures["total"])
     items = queries.check_items(acceptance.id)

@@ -45,10 +45,7 @@ RECTIFIED = N_("项目%(code)s“%(title)s”不合格的项目已全部整改�
 
 @dataclass(frozen=True, slots=True)
 class Fault:
-    """A fault found in a checklist item, with an optional photo.
-
-    `days` is the working days allowed to rectify it; None uses the cycle rules' `rectify_days`.
-    """
+    """`days` is the working days allowed to rectify it; None uses the cycle's `rectify_days`."""
 
     text: str
     file_id: int | None = None
@@ -115,10 +112,7 @@ def pass_again(
 
 
 def reject(by: Actor, project: Project, number: int, fault: Fault, now: datetime) -> None:
-    """Fail a checklist item as the officer, clearing any co-signature.
-
-    `number` 0 adds a new item for a problem that is not on the checklist.
-    """
+    """Fail an item and clear any co-signature; `number` 0 adds an item that is not on the checklist."""
     permit(by, "project.accept", project.place_id, project.path)
     acceptance = _require_current_acceptance(project)
     require_unbarred(by, project, "cosign", acceptance)
@@ -143,10 +137,7 @@ def reject(by: Actor, project: Project, number: int, fault: Fault, now: datetime
 def fault_of_objection(
     by: Actor, project: Project, acceptance: Acceptance, words: str, now: datetime
 ) -> None:
-    """Add a failed checklist item for an objection upheld on substance, and publish it.
-
-    The project must already be in the `rectifying` state.
-    """
+    """Add a failed item for an upheld objection. The project must already be `rectifying`."""
     items = add_items(acceptance, [CheckDefinition(rules.OBJECTION, pictured=False)], now)
     _fail_item(by, project, items[0], Fault(words), now)
     _disclose_faults(project, acceptance, items, now)
@@ -182,7 +173,6 @@ def report_rectified(
 
 
 def _require_current_acceptance(project: Project) -> Acceptance:
-    """Return the acceptance in progress; raise `Refused` unless the project is in acceptance or rectification."""
     require(project.state in ("acceptance", "rectifying"), refusals.NOT_RUNNING)
     return require_found(queries.acceptance(project.id), refusals.NO_SUCH_PART)
 
@@ -204,11 +194,7 @@ def _require_inspectable_acceptance(by: Actor, project: Project) -> Acceptance:
 def _record_item_event(
     by: Actor, project: Project, item: CheckItem, kind: str, text: str, file_id: int | None, now: datetime
 ) -> None:
-    """Add a history entry of `kind` (an inspection result or a rectification) to an acceptance checklist item and
-    update its state.
-
-    Raises `Refused` if a required photo is missing.
-    """
+    """Add an inspection result or a rectification to the item's history, and update its state."""
     has_required_photo = kind not in ("failed", "answered") or file_id is not None or not item.pictured
     require(has_required_photo, rules.PHOTO_NEEDED)
     step = {**rules.TICKS, "failed": "fail", "answered": "answer"}[kind]

@@ -42,11 +42,7 @@ def say_impression(
     *,
     entry: RollEntry | None = None,
 ) -> Impression:
-    """Record and return a resident's feedback on the finished work.
-
-    A community worker may enter it on behalf of the resident in `entry`. If `fault` is set, staff get a task to
-    reply.
-    """
+    """A worker may enter it for the resident in `entry`. With `fault`, staff get a task to reply."""
     permit(by, "project.say_impression", project.place_id, project.path)
     require(project.state in rules.HEARD, rules.NOT_HEARD)
     words = clean_contribution(words, rules.LONGEST_IMPRESSION)
@@ -83,10 +79,7 @@ def say_impression(
 
 
 def answer_impression(by: Actor, project: Project, said: Impression, words: str, now: datetime) -> None:
-    """Reply to a resident's feedback as a worker or officer, and notify its author.
-
-    Raises `Refused` if it already has a reply or `by` wrote it.
-    """
+    """A worker or officer replies once, never to their own feedback; its author is notified."""
     permit(by, "project.answer_impression", project.place_id, project.path)
     require_unbarred(by, project, "answer_impression", said)
     require(not queries.answered(said.id), rules.ANSWERED)

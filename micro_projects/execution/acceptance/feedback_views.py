@@ -27,7 +27,6 @@ from micro_projects.web.transactions import begin_create
 @bp.post("/projects/<code>/impressions")
 @allow("project.say_impression")
 def say_impression(code: str) -> ResponseReturnValue:
-    """Handle the submission of a resident's feedback on the finished work."""
     project = queries.project(code)
     form = ImpressionForm()
 
@@ -55,7 +54,6 @@ def say_impression(code: str) -> ResponseReturnValue:
 @bp.route("/projects/<code>/impressions/<token>/answer", methods=["GET", "POST"])
 @allow("project.answer_impression")
 def answer_impression(code: str, token: str) -> ResponseReturnValue:
-    """Show and handle the form for replying to feedback that reports a fault."""
     project = queries.project(code)
     form = AnswerForm()
     impression = acceptance_queries.impression(project.id, token)

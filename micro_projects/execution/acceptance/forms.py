@@ -71,7 +71,6 @@ def asking_for_photo(form: Any, item: CheckItem) -> Any:
 
 
 def _build_deadline_field(label: Any = None) -> IntegerField:
-    """Build the optional form field for a rectification deadline of 1 to 60 working days."""
     return IntegerField(
         label or _l("整改期限（工作日）"),
         [Optional(), NumberRange(1, 60, _l("请填写1到60之间的整数。"))],
@@ -80,8 +79,6 @@ def _build_deadline_field(label: Any = None) -> IntegerField:
 
 
 class RejectForm(Form):
-    """The officer's form for failing a selected checklist item."""
-
     number = SelectField(_l("具体事项"), [require_choice()], coerce=int)
     text = TextAreaField(
         _l("不合格情况"),
@@ -94,14 +91,10 @@ class RejectForm(Form):
 
 
 class FaultForm(RejectForm):
-    """A supervisor's form for describing the fault in one checklist item."""
-
     number = None
 
 
 class RectificationForm(RealDay):
-    """The contractor's form for reporting how an item was rectified."""
-
     text = TextAreaField(
         _l("整改情况"),
         [required(), at_most(500), reject_personal_numbers],
@@ -112,8 +105,6 @@ class RectificationForm(RealDay):
 
 
 class ReinspectionForm(RealDay):
-    """A supervisor's form for the result of reinspecting a rectified item."""
-
     passed = RadioField(
         _l("复验结果"),
         [require_choice()],
@@ -130,8 +121,6 @@ class ReinspectionForm(RealDay):
 
 
 class ImpressionForm(Form):
-    """A resident's feedback on the finished work in use."""
-
     text = TextAreaField(
         _l("使用情况"),
         [required(_l("请用一句话简要填写。")), at_most(rules.LONGEST_IMPRESSION)],
@@ -149,8 +138,6 @@ class ImpressionForm(Form):
 
 
 class AnswerForm(Form):
-    """A staff reply to feedback that reports a fault."""
-
     text = TextAreaField(
         _l("答复"),
         [required(), at_most(rules.LONGEST_ANSWER)],

@@ -148,8 +148,6 @@ class Impression(Base):
 
 
 class ImpressionAnswer(Base):
-    """A staff reply to a resident's feedback."""
-
     __tablename__ = "impression_answer"
     __table_args__ = (CheckConstraint("text <> ''", name="said"),)
 

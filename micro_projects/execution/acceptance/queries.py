@@ -29,8 +29,6 @@ from micro_projects.kernel.refusal import require_found
 
 
 class ItemHistoryEntry(NamedTuple):
-    """A checklist item's history entry with its author's public name and photo."""
-
     turn: CheckItemEvent
     by: str
     photo: File | None
@@ -44,13 +42,10 @@ class ChecklistLine(NamedTuple):
 
     @property
     def ever_failed(self) -> bool:
-        """Whether the item has ever failed an inspection."""
         return any(event.turn.kind == "failed" for event in self.turns)
 
 
 class AcceptanceRound(NamedTuple):
-    """An acceptance with its photos, signers' names and checklist."""
-
     acceptance: Acceptance
     before: File | None
     after: File | None
@@ -80,7 +75,6 @@ def rounds(project_id: int) -> list[AcceptanceRound]:
 
 @built_once
 def _select_acceptance_rounds(project_id: int) -> Executable:
-    """Build the query for a project's acceptance rounds with photos and signers' names, newest first."""
     before = aliased(File)
     after = aliased(File)
     supervisor = aliased(Person)
@@ -103,7 +97,6 @@ def _select_checklist_items(project_id: int) -> Select[CheckItem]:
 
 
 def _load_item_histories(item_ids: Sequence[int]) -> dict[int, list[ItemHistoryEntry]]:
-    """Return the history entries of the given checklist items, by item id."""
     histories: dict[int, list[ItemHistoryEntry]] = {}
     for event, name, photo in db.session.execute(*_select_item_histories(item_ids)):
         histories.setdefault(event.item_id, []).append(ItemHistoryEntry(event, name, photo))
@@ -112,7 +105,6 @@ def _load_item_histories(item_ids: Sequence[int]) -> dict[int, list[ItemHistoryE
 
 @built_once
 def _select_item_histories(items: Sequence[int]) -> Executable:
-    """Build the query for the history entries of the given checklist items, with author names and photos."""
     return (
         select(CheckItemEvent, Person.public_name, File)
         .join(Person, Person.id == CheckItemEvent.by_id)
@@ -123,7 +115,6 @@ def _select_item_histories(items: Sequence[int]) -> Executable:
 
 
 def item(acceptance_id: int, number: int) -> CheckItem:
-    """Return a checklist item by number. Raises `Refused` (404) if there is none."""
     return require_found(db.session.scalar(*_select_item(acceptance_id, number)), NO_SUCH_PART)
 
 
@@ -133,7 +124,6 @@ def _select_item(acceptance_id: int, number: int) -> Select[CheckItem]:
 
 
 def history(item_id: int) -> Sequence[ItemHistoryEntry]:
-    """Return a checklist item's history entries, oldest first."""
     return _load_item_histories([item_id]).get(item_id, ())
 
 
@@ -158,8 +148,6 @@ def find_skip_reasons(items: Sequence[CheckItem]) -> dict[int, str]:
 
 
 class FeedbackRow(NamedTuple):
-    """A resident's feedback with its author's public name, photo, reply and moderation status."""
-
     impression: Impression
     name: str
     photo: File | None
@@ -199,7 +187,6 @@ def _find_replaced_ids(project_id: int) -> set[int]:
 
 @built_once
 def _select_feedback_page(project_id: int, before: int, limit: int, *, paged: bool) -> Executable:
-    """Build the query for one page of residents' feedback on a project, with photos and replies, newest first."""
     query = (
         select(Impression, Person.public_name, File, ImpressionAnswer)
         .join(Person, Person.id == Impression.author_id)
@@ -213,9 +200,7 @@ def _select_feedback_page(project_id: int, before: int, limit: int, *, paged: bo
 
 
 def count_reported_faults(project_id: int) -> tuple[int, int]:
-    """Return how many residents' feedback entries on a finished project report a fault, and how many of those have
-    no reply.
-    """
+    """Return how many feedback entries report a fault, and how many of those have no reply."""
     query = (
         select(func.count(), func.count(ImpressionAnswer.impression_id))
         .select_from(Impression)
@@ -227,19 +212,16 @@ def count_reported_faults(project_id: int) -> tuple[int, int]:
 
 
 def impression(project_id: int, token: str) -> Impression:
-    """Return the project's feedback entry identified by a URL token. Raises `Refused` (404) if there is none."""
     key = moderation_queries.find_contribution(token)
     row = db.session.get(Impression, key.said_id) if key is not None and key.kind == "impression" else None
     return require_found(row if row is not None and row.project_id == project_id else None, NO_SUCH_PART)
 
 
 def answered(impression_id: int) -> bool:
-    """Return whether a feedback entry has a reply."""
     return db.session.get(ImpressionAnswer, impression_id) is not None
 
 
 def photo_of(impression_id: int) -> File | None:
-    """Return the photo attached to a feedback entry, or None (hook implementation)."""
     query = select(File).join(Impression, Impression.file_id == File.id)
     return db.session.scalar(query.where(Impression.id == impression_id))
 
@@ -251,7 +233,6 @@ def photo_only_for() -> ColumnElement[int]:
 
 
 def load_feedback_texts(ids: Sequence[int]) -> dict[int, ContributionText]:
-    """Return the author, text and URL of feedback entries for moderation, keyed by id (hook implementation)."""
     query = (
         select(Impression, SubjectRow)
         .join(SubjectRow, SubjectRow.id == Impression.project_id)

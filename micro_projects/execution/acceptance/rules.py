@@ -121,18 +121,12 @@ TURNS = {
 
 
 def is_result_allowed(text: str, kind: str) -> bool:
-    """Return whether inspection result `kind` is allowed for the acceptance checklist item with this text.
-
-    Items that always apply cannot be marked `not_applicable`.
-    """
+    """Items that always apply cannot be marked `not_applicable`."""
     return kind != "not_applicable" or text not in ALWAYS
 
 
 def checklist_status(states: Collection[str]) -> str:
-    """Return a checklist's overall status from its items' states.
-
-    `looking` if an item is unchecked, `open` if one awaits rectification or reinspection, otherwise `good`.
-    """
+    """Return `looking` if an item is unchecked, `open` if one awaits a fix or recheck, else `good`."""
     if "waiting" in states:
         return "looking"
     return "open" if set(states) & set(OPEN) else "good"

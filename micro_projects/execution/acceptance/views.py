@@ -52,12 +52,10 @@ from micro_projects.web.preview import label_preview
 @bp.get("/projects/<code>/acceptance")
 @allow("project.read")
 def acceptance(code: str) -> ResponseReturnValue:
-    """Show a project's public acceptance page: checklists, rectifications and residents' feedback."""
     return acceptance_page(code, ImpressionForm())
 
 
 def acceptance_page(code: str, form: ImpressionForm, extra: list[str] | None = None) -> str:
-    """Render the acceptance page with the given feedback form and the error messages in `extra`."""
     project_page = page_queries.load_project_page(code)
     by = get_actor_or_none()
     project = project_page.project
@@ -88,7 +86,6 @@ def acceptance_page(code: str, form: ImpressionForm, extra: list[str] | None = N
 @bp.route("/projects/<code>/acceptance/request", methods=["GET", "POST"])
 @allow("project.request_acceptance")
 def request_acceptance(code: str) -> ResponseReturnValue:
-    """Show and handle the contractor's form for requesting acceptance."""
     project = queries.project(code)
     form: Any = (
         RequestServiceAcceptance(data=delivery_record.suggest_feedback(project, now()))
@@ -97,7 +94,6 @@ def request_acceptance(code: str) -> ResponseReturnValue:
     )
 
     def submit_request(at: datetime) -> None:
-        """Request acceptance with the participants' feedback or the before and after photos."""
         if project.paperwork == "service":
             actions.request_acceptance(
                 get_actor(), project, form.text.data, at, feedback=form.read_feedback()
@@ -123,17 +119,13 @@ def request_acceptance(code: str) -> ResponseReturnValue:
 
 
 def _require_latest_acceptance(project: Project) -> Acceptance:
-    """Return the project's latest acceptance round; raises `Refused` if there is none."""
     return require_found(queries.acceptance(project.id), refusals.NO_SUCH_PART)
 
 
 @bp.route("/projects/<code>/acceptance/cosign", methods=["GET", "POST"])
 @allow("project.cosign")
 def cosign(code: str) -> ResponseReturnValue:
-    """Show and handle the supervisor's checklist form.
-
-    Passed items are saved together; a failed item redirects to its own form for the description and photo.
-    """
+    """Passed items are saved together; a failed item gets its own form for a description and photo."""
     project = queries.project(code)
     newest = _require_latest_acceptance(project)
     items = queries.check_items(newest.id)
@@ -153,10 +145,7 @@ def cosign(code: str) -> ResponseReturnValue:
     next_url = url_for("projects.fail_item", code=code, number=failed[0]) if failed else ""
 
     def record_results(at: datetime) -> None:
-        """Record the selected acceptance checklist items as passed or not applicable.
-
-        Raises `Refused` if the user marked as failed an item that another supervisor has passed meanwhile.
-        """
+        """Refuse if the user failed an item that another supervisor has passed meanwhile."""
         if overruled and newest.cosigned_at is None:
             raise Refused(rules.TICKED_MEANWHILE, number=overruled[0])
         real_days.confirm_day(get_actor(), project, delivery, form.data.get("done_on"), at)
@@ -182,7 +171,6 @@ def cosign(code: str) -> ResponseReturnValue:
 @bp.route("/projects/<code>/acceptance/items/<int:number>/fail", methods=["GET", "POST"])
 @allow("project.cosign")
 def fail_item(code: str, number: int) -> ResponseReturnValue:
-    """Show and handle the supervisor's form for failing one checklist item."""
     project = queries.project(code)
     item = acceptance_queries.item(_require_latest_acceptance(project).id, number)
     form = asking_for_photo(FaultForm(), item)
@@ -201,7 +189,6 @@ def fail_item(code: str, number: int) -> ResponseReturnValue:
 
 
 def _read_fault(project: Project, form: Any, at: datetime) -> Fault:
-    """Store the uploaded photo and return the fault described in the form."""
     photo = attach_project_file(project, form.photo.prepared, form.alt.data or "", at)
     return Fault(form.text.data or "", photo, form.days.data)
 
@@ -209,7 +196,6 @@ def _read_fault(project: Project, form: Any, at: datetime) -> Fault:
 @bp.route("/projects/<code>/acceptance/items/<int:number>/again", methods=["GET", "POST"])
 @allow("project.cosign")
 def look_again(code: str, number: int) -> ResponseReturnValue:
-    """Show and handle the supervisor's form for reinspecting a rectified item."""
     project = queries.project(code)
     form = ReinspectionForm()
     item = acceptance_queries.item(_require_latest_acceptance(project).id, number)
@@ -248,7 +234,6 @@ def look_again(code: str, number: int) -> ResponseReturnValue:
 @bp.route("/projects/<code>/acceptance/items/<int:number>/mend", methods=["GET", "POST"])
 @allow("project.mend_item")
 def mend_item(code: str, number: int) -> ResponseReturnValue:
-    """Show and handle the contractor's form for reporting an item as rectified."""
     project = queries.project(code)
     parties.require_contractor(get_actor(), project)
     item = acceptance_queries.item(_require_latest_acceptance(project).id, number)
@@ -279,7 +264,6 @@ def mend_item(code: str, number: int) -> ResponseReturnValue:
 @bp.route("/projects/<code>/acceptance/accept", methods=["GET", "POST"])
 @allow("project.accept")
 def accept(code: str) -> ResponseReturnValue:
-    """Show and handle the officer's form for confirming acceptance and recording the handover."""
     project = queries.project(code)
     today = now().astimezone(ZONE).date()
     is_service = project.paperwork == "service"
@@ -315,7 +299,6 @@ def accept(code: str) -> ResponseReturnValue:
 @bp.route("/projects/<code>/acceptance/reject", methods=["GET", "POST"])
 @allow("project.accept")
 def reject(code: str) -> ResponseReturnValue:
-    """Show and handle the officer's form for failing an item and ordering rectification."""
     project = queries.project(code)
     form = RejectForm()
     items = queries.check_items(_require_latest_acceptance(project).id)

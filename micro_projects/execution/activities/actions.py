@@ -77,10 +77,7 @@ def schedule_activities(
 def change_activity(
     by: Actor, activity: Activity, plan: Plan, now: datetime, reason: str = "", *, as_series: bool = False
 ) -> None:
-    """Correct or postpone an activity, or put back a cancelled one. Nobody loses their place.
-
-    `as_series` makes the same change to its later weeks.
-    """
+    """Correct, postpone or restore it; nobody loses their place. `as_series` includes later weeks."""
     project = activity.project
     was_cancelled = bool(activity.cancelled_at)
     require_organiser(by, project)
@@ -151,10 +148,7 @@ def _notify_of_change(
 def cancel_activity(
     by: Actor, activity: Activity, reason: str, now: datetime, *, as_series: bool = False
 ) -> None:
-    """Cancel an activity that was not held, and with `as_series` its later weeks.
-
-    Their lists are kept, in case they are put back.
-    """
+    """`as_series` cancels its later weeks too. Their lists are kept, in case they are put back."""
     project = activity.project
     require_organiser(by, project)
     require(activity.cancelled_at is None, rules.CANCELLED)

@@ -17,8 +17,6 @@ from micro_projects.web.forms import Form, at_most, reject_personal_numbers, req
 
 
 class PlanForm(Form):
-    """The time, place and contact of an activity."""
-
     day = DateField(_l("日期"), [required()])
     starts = TimeField(_l("开始时间"), [required()])
     ends = TimeField(_l("结束时间"), [required()])
@@ -42,7 +40,6 @@ class PlanForm(Form):
     author_hosts = BooleanField(_l("由提案人自行组织"), description=_l("提案人可查看报名名单并登记签到。"))
 
     def read_plan(self) -> Plan:
-        """Return what was entered."""
         return Plan(
             starts_at=datetime.combine(self.day.data, self.starts.data, ZONE),
             ends_at=datetime.combine(self.day.data, self.ends.data, ZONE),
@@ -66,15 +63,11 @@ class ScheduleForm(PlanForm):
 
 
 class ChangeForm(PlanForm):
-    """A correction or postponement."""
-
     reason = StringField(_l("调整原因"), [at_most(MAX_REASON), reject_personal_numbers])
     as_series = BooleanField(description=_l("仅同步本次修改的内容。如修改时间，各场将相应提前或推迟。"))
 
 
 class CancelForm(Form):
-    """The public reason for a cancellation."""
-
     reason = StringField(_l("取消原因"), [required(), at_most(MAX_REASON), reject_personal_numbers])
     as_series = BooleanField()
 

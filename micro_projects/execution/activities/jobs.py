@@ -22,7 +22,6 @@ def list_ended(now: datetime) -> Iterator[Due]:
 
 
 def ask_participants(due: Due, now: datetime) -> None:
-    """Ask those who came to rate the activity."""
     request_ratings(db.session.get_one(Activity, int(due.key.partition(":")[0])), now)
 
 

@@ -76,7 +76,6 @@ class Activity(Base):
 
     @property
     def day(self) -> date:
-        """The local date on which it starts."""
         return self.starts_at.astimezone(ZONE).date()
 
     @property
@@ -86,7 +85,6 @@ class Activity(Base):
 
     @property
     def url(self) -> str:
-        """The path of its page."""
         return f"/projects/{self.project.code}/activities/{self.number}"
 
     @hybrid_property
@@ -100,7 +98,6 @@ class Activity(Base):
         return cls.attendance.is_(None) | ((cls.attendance > 0) & (cls.attendance == cls.walk_ins))
 
     def takes_attendance(self, now: datetime) -> bool:
-        """Return whether attendance can be entered or corrected."""
         return (
             self.cancelled_at is None
             and now >= self.starts_at - rules.DOORS_OPEN
@@ -108,7 +105,6 @@ class Activity(Base):
         )
 
     def takes_ratings(self, now: datetime) -> bool:
-        """Return whether those who came can rate it."""
         return self.cancelled_at is None and self.ends_at <= now < self.ends_at + rules.RATING_PERIOD
 
 

@@ -34,10 +34,7 @@ PLEASE_TELL = N_("“%(title)s”%(at)s的活动有变动，%(count)d位已报�
 def announce_activities(
     activities: Sequence[Activity], text: str, now: datetime, reason: str = "", *, edited: bool = False
 ) -> None:
-    """Publish the present state of some of a project's activities, and tell its supervisors.
-
-    Unless the texts were just `edited`, any that were redacted stay so.
-    """
+    """Publish their present state; redacted texts stay so unless they were just `edited`."""
     first = activities[0]
     project = activities[0].project
     rows = [

@@ -43,7 +43,6 @@ from micro_projects.web.transactions import begin_write
 @bp.route("/projects/<code>/activities/new", methods=["GET", "POST"])
 @allow("project.schedule_activity")
 def schedule_activity(code: str) -> ResponseReturnValue:
-    """Show and handle the form for a new activity, prefilled from the last one."""
     project = project_queries.project(code)
     actions.require_organiser(get_actor(), project)
     if earlier := queries.list_activities(project):
@@ -70,7 +69,6 @@ def schedule_activity(code: str) -> ResponseReturnValue:
 @bp.route("/projects/<code>/activities/<int:number>/edit", methods=["GET", "POST"])
 @allow("project.schedule_activity")
 def change_activity(code: str, number: int) -> ResponseReturnValue:
-    """Show and handle the form that corrects, postpones or puts back an activity."""
     activity = _get_activity(code, number)
     actions.require_organiser(get_actor(), activity.project)
 
@@ -105,7 +103,6 @@ def change_activity(code: str, number: int) -> ResponseReturnValue:
 @bp.route("/projects/<code>/activities/<int:number>/cancel", methods=["GET", "POST"])
 @allow("project.schedule_activity")
 def cancel_activity(code: str, number: int) -> ResponseReturnValue:
-    """Show and handle the form that cancels an activity."""
     activity = _get_activity(code, number)
     form = forms.CancelForm()
     actions.require_organiser(get_actor(), activity.project)
@@ -174,7 +171,6 @@ def take_attendance(code: str, number: int) -> ResponseReturnValue:
 @allow("project.remove_participant")
 @ask_first(N_("将取消该居民的报名，空出的名额可能随即被他人占用。"))
 def remove_participant(code: str, number: int) -> ResponseReturnValue:
-    """Take somebody off an activity's list."""
     activity = _get_activity(code, number)
     with begin_write() as at:
         participation_actions.remove_participant(

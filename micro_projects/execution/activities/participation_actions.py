@@ -92,7 +92,6 @@ def check_in(by: Actor, activity: Activity, now: datetime, *, entry: RollEntry |
 
 
 def require_list_keeper(by: Actor, activity: Activity) -> None:
-    """Raise `Refused` unless `by` may read the activity's list and take attendance."""
     permit(by, "project.take_attendance", activity.place_id, activity.project.path)
     require(organisers.keeps_list(by, activity), NOT_ALLOWED)
 

@@ -38,7 +38,6 @@ class Listing:
 
     @property
     def is_over(self) -> bool:
-        """Whether its time has passed."""
         return self.activity.ends_at <= self.now
 
     @property
@@ -56,28 +55,23 @@ class Listing:
 
     @property
     def attended(self) -> bool:
-        """Whether the reader was ticked as present."""
         return self.own is not None and self.own.attended
 
     @property
     def can_withdraw(self) -> bool:
-        """Whether the reader can give up their place."""
         return self.status == "joined" and not self.attended
 
     @property
     def can_rate(self) -> bool:
-        """Whether the reader can rate it, or change their rating."""
         came = self.attended or (self.own is not None and self.activity.is_unticked)
         return came and self.activity.takes_ratings(self.now)
 
     @property
     def awaits_rating(self) -> bool:
-        """Whether the reader can rate it and has not."""
         return self.can_rate and self.own is not None and self.own.satisfied is None
 
     @property
     def shows_ratings(self) -> bool:
-        """Whether `rated` and `satisfied` may be shown."""
         return self.rated >= rules.MIN_PUBLIC_RATINGS
 
 
@@ -90,13 +84,11 @@ class Attendee(NamedTuple):
 
 
 def get_activity(project: Project, number: int) -> Activity:
-    """Return a project's activity. Raises `Refused` (404) if there is none."""
     query = select(Activity).where(Activity.project_id == project.id, Activity.number == number)
     return require_found(db.session.scalar(query), rules.NOT_FOUND)
 
 
 def list_activities(project: Project) -> Sequence[Activity]:
-    """Return all of a project's activities in order of time."""
     if project.kind != "service":
         return []
     query = select(Activity).where(Activity.project_id == project.id)
@@ -109,7 +101,6 @@ def list_scheduled(project: Project) -> list[Activity]:
 
 
 def list_for_project(project: Project, person_id: int | None, now: datetime) -> list[Listing]:
-    """Return all of a project's activities as a person, or a visitor, sees them."""
     return _load_listings(_select_for_project(project.id, person_id or 0), now)
 
 
@@ -121,7 +112,6 @@ def list_for_community(place_id: int, person_id: int | None, now: datetime) -> l
 
 
 def list_for_person(person_id: int, now: datetime) -> list[Listing]:
-    """Return the activities that a person signed up for or came to."""
     return _load_listings((_select_listings(person_id).where(Participant.person_id == person_id),), now)
 
 
@@ -175,17 +165,14 @@ def _select_listings(person_id: int) -> Select[Activity, Participant, int, int, 
 
 
 def list_participants(activity: Activity) -> Sequence[Participant]:
-    """Return everybody on an activity's list."""
     return db.session.scalars(select(Participant).where(Participant.activity_id == activity.id)).all()
 
 
 def count_participants(activity: Activity) -> int:
-    """Return how many places are taken."""
     return db.session.scalar(select(func.count()).where(Participant.activity_id == activity.id)) or 0
 
 
 def find_participant(activity: Activity, person_id: int) -> Participant | None:
-    """Return a person's line on an activity's list, or None."""
     query = select(Participant).where(Participant.activity_id == activity.id)
     return db.session.scalar(query.where(Participant.person_id == person_id))
 

@@ -97,7 +97,6 @@ class Plan:
 
 
 def list_changes(before: Plan, after: Plan) -> set[str]:
-    """Return the names of the fields that differ."""
     return {name for name, value in asdict(after).items() if getattr(before, name) != value}
 
 
@@ -125,5 +124,4 @@ def validate_plan(plan: Plan, now: datetime) -> None:
 
 
 def require_between(number: int, least: int, most: int) -> None:
-    """Raise `Refused` unless a number of people or weeks is in range."""
     require(least <= number <= most, WRONG_NUMBER, least=least, most=most)

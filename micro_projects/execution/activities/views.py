@@ -43,7 +43,6 @@ _RESPONSES: dict[str, Callable[..., object]] = {
 @bp.get("/c/<place>/activities")
 @allow("project.read")
 def list_activities(place: str) -> str:
-    """List a community's coming activities."""
     community = place_queries.community(place)
     by = get_actor_or_none()
     listings = queries.list_for_community(community.id, by.id if by else None, now())
@@ -53,7 +52,6 @@ def list_activities(place: str) -> str:
 @bp.get("/projects/<code>/activities/<int:number>")
 @allow("project.read")
 def show_activity(code: str, number: int) -> str:
-    """Show an activity and what the reader can do about it."""
     return _render_activity(project_queries.project(code), number)
 
 

@@ -20,7 +20,6 @@ from micro_projects.web.forms import Form
 
 
 def get_permitted_place(code: str, name: str) -> Place:
-    """Return the area with this code. Raises `Refused` if the current user lacks permission `name` there."""
     place = place_queries.place(code)
     require(may(get_actor(), name, place.id, place.path), NOT_ALLOWED)
     return place
@@ -29,9 +28,7 @@ def get_permitted_place(code: str, name: str) -> Place:
 def handle_bank_form(
     template: str, form: Form, do: Callable[[datetime], Any], then: Callable[[], str], **context: Any
 ) -> ResponseReturnValue:
-    """Render the form or, on a valid POST, run `do` in a write transaction and redirect (303) to the URL `then()`
-    returns.
-    """
+    """On a valid POST, run `do` in a write transaction and redirect to the URL that `then()` returns."""
     return handle_form(
         form,
         do,

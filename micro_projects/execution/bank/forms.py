@@ -34,8 +34,6 @@ _PERMIT_HINT = _l("请按银行开户许可证填写，具体到支行。")
 
 
 class Account(Form):
-    """The form for a bank account's details."""
-
     holder = StringField(_l("户名"), [required(), at_most(80)])
     bank = StringField(_l("开户行"), [required(), at_most(80)], description=_PERMIT_HINT)
     number = StringField(_l("银行账号"), [required(), at_most(50)], description=_l("保存后只显示最后四位。"))
@@ -68,8 +66,6 @@ class ContributorCallBackForm(Form):
 
 
 class Reason(Form):
-    """A form with only a required, non-public reason."""
-
     reason = TextAreaField(
         _l("理由"), [required(), at_most(500)], description=_l("仅对方和审计员可见，不公开。")
     )
@@ -82,14 +78,10 @@ def _build_checkbox_list(label: Any) -> SelectMultipleField:
 
 
 class ChoosePayments(Form):
-    """The form for selecting the payments of a new order."""
-
     payments = _build_checkbox_list(_l("本次支付的款项"))
 
 
 class NotPaid(Form):
-    """The form for reporting which payments of an order the bank did not make, and why."""
-
     payments = _build_checkbox_list(_l("支付失败的款项"))
     reason = TextAreaField(
         _l("银行反馈的原因"),
@@ -99,8 +91,6 @@ class NotPaid(Form):
 
 
 class Upload(Form):
-    """The form for uploading a bank statement."""
-
     file = FileField(
         _l("对账单文件"),
         [FileOrRows(_l("请选择对账单文件。"))],
@@ -122,8 +112,6 @@ class Upload(Form):
 
 
 class PaymentListForm(Form):
-    """The form for uploading the finance office's list of payments."""
-
     file = FileField(
         _l("付款清单"),
         [FileOrRows(_l("请选择付款清单。"))],
@@ -133,15 +121,11 @@ class PaymentListForm(Form):
 
 
 class FindLinesForm(Form):
-    """The form for finding bank lines by counterparty and memo text."""
-
     who = StringField(_l("对方户名"), [at_most(80)], description=_l("请按流水中的户名填写，留空则不限。"))
     words = StringField(_l("摘要关键词"), [at_most(80)], description=_l("例如“工资”，留空则不限。"))
 
 
 class ExplainTogether(Form):
-    """The form for explaining several bank lines with one reason."""
-
     lines = _build_checkbox_list(_l("待说明的流水"))
     ground = RadioField(
         _l("收支类别"),
@@ -161,8 +145,6 @@ class ExplainTogether(Form):
 
 
 class ReconcileLineForm(Form):
-    """The form for matching or explaining one bank line."""
-
     what = RadioField(_l("对应账目或类别"), [require_choice()])
     reason = TextAreaField(
         _l("认定依据"),

@@ -49,9 +49,7 @@ def _build_balance_change() -> Any:
 
 
 def matches() -> Iterator[Finding]:
-    """Yield a finding for each bank line whose amount differs from the signed sum of its matched postings,
-    including returned ones.
-    """
+    """Report lines that differ from the signed sum of their matched postings, returned ones included."""
     debit = aliased(LedgerAccount)
     return_match = aliased(BankMatch)
     returns = select(return_match.at).where(return_match.sent_back, return_match.undone_at.is_(None))
@@ -70,7 +68,6 @@ def matches() -> Iterator[Finding]:
 
 
 def orders() -> Iterator[Finding]:
-    """Yield a finding for each payment order whose total differs from the sum of its payments."""
     is_counted = or_(OrderedPayment.dropped_at.is_(None), OrderedPayment.unpaid != "")
     query = (
         select(PaymentOrder.id, PaymentOrder.total, func.coalesce(func.sum(OrderedPayment.amount), 0))

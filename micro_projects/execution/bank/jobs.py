@@ -48,7 +48,6 @@ def _list_month_jobs(cycle_id: int, first: datetime, last: datetime, until: date
 
 
 def reconcile(due: Due, now: datetime) -> None:
-    """Publish the bank reconciliation for the cycle and month in the job's key."""
     cycle_id, _, end = due.key.partition(":")
     difference_actions.reconcile(
         CLOCK_ACTOR, cycle_queries.by_id(int(cycle_id)), datetime.fromisoformat(end), now
@@ -62,7 +61,6 @@ def find_earlier_sendings(now: datetime) -> Iterator[Due]:
 
 
 def disclose_sending(due: Due, now: datetime) -> None:
-    """Disclose the sending of the payment in the job's key."""
     sending_actions.disclose_earlier_sending(
         CLOCK_ACTOR, db.session.get_one(PaymentRequest, int(due.key)), now
     )

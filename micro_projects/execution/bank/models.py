@@ -118,10 +118,7 @@ class PaymentOrder(HasState, Base):
 
 
 class OrderedPayment(Base):
-    """A payment or refund within an order, to the account confirmed at the time.
-
-    It is in at most one active order.
-    """
+    """A payment or refund to the account confirmed at the time; it is in at most one active order."""
 
     __tablename__ = "ordered_payment"
     __table_args__ = (

@@ -61,7 +61,6 @@ label_task("bank.review", NC_("task", "复核流水说明"), Button.CHECK)
 
 
 def list_bank_steps(scope: Scope) -> list[NextStep]:
-    """Return the steps of the scope's unsent money, payee accounts, orders and bank lines."""
     if not is_wanted(scope):
         return []
     payments = step_queries.list_unsent_payments(scope.place_ids)

@@ -69,7 +69,6 @@ def last_called(contractor_id: int) -> str:
 
 
 def is_used_elsewhere(account: PayeeAccount) -> bool:
-    """Return whether another contractor's confirmed account has the same number."""
     other = get_alias(PayeeAccount, "other")
     query = select(other.id).where(
         other.number_index == account.number_index,
@@ -88,10 +87,7 @@ class ContractorInArea(NamedTuple):
 
 
 def contractor_in_finance_area(credit_code: str, by: Actor) -> ContractorInArea:
-    """Return the contractor and an area where it works and `by` does finance.
-
-    Raises `Refused` (404) if there is none.
-    """
+    """Return the contractor and an area where it works and `by` does finance."""
     engagements = select_engaged_contractors(in_places(by))
     query = (
         select(Contractor, engagements.c.place_id, engagements.c.path)
@@ -111,13 +107,11 @@ def in_places(by: Actor) -> ColumnElement[bool]:
 
 
 def paying_account(place_id: int) -> PayingAccount | None:
-    """Return the area's own open paying account, or None."""
     query = select(PayingAccount).where(PayingAccount.place_id == place_id, PayingAccount.closed_at.is_(None))
     return db.session.scalar(query)
 
 
 def accounts(place_id: int) -> Sequence[PayingAccount]:
-    """Return the area's open and closed paying accounts, newest first."""
     query = select(PayingAccount).where(PayingAccount.place_id == place_id)
     return db.session.scalars(query.order_by(PayingAccount.id.desc())).all()
 
@@ -193,9 +187,7 @@ class UnorderedPayment(NamedTuple):
 
     @property
     def is_ready(self) -> bool:
-        """Whether this payment or refund can be sent to the bank now: the payee has a confirmed account and the
-        money is neither frozen nor on hold.
-        """
+        """Whether the payee has a confirmed account and the money is neither frozen nor on hold."""
         return self.account_id is not None and not self.is_frozen and not self.is_held
 
 
@@ -290,7 +282,6 @@ def refunds_to_order() -> Select[*tuple[Any, ...]]:
 
 
 def pledge_of(refund_id: int | None) -> Pledge:
-    """Return the pledge to which a refund movement belongs."""
     query = select(Pledge).join(PledgeMove, PledgeMove.pledge_id == Pledge.id)
     return db.session.scalars(query.where(PledgeMove.id == refund_id)).one()
 
@@ -300,9 +291,7 @@ MOST_IN_ORDER = 200
 
 
 def to_order(path: str) -> Sequence[UnorderedPayment]:
-    """Return the payments (earliest due first) and then the refunds in and below an area that are not yet in a bank
-    payment order.
-    """
+    """Return the payments (earliest due first) and then the refunds that are not yet in an order."""
     payments = db.session.execute(*_select_unordered_payments(path))
     refunds = db.session.execute(*_select_unordered_refunds(path))
     return [
@@ -313,7 +302,6 @@ def to_order(path: str) -> Sequence[UnorderedPayment]:
 
 @built_once
 def _select_unordered_payments(path: str) -> Executable:
-    """Build the query for released payments in and below an area that are not yet in a bank payment order."""
     return left_to_order(PaymentRequest.project_id.in_(subjects_below("project", [path]))).add_columns(
         false(), sending_queries.is_stopped()
     )
@@ -321,12 +309,10 @@ def _select_unordered_payments(path: str) -> Executable:
 
 @built_once
 def _select_unordered_refunds(path: str) -> Executable:
-    """Build the query for contributors' refunds in and below an area that are not yet in a bank payment order."""
     return refunds_to_order().where(starts_with(SubjectRow.path, path))
 
 
 def next_number(model: type[PaymentOrder | BankStatement], place_id: int) -> int:
-    """Return the area's next order or statement number."""
     return (db.session.scalar(select(func.max(model.number)).where(model.place_id == place_id)) or 0) + 1
 
 
@@ -343,7 +329,6 @@ def orders(place_id: int, before: int = 0, limit: int = 31) -> Sequence[tuple[Pa
 
 
 def order(place_id: int, number: int) -> PaymentOrder:
-    """Return an area's payment order by number. Raises `Refused` (404) if there is none."""
     query = select(PaymentOrder).where(PaymentOrder.place_id == place_id, PaymentOrder.number == number)
     return require_found(db.session.scalar(query), NO_SUCH)
 
@@ -376,16 +361,13 @@ class OrderLine(NamedTuple):
 
     @property
     def still_holds(self) -> bool:
-        """Whether this line of a bank payment order can still be paid: the payee account is usable and the payment
-        is not reversed, paid or frozen.
-        """
+        """Whether the payee's account is usable and the payment is not reversed, paid or frozen."""
         usable = self.account.state == "confirmed" and self.account.holder == self.payee
         stopped = self.is_reversed or self.is_shown or self.is_frozen or self.is_held
         return usable and self.wrapped is not None and not stopped
 
 
 def in_order(order_id: int) -> Sequence[OrderLine]:
-    """Return an order's payments and refunds, in the order they were added."""
     rows = [
         *db.session.execute(*_select_order_payments(order_id)),
         *db.session.execute(*_select_order_refunds(order_id)),
@@ -395,9 +377,6 @@ def in_order(order_id: int) -> Sequence[OrderLine]:
 
 @built_once
 def _select_order_payments(order_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the query for the contractor payments in a bank payment order, each with its project, payee account and
-    key, and whether it is reversed, paid or frozen.
-    """
     is_reversed = exists().where(Posting.act == "reverse", Posting.voucher_id == OrderedPayment.payment_id)
     is_matched = exists().where(
         Posting.act.in_(PAID_OUT),
@@ -431,9 +410,6 @@ def _select_order_payments(order_id: int) -> Select[*tuple[Any, ...]]:
 
 @built_once
 def _select_order_refunds(order_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the query for the contributors' refunds in a bank payment order, each with its project, payee account
-    and key, and whether it is paid or frozen.
-    """
     debit = aliased(LedgerAccount)
     return (
         select(

@@ -90,12 +90,10 @@ def is_account_number(number: str) -> bool:
 
 
 def same_name(one: str, other: str) -> bool:
-    """Return whether two names are equal, ignoring character width, case and whitespace."""
     return plain_name(one) == plain_name(other)
 
 
 def plain_name(name: str) -> str:
-    """Normalise a name for comparison: NFKC, no whitespace, case-folded."""
     return re.sub(r"\s", "", normalize("NFKC", name)).casefold()
 
 
@@ -106,18 +104,13 @@ FEWEST_SIGNS = 2
 
 
 def matches_pattern(who: str, words: str, name: str, text: str) -> bool:
-    """Return whether a bank line's counterparty `name` equals `who` (empty matches anyone) and its memo `text`
-    contains `words`.
-    """
+    """The counterparty `name` must equal `who` (empty matches anyone), and `text` contain `words`."""
     name_matches = not plain_name(who) or plain_name(who) == plain_name(name)
     return name_matches and plain_name(words) in plain_name(text)
 
 
 def find_months_above(limit: Money, explained: Iterable[tuple[date, Money]]) -> set[date]:
-    """Return the first day of each month in which the lines total more than `limit`.
-
-    Receipts do not offset payments.
-    """
+    """Return the first day of each month over `limit`. Receipts do not offset payments."""
     totals: dict[date, int] = {}
     for booked_on, amount in explained:
         month = booked_on.replace(day=1)
@@ -126,7 +119,6 @@ def find_months_above(limit: Money, explained: Iterable[tuple[date, Money]]) -> 
 
 
 def next_month(day: date) -> date:
-    """Return the first day of the month after `day`."""
     return (day.replace(day=1) + timedelta(days=31)).replace(day=1)
 
 
@@ -157,7 +149,6 @@ _CODE = re.compile(r"(?<![A-Z0-9])([A-Z][A-Z0-9]*(?:-[A-Z0-9]+)*-[PRF][0-9]{1,6}
 
 
 def codes_in(text: str) -> frozenset[str]:
-    """Return the payment, refund and order reference codes found in a bank memo."""
     return frozenset(_CODE.findall(normalize("NFKC", text).upper()))
 
 
@@ -166,7 +157,6 @@ _SENT_BACK = re.compile(_BACK, re.IGNORECASE)
 
 
 def says_sent_back(text: str) -> bool:
-    """Return whether a bank memo says that a payment was returned."""
     return _SENT_BACK.search(text) is not None
 
 
@@ -198,8 +188,6 @@ class Movement:
 
 @dataclass(frozen=True, slots=True)
 class MatchableLine:
-    """A bank line reduced to the fields used for matching."""
-
     id: int
     amount: Money
     on: date
@@ -210,9 +198,7 @@ class MatchableLine:
 
 
 def fits(line: MatchableLine, movement: Movement) -> bool:
-    """Return whether a bank line matches a ledger movement: equal amount, and the same code, returned payment or
-    name and date.
-    """
+    """A match needs an equal amount, and the same code, returned payment, or name and date."""
     if line.amount != movement.amount:
         return False
     if movement.code and movement.code in line.codes:
@@ -226,10 +212,7 @@ def fits(line: MatchableLine, movement: Movement) -> bool:
 def find_unique_matches(
     lines: Sequence[MatchableLine], movements: Sequence[Movement], never: Collection[tuple[int, int]] = ()
 ) -> list[tuple[MatchableLine, Movement]]:
-    """Return the unambiguous one-to-one matches between bank lines and ledger movements.
-
-    `never` holds (line id, posting id) pairs that a person has ruled out.
-    """
+    """`never` holds the (line id, posting id) pairs that a person has ruled out."""
     by_amount: dict[Money, list[Movement]] = {}
     for movement in movements:
         by_amount.setdefault(movement.amount, []).append(movement)
@@ -249,7 +232,6 @@ def find_unique_matches(
 
 
 def _count_keys(keys: Iterable[int]) -> dict[int, int]:
-    """Count the occurrences of each key."""
     counts: dict[int, int] = {}
     for key in keys:
         counts[key] = counts.get(key, 0) + 1
@@ -281,5 +263,4 @@ def went_out(amounts: Iterable[Money]) -> Money:
 
 
 def came_in(amounts: Iterable[Money]) -> Money:
-    """Return the total of the incoming (positive) amounts."""
     return Money.sum(amount for amount in amounts if amount > ZERO)

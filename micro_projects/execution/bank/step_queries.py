@@ -63,7 +63,6 @@ def list_refunds(place_ids: Sequence[int]) -> Sequence[RefundRow]:
 
 
 def list_paying_accounts() -> Sequence[PayingAccountRow]:
-    """Return all paying accounts, closed ones too, with their areas."""
     return db.session.execute(*_select_paying_accounts()).all()
 
 

@@ -29,8 +29,6 @@ class UnsentRow(AccountRow, Protocol):
 
 
 class PaymentRow(UnsentRow, Protocol):
-    """A released payment."""
-
     project_id: int
     contractor_id: int
     released_by: int
@@ -44,8 +42,6 @@ class PaymentRow(UnsentRow, Protocol):
 
 
 class RefundRow(UnsentRow, Protocol):
-    """A refund to a contributor."""
-
     name: str
 
 
@@ -63,8 +59,6 @@ class PayeeRow(AccountRow, Protocol):
 
 
 class PayingAccountRow(Protocol):
-    """A paying account with its area."""
-
     id: int
     closed_at: datetime | None
     Place: Place

@@ -37,8 +37,6 @@ from micro_projects.web.formatting import ZONE
 
 
 class AccountToVerify(NamedTuple):
-    """A payee account awaiting call-back verification."""
-
     payee: str
     code: str
     """The contractor's credit code or, for a refund account, the project code."""
@@ -56,7 +54,6 @@ class AccountToVerify(NamedTuple):
 
 
 def to_check(by: Actor) -> Sequence[AccountToVerify]:
-    """Return the payee accounts awaiting verification in the actor's finance areas, oldest first."""
     return [account for account, _ in checks(by)]
 
 
@@ -72,7 +69,6 @@ def checks(by: Actor) -> Sequence[tuple[AccountToVerify, bool]]:
 
 @built_once
 def _select_accounts_to_verify(actor: Actor) -> Executable:
-    """Build the query for contractor and refund accounts awaiting verification in the actor's finance areas."""
     contractor_ids = select(select_engaged_contractors(in_places(actor)).c.contractor_id)
     account = (PayeeAccount.tail, PayeeAccount.entered_at)
     is_own = PayeeAccount.person_id == actor.id
@@ -99,8 +95,6 @@ def _select_accounts_to_verify(actor: Actor) -> Executable:
 
 
 class AccountWorkload(NamedTuple):
-    """A paying account with its outstanding reconciliation work."""
-
     account: PayingAccount
     undecided: int
     """The number of unmatched, unexplained lines."""
@@ -111,17 +105,13 @@ class AccountWorkload(NamedTuple):
 
     @property
     def is_whole(self) -> bool:
-        """Whether bank statements were imported for this paying account and, if it is closed, they reach its
-        closing day.
-        """
+        """Whether statements were imported and, if the account is closed, they reach its closing day."""
         closed = self.account.closed_at
         return self.until is not None and (closed is None or self.until >= closed.astimezone(ZONE).date())
 
 
 def accounts(place_id: int) -> Sequence[AccountWorkload]:
-    """Return an area's paying bank accounts, newest first, each with its counts of unreconciled lines and payments
-    in transit, and the last day its statements cover.
-    """
+    """Return an area's paying accounts, newest first, with their open work and last statement day."""
     workloads = [AccountWorkload(*row) for row in db.session.execute(*_select_account_workloads(place_id))]
     last = last_entered(workload.account for workload in workloads)
     reached = sorted(
@@ -133,9 +123,6 @@ def accounts(place_id: int) -> Sequence[AccountWorkload]:
 
 @built_once
 def _select_account_workloads(place_id: int) -> Executable:
-    """Build the query for an area's paying accounts with their unmatched lines, payments in transit and last
-    statement day.
-    """
     lines = select(func.count()).where(BankLine.account_id == PayingAccount.id, unmatched())
     is_matched = exists().where(
         BankMatch.posting_id == Posting.id,

@@ -18,10 +18,7 @@ from micro_projects.web.access import permit
 
 
 def classify_grant(by: Actor, cycle: Cycle, top_up: TopUp | None, codes: Codes, now: datetime) -> None:
-    """Assign budget codes to a cycle's grant, or to `top_up` if given.
-
-    Payments without codes of their own use those of the cycle's grant.
-    """
+    """Classify the grant, or `top_up` if given. Payments without their own codes use the grant's."""
     permit(by, "project.classify", cycle.place_id, cycle.path)
     _store_codes(by, cycle.id, codes, now, top_up_id=top_up.id if top_up else None)
     audit_trail.write_audit_entry(
@@ -40,10 +37,7 @@ def classify_payment(
 
 
 def store_inherited_codes(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
-    """Store a payment's inherited budget codes as its own when it is released.
-
-    The person releasing it saw these codes, so later changes to the grant's codes must not affect it.
-    """
+    """The releaser saw these codes, so later changes to the grant's must not affect the payment."""
     effective = queries.of_payment(project, request)
     if effective is not None and effective.source != "own":
         assert project.cycle_id is not None
@@ -59,7 +53,6 @@ def _store_codes(
     top_up_id: int | None = None,
     payment_id: int | None = None,
 ) -> None:
-    """Store budget codes for a cycle's grant, or for the given top-up or payment."""
     db.session.add(
         BudgetCode(
             cycle_id=cycle_id,

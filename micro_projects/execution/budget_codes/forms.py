@@ -29,7 +29,6 @@ class Classify(Form):
     )
 
     def codes(self) -> Codes:
-        """Return the entered budget codes, normalised. Raises `Refused` (422) if one is malformed."""
         return rules.parse_codes(
             *(field.data or "" for field in (self.item, self.functional, self.economic, self.department))
         )

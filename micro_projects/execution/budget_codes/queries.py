@@ -38,12 +38,10 @@ OF_YEAR = and_(BudgetCode.top_up_id.is_(None), BudgetCode.payment_id.is_(None))
 
 
 def codes(row: BudgetCode) -> Codes:
-    """Convert a `BudgetCode` row to a `Codes` value."""
     return Codes(row.item, row.functional, row.economic, row.department)
 
 
 def of_grant(cycle_id: int, top_up_id: int | None = None) -> Codes | None:
-    """Return the current budget codes of a cycle's grant or of the given top-up, or None."""
     condition = OF_YEAR if top_up_id is None else BudgetCode.top_up_id == top_up_id
     query = select(BudgetCode).where(BudgetCode.cycle_id == cycle_id, condition)
     row = db.session.scalar(query.order_by(BudgetCode.id.desc()).limit(1))
@@ -51,10 +49,7 @@ def of_grant(cycle_id: int, top_up_id: int | None = None) -> Codes | None:
 
 
 def suggested(cycle: Cycle) -> Codes | None:
-    """Return budget codes to prefill for a cycle's grant, or None.
-
-    Prefers the latest codes in this cycle, then in this community, then in a neighbouring community.
-    """
+    """Prefer the latest codes in this cycle, then in this community, then in a neighbouring one."""
     parent_path = "".join(cycle.path.rstrip("/").rpartition("/")[:2])
     query = (
         select(BudgetCode)
@@ -68,8 +63,6 @@ def suggested(cycle: Cycle) -> Codes | None:
 
 
 class PaymentCodes(NamedTuple):
-    """A payment's budget codes and their source."""
-
     codes: Codes
     source: str
     """`own`, `alike` (from the latest payment for the same kind of project) or `grant`."""
@@ -116,10 +109,7 @@ def _select_payment_codes(
 
 
 def of_payments(payments: Collection[int], cycles: Collection[int]) -> dict[int | None, dict[int, Codes]]:
-    """Return the current budget codes of payments and grants as `{payment id: {cycle id: codes}}`.
-
-    The codes of the cycles' grants are under the key None.
-    """
+    """Return `{payment id: {cycle id: codes}}`, with the codes of the grants under the key None."""
     newest = (
         select(func.max(BudgetCode.id))
         .where(
@@ -156,10 +146,7 @@ class Grant(NamedTuple):
 
 
 def grants(path: str, cycles: Collection[int]) -> Sequence[Grant]:
-    """Return the grants and top-ups, with budget codes, of cycles at or below the area `path`.
-
-    Covers open cycles and those in `cycles`. Runs three queries.
-    """
+    """Return the grants and top-ups, with their codes, of open cycles and those in `cycles`."""
     running = _has_batch(Cycle.id, or_(_BATCH.state == "open", _BATCH.id.in_(cycles)))
     conditions = (SubjectRow.path.startswith(path, autoescape=True), running)
     given = case((Posting.credit_id == LedgerAccount.id, Posting.amount), else_=-Posting.amount)

@@ -59,5 +59,4 @@ def parse_codes(item: str, functional: str, economic: str, department: str) -> C
 
 
 def _normalise_code(code: str) -> str:
-    """Normalise full-width characters in a budget code and remove whitespace."""
     return re.sub(r"\s", "", normalize("NFKC", code))

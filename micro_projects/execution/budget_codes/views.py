@@ -31,7 +31,6 @@ from micro_projects.web.optimistic_lock import Values, guard_edit, record_values
 @bp.route("/c/<place>/<cycle:year>/money/top-ups/<int:number>/codes", methods=["GET", "POST"])
 @allow("project.classify")
 def classify_grant(place: str, year: Slug, number: int | None = None) -> ResponseReturnValue:
-    """Show and handle the budget code form for a cycle's grant, or for top-up `number`."""
     community = place_queries.place(place)
     cycle = cycle_queries.cycle(place, year)
     require(may(get_actor(), "project.classify", cycle.place_id, cycle.path), NOT_ALLOWED)
@@ -66,7 +65,6 @@ def classify_grant(place: str, year: Slug, number: int | None = None) -> Respons
 @bp.route("/projects/<code>/payments/<int:number>/codes", methods=["GET", "POST"])
 @allow("project.classify")
 def classify_payment(code: str, number: int) -> ResponseReturnValue:
-    """Show and handle the budget code form for one payment."""
     project = project_queries.project(code)
     request = project_queries.payment(project.id, number)
 
@@ -93,5 +91,4 @@ def classify_payment(code: str, number: int) -> ResponseReturnValue:
 
 
 def _read_codes(codes: Codes | None) -> Values:
-    """Return stored codes as form data."""
     return asdict(codes) if codes else dict.fromkeys(field.name for field in fields(Codes))

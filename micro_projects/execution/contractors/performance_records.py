@@ -145,7 +145,6 @@ def _select_defect_count(until: datetime) -> Any:
 
 
 def _build_record(*counts: Any) -> PerformanceRecord:
-    """Build a contractor's performance record from one row of counts, treating NULL as zero."""
     *numbers, penalty, terminated = counts
     fen = penalty.fen if isinstance(penalty, Money) else int(penalty or 0)
     contracts, replaced, steps, late, returned, failed, findings, answers, solved = (

@@ -51,13 +51,11 @@ def has_quoted(contractor_id: int) -> bool:
 
 
 def suspended_until(contractor_id: int, now: datetime) -> datetime | None:
-    """Return when the contractor's current suspension ends, or None if it is not suspended."""
     return db.session.scalar(*_select_suspended_until(contractor_id, now))
 
 
 @built_once
 def _select_suspended_until(contractor_id: int, now: datetime) -> Select[datetime | None]:
-    """Build the query for the end of a contractor's current suspension (NULL if not suspended)."""
     return select(func.max(Suspension.ends_at)).where(
         Suspension.contractor_id == contractor_id, Suspension.state == "imposed", Suspension.ends_at > now
     )
@@ -70,7 +68,6 @@ def select_suspended(now: datetime) -> Select[int]:
 
 
 def own_suspended_until(person_id: int, now: datetime) -> datetime | None:
-    """Return when the suspension of the company this person represents ends, or None."""
     query = select_suspended(now).where(Contractor.person_id == person_id)
     return db.session.scalar(query.with_only_columns(func.max(Suspension.ends_at)))
 
@@ -78,10 +75,7 @@ def own_suspended_until(person_id: int, now: datetime) -> datetime | None:
 def suspension(
     project_id: int, contractor_id: int, ground: str, known_at: datetime | None = None
 ) -> Suspension | None:
-    """Return the existing suspension for this project, contractor and ground, or None.
-
-    A voided one counts only if it was voided at or after `known_at`, when the fact was already known.
-    """
+    """A voided suspension counts only if voided at or after `known_at`, when the fact was known."""
     not_void = Suspension.state != inline_literal("void")
     query = select(Suspension).where(
         Suspension.project_id == project_id,
@@ -109,23 +103,19 @@ def to_impose(project_id: int) -> Sequence[tuple[Suspension, Contractor]]:
 
 
 def find_hearing(project_id: int, number: int) -> Hearing | None:
-    """Return a project's hearing by its number, or None."""
     return db.session.scalar(select(Hearing).filter_by(project_id=project_id, number=number))
 
 
 def of_notice(notice_id: int) -> Suspension | None:
-    """Return the suspension that a notice announces, or None."""
     return db.session.scalar(select(Suspension).where(Suspension.notice_id == notice_id))
 
 
 def suspensions(contractor_id: int) -> Sequence[tuple[Suspension, Project, Notice]]:
-    """Return a contractor's 20 latest suspensions, newest first, each with its project and notice."""
     return [(row[0], row[1], row[2]) for row in db.session.execute(*_select_suspensions(contractor_id))]
 
 
 @built_once
 def _select_suspensions(contractor_id: int) -> Select[Suspension, Project, Notice]:
-    """Build the query for a contractor's 20 latest suspensions with their projects and notices."""
     return (
         select(Suspension, Project, Notice)
         .join(Project, Project.id == Suspension.project_id)
@@ -137,10 +127,7 @@ def _select_suspensions(contractor_id: int) -> Select[Suspension, Project, Notic
 
 
 def listed(words: str, now: datetime, after: int, limit: int) -> Sequence[tuple[Contractor, datetime | None]]:
-    """Return a page of contractors with ids above `after`, each with the end of its suspension or None.
-
-    `words` filters by part of the name or the start of the credit code.
-    """
+    """Return a page with each suspension's end; `words` matches in a name or starts a credit code."""
     until = (
         select(func.max(Suspension.ends_at))
         .where(
@@ -164,16 +151,12 @@ def listed(words: str, now: datetime, after: int, limit: int) -> Sequence[tuple[
 
 
 def open_change(contractor_id: int) -> RepresentativeChange | None:
-    """Return the contractor's pending change of representative, or None."""
     query = select(RepresentativeChange).where(RepresentativeChange.contractor_id == contractor_id)
     return db.session.scalar(query.where(RepresentativeChange.confirmed.is_(None)))
 
 
 def office_for(by: Actor, firm: Contractor) -> Holding | None:
-    """Return the officer role under which `by` may change this contractor's representative, or None.
-
-    Its area must contain one of the contractor's projects; any area qualifies if there are none.
-    """
+    """The officer's area must contain one of the contractor's projects, unless it has none."""
     paths = [project.path for project in works_in(firm.id)]
     offices = (holding for holding in by.holdings if holding.role == "officer")
     return next(

@@ -72,10 +72,7 @@ NOBODY_NAMED = Refusal("no_speaker_named", N_("本次更换已办结或退回。
 
 
 def propose(by: Actor, firm: Contractor, login: str, reason: str, now: datetime) -> RepresentativeChange:
-    """Propose the account `login` as the contractor's new representative and return the pending change.
-
-    The current representative is notified. Nothing changes until finance confirms.
-    """
+    """The current representative is notified. Nothing changes until finance confirms."""
     require("officer" in by.roles and firm.kind not in PAYEE_KINDS, NOT_ALLOWED)
     office = require_found(queries.office_for(by, firm), WORKS_ELSEWHERE)
     permit(by, "project.propose_speaker", office.place_id, office.path)
@@ -122,10 +119,7 @@ def propose(by: Actor, firm: Contractor, login: str, reason: str, now: datetime)
 
 
 def confirm(by: Actor, firm: Contractor, change_id: int, now: datetime) -> None:
-    """Confirm a change of representative as finance staff, and publish it.
-
-    The contractor's bank account is unchanged; changing it still needs the usual call-back check.
-    """
+    """The bank account is unchanged; changing it still needs the usual call-back check."""
     change = _require_pending_change(firm, change_id)
     permit(by, "project.confirm_speaker", change.place_id, change.path)
     require(by.id != change.proposed_by, refusals.OWN_WORK)
@@ -160,7 +154,6 @@ def confirm(by: Actor, firm: Contractor, change_id: int, now: datetime) -> None:
 
 
 def decline(by: Actor, firm: Contractor, change_id: int, now: datetime) -> None:
-    """Reject or withdraw a pending change of representative and notify those involved."""
     change = _require_pending_change(firm, change_id)
     permit(by, "project.decline_speaker", change.place_id, change.path)
     require(by.id == change.proposed_by or not conflict_queries.is_tied(by.id, firm.id, now), NOT_APART)
@@ -176,17 +169,13 @@ def decline(by: Actor, firm: Contractor, change_id: int, now: datetime) -> None:
 
 
 def _require_pending_change(contractor: Contractor, change_id: int) -> RepresentativeChange:
-    """Return the pending change of representative; raise `Refused` unless its id is `change_id`."""
     change = require_found(queries.open_change(contractor.id), NOBODY_NAMED)
     require(change.id == change_id, NOBODY_NAMED)
     return change
 
 
 def _require_eligible_representative(by: Actor, contractor: Contractor, new_id: int, now: datetime) -> None:
-    """Raise `Refused` if `by` has a conflict of interest or the new representative is ineligible.
-
-    Checked at both proposal and confirmation, which may be days apart.
-    """
+    """This is checked at both proposal and confirmation, which may be days apart."""
     require(by.id != new_id and not conflict_queries.is_tied(by.id, contractor.id, now), NOT_APART)
     candidate = people_queries.actor(new_id, now)
     require(candidate is not None and "contractor" in candidate.roles, NOT_A_CONTRACTOR)
@@ -197,10 +186,7 @@ def _require_eligible_representative(by: Actor, contractor: Contractor, new_id: 
 
 
 def _recompute_conflicts(contractor: Contractor, now: datetime) -> list[dict[str, Any]]:
-    """Recompute and store the contractor's conflicts of interest in its projects; return them as log facts.
-
-    People with a conflict may not award, inspect or pay.
-    """
+    """Store the conflicts and return them as log facts; such people may not award, inspect or pay."""
     ties = []
     for project, invitation in queries.live_bids(contractor.id):
         ties += note_ties(
@@ -210,7 +196,6 @@ def _recompute_conflicts(contractor: Contractor, now: datetime) -> list[dict[str
 
 
 def _build_audit_details(change: RepresentativeChange) -> dict[str, Any]:
-    """Return the audit trail details for a change of a contractor's representative."""
     return {"contractor": change.contractor_id, "person": change.new_id, "place": change.place_id}
 
 

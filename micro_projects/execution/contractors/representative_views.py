@@ -29,13 +29,11 @@ from micro_projects.web.transactions import begin_write
 @bp.route("/contractors/<credit_code>/speaker", methods=["GET", "POST"])
 @allow("project.read_speaker")
 def speaker(credit_code: str) -> ResponseReturnValue:
-    """Show a contractor's representative and any pending change, and handle an officer's proposal."""
     contractor = award_queries.contractor(credit_code)
     form = RepresentativeForm()
     by = get_actor()
 
     def render_page(refused: Refused | None) -> str:
-        """Render the page for changing a contractor's representative, with the actions the user may take."""
         change = queries.open_change(contractor.id)
         elsewhere = "officer" in by.roles and not change and queries.office_for(by, contractor) is None
         tied = conflict_queries.is_tied(by.id, contractor.id, now())
@@ -93,7 +91,6 @@ def _explain_code_obstacle(contractor: Contractor) -> list[str]:
 @bp.post("/contractors/<credit_code>/speaker/confirm")
 @allow("project.confirm_speaker")
 def confirm_speaker(credit_code: str) -> ResponseReturnValue:
-    """Confirm the pending change of a contractor's representative and redirect back."""
     with publish() as at:
         representative_actions.confirm(
             get_actor(), award_queries.contractor(credit_code), request.form.get("change", 0, int), at
@@ -105,7 +102,6 @@ def confirm_speaker(credit_code: str) -> ResponseReturnValue:
 @allow("project.decline_speaker")
 @ask_first(DECLINE_IS_FINAL)
 def decline_speaker(credit_code: str) -> ResponseReturnValue:
-    """Reject the pending change of a contractor's representative and redirect back."""
     with begin_write() as at:
         representative_actions.decline(
             get_actor(), award_queries.contractor(credit_code), request.form.get("change", 0, int), at

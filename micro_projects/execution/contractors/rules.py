@@ -89,16 +89,12 @@ class PerformanceRecord:
 
     @property
     def on_time(self) -> int | None:
-        """The percentage of the contractor's deliveries, acceptance requests and rectifications completed on time,
-        or None if there were none.
-        """
+        """The percentage of deliveries, acceptance requests and rectifications on time; None if none."""
         return (self.steps - self.late) * 100 // self.steps if self.steps else None
 
     @property
     def fixed(self) -> int | None:
-        """The percentage of surveyed residents who said the contractor's projects solved their problem, or None
-        without answers.
-        """
+        """The percentage of surveyed residents who said their problem was solved; None without answers."""
         return self.solved * 100 // self.answers if self.answers else None
 
 

@@ -104,7 +104,6 @@ def _post_suspension_notice(
 
 
 def _build_log_facts(contractor: Contractor, suspension: Suspension) -> dict[str, Any]:
-    """Return the public log facts naming the contractor and the ground for suspension."""
     return {
         "contractor": {"credit_code": contractor.credit_code, "name": mark_name(contractor)},
         "ground": suspension.ground,
@@ -112,9 +111,7 @@ def _build_log_facts(contractor: Contractor, suspension: Suspension) -> dict[str
 
 
 def impose_after_notice(project: Project, by: Actor, now: datetime) -> None:
-    """Impose and publish the suspensions of the project's contractors from quoting whose public notice (E7) has
-    taken effect.
-    """
+    """Impose and publish the suspensions from quoting whose public notice (E7) has taken effect."""
     permit(by, "project.impose_suspension", project.place_id, project.path)
     for suspension, contractor in contractor_queries.to_impose(project.id):
         until = rules.add_months(now.astimezone(ZONE).date(), get_ruleset(project).suspension_months)
@@ -137,9 +134,7 @@ def impose_after_notice(project: Project, by: Actor, now: datetime) -> None:
 
 
 def suspension_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now: datetime) -> None:
-    """Apply an upheld objection to the public notice (E7) of a contractor's suspension: outcome `fact` posts a
-    correction, any other voids the suspension.
-    """
+    """On an upheld objection to E7, outcome `fact` posts a correction; any other voids the suspension."""
     notice = as_corrected(notice, project)
     suspension = contractor_queries.of_notice(notice.id)
     if suspension is None or suspension.state != "noticed":
@@ -195,5 +190,4 @@ def announce_decision(
 
 
 def _transition_suspension(suspension: Suspension, act: str, by: Actor, now: datetime) -> None:
-    """Apply the state transition `act` (`impose`, `void` or `lift`) to a contractor's suspension from quoting."""
     apply_transition(suspension, SUSPENSION, act, by=by, at=now, contractor=suspension.contractor_id)

@@ -55,7 +55,6 @@ def _load_open_hearing(project: Project, number: int) -> tuple[Hearing, Contract
 @bp.route("/projects/<code>/hearings/<int:number>/answer", methods=["GET", "POST"])
 @allow("project.answer_hearing")
 def answer_hearing(code: str, number: int) -> ResponseReturnValue:
-    """Show and handle a contractor's answer to a possible suspension."""
     project = project_queries.project(code)
     hearing, contractor = _load_open_hearing(project, number)
     require(parties.acts_for(get_actor(), project, contractor), refusals.NOT_YOUR_CONTRACT)
@@ -78,7 +77,6 @@ def answer_hearing(code: str, number: int) -> ResponseReturnValue:
 @bp.route("/projects/<code>/hearings/<int:number>/decide", methods=["GET", "POST"])
 @allow("project.decide_hearing")
 def decide_hearing(code: str, number: int) -> ResponseReturnValue:
-    """Show and handle the officer's decision whether to suspend a contractor."""
     project = project_queries.project(code)
     hearing, contractor = _load_open_hearing(project, number)
     form = _Decision()

@@ -27,7 +27,6 @@ from micro_projects.web.optimistic_lock import Values, guard_edit, record_values
 @bp.route("/contractor", methods=["GET", "POST"])
 @allow("project.register_contractor")
 def register_contractor() -> ResponseReturnValue:
-    """Show and handle the form in which a contractor registers or updates its company."""
     company = award_queries.contractor_of(get_actor().id)
 
     def read_details() -> Values:
@@ -53,7 +52,6 @@ def register_contractor() -> ResponseReturnValue:
 @bp.get("/contractors")
 @allow("project.read")
 def contractors() -> str:
-    """List contractors with their performance records, searchable by name or credit code."""
     search = text.clean_line(request.args.get("q", ""))[:80]
     page = paging.page(
         queries.listed(search, now(), paging.after_id(), paging.SIZE + 1), lambda row: row[0].id
@@ -75,7 +73,6 @@ def contractors() -> str:
 @bp.get("/contractors/<credit_code>")
 @allow("project.read")
 def contractor(credit_code: str) -> ResponseReturnValue:
-    """Show a contractor's public page: performance record, suspensions and contracts."""
     company = award_queries.contractor(credit_code)
     if company.kind == "seller":  # named in public only on its receipts, which follow redactions
         code, number = seller_queries.locate_latest_claim(company)

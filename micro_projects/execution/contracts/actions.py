@@ -162,9 +162,7 @@ def require_may_sign(award: Award, now: datetime) -> None:
 
 
 def require_terms(project: Project, awarded: Money, terms: Terms, parts: Sequence[PlannedMilestone]) -> None:
-    """Raise `Refused` unless the contract amount is positive, within the award and committed funds, and the plan of
-    milestones (`parts`) is valid.
-    """
+    """The amount must be positive and within the award and committed funds, and `parts` a valid plan."""
     require(terms.amount > Money(0), NOTHING_TO_MOVE)
     limit = min(awarded, funds_queries.balance(project.id, "committed"))
     require(terms.amount <= limit, refusals.OVER_APPROVED, amount=terms.amount, limit=limit)
@@ -172,9 +170,7 @@ def require_terms(project: Project, awarded: Money, terms: Terms, parts: Sequenc
 
 
 def require_plan(project: Project, terms: Terms, parts: Sequence[PlannedMilestone]) -> None:
-    """Raise `Refused` if the weights, dates or payments of the milestones (`parts`), or the advance, do not fit the
-    contract terms.
-    """
+    """The milestones (`parts`) and the advance must fit the contract's terms."""
     ruleset = get_ruleset(project)
     weights = [part.weight for part in parts]
     require(rules.weights_whole(weights), refusals.WEIGHTS, sum=sum(weights))
@@ -230,7 +226,6 @@ def add_milestones(
 def _describe_contract(
     project: Project, signed_contract: Contract, contractor: Contractor, count: int
 ) -> Sentence:
-    """Return the public summary of a contract with `count` milestones, worded for the project's kind."""
     params = {"code": project.code, "title": project.title, "amount": signed_contract.amount}
     if project.kind == "works":
         return build_message(
@@ -254,7 +249,6 @@ def _describe_contract(
 def _post_and_disclose_contract(
     by: Actor, project: Project, signed_contract: Contract, parts: Sequence[PlannedMilestone], now: datetime
 ) -> None:
-    """Post the contract's amount to the ledger and publish its terms and milestones."""
     contractor = db.session.get_one(Contractor, signed_contract.contractor_id)
     message = _describe_contract(project, signed_contract, contractor, len(parts))
     project_actions.contract(
@@ -270,7 +264,6 @@ def _post_and_disclose_contract(
 def build_contract_facts(
     project: Project, signed: Contract, firm: Contractor, parts: Sequence[PlannedMilestone]
 ) -> dict[str, Any]:
-    """Return a contract's terms and milestones as facts for the public log."""
     return {
         **({"retains_advance": True} if signed.retains_advance else {}),
         **({"warranty_months": signed.warranty_months} if signed.warranty_months else {}),

@@ -108,7 +108,6 @@ class SignedContract(Correctable):
         return None if self.project.state in _OPEN_STATES else ACCOUNT_CLOSED
 
     def list_interested(self) -> Collection[int]:
-        """Return those recused from the project."""
         return hook_queries.list_recused_people(self.project.id)
 
     def assess(self, edit: Edit, now: datetime) -> Assessment:
@@ -241,7 +240,6 @@ def _set_signed_date(row: Contract | Milestone, column: str, signed: date) -> No
 
 
 def list_contract_records(project: Project) -> list[Correctable]:
-    """Return the contract in force, if there is one."""
     contract = project_queries.contract(project.id)
     if contract is None:
         return []

@@ -22,8 +22,6 @@ _LEAST_PERCENT = Decimal("0.01")
 
 
 class MilestoneRow(Form):
-    """The subform for one milestone."""
-
     class Meta(Form.Meta):
         """Subforms have no CSRF token of their own."""
 
@@ -38,7 +36,6 @@ class MilestoneRow(Form):
     due_on = DateField(_l("完成日期"), [Optional()])
 
     def is_empty(self) -> bool:
-        """Return whether every field of the row is blank."""
         return not any(
             (self.title.data, self.evidence.data, self.weight.data, self.amount.data, self.due_on.data)
         )
@@ -50,13 +47,10 @@ def _build_milestone_data(part: PlannedMilestone) -> dict[str, Any]:
 
 
 def _to_dict(record: PlannedMilestone | Terms) -> dict[str, Any]:
-    """Return the dataclass's fields as a shallow dict."""
     return {field.name: getattr(record, field.name) for field in fields(record)}
 
 
 class ContractForm(Form):
-    """The terms and milestones of a signed contract."""
-
     number = StringField(_l("合同编号"), [required(), at_most(60)])
     amount = MoneyField(_l("合同金额"), [required()])
     advance = MoneyField(_l("预付款"), [Optional()], description=_l("如无预付款可不填。"))
@@ -101,7 +95,6 @@ class ContractForm(Form):
         return is_valid
 
     def with_room(self) -> ContractForm:
-        """Pad the contract form with empty milestone rows up to the maximum and return it."""
         while len(self.milestones.entries) < ROWS:
             self.milestones.append_entry()
         return self
@@ -120,7 +113,6 @@ class ContractForm(Form):
         return form
 
     def terms(self) -> Terms:
-        """Return the entered contract number, amounts and dates."""
         terms = Terms(
             self.number.data,
             self.amount.data or ZERO,
@@ -139,7 +131,6 @@ class ContractForm(Form):
         return replace(terms, penalty=penalty, penalty_most=most, defect_days=self.repair_days.data or 0)
 
     def parts(self) -> list[PlannedMilestone]:
-        """Return the milestones entered in the non-empty rows."""
         return [
             PlannedMilestone(
                 subform.title.data,

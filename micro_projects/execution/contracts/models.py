@@ -114,10 +114,7 @@ class Variation(HasState, Base):
 
     @property
     def waits_for_council(self) -> bool:
-        """Whether the variation still awaits the council's decision.
-
-        The motion names only the project, so no other variation may replace this one in the meantime.
-        """
+        """The motion names only the project, so no other variation may replace this one meanwhile."""
         return self.council and self.state == "proposed"
 
 

@@ -28,10 +28,7 @@ RESUMED = N_(
 
 
 def suspend(by: Actor, project: Project, reason: str, until: date, now: datetime) -> Pause:
-    """Pause the work as the officer, publish the reason and expected end date, and return the pause.
-
-    The contractor's tasks are on hold until the work resumes.
-    """
+    """Publish the reason and expected end. The contractor's tasks are on hold until work resumes."""
     permit(by, "project.suspend", project.place_id, project.path)
     parties.require_no_conflict_of_interest(by, project)  # A pause extends the contractor's deadlines.
     require(reason.strip(), refusals.REASON_NEEDED)

@@ -28,7 +28,6 @@ def build_draft(
     pack: Ruleset,
     now: datetime,
 ) -> Document:
-    """Build the printable draft contract: parties, approved scope, milestones, payments and clauses."""
     columns = [
         (_("节点"), "text"),
         (_("所需佐证"), "text"),
@@ -95,7 +94,6 @@ def _build_retention_clause(ruleset: Ruleset, *, retains_advance: bool) -> str:
 def _build_clauses(
     kind: str, ruleset: Ruleset, *, warranty: bool = True, retains_advance: bool = False
 ) -> list[str]:
-    """Return the translated standard contract clauses for a project kind under the cycle's rules."""
     kind_clause = {
         "service": _("乙方应安排具备相应资格的人员到场；人员变动须提前告知社区，服务次数和时长不得减少。"),
         "goods": _("货物应当全新、合格，与报价的品牌和型号一致；开箱时甲方、监督员和乙方均应在场。"),

@@ -66,11 +66,9 @@ class PublishedDelay(Correctable):
         return delays
 
     def list_fields(self) -> Sequence[Field]:
-        """Return nothing: no figure is typed."""
         return ()
 
     def assess(self, edit: Edit, now: datetime) -> Assessment:
-        """Say where the figures come from."""
         return Assessment([build_message(RECOUNTED)])
 
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:

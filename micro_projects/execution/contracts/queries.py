@@ -31,7 +31,6 @@ class ContractBasis(NamedTuple):
 
 
 def basis(project: Project) -> ContractBasis | None:
-    """Return the inputs for drafting the project's contract, or None if there is no current award."""
     query = (
         select(Award, Quotation, Contractor)
         .join(Quotation, Quotation.id == Award.quotation_id)

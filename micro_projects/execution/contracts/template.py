@@ -13,8 +13,6 @@ from micro_projects.kernel.refusal import N_
 
 @dataclass(frozen=True, slots=True)
 class Terms:
-    """A contract's number, amounts and dates."""
-
     number: str
     amount: Money
     advance: Money
@@ -103,10 +101,7 @@ def draft_short(
 def drafted(
     kind: str, number: str, amount: Money, days: int, today: date, most_advance: Money
 ) -> tuple[Terms, list[PlannedMilestone]]:
-    """Return default terms and milestones for a contract that starts tomorrow and lasts `days`.
-
-    Payments are rounded down to whole yuan; the last one takes the remainder, so they total `amount`.
-    """
+    """Draft terms from tomorrow; payments round down to whole yuan and the last takes the remainder."""
     template = TEMPLATES[kind]
     advance = min(_take_percent_in_yuan(amount, template.advance), most_advance)
     starts = today + timedelta(days=1)

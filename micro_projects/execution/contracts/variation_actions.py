@@ -178,7 +178,6 @@ def obstacle(project: Project, variation: Variation) -> Refused | None:
 
 
 def _build_message_params(project: Project, variation: Variation) -> dict[str, object]:
-    """Return the message parameters that describe a variation and its project."""
     return {
         "code": project.code,
         "title": project.title,
@@ -189,7 +188,6 @@ def _build_message_params(project: Project, variation: Variation) -> dict[str, o
 
 
 def _build_log_facts(variation: Variation) -> dict[str, object]:
-    """Return the public log facts for a variation."""
     milestone = _get_varied_milestone(variation)
     return {
         **({"milestone": milestone.number} if milestone else {}),
@@ -215,10 +213,7 @@ def variation_decided(project: Project, carried: bool, by: Actor, now: datetime)
 
 
 def confirm_variation(by: Actor, project: Project, now: datetime) -> None:
-    """Confirm the open variation as the officer.
-
-    A minor one takes effect at once; one approved by the council goes on public notice (E6).
-    """
+    """A minor variation takes effect at once; one approved by the council goes on notice (E6)."""
     permit(by, "project.decide_variation", project.place_id, project.path)
     variation = require_found(queries.open_variation(project.id), refusals.NO_VARIATION)
     require_unbarred(by, project, "vary_officer", variation)
@@ -251,18 +246,15 @@ def _build_notice_text(project: Project, variation: Variation) -> Sentence:
 
 
 def _get_varied_milestone(variation: Variation) -> Milestone | None:
-    """Return the milestone that the variation changes, or None."""
     return db.session.get_one(Milestone, variation.milestone_id) if variation.milestone_id else None
 
 
 def _require_decided(project: Project, variation: Variation) -> None:
-    """Raise `Refused` if the variation is still waiting for the council's decision."""
     share = f"{get_ruleset(project).variation / 100:g}"
     require(not variation.waits_for_council, refusals.NEEDS_COUNCIL, share=share)
 
 
 def refuse_variation(by: Actor, project: Project, reason: str, now: datetime) -> None:
-    """Reject the open variation as the officer and publish the reason."""
     permit(by, "project.decide_variation", project.place_id, project.path)
     variation = require_found(queries.open_variation(project.id), refusals.NO_VARIATION)
     parties.require_no_conflict_of_interest(by, project)
@@ -276,11 +268,7 @@ def refuse_variation(by: Actor, project: Project, reason: str, now: datetime) ->
 
 
 def apply_after_notice(project: Project, by: Actor, now: datetime) -> None:
-    """Put the project's open contract variation into effect after its public notice (E6) ends, or let it lapse if
-    that is no longer possible.
-
-    A freeze on the funds only delays it.
-    """
+    """After notice E6, the variation takes effect, or lapses if it cannot; a freeze only delays it."""
     variation = queries.open_variation(project.id)
     if variation is None or variation.state != "noticed":
         return
@@ -295,9 +283,7 @@ def apply_after_notice(project: Project, by: Actor, now: datetime) -> None:
 
 
 def variation_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now: datetime) -> None:
-    """Apply an upheld objection to a contract variation's public notice (E6): outcome `fact` posts a correction,
-    any other voids the variation.
-    """
+    """On an upheld objection to E6, outcome `fact` posts a correction; any other voids the variation."""
     variation = queries.open_variation(project.id)
     if variation is None or variation.state != "noticed" or not is_latest_notice(notice, project):
         return
@@ -317,10 +303,7 @@ def variation_upheld(by: Actor, project: Project, outcome: str, notice: Notice, 
 
 
 def lapse(by: Actor, project: Project, variation: Variation, why: str, now: datetime) -> None:
-    """End a variation that can no longer take effect, publish why and notify the parties.
-
-    `why` is a key of `LAPSES`.
-    """
+    """End a variation that can no longer take effect; `why` is a key of `LAPSES`."""
     variation.decided_reason = why
     apply_transition(variation, VARIATION, "lapse", by=by, at=now, project=project.id, why=why)
     params = {"title": project.title, "number": variation.number, "why": build_message(LAPSES[why])}
@@ -333,7 +316,6 @@ def lapse(by: Actor, project: Project, variation: Variation, why: str, now: date
 
 
 def _announce_variation_ended(project: Project, variation: Variation, now: datetime) -> None:
-    """Send notifications and publish that a variation ended without taking effect."""
     params = {"code": project.code, "title": project.title, "number": variation.number}
     reason = variation.decided_reason
     message = build_message(REFUSED, **params, reason=reason) if reason else build_message(ENDED, **params)
@@ -344,7 +326,6 @@ def _announce_variation_ended(project: Project, variation: Variation, now: datet
 
 
 def _notify_parties(project: Project, variation: Variation, msgid: str, now: datetime) -> None:
-    """Notify the variation's proposer and the contractor of its outcome, using the message id `msgid`."""
     message = build_message(msgid, title=project.title, number=variation.number)
     inbox.send_notification(
         parties.with_representative(project, variation.proposed_by), message, f"{url(project)}/plan", now

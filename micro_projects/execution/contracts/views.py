@@ -36,7 +36,6 @@ FARTHEST = timedelta(days=5 * 366)
 @bp.route("/projects/<code>/contract", methods=["GET", "POST"])
 @allow("project.contract")
 def contract(code: str) -> ResponseReturnValue:
-    """Show and handle the contract form, prefilled with defaults for the project's kind."""
     project = queries.project(code)
     basis = contract_queries.basis(project)
     ruleset = get_contract_rules(project)
@@ -62,7 +61,6 @@ def contract(code: str) -> ResponseReturnValue:
 
 
 def _build_contract_form(project: Project, basis: ContractBasis | None) -> ContractForm:
-    """Build the contract form, prefilled from the award and quotation if `basis` is given."""
     if basis is None:
         return ContractForm().with_room()
     today = now().astimezone(ZONE).date()
@@ -117,7 +115,6 @@ def contract_text(code: str) -> ResponseReturnValue:
 @bp.route("/projects/<code>/start", methods=["GET", "POST"])
 @allow("project.start")
 def start(code: str) -> ResponseReturnValue:
-    """Show and handle the form for recording that work has started."""
     project = queries.project(code)
     form = Confirm()
     return handle_project_form(
@@ -135,7 +132,6 @@ def start(code: str) -> ResponseReturnValue:
 @bp.route("/projects/<code>/suspend", methods=["GET", "POST"])
 @allow("project.suspend")
 def suspend(code: str) -> ResponseReturnValue:
-    """Show and handle the form for pausing the work."""
     project = queries.project(code)
     form = Suspend()
     return handle_project_form(
@@ -155,7 +151,6 @@ def suspend(code: str) -> ResponseReturnValue:
 @bp.route("/projects/<code>/resume", methods=["GET", "POST"])
 @allow("project.resume")
 def resume(code: str) -> ResponseReturnValue:
-    """Show and handle the form for resuming paused work."""
     project = queries.project(code)
     form = Reason()
     return handle_project_form(

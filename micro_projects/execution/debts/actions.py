@@ -55,7 +55,6 @@ def follow_reduction(by: Actor, project: Project, contract: Contract, now: datet
 
 
 def propose_write_off(by: Actor, project: Project, contract_id: int, reason: str, now: datetime) -> None:
-    """Propose writing off all that is still owed under a contract."""
     permit(by, "project.propose_write_off", project.place_id, project.path)
     debt = _get_debt(by, project, contract_id, now)
     require(debt.owed, refusals.NOTHING_TO_RECLAIM)

@@ -10,8 +10,6 @@ from micro_projects.web.forms import Form, at_most, reject_personal_numbers, req
 
 
 class WriteOffForm(Form):
-    """Which debt cannot be recovered, and why."""
-
     contract = RadioField(_l("欠款"), [require_choice()], coerce=int)
     reason = TextAreaField(
         _l("理由"),
@@ -21,8 +19,6 @@ class WriteOffForm(Form):
 
 
 class WriteOffDecisionForm(Form):
-    """The second person's decision."""
-
     write_off = RadioField(
         _l("您的决定"),
         [require_choice()],

@@ -25,7 +25,6 @@ label_task("debt.record_repayment", NC_("task", "登记欠款到账"), Button.RE
 
 
 def list_debt_steps(scope: Scope) -> list[NextStep]:
-    """Return the steps of the scope's debts."""
     debts = queries.list_area_debts(scope.place_ids) if is_wanted(scope) else []
     debts = [debt for debt in debts if debt.owed]
     scope.filter_available(debt.representative_id for debt in debts)  # one query for all

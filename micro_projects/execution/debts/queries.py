@@ -41,7 +41,6 @@ def select_repaid(contract_id: Any) -> Select[Money]:
 
 
 def sum_repaid(contract_id: int) -> Money:
-    """Return the total of a contract's repayments that were not reversed."""
     return db.session.scalars(select_repaid(contract_id)).one()
 
 
@@ -105,7 +104,6 @@ def list_debts(*conditions: ColumnElement[bool]) -> list[Debt]:
 
 
 def list_area_debts(place_ids: Sequence[int]) -> list[Debt]:
-    """Return the debts in these communities."""
     return [_build_debt(row) for row in db.session.execute(*_select_area_debts(place_ids))]
 
 
@@ -115,17 +113,14 @@ def _select_area_debts(place_ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
 
 
 def list_project_debts(project_id: int) -> list[Debt]:
-    """Return a project's debts, in the order of its contracts."""
     return list_debts(Contract.project_id == project_id)
 
 
 def find_debt(contract_id: int) -> Debt | None:
-    """Return the debt under a contract, if there is one."""
     return next(iter(list_debts(Contract.id == contract_id)), None)
 
 
 def find_pending_write_off(contract_id: int) -> WriteOff | None:
-    """Return the write-off that awaits a decision."""
     return db.session.scalar(
         select(WriteOff).where(WriteOff.contract_id == contract_id, WriteOff.decided_at.is_(None))
     )

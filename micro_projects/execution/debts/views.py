@@ -29,7 +29,6 @@ def _describe_debt(debt: rules.Debt) -> str:
 @bp.route("/projects/<code>/write-off", methods=["GET", "POST"])
 @allow("project.propose_write_off")
 def propose_write_off(code: str) -> ResponseReturnValue:
-    """Show and handle finance's proposal to write a debt off."""
     project = project_queries.project(code)
     require_project_permission(project, "project.propose_write_off")
     debts = [debt for debt in queries.list_project_debts(project.id) if debt.owed]
@@ -54,7 +53,6 @@ def propose_write_off(code: str) -> ResponseReturnValue:
 @bp.route("/projects/<code>/write-off/decision", methods=["GET", "POST"])
 @allow("project.confirm_write_off")
 def decide_write_off(code: str) -> ResponseReturnValue:
-    """Show and handle the decision on a project's first pending write-off."""
     project = project_queries.project(code)
     form = WriteOffDecisionForm()
     require_project_permission(project, "project.confirm_write_off")

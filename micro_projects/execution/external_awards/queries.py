@@ -10,7 +10,6 @@ from micro_projects.extensions import db
 
 
 def get_record(procurement_id: int) -> tuple[ExternalAward, File]:
-    """Return the record of an award made elsewhere, with its scan."""
     query = select(ExternalAward, File).join(File, File.id == ExternalAward.file_id)
     record, scan = db.session.execute(query.where(ExternalAward.procurement_id == procurement_id)).one()
     return record, scan

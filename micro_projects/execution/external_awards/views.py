@@ -16,7 +16,6 @@ from micro_projects.web.context import get_actor_or_none
 
 @bp.app_template_global()
 def load_external_award(project: Project, procurement: Procurement) -> dict[str, Any]:
-    """Return what the procurement page says about an award made elsewhere."""
     record, scan = queries.get_record(procurement.id)
     by = get_actor_or_none()
     may_open = by is not None and by.holds(READERS, project.path)

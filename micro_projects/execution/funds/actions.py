@@ -142,10 +142,7 @@ def _write_posting(
     freezes: Sequence[MoneyFreeze],
     happened_at: datetime | None,
 ) -> dict[str, Any]:
-    """Add one ledger posting and return its public log facts.
-
-    Raises `Refused` if the amount is not positive, the funds are frozen or the balance is too low.
-    """
+    """Add one ledger posting and return its public log facts."""
     credit_kind, debit_kind, amount, own_voucher = move
     require(amount > ZERO, rules.NOTHING_TO_MOVE)
     credit = _get_or_create_account(subject, credit_kind)
@@ -179,7 +176,6 @@ def _write_posting(
 
 
 def _get_or_create_account(subject: SubjectRow, kind: str) -> LedgerAccount:
-    """Return the project's or its cycle's ledger account of this kind, creating it if needed."""
     assert subject.cycle_id is not None
     owner = subject.id if kind in rules.OF_PROJECT else subject.cycle_id
     account = queries.account(owner, kind)
@@ -240,11 +236,7 @@ def open_pool(cycle: Cycle, by: Actor, now: datetime) -> None:
 def reserve(
     by: Actor, subject: SubjectRow, budget: Money, now: datetime, *, by_council: bool = False
 ) -> None:
-    """Set aside a voting round's budget from the cycle's unallocated funds when the round (`subject`) is frozen
-    (X1).
-
-    Raises `Refused` if the cycle's funds are frozen or insufficient.
-    """
+    """Set aside a round's budget from unallocated funds when the round (`subject`) is frozen (X1)."""
     assert subject.cycle_id is not None
     # Checked even if the pool is empty: a voided round's budget may be waiting for the freeze to be lifted.
     for freeze in freeze_queries.list_in_force(subject.cycle_id):
@@ -277,10 +269,7 @@ def keep_overshoot(by: Actor, subject: SubjectRow, now: datetime) -> None:
 
 
 def release_voided(by: Actor, subject: SubjectRow, now: datetime) -> None:
-    """Return a voided round's budget to the pool, except what proposals under review may need (P12).
-
-    Does nothing while the cycle's funds are frozen; it is called again when the freeze is lifted.
-    """
+    """Keep what proposals under review may need (P12). A freeze defers this until it is lifted."""
     assert subject.cycle_id is not None
     if freeze_queries.list_in_force(subject.cycle_id):
         return
@@ -301,9 +290,7 @@ def release_voided(by: Actor, subject: SubjectRow, now: datetime) -> None:
 
 
 def release_rest(by: Actor, cycle: Cycle, now: datetime) -> None:
-    """Return the unspent rest of a voting round's budget to the cycle's unallocated funds, once the public notice
-    D3 has ended (X1).
-    """
+    """Return a round's unspent budget to the unallocated funds once notice D3 has ended (X1)."""
     permit(by, "funds.release_rest", cycle.place_id, cycle.path)
     amount = queries.balance(cycle.id, "reserved")
     # Another round may have been frozen since the scheduler found this job.

@@ -24,7 +24,6 @@ from micro_projects.web.preview import publish
 
 
 def build_breadcrumbs(place: Place, year: Slug) -> list[tuple[str, str]]:
-    """Return the breadcrumbs (label, URL) leading to a cycle's money page."""
     home = f"/c/{place.code}"
     money = url_for("funds.money", place=place.code, year=year)
     return [
@@ -59,10 +58,7 @@ def handle_funds_form(
     then: Callable[[Any], str] | None = None,
     **context: Any,
 ) -> ResponseReturnValue:
-    """Render a funds form, or on a valid POST run `do` in a write transaction and redirect (303).
-
-    The target is `then(result)` if given, otherwise `back`. The caller must check permissions.
-    """
+    """Run `do` in a write transaction; go to `then(result)` or `back`. The caller checks permissions."""
     return handle_form(
         form,
         do,

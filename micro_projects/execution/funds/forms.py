@@ -38,8 +38,6 @@ class RecordTopUp(Form):
 
 
 class RecordCut(Form):
-    """The amount and grounds of a budget cut."""
-
     amount = MoneyField(
         _l("调减金额"), [require_choice(_l("请填写金额。"))], description=_l("填写减少的数额，不带负号。")
     )
@@ -57,8 +55,6 @@ class RecordCut(Form):
 
 
 class AgreePledge(Form):
-    """The terms of a pledge to contribute to a project."""
-
     party = RadioField(
         _l("出资方"),
         [require_choice()],
@@ -90,8 +86,6 @@ class AgreePledge(Form):
 
 
 class RecordContribution(Form):
-    """A payment received under a pledge."""
-
     amount = MoneyField(_l("到账金额"), [require_choice(_l("请填写金额。"))])
     reference = StringField(
         _l("银行回单号"),
@@ -101,16 +95,12 @@ class RecordContribution(Form):
 
 
 class RecordReturn(Form):
-    """The transfer by which unspent money was returned."""
-
     amount = MoneyField(_l("退回金额"), [require_choice(_l("请填写金额。"))])
     sent_on = DateField(_l("退回日期"), [required()])
     voucher = StringField(_l("银行回单号或收据号"), [required(), at_most(80), reject_personal_numbers])
 
 
 class ReasonForm(Form):
-    """A form with a single public reason."""
-
     reason = TextAreaField(
         _l("理由"),
         [required(_l("请简要填写理由。")), at_most(500)],
@@ -120,8 +110,6 @@ class ReasonForm(Form):
 
 
 class ReversalReasonForm(Form):
-    """The public reason for proposing or rejecting a ledger reversal."""
-
     reason = TextAreaField(
         _l("理由"),
         [required(_l("请简要填写理由。")), at_most(500), reject_personal_numbers],

@@ -42,9 +42,7 @@ def round_frozen(round_: Any, by: Actor, now: datetime) -> None:
 
 
 def round_voiding(round_: Any, by: Actor, now: datetime) -> None:
-    """Before a voting round is voided, move money from the urgent reserve to cover proposals still under review
-    that exceed the round's budget.
-    """
+    """Cover from the urgent reserve the proposals under review that exceed the round's budget."""
     actions.keep_overshoot(by, round_.subject, now)
 
 
@@ -61,14 +59,11 @@ def cycle_unfinished(cycle_id: int) -> bool:
 
 
 def project_links(project: Any, actor: Actor | None) -> list[tuple[str, str]]:
-    """Return the link to a project's funding sources page."""
     return [(_("资金来源"), url_for("funds.sources", code=project.code))]
 
 
 def pool_available(cycle_id: int) -> Money:
-    """Return the budget available for a new round: the pool, unclaimed money from a voided round and what
-    the year's other batches can spare.
-    """
+    """Add up the pool, unclaimed money from a voided round and what other batches can spare."""
     balances = queries.balances(cycle_id)
     reserved = balances.get("reserved", ZERO)
     unclaimed = max(ZERO, reserved - queries.under_review(cycle_id)) if reserved else ZERO
@@ -90,9 +85,7 @@ def urgent_available(cycle_id: int) -> Money:
 
 
 def overshoot_available(cycle_id: int) -> Money:
-    """Return how far a voting round's last funded project may exceed the budget: the urgent reserve less urgent
-    proposals on public notice, or zero if the cycle has already exceeded it once.
-    """
+    """Return the urgent reserve less urgent proposals on notice; zero if the cycle has overshot once."""
     if queries.overshot(cycle_id):
         return ZERO
     on_notice = Money.sum(proposal.estimate for proposal in proposal_queries.urgent_on_notice(cycle_id))

@@ -113,10 +113,7 @@ def _load_published_postings() -> dict[tuple[int, int], Line]:
 
 
 def _load_redacted_entries() -> set[tuple[str, datetime]]:
-    """Return (kind, time) of the public log's money entries whose facts were removed.
-
-    A separate integrity check (invariant 12) decides whether that was lawful.
-    """
+    """Return (kind, time) pairs. Another check (invariant 12) decides whether removal was lawful."""
     query = (
         select(LogEntry.kind, LogEntry.issued_at)
         .join(ContentPart, and_(ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index))

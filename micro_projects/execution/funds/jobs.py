@@ -30,7 +30,6 @@ def find_unclaimed_budgets(now: datetime) -> Iterator[Due]:
 
 
 def release_rest(due: Due, now: datetime) -> None:
-    """Return the unclaimed round budget of the cycle identified by `due` to its pool."""
     actions.release_rest(CLOCK_ACTOR, cycle_queries.by_id(int(due.key.partition(":")[0])), now)
 
 
@@ -44,14 +43,11 @@ def months(now: datetime) -> Iterator[Due]:
 
 @lru_cache(maxsize=CYCLES)
 def _list_month_jobs(cycle_id: int, first: datetime, last: datetime, until: datetime) -> tuple[Due, ...]:
-    """Return a scheduled job to publish the cycle's ledger statement for each month from `first` to `last` that has
-    ended by `until`.
-    """
+    """Return a statement job for each month from `first` to `last` that has ended by `until`."""
     return tuple(Due(f"{cycle_id}:{start:%Y-%m}", end) for start, end in between(first, last) if end <= until)
 
 
 def disclose_month(due: Due, now: datetime) -> None:
-    """Publish the monthly statement of the cycle and month identified by `due`."""
     cycle_id, _, month = due.key.partition(":")
     start = midnight(date.fromisoformat(f"{month}-01"), ZONE)
     closing_actions.disclose_month(CLOCK_ACTOR, cycle_queries.by_id(int(cycle_id)), start, due.due_at, now)
@@ -64,7 +60,6 @@ def list_finished_years(now: datetime) -> Iterator[Due]:
 
 
 def close_year(due: Due, now: datetime) -> None:
-    """Close the year of the cycle identified by `due`."""
     require_due(year_queries.list_closable(now, int(due.key)))
     closing_actions.close_finished_year(cycle_queries.by_id(int(due.key)), CLOCK_ACTOR, now)
 

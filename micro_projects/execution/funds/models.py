@@ -15,7 +15,6 @@ from micro_projects.kernel.money import Money
 
 
 def _format_sql_list(names: object) -> str:
-    """Format names as a sorted, quoted list for a SQL IN clause."""
     return ", ".join(f"'{name}'" for name in sorted(names))  # type: ignore[call-overload]
 
 

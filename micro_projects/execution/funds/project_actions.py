@@ -145,10 +145,7 @@ def pay(
 def settle(
     by: Actor, project: SubjectRow, words: Sentence, facts: Facts, now: datetime, owed: Money = ZERO
 ) -> Money:
-    """Return a settled project's unused money to its sources (X9) and return the total.
-
-    Money still `owed` to contractors stays in the `contracted` account.
-    """
+    """Give unused money back (X9) and return the total; what is `owed` stays in `contracted`."""
     return _refund_to_sources(by, "settle", project, _get_unused_balances(project, owed), words, facts, now)
 
 
@@ -244,10 +241,7 @@ def reverse(
     *,
     kept: bool,
 ) -> None:
-    """Reverse a payment in full with new postings under the same voucher (X7).
-
-    `kept` means it was paid from the retention account rather than from `contracted`.
-    """
+    """Reverse in full under the same voucher (X7); `kept` means it was paid from the retention."""
     source = "retention" if kept else "contracted"
     moves = [("paid", source, amount - withheld), ("retention", source, withheld)]
     post(by, "reverse", project, moves, words, now, facts=facts, voucher_id=voucher_id)

@@ -51,7 +51,6 @@ def account(owner_id: int, kind: str) -> LedgerAccount | None:
 
 @built_once
 def _select_account(owner_id: int, kind: str) -> Select[LedgerAccount]:
-    """Build the query for an owner's ledger account of this kind, refreshing any copy already loaded."""
     query = select(LedgerAccount).where(LedgerAccount.owner_id == owner_id, LedgerAccount.kind == kind)
     return query.execution_options(populate_existing=True)
 
@@ -67,9 +66,7 @@ def _select_balance(owner_id: int, kind: str) -> Select[Money]:
 
 
 def allowance_left(cycle_id: int) -> Money:
-    """Return how much more the cycle's adopted voting round may spend beyond its budget; zero if it may not exceed
-    it.
-    """
+    """Return how much more the adopted round may spend beyond its budget; zero if it may not."""
     row = db.session.execute(*_select_allowance_left(cycle_id)).first()
     if row is None or not row[1]:
         return ZERO
@@ -78,9 +75,6 @@ def allowance_left(cycle_id: int) -> Money:
 
 @built_once
 def _select_allowance_left(cycle_id: int) -> Select[Money, int]:
-    """Build the query for the budget of a cycle's latest adopted voting round and how far it may be exceeded, in
-    basis points.
-    """
     return (
         select(Round.budget, Round.overshoot)
         .join(SubjectRow, SubjectRow.id == Round.id)
@@ -91,15 +85,12 @@ def _select_allowance_left(cycle_id: int) -> Select[Money, int]:
 
 
 def overshot(cycle_id: int) -> Money:
-    """Return the total that a cycle has taken from its urgent reserve for spending beyond a voting round's budget,
-    voided rounds included.
-    """
+    """Return the total taken from the urgent reserve to exceed rounds' budgets, voided ones included."""
     taken = select(func.sum(Posting.amount)).where(Posting.cycle_id == cycle_id, Posting.act == "overshoot")
     return to_money(db.session.scalar(taken))
 
 
 def balances(owner_id: int) -> dict[str, Money]:
-    """Return the balances of a project's accounts, or a cycle's own accounts, keyed by kind."""
     return {row[0]: row[1] for row in db.session.execute(*_select_balances(owner_id))}
 
 
@@ -115,14 +106,11 @@ def balances_by_kind(cycle_id: int) -> dict[str, Money]:
 
 @built_once
 def _select_balances_by_kind(cycle_id: int) -> Select[str, Money]:
-    """Build the query for a cycle's total balance per account kind."""
     query = select(LedgerAccount.kind, func.sum(LedgerAccount.balance))
     return query.where(LedgerAccount.cycle_id == cycle_id).group_by(LedgerAccount.kind)
 
 
 class LedgerLine(NamedTuple):
-    """A posting with its account kinds and subject, for display."""
-
     number: int
     at: datetime
     act: str
@@ -141,9 +129,7 @@ class LedgerLine(NamedTuple):
 
 @cache
 def _select_ledger_lines() -> Any:
-    """Build the base query for ledger postings: (number, time, transaction kind, source account kind, destination
-    account kind, amount, subject kind, subject code).
-    """
+    """Select (number, time, kind, source kind, destination kind, amount, subject kind, subject code)."""
     debit = aliased(LedgerAccount)
     credit = aliased(LedgerAccount)
     return (
@@ -172,10 +158,7 @@ def postings(
     about: str = "",
     span: tuple[datetime, datetime] | None = None,
 ) -> Sequence[LedgerLine]:
-    """Return a page of a cycle's postings, newest first, numbered below `before` (0 for the first page).
-
-    `about` filters by project code and `span` by a half-open range of real days.
-    """
+    """Page down from number `before` (0 at first); `about` is a project code, `span` half-open days."""
     query, params = _select_newest_lines(cycle_id, limit)
     if before:
         query = query.where(Posting.number < before)
@@ -188,7 +171,6 @@ def postings(
 
 @built_once
 def _select_newest_lines(cycle_id: int, limit: int) -> Any:
-    """Build the query for a cycle's latest ledger lines, newest first."""
     return (
         _select_ledger_lines()
         .where(Posting.cycle_id == cycle_id)
@@ -213,36 +195,30 @@ def count_booked_later(cycle_id: int, since: datetime, until: datetime) -> int:
 
 
 def posting_time_range(cycle_id: int) -> tuple[datetime, datetime] | None:
-    """Return the times of a cycle's first and latest postings, or None if it has none."""
     row: Any = db.session.execute(*_select_posting_time_range(cycle_id)).one()
     return None if row[0] is None else (row[0], row[1])
 
 
 @built_once
 def _select_posting_time_range(cycle_id: int) -> Select[datetime, datetime]:
-    """Build the query for the times of a cycle's first and last postings."""
     return select(func.min(Posting.at), func.max(Posting.at)).where(Posting.cycle_id == cycle_id)
 
 
 def next_number(cycle_id: int) -> int:
-    """Return the number for a cycle's next posting."""
     return (db.session.scalar(*_select_last_posting_number(cycle_id)) or 0) + 1
 
 
 @built_once
 def _select_last_posting_number(cycle_id: int) -> Select[int]:
-    """Build the query for the highest posting number used so far in a cycle."""
     return select(func.max(Posting.number)).where(Posting.cycle_id == cycle_id)
 
 
 def total(subject_id: int, *acts: str) -> Money:
-    """Return the sum of a subject's postings of the given transaction kinds."""
     return to_money(db.session.scalar(*_select_total(subject_id, acts)))
 
 
 @built_once
 def _select_total(subject_id: int, acts: Sequence[str]) -> Select[Money]:
-    """Build the query for the sum of a subject's postings of the given transaction types."""
     return select(func.sum(Posting.amount)).where(Posting.subject_id == subject_id, Posting.act.in_(acts))
 
 
@@ -252,14 +228,12 @@ def disclosed_months() -> frozenset[str]:
 
 
 def newest_posting(now: datetime) -> int | None:
-    """Return the id of the latest posting before `now`, or None."""
     newest: int | None = db.session.scalar(*_select_newest_posting(now))
     return newest
 
 
 @built_once
 def _select_newest_posting(now: datetime) -> Select[int]:
-    """Build the query for the id of the latest posting before `now`."""
     return select(Posting.id).where(Posting.at < now).order_by(Posting.id.desc()).limit(1)
 
 
@@ -274,7 +248,6 @@ def months(now: datetime) -> Sequence[tuple[int, datetime, datetime]]:
 
 @built_once
 def _select_posting_ranges(now: datetime) -> Select[int, datetime | None, datetime]:
-    """Build the query for the times of each cycle's first and last postings before `now`."""
     first, last = (
         select(aggregate(Posting.at)).where(Posting.cycle_id == Cycle.id, Posting.at < now).scalar_subquery()
         for aggregate in (func.min, func.max)
@@ -304,9 +277,7 @@ def unclaimed_budgets() -> Sequence[UnclaimedBudget]:
 
 
 def any_rest() -> Exists:
-    """Return a cheap SQL condition by which the scheduler tests whether any cycle with a D3 public notice still
-    holds a voting round's unspent budget.
-    """
+    """This cheaply tells the scheduler if a cycle with a D3 notice still holds unspent round budget."""
     d3 = select(Notice.id).where(Notice.cycle_id == LedgerAccount.owner_id, Notice.kind == "D3").limit(1)
     reserved = select(LedgerAccount.id).where(
         LedgerAccount.kind == "reserved", LedgerAccount.balance > inline_literal(0)
@@ -434,8 +405,6 @@ def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
 
 
 class BalanceMismatch(NamedTuple):
-    """An account whose balance is invalidly negative or differs from the sum of its postings."""
-
     account_id: int
     cycle_id: int
     kind: str
@@ -470,7 +439,6 @@ def reconcile() -> list[BalanceMismatch]:
 
 
 def all_of(subject_id: int) -> Sequence[LedgerLine]:
-    """Return all postings about a subject, oldest first."""
     return [
         LedgerLine(*row)
         for row in db.session.execute(

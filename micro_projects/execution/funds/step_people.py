@@ -25,7 +25,6 @@ class Assigner:
     """Applies the actions' rules on ties and independent signers to many steps, in a constant number of queries."""
 
     def __init__(self, scope: Scope, contractor_ids: Collection[int | None] = ()) -> None:
-        """Prepare for steps that concern any of these contractors."""
         self.scope = scope
         self._contractor_ids = list(set(filter(None, contractor_ids)))
 

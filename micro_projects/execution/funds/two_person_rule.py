@@ -16,16 +16,12 @@ OTHER_OFFICE = Refusal(
 
 
 def recording_office(by: Actor, path: str) -> str:
-    """Return the department (`district` or `finance`) under which `by` records a funds entry in the area `path`;
-    the other department must confirm it.
-    """
+    """Return the department (`district` or `finance`) that `by` records under; the other confirms."""
     return next(office for office in OFFICES if by.holds(frozenset({office}), path))
 
 
 def may_confirm(by: Actor, path: str, office: str, person_id: int) -> bool:
-    """Return whether `by` may confirm a funds entry that `person_id` recorded for the department `office`: `by`
-    must be another person, in the other department (district or finance).
-    """
+    """`by` must be another person, in the department (district or finance) other than `office`."""
     return by.id != person_id and by.holds(frozenset(OFFICES) - {office}, path)
 
 

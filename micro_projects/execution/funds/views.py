@@ -37,7 +37,6 @@ NEWEST = 5
 @bp.get("/c/<place>/<cycle:year>/money")
 @allow("funds.read")
 def money(place: str, year: Slug) -> str:
-    """Show a cycle's money overview: totals, freezes, top-ups, statements and latest postings."""
     community = place_queries.place(place)
     cycle = cycle_queries.cycle(place, year)
     actor = get_actor_or_none()
@@ -73,7 +72,6 @@ def money(place: str, year: Slug) -> str:
 @bp.get("/c/<place>/<cycle:year>/money/postings")
 @allow("funds.read")
 def postings(place: str, year: Slug) -> str:
-    """List a cycle's postings, newest first, optionally filtered by month or project."""
     community = place_queries.place(place)
     cycle = cycle_queries.cycle(place, year)
     month = request.args.get("month", "")

@@ -71,7 +71,6 @@ def _store_lines(by: Actor, place: Place, lines: Sequence[rules.ImportedLine], n
 
 
 def describe_line(row: ImportedProject) -> dict[str, Any]:
-    """Return what the public log says about an imported project."""
     amounts = {"budget": row.budget, "contracted": row.contracted, "paid": row.paid}
     facts = {
         "code": row.code,

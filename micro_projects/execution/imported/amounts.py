@@ -81,7 +81,6 @@ class AmountReader:
     """Reads the amounts of one table, collecting faults and notes."""
 
     def __init__(self, table: SheetTable, records: Sequence[Record]) -> None:
-        """Prepare to read these rows of the table."""
         self.table = table
         header = table.header
         self.columns = {header.places[key]: key for key in AMOUNT_KEYS if key in header.places}

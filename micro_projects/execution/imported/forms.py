@@ -32,8 +32,6 @@ class UploadForm(Form):
 
 
 class OpeningForm(Form):
-    """The confirmation of a project's opening balances."""
-
     source = RadioField(
         _l("项目资金来源"),
         [require_choice()],
@@ -45,8 +43,6 @@ class OpeningForm(Form):
 
 
 class ReviewForm(OpeningForm):
-    """The reviewer's approval of a line and its source of money."""
-
     reason = StringField(
         _l("核对依据（将公开）"),
         [required(), at_most(200), reject_personal_numbers],
@@ -56,6 +52,4 @@ class ReviewForm(OpeningForm):
 
 
 class WithdrawForm(Form):
-    """The public reason for withdrawing an imported project."""
-
     reason = StringField(_l("撤回理由（将公开）"), [required(), at_most(200), reject_personal_numbers])

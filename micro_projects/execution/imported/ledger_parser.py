@@ -90,7 +90,6 @@ def read_ledger(data: bytes, choices: Choices) -> Ledger:
 
 
 def parse_ledger(book: Workbook, choices: Choices) -> Ledger:
-    """Parse a loaded ledger, like `read_ledger`."""
     tables, layouts = find_tables(book, choices)
     first = tables[0].header
     title = " ".join(
@@ -132,7 +131,6 @@ class _SheetReader:
     """Parses the project rows of all the tables on a sheet."""
 
     def __init__(self, tables: Sequence[SheetTable]) -> None:
-        """Read the tables. Raises `Refused` if the user must decide about a column."""
         self.outline = Outline(tables)
         self.records = {record.index + 1: record for record in self.outline.records}
         self.rows: list[Row] = []
@@ -252,7 +250,6 @@ class _LineReader:
     """Turns parsed rows into lines, noting whatever it fills in."""
 
     def __init__(self, title: str) -> None:
-        """Start on a sheet with this title text."""
         years = set(TITLE_YEAR.findall(title))
         self.year = int(years.pop()) if len(years) == 1 else 0
         self.entries: list[Entry] = []
@@ -261,7 +258,6 @@ class _LineReader:
         self.seen: dict[tuple[str, ImportedLine], int] = {}
 
     def add(self, row: Row) -> None:
-        """Record a row's line, or its faults."""
         line = self._build_line(row)
         if faults := list(self._check(row, line)):
             self.faults += faults
@@ -280,7 +276,6 @@ class _LineReader:
         self.entries.append(Entry(row.line, row.cells.get("community", ""), line))
 
     def _build_line(self, row: Row) -> ImportedLine:
-        """Return what a row says."""
         cells = row.cells
         title = row.cells["title"]
         contracted = cells.get("varied") or cells.get("contracted") or None

@@ -85,7 +85,6 @@ class Outline:
             self._sort_rows(table)
 
     def _sort_rows(self, table: SheetTable) -> None:
-        """Sort the rows below one table's headings."""
         header = table.header
         self._table_unit = self._next_unit or self._table_unit
         self._next_unit = ""
@@ -241,7 +240,6 @@ class Outline:
 
 
 def _list_texts(row: Sequence[Value]) -> dict[int, str]:
-    """Return a row's filled cells as compact text, by column."""
     texts = {position: cell_types.compact(cell)[:200] for position, cell in enumerate(row) if cell != ""}
     return {position: text for position, text in texts.items() if text.strip("-/\\")}
 

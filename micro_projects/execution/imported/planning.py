@@ -44,7 +44,6 @@ class Plan:
     """The totals of the whole sheet, known projects included."""
 
     def count_running(self) -> int:
-        """Return how many new projects will wait for their opening balances to be confirmed."""
         return sum(line.stage in RUNNING for _, line in self.new)
 
     def add_up(self, amount: str) -> Money:

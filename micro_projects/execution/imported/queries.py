@@ -28,7 +28,6 @@ def get_by_code(code: str) -> ImportedProject:
 
 
 def list_current(place_ids: Collection[int]) -> Sequence[ImportedProject]:
-    """Return the communities' imported projects that were not withdrawn."""
     query = select(ImportedProject).where(
         ImportedProject.place_id.in_(place_ids), ImportedProject.withdrawn_at.is_(None)
     )
@@ -36,7 +35,6 @@ def list_current(place_ids: Collection[int]) -> Sequence[ImportedProject]:
 
 
 def count_all(place_id: int) -> int:
-    """Return how many projects a community has ever imported."""
     return db.session.scalar(select(func.count()).where(ImportedProject.place_id == place_id)) or 0
 
 

@@ -55,7 +55,6 @@ class Standing(NamedTuple):
 
 
 def load_standing(row: ImportedProject) -> Standing:
-    """Return one line's standing."""
     return load_standings([row])[0]
 
 
@@ -105,7 +104,6 @@ def _load_joining_times(place_ids: Collection[int]) -> dict[int, list[datetime]]
 
 
 def load_cycles(place_ids: Collection[int]) -> dict[int, list[Cycle]]:
-    """Return each community's batches, newest first."""
     cycles: dict[int, list[Cycle]] = {place_id: [] for place_id in place_ids}
     query = (
         select(SubjectRow.place_id, Cycle)
@@ -160,7 +158,6 @@ def get_by_subject(subject_id: int) -> ImportedProject:
 
 
 def describe_subjects(ids: Sequence[int]) -> dict[int, SubjectLink]:
-    """Return the title and URL of reviewed lines, by subject id."""
     rows = db.session.scalars(select(ImportedProject).where(ImportedProject.subject_id.in_(ids)))
     return {
         row.subject_id: SubjectLink(row.title, f"/imported-projects/{row.code}")

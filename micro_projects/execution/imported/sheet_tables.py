@@ -55,10 +55,7 @@ class SheetTable:
 
 
 def find_tables(book: Workbook, choices: Choices) -> tuple[list[SheetTable], list[Layout]]:
-    """Return the tables of the ledger's sheet, and how the file was understood.
-
-    Raises `Refused` if there is no ledger, or it is too long.
-    """
+    """Return the tables of the ledger's sheet, and how the file was understood."""
     found = headings.find(
         book, LEDGER, choices, lambda sheet: flatten_headings(apply_formats(sheet), choices)
     )

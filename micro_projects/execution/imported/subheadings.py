@@ -37,8 +37,6 @@ _DIGITS = str.maketrans("〇○零一二三四五六七八九", "000123456789") 
 
 
 class Subheading(NamedTuple):
-    """A parsed subheading."""
-
     text: str
     """Its words, without numbering and counts."""
     numbering: int

@@ -221,12 +221,10 @@ def find_key(heading: Value) -> str:
 
 
 def is_stage(cell: Value) -> bool:
-    """Return whether a cell names a stage."""
     return _is_choice("stage", cell)
 
 
 def is_kind(cell: Value) -> bool:
-    """Return whether a cell names a kind of project."""
     return _is_choice("kind", cell)
 
 

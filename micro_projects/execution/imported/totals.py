@@ -20,7 +20,6 @@ class Total(NamedTuple):
 
     @property
     def differs(self) -> bool:
-        """Whether the sheet states another total."""
         return self.stated not in (None, self.added)
 
 

@@ -34,7 +34,6 @@ MOST_SHOWN = 100
 @bp.route("/imported-projects", methods=["GET", "POST"])
 @allow("project.import")
 def upload_ledger() -> ResponseReturnValue:
-    """Ask for a ledger, and show what importing it would add."""
     form = UploadForm()
     if not form.validate_on_submit():
         return _render_upload(form), 422 if form.errors else 200
@@ -44,11 +43,9 @@ def upload_ledger() -> ResponseReturnValue:
 @bp.post("/imported-projects/confirm")
 @allow("project.import")
 def import_ledger() -> ResponseReturnValue:
-    """Import the previewed ledger."""
     form = UploadForm()
 
     def finish_import(added: int) -> str:
-        """Remember how the file was read and return the next page's URL."""
         remember_choices(LEDGER, read_column_choices(LEDGER))
         return url_for("projects.upload_ledger", added=added)
 
@@ -62,7 +59,6 @@ def import_ledger() -> ResponseReturnValue:
 
 
 def _list_communities() -> list[Place]:
-    """Return the communities into which the user may import."""
     return [
         community
         for community in place_queries.communities()

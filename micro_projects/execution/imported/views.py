@@ -28,7 +28,6 @@ bp.add_app_template_test(rules.is_imported_code, "imported_code")
 @bp.get("/imported-projects/<code>")
 @allow("project.read")
 def show_imported(code: str) -> str:
-    """Show what an office's ledger said about a project."""
     return _render_page(queries.get_by_code(code))
 
 
@@ -48,12 +47,10 @@ def vouch_for_balances(code: str) -> ResponseReturnValue:
 @bp.post("/imported-projects/<code>/confirm")
 @allow("project.confirm_opening")
 def confirm_opening(code: str) -> ResponseReturnValue:
-    """Confirm the opening balances and go to the continued project."""
     row = queries.get_by_code(code)
     form = OpeningForm(source=_get_source(row))
 
     def continue_project(at: datetime) -> str:
-        """Continue the project and return its URL."""
         if row.spent:
             opening_actions.confirm_source(get_actor(), row, at, from_budget=form.source.data == "budget")
             return url_for("projects.show_imported", code=code)
@@ -70,7 +67,6 @@ def confirm_opening(code: str) -> ResponseReturnValue:
 @bp.post("/imported-projects/<code>/withdraw")
 @allow("project.import")
 def withdraw_import(code: str) -> ResponseReturnValue:
-    """Withdraw a project that was imported by mistake."""
     row = queries.get_by_code(code)
     form = WithdrawForm()
     return handle_form(
@@ -125,7 +121,6 @@ def _render_page(
     withdrawal: WithdrawForm | None = None,
     review: ReviewForm | None = None,
 ) -> str:
-    """Render the page with the forms that the user may submit."""
     by = get_actor_or_none()
     edits = not (row.project_id or row.withdrawn_at) and may(by, "project.import", row.place_id, row.path)
     standing = load_standing(row)

@@ -86,9 +86,7 @@ def store(
 def _require_matching_invoice(
     request: PaymentRequest, contractor: Contractor, details: InvoiceDetails, now: datetime
 ) -> None:
-    """Raise `Refused` if the invoice does not match the contractor and request, or predates the award or repair
-    order.
-    """
+    """The invoice must match the contractor and request, and not predate the award or repair order."""
     seller = (contractor.name, contractor.credit_code)
     rules.compare(details, seller, request.invoice_number, request.amount, now.astimezone(ZONE).date())
     awarded = queries.find_assignment_date(request)

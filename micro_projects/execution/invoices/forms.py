@@ -39,7 +39,6 @@ class InvoiceField(UploadField):
     """Set for XML and OFD, which are read exactly, so that a request must agree with them."""
 
     def pre_validate(self, form: Any) -> None:
-        """Store and read the upload."""
         super().pre_validate(form)
         if self.prepared is None:
             return
@@ -76,14 +75,11 @@ class _InvoiceNumberValidator:
     field_flags: ClassVar[dict[str, bool]] = {"required": True}
 
     def __call__(self, form: Any, field: Any) -> None:
-        """Fail validation if the invoice number is blank, unless the payment request is for retention money."""
         if not (field.data or "").strip() and not (form.what.data or "").startswith("retention"):
             raise StopValidation(_l("请填写此项。"))
 
 
 class RequestPayment(Form):
-    """The contractor's payment request: purpose, amount and invoice."""
-
     what = RadioField(_l("付款事项"), [require_choice()])
     invoice = InvoiceField(_l("发票"))
     amount = MoneyField(_l("金额"), [required()])
@@ -129,13 +125,9 @@ class RequestPayment(Form):
 
 
 class CompleteInvoice(Form):
-    """An invoice's date and tax, entered by the staff member checking it."""
-
     issued_on = DateField(_l("开票日期"), [required()])
     tax = MoneyField(_l("税额"), [required(allow_zero=True)], description=_l("如免税，请填0。"))
 
 
 class CorrectInvoice(CompleteInvoice):
-    """A corrected invoice date and tax, with the reason."""
-
     reason = StringField(_l("更正原因"), [required(), at_most(200), reject_personal_numbers])

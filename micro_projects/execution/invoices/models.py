@@ -27,7 +27,6 @@ class InvoiceCorrection(Base):
 
 
 def _select_latest_correction(column: Any, payment_id: Any) -> Any:
-    """Return a subquery for `column` of a payment's latest invoice correction."""
     query = (
         select(column).where(InvoiceCorrection.payment_id == payment_id).correlate_except(InvoiceCorrection)
     )

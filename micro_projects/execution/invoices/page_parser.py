@@ -72,10 +72,7 @@ def parse_qr_code(text: str) -> InvoiceContents | None:
 def find_invoice(
     pages: Sequence[Sequence[Character]], codes: Sequence[InvoiceContents | None]
 ) -> tuple[InvoiceContents | None, int]:
-    """Return a file's invoice and the index of its first page, given each page's text and QR code.
-
-    Raises `Refused` if there are several invoices, or a red one.
-    """
+    """Return the invoice and its first page's index; several invoices, or a red one, are refused."""
     numbers: dict[int, str] = {}
     for index, (page, qr) in enumerate(zip(map(_Page, pages), codes, strict=True)):
         require_one_invoice(printed := page.list_numbers())
@@ -157,8 +154,6 @@ def _take_cell(characters: Sequence[Character]) -> Sequence[Character]:
 
 
 class _Page:
-    """A page's characters, in lines from top to bottom."""
-
     def __init__(self, characters: Sequence[Character]) -> None:
         self.characters = sorted(characters, key=lambda character: character.left)
         self.lines: list[list[Character]] = []
@@ -202,7 +197,6 @@ class _Page:
         ]
 
     def _read_name(self, label_pattern: str) -> str:
-        """Return the name beside such a label, or an empty string."""
         for label in self.find_labels(label_pattern):
             cell = _take_cell(self.list_after(label))
             if cell and cell[0].left - label[-1].right < 8 * label[-1].height:

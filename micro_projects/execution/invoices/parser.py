@@ -101,8 +101,6 @@ _NEGATIVE = re.compile(r"[¥￥\s]*[-−－]")
 
 @dataclass(frozen=True, slots=True)
 class ParsedInvoice:
-    """The fields parsed from an electronic invoice."""
-
     number: str
     issued_on: date
     seller: str
@@ -116,10 +114,7 @@ class ParsedInvoice:
 
 
 def read(body: bytes) -> tuple[ParsedInvoice, bytes]:
-    """Parse an XML, OFD or ZIP invoice and return its fields and the invoice file itself (unzipped).
-
-    Raises `Refused` (422) if it holds no invoice, several, or a red (negative) one.
-    """
+    """Return the fields and unzipped file of one XML, OFD or ZIP invoice that is not red (negative)."""
     found = []
     for document in unpack_documents(body):
         with skip_unreadable():
@@ -165,7 +160,6 @@ def unpack_documents(body: bytes, depth: int = 2) -> Iterator[bytes]:
 
 
 def _list_zip_members(archive: ZipFile) -> list[ZipInfo]:
-    """Return the archive's entries; raises `Refused` if there are more than `MOST_PARTS`."""
     members = archive.infolist()
     require(len(members) <= MOST_PARTS, TOO_MANY_PARTS)
     return members

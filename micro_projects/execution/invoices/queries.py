@@ -31,20 +31,16 @@ from micro_projects.web.formatting import ZONE
 
 
 class InvoiceWithFile(NamedTuple):
-    """A payment request's invoice details and uploaded file; either may be None."""
-
     invoice: Invoice | None
     file: File | None
 
 
 def of_request(request: PaymentRequest) -> InvoiceWithFile:
-    """Return a payment request's invoice details and uploaded file."""
     return InvoiceWithFile(*db.session.execute(*_select_invoice_with_file(request.id)).one())
 
 
 @built_once
 def _select_invoice_with_file(request_id: int) -> Select[Invoice, File]:
-    """Build the query for a payment request's invoice details and file; either may be NULL."""
     return (
         select(Invoice, File)
         .select_from(PaymentRequest)
@@ -62,10 +58,7 @@ class Buyer(NamedTuple):
 
 
 def read_buyer(known: InvoiceWithFile) -> Buyer:
-    """Return the buyer of an invoice; empty if no file of it could be read.
-
-    Invoices from before schema 0051 have no stored buyer, so their file is parsed again.
-    """
+    """Invoices from before schema 0051 store no buyer, so their file is reparsed; empty if unreadable."""
     invoice, file = known
     if invoice is None:
         return Buyer()
@@ -81,15 +74,11 @@ def read_buyer(known: InvoiceWithFile) -> Buyer:
 
 
 def find_paying_bodies(path: str) -> list[PayingBody]:
-    """Return the bodies to which invoices for the area `path` may be addressed.
-
-    This is the holder of the nearest paying account or, if none is registered, the sub-district and community.
-    """
+    """Return the holder of the nearest paying account, or else the sub-district and the community."""
     return load_paying_bodies([path])[path]
 
 
 def load_paying_bodies(paths: Iterable[str]) -> dict[str, list[PayingBody]]:
-    """Return the paying bodies of several areas, by path."""
     ancestors = {path: sorted(people_queries.list_ancestor_paths(path)) for path in paths}
     in_use = (PayingAccount.place_id == Place.id) & PayingAccount.closed_at.is_(None)
     query = (
@@ -112,7 +101,6 @@ def _choose_paying_bodies(rows: Sequence[Any]) -> list[PayingBody]:
 
 
 def issuer(request: PaymentRequest) -> Contractor:
-    """Return the contractor that issued a payment request's invoice."""
     return db.session.scalars(
         select(Contractor).where(Contractor.credit_code == request.invoice_issuer)
     ).one()
@@ -135,8 +123,6 @@ def find_assignment_date(request: PaymentRequest) -> date:
 
 
 class RegisterRow(NamedTuple):
-    """A row of the invoice register."""
-
     request: PaymentRequest
     invoice: Invoice | None
     firm: str
@@ -147,10 +133,7 @@ class RegisterRow(NamedTuple):
 
 
 def register(path: str, since: datetime, until: datetime) -> Sequence[RegisterRow]:
-    """Return the invoices submitted at or below the area `path` from `since` to before `until`.
-
-    A resubmitted invoice appears once, with its newest request.
-    """
+    """List invoices submitted in [`since`, `until`), each once, with its newest request."""
     query = (
         select(PaymentRequest, Invoice, Contractor.name, SubjectRow.code, Project.title, PurchaseReceipt)
         .select_from(PaymentRequest)

@@ -69,10 +69,7 @@ class InvoiceDetails:
 
 
 def compare(details: InvoiceDetails, firm: tuple[str, str], number: str, amount: Money, today: date) -> None:
-    """Raise `Refused` if the invoice's seller, number, total, date or tax does not fit the payment request.
-
-    `firm` is the contractor's (name, credit code).
-    """
+    """Refuse an invoice that does not fit the request; `firm` is the contractor's (name, credit code)."""
     parsed = details.said
     (name, code) = firm
     if parsed is not None:
@@ -122,10 +119,7 @@ _OWNERS_PAY = N_("发票的购买方是业主委员会。本站尚未登记付�
 
 
 def check_buyer(buyer: str, bodies: Sequence[PayingBody]) -> Condition:
-    """Return the payment condition that the invoice's buyer is a paying body.
-
-    Its text is public, so it never names a wrong buyer, who may be an individual.
-    """
+    """The condition's text is public, so it never names a wrong buyer, who may be an individual."""
     if any(body.matches(buyer) for body in bodies):
         return Condition(True, N_("发票的购买方是付款单位。"))
     if not bodies[0].holder and re.search(_OWNERS, plain_name(buyer)):

@@ -23,8 +23,6 @@ _log = logging.getLogger(__name__)
 
 @dataclass(frozen=True, slots=True)
 class Reading:
-    """The reader's answer about one file."""
-
     contents: InvoiceContents | None = None
     document: bytes = b""
     """An XML or OFD invoice, or whichever file was taken out of a ZIP."""

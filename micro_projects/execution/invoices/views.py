@@ -27,7 +27,6 @@ from micro_projects.web.optimistic_lock import Values, guard_edit, record_values
 @bp.route("/projects/<code>/payments/<int:number>/invoice", methods=["GET", "POST"])
 @allow("project.complete_invoice")
 def complete_invoice(code: str, number: int) -> ResponseReturnValue:
-    """Show and handle the form for entering a paper invoice's date and tax."""
     project = project_queries.project(code)
     request = project_queries.payment(project.id, number)
     file = queries.of_request(request).file if request.file_id else None
@@ -51,7 +50,6 @@ def complete_invoice(code: str, number: int) -> ResponseReturnValue:
 @bp.route("/projects/<code>/payments/<int:number>/invoice/correct", methods=["GET", "POST"])
 @allow("project.complete_invoice")
 def correct_invoice(code: str, number: int) -> ResponseReturnValue:
-    """Show and handle the form for correcting a manually entered invoice date or tax."""
     project = project_queries.project(code)
     request = project_queries.payment(project.id, number)
 
@@ -63,7 +61,6 @@ def correct_invoice(code: str, number: int) -> ResponseReturnValue:
 
     @guard_edit(form, read_details)
     def apply_correction(at: datetime) -> None:
-        """Correct the invoice's date and tax with the submitted values."""
         details = InvoiceDetails(form.issued_on.data, form.tax.data or ZERO)
         actions.correct(get_actor(), project, request, details, form.reason.data or "", at)
 

@@ -31,7 +31,6 @@ def compare_and_warn(read: InvoiceContents, typed: InvoiceContents, path: str) -
 
 
 def describe_differences(stored: str) -> list[Sentence]:
-    """Return a sentence for each stored difference."""
     return [
         build_message(DIFFERENCES[name], value=value) for name, value in json.loads(stored or "{}").items()
     ]

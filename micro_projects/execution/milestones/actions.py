@@ -244,7 +244,6 @@ def mark_verified(by: Actor, project: Project, milestone: Milestone, text: str, 
 
 
 def notify_payment_available(project: Project, milestone: Milestone, now: datetime) -> None:
-    """Notify the contractor that payment for the milestone may be requested, if anything is payable."""
     amount = payment_conditions.payable_now(project, milestone, now)
     if amount > ZERO:
         message = build_message(MAY_ASK, title=project.title, milestone=milestone.title, amount=amount)
@@ -257,7 +256,6 @@ def notify_payment_available(project: Project, milestone: Milestone, now: dateti
 def _record_check(
     by: Actor, milestone: Milestone, kind: str, passed: bool, text: str, file_id: int | None, now: datetime
 ) -> None:
-    """Store the result of a milestone's inspection or verification."""
     db.session.add(
         MilestoneCheck(
             milestone_id=milestone.id,
@@ -303,10 +301,7 @@ def _return_for_rework(
 
 
 def disclose_progress(by: Actor, project: Project, start: datetime, end: datetime, now: datetime) -> None:
-    """Post a project's generated progress notice (E2) for the local month from `start` to `end`.
-
-    Does nothing if the project has no contract or is past the states in which it reports.
-    """
+    """Post notice E2 for the local month, if the project has a contract and still reports."""
     permit(by, "project.disclose_progress", project.place_id, project.path)
     contract = queries.contract(project.id)
     if contract is None or project.state not in rules.REPORTED or queries.stood_accepted(project.id, end):

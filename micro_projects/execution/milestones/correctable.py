@@ -119,7 +119,6 @@ class DeliveredQuantities(_DeliveryRecord):
         return {f"line-{published.index(line.id)}:{line.id}": line for line in self.lines}
 
     def list_fields(self) -> Sequence[Field]:
-        """Return each line's quantity."""
         label = goods_rules.LINE_LABELS[self.project.paperwork].quantity
         return [
             Field(name, label, "count", line.quantity, f"{line.delivered_on}《{line.title_told}》")  # zh only
@@ -145,7 +144,6 @@ class DeliveredQuantities(_DeliveryRecord):
         return Assessment([*effects, *super().assess(edit, now).effects], confirmers=_CONFIRMERS)
 
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
-        """Store the quantities."""
         for name, line in self._name_lines().items():
             line.quantity = edit.values.get(name, line.quantity)
 

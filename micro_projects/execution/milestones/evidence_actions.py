@@ -34,10 +34,7 @@ def add(
     show_spot: bool,
     now: datetime,
 ) -> EvidenceFile:
-    """Add a photo or document to a milestone's draft evidence and return its row.
-
-    The photo's GPS position from `told` is stored only if `show_spot` is set.
-    """
+    """The photo's GPS position from `told` is stored only if `show_spot` is set."""
     _require_can_edit_evidence(by, project, milestone)
     file_count = len(queries.draft_files(milestone.id))
     require(file_count < MOST, refusals.ENOUGH_FILES, most=MOST)
@@ -60,7 +57,6 @@ def add(
 
 
 def withdraw(by: Actor, project: Project, milestone: Milestone, token: str, now: datetime) -> None:
-    """Remove a file from a milestone's draft evidence. Raises `Refused` (404) if it is not in the draft."""
     _require_can_edit_evidence(by, project, milestone)
     rows = {file.token: row for row, file in queries.draft_files(milestone.id)}
     row = require_found(rows.get(token), refusals.NO_SUCH_PART)
@@ -70,9 +66,6 @@ def withdraw(by: Actor, project: Project, milestone: Milestone, token: str, now:
 
 
 def _require_can_edit_evidence(by: Actor, project: Project, milestone: Milestone) -> None:
-    """Raise `Refused` unless `by` represents the contractor, work is under way and the milestone is not yet
-    submitted.
-    """
     permit(by, "project.deliver", project.place_id, project.path)
     parties.require_contractor(by, project)
     require(project.state == "executing", refusals.NOT_RUNNING)

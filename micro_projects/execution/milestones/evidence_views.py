@@ -31,7 +31,6 @@ from micro_projects.web.transactions import begin_create, begin_write
 @bp.route("/projects/<code>/milestones/<int:number>/deliver", methods=["GET", "POST"])
 @allow("project.deliver")
 def deliver(code: str, number: int) -> ResponseReturnValue:
-    """Show a milestone's draft evidence and handle its submission by the contractor."""
     project = queries.project(code)
     require_project_permission(project, "project.deliver")
     held = delivery_record.suggest_lines(project, now())
@@ -46,7 +45,6 @@ def deliver(code: str, number: int) -> ResponseReturnValue:
     attached = milestone_queries.draft_files(milestone.id)
 
     def submit_milestone(at: datetime) -> None:
-        """Submit the milestone with its sessions or items."""
         attach_sheets(project, form, at)
         lines = form.read_lines() if isinstance(form, DeliverLines) else ()
         actions.deliver(
@@ -74,7 +72,6 @@ def deliver(code: str, number: int) -> ResponseReturnValue:
 @bp.route("/projects/<code>/milestones/<int:number>/files", methods=["GET", "POST"])
 @allow("project.deliver")
 def add_file(code: str, number: int) -> ResponseReturnValue:
-    """Show and handle the form for adding a photo or document to a milestone's draft evidence."""
     project = queries.project(code)
     form = EvidenceForm()
     milestone = queries.milestone(project.id, number)
@@ -109,7 +106,6 @@ def add_file(code: str, number: int) -> ResponseReturnValue:
 @allow("project.deliver")
 @ask_first(REMOVAL_IS_FINAL)
 def withdraw_file(code: str, number: int, token: str) -> ResponseReturnValue:
-    """Remove a file from a milestone's draft evidence and redirect to the submission page."""
     forget_submissions()
     project = queries.project(code)
     milestone = queries.milestone(project.id, number)

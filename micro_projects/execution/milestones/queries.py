@@ -20,8 +20,6 @@ from micro_projects.extensions import db
 
 
 class AttachedFile(NamedTuple):
-    """An evidence file's metadata row with its stored file."""
-
     row: EvidenceFile
     file: File
 
@@ -42,7 +40,6 @@ class HistoryEntry(NamedTuple):
 
 
 def draft_files(milestone_id: int) -> Sequence[AttachedFile]:
-    """Return a milestone's draft evidence files, in upload order."""
     query = (
         select(EvidenceFile, File)
         .join(File, File.id == EvidenceFile.file_id)
@@ -57,7 +54,6 @@ def draft_files(milestone_id: int) -> Sequence[AttachedFile]:
 
 
 def history(milestone_id: int) -> Sequence[HistoryEntry]:
-    """Return a milestone's submissions, inspections and verifications, oldest first (three queries)."""
     attached: dict[int | None, list[AttachedFile]] = defaultdict(list)
     for row in db.session.execute(*_select_submitted_files(milestone_id)):
         attached[row[0].evidence_id].append(AttachedFile(*row))
@@ -93,7 +89,6 @@ def _select_submissions(milestone_id: int) -> Select[Evidence, str]:
 
 @built_once
 def _select_checks(milestone_id: int) -> Select[MilestoneCheck, str, File]:
-    """Build the query for a milestone's inspections and verifications, with names and photos."""
     return (
         select(MilestoneCheck, Person.public_name, File)
         .join(Person, Person.id == MilestoneCheck.by_id)
@@ -103,10 +98,7 @@ def _select_checks(milestone_id: int) -> Select[MilestoneCheck, str, File]:
 
 
 def count_submissions(milestone_id: int) -> int:
-    """Count the submissions for this milestone number under all of the project's contracts.
-
-    Inspection forms use the count as a version, so that they always refer to the latest submission.
-    """
+    """Count across all the project's contracts; inspection forms use the count as a version."""
     return db.session.scalar(*_select_submission_count(milestone_id)) or 0
 
 
@@ -134,7 +126,6 @@ def fingerprints(milestone_id: int) -> dict[str, list[str]]:
 
 @built_once
 def _select_fingerprints(milestone_id: int) -> Select[File]:
-    """Build the query for the files of a milestone's latest evidence submission."""
     last = select(func.max(Evidence.id)).where(Evidence.milestone_id == milestone_id).scalar_subquery()
     query = (
         select(File)
@@ -154,10 +145,7 @@ class PhotoUse(NamedTuple):
 
 
 def used_before(attached: Iterable[AttachedFile]) -> Mapping[int, PhotoUse]:
-    """Return the first use of each photo that was already submitted in any project, keyed by file id.
-
-    Photos are compared by content hash.
-    """
+    """Return the first use in any project of each photo, by file id, comparing content hashes."""
     photos = [attachment.file for attachment in attached if attachment.file.is_photo]
     if not photos:
         return {}
@@ -170,7 +158,6 @@ def used_before(attached: Iterable[AttachedFile]) -> Mapping[int, PhotoUse]:
 
 @built_once
 def _select_used_before(hashes: Sequence[bytes]) -> Select[int, bytes, str, str, int, str]:
-    """Build the query for submitted evidence files with these hashes, with each one's project and milestone."""
     return (
         select(File.id, File.sha256, SubjectRow.code, Project.title, Milestone.number, Milestone.title)
         .join(EvidenceFile, EvidenceFile.file_id == File.id)
@@ -183,10 +170,7 @@ def _select_used_before(hashes: Sequence[bytes]) -> Select[int, bytes, str, str,
 
 
 def first_with(project_id: int, number: int, token: str) -> Milestone | None:
-    """Return the project's milestone of this number for which the photo `token` was first submitted, or None.
-
-    Each contract has its own milestone with that number.
-    """
+    """Each contract has a milestone of this number; return the one that first had the photo `token`."""
     picture = select(File.sha256).where(File.token == token).correlate(None).scalar_subquery()
     query = (
         select(Milestone)

@@ -42,8 +42,6 @@ MOST_LATE = 3
 
 @dataclass(frozen=True, slots=True)
 class MonthProgress:
-    """The data for one month's progress notice."""
-
     project: Project
     contract: Contract
     milestones: Sequence[Milestone]
@@ -83,12 +81,10 @@ def report(month: MonthProgress) -> Sentence:
 
 
 def _quote_titles(milestones: Sequence[Milestone]) -> dict[str, list[str]]:
-    """Return the milestones' quoted titles as a list parameter for a message."""
     return {"names": [f"“{milestone.title}”" for milestone in milestones]}
 
 
 def _describe_work(month: MonthProgress) -> Iterator[Sentence]:
-    """Yield the sentences on the month's progress: milestones verified or submitted, a pause or a missing report."""
     verified = [
         milestone
         for milestone in month.milestones
@@ -110,7 +106,6 @@ def _describe_work(month: MonthProgress) -> Iterator[Sentence]:
 
 
 def _describe_overdue_tasks(month: MonthProgress) -> Iterator[Sentence]:
-    """Yield a sentence for each of up to `MOST_LATE` overdue tasks, then one counting the rest."""
     for wait in month.late[:MOST_LATE]:
         task_name = build_message(rules.WAITS[wait.what], title=wait.title)
         holder = build_message(rules.HOLDERS[rules.held_by(wait.what, wait.holder)])
@@ -120,7 +115,6 @@ def _describe_overdue_tasks(month: MonthProgress) -> Iterator[Sentence]:
 
 
 def _describe_payments(month: MonthProgress) -> Sentence:
-    """Return the sentence on payments made this month and so far."""
     sums = {"paid": month.paid, "contract": month.bound}
     return (
         build_message(PAID, now=month.paid_now, **sums) if month.paid_now else build_message(NOT_PAID, **sums)
@@ -128,7 +122,6 @@ def _describe_payments(month: MonthProgress) -> Sentence:
 
 
 def _describe_next_step(month: MonthProgress) -> Iterator[Sentence]:
-    """Yield the sentence on what comes next: the project's current stage, its next milestone or acceptance."""
     late = {wait.ref_id for wait in month.late if wait.what == "deliver"}
     upcoming = next(
         (

@@ -26,8 +26,6 @@ class TimelineBar(NamedTuple):
 
 
 class TimelineRow(NamedTuple):
-    """One milestone's row in the timeline."""
-
     milestone: Milestone
     planned: TimelineBar
     """From the previous milestone to this one's due date as signed."""
@@ -41,12 +39,10 @@ class TimelineRow(NamedTuple):
 
     @property
     def is_late(self) -> bool:
-        """Whether the milestone is overdue and not yet submitted."""
         return self.days_late > 0 and self.milestone.state == "planned"
 
     @property
     def was_completed_late(self) -> bool:
-        """Whether the milestone is verified, and was delivered after its due date."""
         return self.days_late > 0 and self.milestone.state == "verified"
 
     @property
@@ -56,8 +52,6 @@ class TimelineRow(NamedTuple):
 
 
 class Plan(NamedTuple):
-    """The timeline: its date range, today's position and one row per milestone."""
-
     begins: date
     ends: date
     today: float | None
@@ -95,7 +89,6 @@ def plan(
         return round(100 * min(max((day - begins).days, 0), length) / length, 2)
 
     def build_bar(since: date, until: date) -> TimelineBar | None:
-        """Return the timeline bar between two dates, or None if the period is empty."""
         return (
             TimelineBar(get_position(since), round(get_position(until) - get_position(since), 2))
             if until > since

@@ -44,7 +44,6 @@ from micro_projects.web.preview import label_preview
 @bp.get("/projects/<code>/plan")
 @allow("project.read")
 def plan(code: str) -> ResponseReturnValue:
-    """Show a project's planned and actual timeline, pauses, variations and open tasks."""
     page = page_queries.load_project_page(code)
     if page.standing:  # its milestones ended when the papers took over
         return redirect(url_for("projects.project", code=code, _anchor="papers"))
@@ -76,10 +75,7 @@ def plan(code: str) -> ResponseReturnValue:
 @bp.get("/projects/<code>/milestones/<int:number>")
 @allow("project.read")
 def milestone(code: str, number: int) -> str:
-    """Show a milestone with its evidence and inspections.
-
-    With the `photo` query argument, show it under the contract in which that photo first appeared.
-    """
+    """The `photo` query argument selects the contract under which that photo first appeared."""
     page = page_queries.load_project_page(code)
     photo = request.args.get("photo")
     milestone_row = milestone_queries.first_with(page.project.id, number, photo) if photo else None
@@ -116,7 +112,6 @@ def _describe_milestone_steps(project: Project, milestone_row: Milestone) -> lis
 
 
 def _build_photo_map(project: Project, attached: Sequence[AttachedFile]) -> Any:
-    """Return the community map with the photos' positions, or None if there is no map or no located photo."""
     spots = [
         (row.lon, row.lat, file) for row, file in attached if row.lon is not None and row.lat is not None
     ]
@@ -136,14 +131,12 @@ def _build_photo_map(project: Project, attached: Sequence[AttachedFile]) -> Any:
 @bp.route("/projects/<code>/milestones/<int:number>/inspect", methods=["GET", "POST"])
 @allow("project.inspect")
 def inspect(code: str, number: int) -> ResponseReturnValue:
-    """Show and handle the supervisor's form for inspecting a milestone."""
     return _handle_check_form(code, number, "inspect")
 
 
 @bp.route("/projects/<code>/milestones/<int:number>/verify", methods=["GET", "POST"])
 @allow("project.verify")
 def verify(code: str, number: int) -> ResponseReturnValue:
-    """Show and handle the community worker's form for verifying a milestone."""
     return _handle_check_form(code, number, "verify")
 
 
@@ -160,9 +153,7 @@ def _handle_check_form(code: str, number: int, step: str) -> ResponseReturnValue
     history = milestone_queries.history(milestone_row.id)
 
     def record_check(at: datetime) -> None:
-        """Record the milestone's inspection or verification, unless evidence was submitted after the page was
-        loaded.
-        """
+        """Refuse if evidence was submitted after the page was loaded."""
         require_unchanged(milestone_queries.count_submissions(milestone_row.id))
         arguments = (form.passed.data == "yes", form.text.data or "", at)
         if step == "verify":
@@ -191,7 +182,6 @@ def _handle_check_form(code: str, number: int, step: str) -> ResponseReturnValue
 @bp.route("/projects/<code>/vary", methods=["GET", "POST"])
 @allow("project.propose_variation")
 def vary(code: str) -> ResponseReturnValue:
-    """Show and handle the form for proposing a variation."""
     project = queries.project(code)
     form = Vary()
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
@@ -227,7 +217,6 @@ def vary(code: str) -> ResponseReturnValue:
 @bp.route("/projects/<code>/variation", methods=["GET", "POST"])
 @allow("project.decide_variation")
 def decide_variation(code: str) -> ResponseReturnValue:
-    """Show the open variation and handle the officer's confirmation of it."""
     project = queries.project(code)
     form = Confirm()
     variation = queries.open_variation(project.id)
@@ -256,7 +245,6 @@ def decide_variation(code: str) -> ResponseReturnValue:
 @bp.route("/projects/<code>/variation/refuse", methods=["GET", "POST"])
 @allow("project.decide_variation")
 def refuse_variation(code: str) -> ResponseReturnValue:
-    """Show and handle the officer's form for rejecting the open variation."""
     project = queries.project(code)
     form = Reason()
     return handle_project_form(

@@ -39,10 +39,7 @@ class Option(NamedTuple):
 
 
 def list_resident_actions(page: ProjectPage, by: Actor | None, now: datetime) -> dict[str, str]:
-    """Return labels by URL for rating, supervising and reporting, while each is possible; the most pressing first.
-
-    A visitor is offered what a resident could do, and signs in on the way.
-    """
+    """Return labels by URL, most pressing first. A visitor is offered what a resident could do."""
     project = page.project
     evaluation = page.evaluation
     actions = {}

@@ -146,7 +146,6 @@ class PeopleFinder:
         return replace(step, roles=frozenset({"repairer"}), people=people, optional=optional)
 
     def has_wrong_buyer(self, project: OpenProject, task: TaskRow) -> bool:
-        """Return whether an invoice of the task's payment is made out to somebody else than the paying body."""
         names = self._buyers[task.payment_id] if task.payment_id else []
         path = self.scope.paths[project.record.place_id]
         return not all(check_buyer(name, self._paying_bodies[path]).met for name in names)

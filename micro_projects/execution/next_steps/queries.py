@@ -72,7 +72,6 @@ class OpenProject:
         return {key for relation in relations for key in self.relations.get(relation, ())}
 
     def build_link(self, endpoint: str, **args: object) -> Link:
-        """Return a link to one of the project's pages."""
         return Link(endpoint, {"code": self.record.code, **args})
 
 
@@ -97,7 +96,6 @@ def is_in_scope(place_ids: Sequence[int], code: str, by_code: bool) -> ColumnEle
 
 
 def build_record(row: RecordRow) -> OpenRecord:
-    """Return a project as the record of a next step."""
     page = Link("projects.project", {"code": row.code})
     return OpenRecord(
         kind="project",
@@ -111,7 +109,6 @@ def build_record(row: RecordRow) -> OpenRecord:
 
 
 def load_open_projects(scope: Scope) -> list[OpenProject]:
-    """Return the scope's open projects with their tasks, contracts and people."""
     rows = db.session.execute(*_select_projects(scope.place_ids, scope.code, by_code=bool(scope.code)))
     projects = {row.id: OpenProject(row, build_record(row)) for row in rows}
     if not projects:
@@ -193,7 +190,6 @@ def _select_projects(place_ids: Sequence[int], code: str, *, by_code: bool) -> E
 
 @built_once
 def _select_tasks(project_ids: Sequence[int]) -> Executable:
-    """Select the open tasks, each with the fields of the record that it concerns."""
     task = ProjectTask
     payment = PaymentRequest
 
@@ -273,7 +269,6 @@ def _select_tasks(project_ids: Sequence[int]) -> Executable:
 
 @built_once
 def _select_contracts(project_ids: Sequence[int]) -> Executable:
-    """Select the contracts with their contractors and the sums from which claims follow."""
     payment = PaymentRequest
 
     def select_sum(model: Any, column: Any) -> Select[Any]:

@@ -9,8 +9,6 @@ from micro_projects.kernel.money import Money
 
 
 class RecordRow(Protocol):
-    """A project's identity and state."""
-
     id: int
     place_id: int
     cycle_id: int
@@ -79,8 +77,6 @@ class TaskRow(Protocol):
 
 
 class ContractRow(Protocol):
-    """A contract with its contractor and the sums from which claims follow."""
-
     id: int
     project_id: int
     person_id: int

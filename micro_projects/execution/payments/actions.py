@@ -150,7 +150,6 @@ def _resolve_request_contract(
 
 
 def forward_request(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
-    """Audit a new payment request, close the tasks that awaited it and open the verification task."""
     details = (request.number, request.amount.fen, request.kind)
     audit_trail.write_audit_entry(
         by, "project.request_payment", project.ref, now, number=details[0], fen=details[1], kind=details[2]
@@ -182,7 +181,6 @@ def _compute_payment_deadline(project: Project, milestone: Milestone | None, now
 
 
 def verify_payment(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
-    """Mark a payment request as verified by a project supervisor or community worker and pass it to finance."""
     permit(by, "project.verify_payment", project.place_id, project.path)
     require(not project.purchase, NOT_FOR_PURCHASE)
     if not by.holds(VERIFIERS, project.path):
@@ -249,7 +247,6 @@ def _post_payment(
     sending: sending_rules.SendingDetails | None,
     now: datetime,
 ) -> None:
-    """Post a released payment to the ledger and publish it with who verified and released it."""
     names = people_queries.names([request.verified_by or 0, by.id])
     handlers = {"requested": request.requested_by, "verified": request.verified_by, "released": by.id}
     facts = {

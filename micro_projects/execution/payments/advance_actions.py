@@ -55,7 +55,6 @@ def owed_back(project: Project, contract: Contract) -> Money:
 
 
 def may_record(by: Actor, project: Project, now: datetime) -> bool:
-    """Return whether an advance is owed by a contractor with which `by` has no conflict of interest."""
     owing = (candidate for candidate in queries.contracts(project.id) if owed_back(project, candidate))
     return any(not is_tied(by.id, candidate.contractor_id, now) for candidate in owing)
 
@@ -83,7 +82,6 @@ def require_no_reversal(contract: Contract) -> None:
 
 
 def ask_back(project: Project, contract: Contract, now: datetime) -> None:
-    """Record a replaced contractor's unearned advance as owed, open the task and notify it; do nothing if zero."""
     owed = unearned(contract)
     if not owed:
         return
@@ -154,7 +152,6 @@ def get_repaid_contract(posting: Posting, amount: Money) -> Contract:
 
 
 def paid_back(project_id: int, at: datetime, amount: Money) -> Contract:
-    """Return the contract whose advance repayment of `amount` was recorded at `at`, or raise `Refused`."""
     matching = (
         candidate
         for candidate in queries.contracts(project_id)
@@ -164,7 +161,6 @@ def paid_back(project_id: int, at: datetime, amount: Money) -> Contract:
 
 
 def _get_repayment_time(contract: Contract) -> datetime | None:
-    """Return when the contract's unearned advance was repaid, or None if it has not been."""
     if contract.ended_at:
         owed = db.session.get(AdvanceOwed, contract.id)
         return owed.returned_at if owed else None

@@ -75,10 +75,7 @@ def to_release(
     now: datetime,
     buyer: invoice_queries.Buyer | None = None,
 ) -> list[Condition]:
-    """Return the conditions, met or not, for releasing a payment request.
-
-    `by` is the would-be releaser, who must not have handled it. Pass `buyer` if the invoice is already parsed.
-    """
+    """`by` is the would-be releaser, who must not have handled it. Pass `buyer` if already parsed."""
     handler_ids = (request.requested_by, request.verified_by)
     conditions = [payment_rules.checked(request.state)]
     if request.milestone_id is not None:
@@ -223,7 +220,6 @@ def taken_by(variation: Variation | None, milestone: Milestone) -> Money:
 
 
 def format_condition(condition: Condition) -> str:
-    """Return a payment condition's text in the user's language."""
     return format_message(
         _(condition.said), build_message(condition.said, **condition.facts).kept(), language()
     )
@@ -233,21 +229,17 @@ class LazyConditionText:
     """A list of conditions that is translated only when converted to a string."""
 
     def __init__(self, conditions: Sequence[Condition]) -> None:
-        """Hold payment conditions so that they are translated only when converted to a string."""
         self.conditions = tuple(conditions)
 
     def __str__(self) -> str:
-        """Return the payment conditions' texts, joined, in the user's language."""
         return "".join(format_condition(condition) for condition in self.conditions)
 
 
 def refuse(refusal: Refusal, conditions: Sequence[Condition]) -> None:
-    """Raise `Refused` listing all unmet conditions, if there are any."""
     unmet = payment_rules.unmet(conditions)
     if unmet:
         _raise_unmet(refusal, unmet)
 
 
 def _raise_unmet(refusal: Refusal, unmet: Sequence[Condition]) -> NoReturn:
-    """Raise `Refused`, listing the unmet payment conditions."""
     raise Refused(refusal, conditions=LazyConditionText(unmet))

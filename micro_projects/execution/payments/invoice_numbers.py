@@ -35,8 +35,6 @@ _DATED = re.compile(f"{_WORDS}({_DAY})-?(?!20)([0-9]{{8}}){_WORDS}")
 
 
 class Invoice(NamedTuple):
-    """The invoice data stored on a payment request."""
-
     number: str
     used_before: bool
     """Whether `number` lists the invoices of earlier payments, which already include this amount."""
@@ -93,7 +91,6 @@ def _is_same_invoice(first: str, second: str) -> bool:
 
 
 def _strip_labels(number: str) -> str:
-    """Strip the "No." prefix and any other words around an invoice number."""
     number = re.sub(r"^(?:NO|发票号码?)[.:]*(?=[0-9-]{8,}$)", "", number)  # zh only
     if eight := _EIGHT_DIGIT_NUMBER.fullmatch(number) or _DATED.fullmatch(number):
         return "".join(eight.groups(""))

@@ -85,12 +85,10 @@ class PaymentRequest(HasState, Base):
 
     @property
     def pays_other_payer(self) -> bool:
-        """Whether it repays somebody other than the claimant."""
         return is_reimbursement(self.direct_payee)
 
     @property
     def pays_seller(self) -> bool:
-        """Whether it pays a seller directly."""
         return bool(self.direct_payee) and not self.pays_other_payer
 
 
@@ -345,10 +343,7 @@ add_check_trigger(
 
 
 class Recovery(Base):
-    """One bank receipt of recovered money (追回款).
-
-    It is posted as ``reclaim``, so it is shared with contributors, reconciled and reversed like a repaid advance.
-    """
+    """Recovered money (追回款) is posted as `reclaim`, so that it is treated like a repaid advance."""
 
     __tablename__ = "recovery"
     __table_args__ = (CheckConstraint("amount > 0", name="amount"),)

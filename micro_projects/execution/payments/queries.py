@@ -27,8 +27,6 @@ from micro_projects.kernel.money import ZERO, Money
 
 
 class InvoiceUse(NamedTuple):
-    """The project and request number that already use an invoice."""
-
     code: str
     title: str
     number: int
@@ -96,19 +94,16 @@ def reversed_before(request: PaymentRequest) -> Sequence[int]:
 
 
 def reversal(request_id: int) -> Reversal | None:
-    """Return a payment's latest reversal, or None."""
     return db.session.scalar(*_select_reversal(request_id))
 
 
 @built_once
 def _select_reversal(request_id: int) -> Select[Reversal]:
-    """Build the query for a payment request's latest reversal."""
     query = select(Reversal).where(Reversal.request_id == request_id)
     return query.order_by(Reversal.id.desc()).limit(1)
 
 
 def advance_reversing(contract_id: int) -> bool:
-    """Return whether a reversal of this contract's advance awaits confirmation."""
     query = select(Reversal.id).join(PaymentRequest, PaymentRequest.id == Reversal.request_id)
     query = query.where(
         PaymentRequest.contract_id == contract_id,
@@ -162,24 +157,17 @@ def advance_owed(project_id: int, contract_id: int | None = None) -> AdvanceOwed
 
 
 def tied_to_payee(request_id: int) -> set[int]:
-    """Return the ids of people with a conflict of interest with a payment request's payee; empty unless the payee
-    is a contractor that was replaced.
-    """
+    """Return who has a conflict with the payee; empty unless that is a replaced contractor."""
     return set(db.session.scalars(*_select_tied_to_payee(request_id)))
 
 
 @built_once
 def _select_tied_to_payee(request_id: int) -> Select[Any]:
-    """Build the query for the ids of people with a conflict of interest with a payment request's payee, if that is
-    a contractor that was replaced.
-    """
     return select_tied_to_payee(request_id)
 
 
 def select_tied_to_payee(request_id: Any) -> Select[Any]:
-    """Select the ids of people with a conflict of interest with a payment request's payee, if that is a contractor
-    that was replaced; `request_id` may be a column.
-    """
+    """Select who has a conflict with the payee, if it was replaced; `request_id` may be a column."""
     return _select_payee_conflicts(BidderTie.person_id).where(PaymentRequest.id == request_id)
 
 
@@ -193,9 +181,6 @@ def load_payee_ties(project_ids: Sequence[int]) -> dict[int, set[int]]:
 
 
 def _select_payee_conflicts(column: Any) -> Select[Any]:
-    """Build the query for `column` over payment requests of replaced contractors, joined to people's recorded
-    conflicts of interest with those contractors.
-    """
     return (
         select(column)
         .select_from(PaymentRequest)
@@ -233,9 +218,7 @@ def _select_ends_early(contract_id: int) -> Select[int]:
 
 
 def unearned_fen() -> ColumnElement[int]:
-    """Return a SQL expression for a `Contract`'s paid advance less the part that verified work has earned, in fen;
-    it may be negative.
-    """
+    """Give the paid advance less what verified work has earned, in SQL; it may be negative."""
     request = get_alias(PaymentRequest, "advanced")
     paid = select(func.coalesce(func.sum(type_coerce(request.amount, BigInteger)), 0)).where(
         request.contract_id == Contract.id, request.kind == "advance", request.state == "released"

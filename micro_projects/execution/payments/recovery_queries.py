@@ -46,7 +46,6 @@ def select_for_finding(finding_id: SQLColumnExpression[int]) -> ColumnElement[Mo
 
 
 def sum_for_finding(finding_id: int) -> Money:
-    """Return the money recovered on a finding."""
     return sum_by_finding([finding_id]).get(finding_id, ZERO)
 
 
@@ -61,12 +60,10 @@ def sum_by_finding(finding_ids: Sequence[int]) -> dict[int, Money]:
 
 
 def sum_for_contract(contract_id: int) -> Money:
-    """Return the money recovered under a contract, on all findings."""
     return db.session.scalar(select_recovered().where(Recovery.contract_id == contract_id)) or ZERO
 
 
 def is_recorded(contract_id: int, amount: Money, reference: str) -> bool:
-    """Return whether this bank receipt is already booked under the contract."""
     query = select_recovered().where(
         Recovery.contract_id == contract_id, Recovery.amount == amount, Recovery.reference == reference
     )
@@ -74,10 +71,7 @@ def is_recorded(contract_id: int, amount: Money, reference: str) -> bool:
 
 
 def compute_recoverable(contract: Contract) -> Money:
-    """Return how much more can be recovered under a contract.
-
-    The unearned advance is left out: it is owed in full if the contract ends early, and must not come back twice.
-    """
+    """Leave out the unearned advance: it is owed if the contract ends early, and must not count twice."""
     released = select(PaymentRequest).where(
         PaymentRequest.contract_id == contract.id,
         PaymentRequest.state == "released",
@@ -105,12 +99,10 @@ def list_recoveries(finding_id: int) -> Sequence[Row[Money, Posting, bool]]:
 
 
 def list_payers(project_id: int) -> Sequence[str]:
-    """Return the contractor's name for each of a project's contracts, in order of signing."""
     query = select(Contractor.name).join(Contract, Contract.contractor_id == Contractor.id)
     return db.session.scalars(query.where(Contract.project_id == project_id).order_by(Contract.id)).all()
 
 
 def find_finding_code(posting_id: int) -> str | None:
-    """Return the code of the finding whose recovery starts at this posting, if any."""
     query = select(SubjectRow.code).join(Recovery, Recovery.finding_id == SubjectRow.id)
     return db.session.scalar(query.where(Recovery.posting_id == posting_id))

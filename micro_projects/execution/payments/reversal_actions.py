@@ -102,9 +102,7 @@ _CLAIM_NEEDS_RETURN = replace(
 def propose_reversal(
     by: Actor, project: Project, request: PaymentRequest, cause: str, reason: str, now: datetime
 ) -> Reversal:
-    """Propose reversing a released payment, as finance staff, and return the reversal for a second person to
-    confirm.
-    """
+    """Finance staff propose the reversal, and a second person confirms it."""
     permit(by, "project.propose_reversal", project.place_id, project.path)
     require(request.state == "released", refusals.NOT_RELEASED)
     previous = payment_queries.reversal(request.id)
@@ -144,10 +142,7 @@ def propose_reversal(
 
 
 def _require_reversible(project: Project, request: PaymentRequest, cause: str, now: datetime) -> None:
-    """Raise `Refused` if a later step prevents reversing the payment.
-
-    Such steps are a new payment order, its retention being paid out or reserved, and a repayment or recovery.
-    """
+    """A new payment order, retention paid out or reserved, a repayment or a recovery prevents it."""
     if cause == "unsent":
         _require_never_sent(project, request)
     elif cause == "amount":
@@ -258,7 +253,6 @@ def confirm_reversal(by: Actor, project: Project, request: PaymentRequest, now: 
 
 
 def _build_reversal_message(project: Project, request: PaymentRequest, cause: str, spare: Money) -> Sentence:
-    """Build the public log sentence for a reversed payment, according to its cause and kind."""
     net_amount = request.amount - request.withheld
     params: dict[str, Any] = {
         "code": project.code,
@@ -285,7 +279,6 @@ def _reduce_advance_owed(
     withdrawal: Sentence | None,
     now: datetime,
 ) -> None:
-    """Reduce the advance owed after a reversal and notify the contractor of what it owes or may request."""
     params: dict[str, Any] = {"title": project.title, "number": request.number, "amount": request.amount}
     if owed := advance_actions.lessen(by, project, contract, now):
         message = build_message(notifications.OWES_LESS, **params, owed=owed)
@@ -321,11 +314,7 @@ def decline_reversal(
 def _require_decidable_reversal(
     by: Actor, project: Project, request: PaymentRequest, now: datetime
 ) -> Reversal:
-    """Return a payment's pending reversal for `by` to decide.
-
-    Raises `Refused` if there is none, or `by` requested or released the payment, proposed the reversal or has a
-    conflict of interest.
-    """
+    """Whoever requested or released the payment, proposed this or has a conflict may not decide."""
     reversal = require_found(payment_queries.reversal(request.id), refusals.NO_REVERSAL)
     require(reversal.decided_at is None, refusals.NO_REVERSAL)
     require_unbarred(by, project, "confirm_reversal", request, reversal)
@@ -335,7 +324,6 @@ def _require_decidable_reversal(
 def _prompt_new_request(
     project: Project, request: PaymentRequest, withdrawal: Sentence | None, now: datetime
 ) -> None:
-    """Notify the payee of a reversal and, except for a repair order, give them a task to request payment again."""
     if (
         request.mending_id is None
     ):  # Repair orders have their own deadline (`warranty.queries.repair_statuses`).
@@ -352,7 +340,6 @@ def _prompt_new_request(
 
 
 def _build_log_facts(project: Project, request: PaymentRequest, reversal: Reversal) -> dict[str, Any]:
-    """Return the public log facts for a reversed payment: cause, invoice and the people involved."""
     names = people_queries.names([reversal.proposed_by, reversal.decided_by or 0])
     handlers = {
         "confirmed": reversal.decided_by,

@@ -23,7 +23,6 @@ from micro_projects.web.context import get_actor
 @bp.route("/projects/<code>/payments/<int:number>/reverse", methods=["GET", "POST"])
 @allow("project.propose_reversal")
 def reverse(code: str, number: int) -> ResponseReturnValue:
-    """Show and handle finance's form for proposing to reverse a payment that came back."""
     project = queries.project(code)
     form = Reverse()
     payment = queries.payment(project.id, number)
@@ -56,7 +55,6 @@ def reverse(code: str, number: int) -> ResponseReturnValue:
 @bp.route("/projects/<code>/payments/<int:number>/reverse/confirm", methods=["GET", "POST"])
 @allow("project.confirm_reversal")
 def confirm_reversal(code: str, number: int) -> ResponseReturnValue:
-    """Show and handle the second person's confirmation of a payment reversal."""
     project = queries.project(code)
     form = Confirm()
     payment = queries.payment(project.id, number)
@@ -82,7 +80,6 @@ def confirm_reversal(code: str, number: int) -> ResponseReturnValue:
 @bp.route("/projects/<code>/payments/<int:number>/reverse/decline", methods=["GET", "POST"])
 @allow("project.confirm_reversal")
 def decline_reversal(code: str, number: int) -> ResponseReturnValue:
-    """Show and handle the form for rejecting a proposed payment reversal."""
     project = queries.project(code)
     form = Reason()
     payment = queries.payment(project.id, number)

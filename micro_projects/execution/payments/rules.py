@@ -42,7 +42,6 @@ class Condition:
 
 
 def unmet(conditions: Sequence[Condition]) -> list[Condition]:
-    """Return the conditions that are not met."""
     return [condition for condition in conditions if not condition.met]
 
 
@@ -59,7 +58,6 @@ def invoice_facts(issuer: str, number: str, used_before: bool) -> dict[str, Any]
 
 
 def work_verified(title: str, state: str) -> Condition:
-    """Return the condition that the milestone has been verified."""
     if state == "verified":
         return Condition(True, N_("节点“%(title)s”已核实。"), {"title": title})
     holder = {"planned": "contractor", "delivered": "supervisor"}.get(state, "worker")
@@ -67,7 +65,6 @@ def work_verified(title: str, state: str) -> Condition:
 
 
 def within_plan(amount: Money, left: Money) -> Condition:
-    """Return the condition that `amount` is within what is `left` of the payment plan."""
     params = {"amount": amount, "left": left}
     if amount <= left:
         return Condition(True, N_("未超出付款计划，尚可申请%(left)s。"), params)
@@ -81,18 +78,13 @@ def check_advance_earned(claimed: Money, earned: Money) -> Condition:
 
 
 def checked(state: str) -> Condition:
-    """Return the payment condition that a supervisor or worker has verified the payment request; it is unmet while
-    `state` is `requested`.
-    """
     if state == "requested":
         return Condition(False, N_("尚未经监督员或社区工作者核对。"), {}, "worker")
     return Condition(True, N_("已由监督员或社区工作者核对。"))
 
 
 def different_person(reader: int | None, hands: Sequence[int | None]) -> Condition:
-    """Return the payment condition that the person releasing it (`reader`) is not among those who requested or
-    verified it (`hands`); invariant 9.
-    """
+    """The releaser (`reader`) must not have requested or verified it (`hands`); invariant 9."""
     if reader is not None and reader in hands:
         return Condition(False, N_("您已经手该款项，申请、核对、拨付须由三人分别办理。"), {}, "finance")
     return Condition(True, N_("申请、核对、拨付由三人分别办理。"))
@@ -107,9 +99,6 @@ def money_there(amount: Money, left: Money) -> Condition:
 
 
 def room_for_penalty(amount: Money, left: Money, kept: Money) -> Condition:
-    """Return the payment condition that `amount` is at most `left`, which is what may be paid after holding back
-    `kept` for a possible late penalty.
-    """
     params = {"left": left, "kept": kept}
     if amount <= left:
         return Condition(True, N_("已为可能产生的逾期违约金预留%(kept)s。"), params)
@@ -117,7 +106,6 @@ def room_for_penalty(amount: Money, left: Money, kept: Money) -> Condition:
 
 
 def not_held(holds: Sequence[str]) -> list[Condition]:
-    """Return one unmet condition for each supervisor's payment hold, or a met one if there are none."""
     if not holds:
         return [Condition(True, N_("没有导致付款暂缓的发现事项。"))]
     return [Condition(False, N_("%(hold)s"), {"hold": hold}) for hold in holds]
@@ -133,7 +121,6 @@ def not_frozen(documents: Sequence[str]) -> Condition:
 
 
 def retention_kept(amount: Money, kept: Money) -> Condition:
-    """Return the condition that the retention held covers `amount`."""
     params = {"amount": amount, "kept": kept}
     if amount <= kept:
         return Condition(True, N_("质保金余额%(kept)s，足以支付本笔%(amount)s。"), params)

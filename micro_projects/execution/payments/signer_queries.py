@@ -27,8 +27,6 @@ class Signers(NamedTuple):
 
 
 def load_signers(payment: PaymentRequest, path: str) -> Signers:
-    """Return the signers of a payment in the area `path`, in one query."""
-
     def was_acting(person_id: int | None, at: datetime | None, *roles: str) -> ColumnElement[bool]:
         if at is None:
             return false()

@@ -63,7 +63,6 @@ from micro_projects.web.preview import publish
 @bp.get("/projects/<code>/payments")
 @allow("project.read")
 def payments(code: str) -> ResponseReturnValue:
-    """List a project's payment requests in order."""
     project_page = page_queries.load_project_page(code)
     after = paging.after_id()
     rows = page_queries.payments(project_page.project.id, after, paging.SIZE + 1)
@@ -94,7 +93,6 @@ def payments(code: str) -> ResponseReturnValue:
 @bp.get("/projects/<code>/payments/<int:number>")
 @allow("project.read")
 def payment(code: str, number: int) -> ResponseReturnValue:
-    """Show a payment request with its conditions, invoice and the actions open to the viewer."""
     return _render_payment(code, number)
 
 
@@ -150,7 +148,6 @@ def _render_payment(
 
 
 def _can_open_invoice(project_page: page_queries.ProjectPage, request: PaymentRequest, by: Actor) -> bool:
-    """Return whether `by` may open the invoice file: staff, or the payee's current representative."""
     if by.holds(READERS, project_page.project.path):
         return True
     if "contractor" not in by.roles or request.file_id is None:
@@ -172,7 +169,6 @@ def _get_button_flags(
     project = project_page.project
 
     def has_permission(name: str) -> bool:
-        """Return whether the user has the permission `project.<name>_payment` in the project's area."""
         return may(by, f"project.{name}_payment", project.place_id, project.path)
 
     step = {"requested": "verify", "verified": "release"}.get(request.state)
@@ -204,9 +200,6 @@ def _get_button_flags(
 def _describe_release_conditions(
     project: Project, request: PaymentRequest, buyer: invoice_queries.Buyer | None
 ) -> list[dict[str, Any]]:
-    """Return the conditions for releasing a payment request as display rows (`met`, `text`, `holder`); empty once
-    the request is no longer open.
-    """
     if project.purchase or request.state not in queries.OPEN_PAYMENTS:
         return []
     # The three-person rule is checked only for viewers who could release the payment.
@@ -226,7 +219,6 @@ def _describe_release_conditions(
 @bp.route("/projects/<code>/payments/new", methods=["GET", "POST"])
 @allow("project.request_payment")
 def request_payment(code: str) -> ResponseReturnValue:
-    """Show and handle the contractor's payment request form."""
     project = queries.project(code)
     by = get_actor()
     signed = queries.contracts(project.id)
@@ -315,8 +307,6 @@ def _explain_holdback(project: Project, contract: Contract) -> str:
 
 
 class PayableOption(NamedTuple):
-    """An option in the payment request form: its key, label and the amount still available."""
-
     what: str
     words: str
     left: Money
@@ -341,15 +331,12 @@ def _list_options_for_contracts(project: Project, contracts: Sequence[Contract])
 
 
 def _find_contract_for_option(contracts: Sequence[Contract], option_key: str) -> Contract | None:
-    """Return the contract among `contracts` to which the payment request form's option `option_key` refers: the nth
-    for a key ending in `@n`, else the latest; None if there are none.
-    """
+    """A key ending in `@n` means the nth contract, and any other the latest."""
     position = option_key.partition("@")[2]
     return contracts[int(position) - 1 if position else -1] if contracts else None
 
 
 def _list_payable_options(project: Project, contract: Contract) -> list[PayableOption]:
-    """Return the advance, milestones and, after the warranty, retention still payable under one contract."""
     limit = payment_conditions.compute_request_limit(project, contract, now())
     remaining = min(payment_conditions.advance_left(contract), limit)
     options = [PayableOption("advance", _("预付款，尚可申请%(left)s", left=remaining), remaining)]
@@ -382,7 +369,6 @@ def _list_repair_options(project: Project, repairs: Sequence[RepairOrder]) -> li
 @bp.post("/projects/<code>/payments/<int:number>/verify")
 @allow("project.verify_payment")
 def verify_payment(code: str, number: int) -> ResponseReturnValue:
-    """Mark a payment request as verified and redirect to its page."""
     project = queries.project(code)
     payment_request = queries.payment(project.id, number)
     save_reason = proposal_hookspecs.prepare_lead_reason([], [code])
@@ -395,7 +381,6 @@ def verify_payment(code: str, number: int) -> ResponseReturnValue:
 @bp.post("/projects/<code>/payments/<int:number>/release")
 @allow("project.release_payment")
 def release_payment(code: str, number: int) -> ResponseReturnValue:
-    """Release a verified payment and redirect to its page."""
     project = queries.project(code)
     payment_request = queries.payment(project.id, number)
     form = ReleaseForm()
@@ -419,7 +404,6 @@ def release_payment(code: str, number: int) -> ResponseReturnValue:
 @bp.route("/projects/<code>/payments/<int:number>/return", methods=["GET", "POST"])
 @allow("project.return_payment")
 def return_payment(code: str, number: int) -> ResponseReturnValue:
-    """Show and handle the form for returning a payment request to the contractor."""
     project = queries.project(code)
     form = Reason()
     require(

@@ -160,18 +160,14 @@ def method(project: Project) -> str:
 
 
 def get_earliest_opening(project: Project, now: datetime) -> datetime:
-    """Return the earliest time at which quotations may be opened if they are invited now; a single quotation has no
-    minimum period.
-    """
+    """Count from an invitation issued now; a single quotation has no minimum period."""
     return (
         now if method(project) == "single" else place_queries.due_after(now, get_ruleset(project).quote_days)
     )
 
 
 def usual_opening(project: Project, now: datetime) -> datetime:
-    """Return the default time for opening quotations invited now: 10:00 on the first working day after the
-    quotation period.
-    """
+    """The default is 10:00 on the first working day after the quotation period."""
     return place_queries.due_after(now, get_ruleset(project).quote_days + 1) - timedelta(hours=14)
 
 
@@ -184,10 +180,7 @@ def _create_invitation(
     now: datetime,
     documents: Mapping[str, int],
 ) -> Procurement:
-    """Create, publish and return an invitation to quote, and notify eligible bidders.
-
-    Raises `Refused` if the quoting period is too short or a required reason is missing.
-    """
+    """Create and publish an invitation to quote, and notify the eligible bidders."""
     require(project.stopped_at is None, urgent_rules.STOPPED)
     ruleset = get_ruleset(project)
     procurement_method = method(project)
@@ -245,7 +238,6 @@ def _create_invitation(
 
 
 def _list_invitee_ids(project: Project, now: datetime) -> list[int]:
-    """Return the ids of the area's contractor representatives to invite, excluding proposers and those suspended."""
     invitee_ids = {holder.person_id for holder in people_queries.holders(project.path, now, ("contractor",))}
     invitee_ids -= {
         *hook_queries.proposers(project),
@@ -326,7 +318,6 @@ def quote(
 
 
 def require_not_suspended(firm: Contractor, now: datetime) -> None:
-    """Raise `Refused` if the contractor is currently suspended."""
     until = contractor_queries.suspended_until(firm.id, now)
     require(until is None, refusals.SUSPENDED, firm=firm.name, until=until)
 
@@ -350,7 +341,6 @@ def withdraw_quotation(by: Actor, project: Project, now: datetime) -> None:
 def _require_open_invitation(
     project: Project, now: datetime, closed_refusal: Refusal = refusals.QUOTING_OVER
 ) -> Procurement:
-    """Return the invitation that is still accepting quotations; raises `Refused` if there is none or it has closed."""
     invitation = require_found(award_queries.procurement(project.id), refusals.NO_SUCH_PART)
     require(invitation.void_at is None, refusals.INVITATION_VOID)
     in_time = project.state == "procuring" and invitation.opened_at is None and now < invitation.opens_at

@@ -137,7 +137,6 @@ def _require_enough_quotations(
 def _store_award(
     by: Actor, project: Project, quotation: Quotation, amount: Money, reason: str, now: datetime
 ) -> Award:
-    """Store and return the award of a project to a quotation, with an audit trail entry."""
     new_award = Award(
         project_id=project.id,
         quotation_id=quotation.id,
@@ -166,7 +165,6 @@ def _post_award_notice(
     now: datetime,
     corrects: Notice | None = None,
 ) -> None:
-    """Post the award notice E1, listing related bidders, optionally as a correction of an earlier one."""
     bidders = [contractor for _, contractor in quotations]
     contractor = next(bidder for bidder in bidders if bidder.id == current_award.contractor_id)
     source = db.session.get_one(Procurement, quotations[0][0].procurement_id).source
@@ -277,7 +275,6 @@ def _find_valid_invitation(project: Project, notice: Notice) -> Procurement | No
 
 
 def _void_quotations(project: Project, invitation: Procurement, now: datetime) -> None:
-    """Void an invitation's quotations on procedural grounds and publish that."""
     invitation.void_at = now
     invitation.void_why = "procedure"
     db.session.flush()
@@ -286,7 +283,6 @@ def _void_quotations(project: Project, invitation: Procurement, now: datetime) -
 
 
 def cancel_award(by: Actor, project: Project, made: Award, reason: str, now: datetime) -> None:
-    """Cancel an award and, unless the project is terminated, reopen the officer's task to award it."""
     if withdrawal := procurement_queries.find_open_withdrawal(project.id):
         audit_trail.apply_transition(
             withdrawal, procurement_rules.WITHDRAWAL, "lapse", by=by, at=now, project=project.id

@@ -134,7 +134,6 @@ def _build_choice(
 
 @built_once
 def _select_bids(project_ids: Sequence[int], now: datetime) -> Executable:
-    """Select the latest invitations with their quotations, cheapest first."""
     latest = (
         select(func.max(Procurement.id))
         .where(Procurement.project_id.in_(project_ids))

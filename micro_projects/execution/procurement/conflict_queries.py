@@ -187,14 +187,12 @@ def own_ties(person_id: int, role: str, now: datetime) -> list[Tie]:
 
 @built_once
 def _select_matching_contractors(person_id: int, marks: Sequence[bytes]) -> Select[Contractor]:
-    """Build the query for contractors that the person represents or that share one of these identifying hashes."""
     matching_ids = select(ContractorMatchHash.contractor_id).where(ContractorMatchHash.mark.in_(marks))
     represented_ids = select(Contractor.id).where(Contractor.person_id == person_id).correlate(None)
     return select(Contractor).where(Contractor.id.in_(union(matching_ids, represented_ids)))
 
 
 def find_tied_contractor_ids(person_id: int, now: datetime) -> set[int]:
-    """Return the ids of all contractors with which a person has a stored or current conflict of interest."""
     has_award = exists().where(
         Quotation.procurement_id == BidderTie.procurement_id,
         Quotation.contractor_id == BidderTie.contractor_id,
@@ -212,7 +210,6 @@ def require_untied(person_id: int, firm_id: int | None, now: datetime) -> None:
 
 
 def require_untied_from_payees(person_id: int, request_ids: Collection[int | None], now: datetime) -> None:
-    """Raise `Refused` (403) if a person has a conflict of interest with the payee of any of these requests."""
     if ids := [request_id for request_id in request_ids if request_id is not None]:
         payees = union(
             *(
@@ -226,9 +223,7 @@ def require_untied_from_payees(person_id: int, request_ids: Collection[int | Non
 
 
 def whole_finance_tied(path: str, firm_id: int, now: datetime, aside: Collection[int] = ()) -> bool:
-    """Return whether an area has finance staff and all of them have a conflict with the contractor or are in
-    `aside`.
-    """
+    """Return whether there are finance staff and all have a conflict or are in `aside`."""
     finance_ids = {holder.person_id for holder in people_queries.holders(path, now, ("finance",))}
     return bool(finance_ids) and all(
         person_id in aside or is_tied(person_id, firm_id, now) for person_id in finance_ids

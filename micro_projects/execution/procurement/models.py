@@ -56,7 +56,6 @@ class Procurement(Base):
 
     @property
     def awaits_opening(self) -> bool:
-        """Whether it is neither opened nor withdrawn."""
         return self.opened_at is None and self.void_at is None
 
 

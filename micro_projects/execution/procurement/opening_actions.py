@@ -189,9 +189,7 @@ def note_ties(
 
 
 def tie_facts(found_: Sequence[Tie], firms: Sequence[Contractor]) -> list[dict[str, Any]]:
-    """Return bidders' relationships and conflicts of interest as public log facts, with companies and people under
-    their public names; only those of `firms` are included.
-    """
+    """Return the ties and conflicts of `firms` as log facts, under public names."""
     contractor_names = {contractor.id: mark_name(contractor) for contractor in firms}
     names = people_queries.names([tie.person for tie in found_ if tie.person is not None])
     return [

@@ -19,8 +19,6 @@ from micro_projects.kernel.money import ZERO, Money
 
 @dataclass(frozen=True, slots=True)
 class QuotationRow:
-    """One opened quotation in the comparison table."""
-
     quotation: Quotation
     firm: Contractor
     amount: Money
@@ -36,8 +34,6 @@ class QuotationRow:
 
 @dataclass(frozen=True, slots=True)
 class Comparison:
-    """The opened quotations of an invitation and the relationships detected."""
-
     lines: list[QuotationRow]
     independent: int
     ties: list[str]
@@ -54,15 +50,11 @@ class Comparison:
 
     @property
     def lowest(self) -> Money:
-        """The lowest quoted amount; zero if there are no quotations."""
         return self.lines[0].amount if self.lines else ZERO
 
 
 def comparison(invitation: Procurement | None) -> Comparison:
-    """Build the comparison of an invitation's opened quotations, lowest first; empty before the opening.
-
-    The number of queries does not depend on the number of quotations.
-    """
+    """List opened quotations, lowest first, in a fixed number of queries; empty before the opening."""
     quotations = award_queries.quotations(invitation.id) if invitation and invitation.opened_at else []
     if not quotations or invitation is None:
         return Comparison([], 0, [])
@@ -100,9 +92,6 @@ def comparison(invitation: Procurement | None) -> Comparison:
 
 
 def _describe_tie(tie: BidderTie, contractors: dict[int, Contractor], names: dict[int, str]) -> str:
-    """Describe, in one translated line, a bidder's relationship with another bidder or with a person who decides on
-    or supervises the project.
-    """
     reason = _(rules.WHYS[tie.why])
     contractor = contractors[tie.contractor_id].name
     if tie.other_id is not None:
@@ -120,7 +109,6 @@ def _describe_tie(tie: BidderTie, contractors: dict[int, Contractor], names: dic
 
 
 def lede(invitation: Procurement | None, compared: Comparison, winner: str, award: Money | None) -> str:
-    """Return the procurement page's lead sentence: the winner or the current status."""
     quotation_count = len(compared.lines)
     if invitation is None:
         return str(_("尚未邀请报价。"))
@@ -145,7 +133,6 @@ def lede(invitation: Procurement | None, compared: Comparison, winner: str, awar
 
 
 def lede_when_over(invitation: Procurement | None, came: int) -> str:
-    """Return the procurement page's lead sentence for a project terminated without an award."""
     if invitation is not None and invitation.awaits_opening:
         return str(_("项目已终止，不再接收报价。已收到的报价不予开启，网站不向任何人显示金额。"))
     if came:
@@ -162,7 +149,6 @@ def format_percent_difference(amount: Money, of: Money) -> str:
 
 
 def describe_track_record(record: PerformanceRecord) -> str:
-    """Return a short translated summary of a contractor's performance record."""
     if not record.contracts:
         return str(_("首次承接"))
     facts = {"n": record.contracts, "share": record.on_time, "replaced": record.replaced}

@@ -42,17 +42,12 @@ def sealed(procurement_id: int) -> Sequence[tuple[Quotation, Contractor]]:
 
 
 class InvitationDocument(NamedTuple):
-    """A document attached to an invitation."""
-
     what: str
     """A key of `rules.PAPERS`."""
     file: File
 
 
 def papers_of(invitation: Procurement | None) -> Sequence[InvitationDocument]:
-    """Return the documents of an invitation to quote: drawings, then the bill of quantities, then others; empty for
-    None.
-    """
     if invitation is None:
         return []
     papers = (InvitationDocument(*row) for row in db.session.execute(*_select_documents(invitation.id)))
@@ -61,15 +56,12 @@ def papers_of(invitation: Procurement | None) -> Sequence[InvitationDocument]:
 
 @built_once
 def _select_documents(procurement_id: int) -> Select[str, File]:
-    """Build the query for the files attached to an invitation to quote, each with its kind."""
     query = select(ProcurementFile.what, File).join(File, File.id == ProcurementFile.file_id)
     return query.where(ProcurementFile.procurement_id == procurement_id)
 
 
 def list_reusable_documents(before: Procurement | None) -> Sequence[InvitationDocument]:
-    """Return the documents of the invitation to quote `before` that carry over to the next one; none if the scope
-    has changed.
-    """
+    """None of the documents of `before` carry over if the scope has changed."""
     return papers_of(before) if before and before.void_why != "rescoped" else []
 
 
@@ -86,9 +78,6 @@ def rescoped_since(invitation: Procurement) -> bool:
 
 
 def open_at(moment: datetime) -> Sequence[tuple[Project, Procurement]]:
-    """Return (project, invitation to quote) for the invitations whose quotations are unopened and whose deadline is
-    after `moment`.
-    """
     query = (
         select(Project, Procurement)
         .join(Procurement, Procurement.project_id == Project.id)
@@ -99,9 +88,7 @@ def open_at(moment: datetime) -> Sequence[tuple[Project, Procurement]]:
 
 
 def running_keys() -> set[bytes]:
-    """Return the public encryption keys of invitations to quote whose quotations are still sealed, except those of
-    terminated projects.
-    """
+    """Return the public keys of invitations still sealed, except those of terminated projects."""
     query = select(Procurement.public_key).join(Project, Project.id == Procurement.project_id)
     query = query.where(Procurement.void_at.is_(None))
     return set(
@@ -110,13 +97,11 @@ def running_keys() -> set[bytes]:
 
 
 def ties(procurement_id: int) -> Sequence[BidderTie]:
-    """Return the relationships detected for an invitation's bidders, oldest first."""
     return db.session.scalars(*_select_ties(procurement_id)).all()
 
 
 @built_once
 def _select_ties(procurement_id: int) -> Select[BidderTie]:
-    """Build the query for the bidders' relationships and conflicts of interest recorded for an invitation to quote."""
     return select(BidderTie).where(BidderTie.procurement_id == procurement_id).order_by(BidderTie.id)
 
 
@@ -127,13 +112,11 @@ def awarded_before(procurement_id: int) -> set[int]:
 
 @built_once
 def _select_cancelled_quotation_ids(procurement_id: int) -> Executable:
-    """Build the query for the ids of an invitation's quotations whose award was cancelled."""
     query = select(Award.quotation_id).join(Quotation, Quotation.id == Award.quotation_id)
     return query.where(Quotation.procurement_id == procurement_id, Award.cancelled_at.is_not(None))
 
 
 def find_cancelled_by_suspension(procurement_id: int) -> set[int]:
-    """Return the ids of an invitation's quotations whose award was cancelled because of a suspension."""
     query = select(Award.quotation_id).join(Quotation, Quotation.id == Award.quotation_id)
     conditions = (Quotation.procurement_id == procurement_id, Award.cancelled_reason == FIRM_SUSPENDED)
     return set(db.session.scalars(query.where(*conditions)))
@@ -151,9 +134,7 @@ def replaced(procurement_id: int) -> set[int]:
 
 
 def get_remaining_budget(invitation: Procurement) -> Money | None:
-    """Return the project's remaining budget when the invitation to quote was issued, or None if no contractor had
-    been replaced before it.
-    """
+    """Return the budget left at the invitation, or None if no contractor had been replaced by then."""
     debit = get_alias(LedgerAccount, "debit")
     signed_amount = case((debit.kind == "committed", Posting.amount), else_=-Posting.amount)
     credit = get_alias(LedgerAccount, "credit")
@@ -174,7 +155,6 @@ def get_remaining_budget(invitation: Procurement) -> Money | None:
 
 
 def of_person(procurement_id: int, person_id: int) -> Quotation | None:
-    """Return the quotation of the company this person represents, or None."""
     query = select(Quotation).join(Contractor, Contractor.id == Quotation.contractor_id)
     return db.session.scalar(
         query.where(Quotation.procurement_id == procurement_id, Contractor.person_id == person_id)
@@ -190,14 +170,12 @@ def of_bidder(by: Actor | None, invitation: Procurement | None) -> Quotation | N
 
 
 def open_to_objections(project_id: int, now: datetime) -> Notice | None:
-    """Return the project's latest award notice (E1) if it is still open to objections, otherwise None."""
     newest = log_queries.newest(project_id, "E1")
     notice = newest[0] if newest else None
     return notice if notice and notice.ends_at and now < notice.ends_at else None
 
 
 def is_award_effective(project_id: int) -> bool:
-    """Return whether the project has a current award and its latest award notice (E1) has taken effect."""
     newest = log_queries.newest(project_id, "E1")
     in_force = select(Award.id).where(Award.project_id == project_id, Award.cancelled_at.is_(None))
     return bool(newest and newest[1].released_at and db.session.scalar(in_force))
@@ -217,7 +195,6 @@ def list_withdrawals(project_id: int) -> Sequence[Withdrawal]:
 
 
 def find_open_withdrawal(project_id: int) -> Withdrawal | None:
-    """Return the withdrawal that awaits finance, if any."""
     return next((row for row in list_withdrawals(project_id) if row.state == "proposed"), None)
 
 

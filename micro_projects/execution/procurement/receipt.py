@@ -31,7 +31,6 @@ class QuotationContent:
 
     @property
     def amount(self) -> Money:
-        """The quoted price."""
         return Money(self.fen)
 
     def canonical(self) -> bytes:
@@ -40,8 +39,6 @@ class QuotationContent:
         return canonical.dump(value)
 
     def receipt(self) -> str:
-        """Return the bidder's receipt for this quotation: the first 160 bits of its content's SHA-256, as eight
-        base32 groups of four.
-        """
+        """The receipt is the first 160 bits of the content's SHA-256, as eight base32 groups of four."""
         bits = int.from_bytes(sha256(self.canonical()).digest()) >> (256 - _RECEIPT_BITS)
         return base32.grouped(base32.encode(bits, _RECEIPT_BITS // 5), 4)

@@ -71,10 +71,7 @@ def record_declared_conflicts(place_id: int, person_id: int, now: datetime) -> N
 
 
 def after_leaving(holding: RoleHolding, now: datetime) -> None:
-    """Request a substitute if all remaining holders of a role have conflicts of interest after one leaves.
-
-    Does nothing if the term ends on a later day; the task's deadline covers that case.
-    """
+    """Ask for a substitute if only conflicted holders remain; task deadlines cover a later term end."""
     today = now.astimezone(ZONE).date()
     if holding.role not in conflict_queries.OFFICES or (holding.until_on or date.max) > today:
         return
@@ -92,7 +89,6 @@ def after_leaving(holding: RoleHolding, now: datetime) -> None:
 
 @built_once
 def _select_awards(firms: Collection[int], path: str) -> Executable:
-    """Build the query for (invitation id, contractor id) of awards to these contractors in or below an area."""
     return (
         select(Quotation.procurement_id, Quotation.contractor_id)
         .join(Award, Award.quotation_id == Quotation.id)
@@ -102,9 +98,7 @@ def _select_awards(firms: Collection[int], path: str) -> Executable:
 
 
 def _request_substitutes(role: str, invitations: set[int], now: datetime) -> None:
-    """Ask administrators to appoint another holder of `role` for open tasks from which every current holder is
-    recused, in the projects of these invitations to quote.
-    """
+    """Ask administrators for another holder of `role` where every current one is recused from a task."""
     today = now.astimezone(ZONE).date()
     for task in db.session.scalars(*_select_open_tasks(role, list(invitations), today)).unique().all():
         task_actions.request_substitute(
@@ -114,9 +108,7 @@ def _request_substitutes(role: str, invitations: set[int], now: datetime) -> Non
 
 @built_once
 def _select_open_tasks(role: str, invitations: Collection[int], today: date) -> Select[ProjectTask]:
-    """Select a few (`MOST_ASKED`) open tasks of `role` in the projects of these invitations to quote, first those
-    in which every role holder has a conflict of interest.
-    """
+    """Select up to `MOST_ASKED` tasks, first those in which every role holder has a conflict."""
     parent_place = get_alias(Place, "above")
     has_conflict = exists().where(
         BidderTie.person_id == RoleHolding.person_id, BidderTie.procurement_id == Procurement.id

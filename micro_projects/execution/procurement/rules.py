@@ -76,7 +76,6 @@ class Tie:
 
 
 def links(bidders: Sequence[Bidder]) -> list[Tie]:
-    """Return a `Tie` for each pair of bidders and each kind of detail they share (name, phone, address)."""
     bidder_ties = []
     for first, second in combinations(sorted(bidders, key=lambda bidder: bidder.id), 2):
         bidder_ties += [
@@ -87,7 +86,6 @@ def links(bidders: Sequence[Bidder]) -> list[Tie]:
 
 
 def ties(bidders: Sequence[Bidder], overseers: Sequence[Overseer]) -> list[Tie]:
-    """Return a `Tie` for each conflict of interest between a bidder and a person who decides or supervises."""
     return [
         Tie(bidder.id, reason, person=overseer.person_id, role=overseer.role)
         for bidder in sorted(bidders, key=lambda bidder: bidder.id)
@@ -97,9 +95,6 @@ def ties(bidders: Sequence[Bidder], overseers: Sequence[Overseer]) -> list[Tie]:
 
 
 def _list_conflict_reasons(bidder: Bidder, overseer: Overseer) -> list[str]:
-    """Return the codes (such as `person`, `phone`, `declared`, `kin`) of the reasons why `overseer`, who decides on or
-    supervises a project, has a conflict of interest with a bidder.
-    """
     reasons = (
         ["person"]
         if overseer.person_id == bidder.person_id
@@ -115,9 +110,6 @@ def _list_conflict_reasons(bidder: Bidder, overseer: Overseer) -> list[str]:
 
 
 def _list_shared_details(marks: frozenset[Mark], other_marks: frozenset[Mark]) -> list[str]:
-    """Return the kinds of identifying detail (address, phone, name) for which two parties' sets of (kind, hash)
-    pairs share a value.
-    """
     shared = {kind for kind, _ in marks & other_marks}
     return [reason for reason in WHYS if reason in shared]
 
@@ -170,7 +162,5 @@ FIRM_SUSPENDED = "suspended"
 
 
 def get_price_warning(amount: Money, money: Money) -> str:
-    """Return a warning code for a quoted `amount`: `above` if it exceeds the budget `money`, `far_below` if it is
-    under half of it, otherwise an empty string.
-    """
+    """Return `above` over the budget `money`, `far_below` under half of it, else an empty string."""
     return "above" if amount > money else "far_below" if amount * 2 < money else ""

@@ -46,8 +46,6 @@ def pairs() -> KeyPairs:
 
 
 def destroy_once_opened(public_key: bytes) -> None:
-    """Shred the private key that decrypts an invitation's sealed quotations, after the current transaction commits;
-    a rollback leaves it intact.
-    """
+    """Shred the private key after the transaction commits; a rollback leaves it intact."""
     file = pairs().path(public_key)
     after_commit(lambda: atomic_file.shred(file))

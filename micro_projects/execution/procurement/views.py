@@ -52,7 +52,6 @@ from micro_projects.web.transactions import begin_write
 @bp.get("/projects/<code>/procurement")
 @allow("project.read")
 def procurement(code: str) -> str:
-    """Show a project's invitation to quote and, once opened, the comparison of quotations."""
     by = get_actor_or_none()
     project_page = page_queries.load_project_page(code, by.id if by else 0)
     project = project_page.project
@@ -107,7 +106,6 @@ def _load_ready_steps(project: Project) -> dict[str, bool]:
 @bp.route("/projects/<code>/procure", methods=["GET", "POST"])
 @allow("project.procure")
 def procure(code: str) -> ResponseReturnValue:
-    """Show and handle the form for a project's first invitation to quote."""
     project = queries.project(code)
     ruleset = get_ruleset(project)
     form = _build_invitation_form(project)
@@ -136,9 +134,6 @@ def procure(code: str) -> ResponseReturnValue:
 
 
 def _build_invitation_form(project: Project) -> Invite:
-    """Return the form for an invitation to quote, prefilled from the previous invitation or else the approved
-    proposal.
-    """
     previous = award_queries.procurement(project.id)
     ruleset = get_ruleset(project)
     if previous is not None and previous.source:  # an award made elsewhere has no requirements to reuse
@@ -171,7 +166,6 @@ def _attach_documents(project: Project, form: Invite, at: datetime) -> dict[str,
 @bp.route("/projects/<code>/reinvite", methods=["GET", "POST"])
 @allow("project.reinvite")
 def reinvite(code: str) -> ResponseReturnValue:
-    """Show and handle the form for a further invitation to quote."""
     project = queries.project(code)
     form = _build_invitation_form(project)
     previous = award_queries.procurement(project.id)
@@ -222,7 +216,6 @@ def quote(code: str) -> ResponseReturnValue:
     context["is_author"] = by.id in hook_queries.proposers(project)
 
     def render_page(extra: list[str] | None = None) -> str:
-        """Render the form for submitting or replacing a sealed quotation."""
         title = _("更换密封报价") if own_quotation else _("提交密封报价")
         return render_template(
             "execution/procurement/quote.html",
@@ -264,7 +257,6 @@ def _get_form_version(invitation: Procurement | None) -> int:
 
 
 def _render_quotation_preview(context: dict[str, Any], amount: Money, own_quotation: Quotation | None) -> str:
-    """Render the preview of a quotation for the bidder to check before it is sealed."""
     project = context["project"]
     budget = actions.get_budget(project)
     previous = procurement_queries.of_person(context["invitation"].id, get_actor().id)
@@ -285,7 +277,6 @@ def _render_quotation_preview(context: dict[str, Any], amount: Money, own_quotat
 @allow("project.quote")
 @ask_first(N_("报价撤回后无法恢复。如仍需参加，请在截止前重新报价。"))
 def withdraw_quotation(code: str) -> ResponseReturnValue:
-    """Withdraw the bidder's sealed quotation and redirect to the quotation form."""
     project = queries.project(code)
     with begin_write() as at:
         actions.withdraw_quotation(get_actor(), project, at)
@@ -295,7 +286,6 @@ def withdraw_quotation(code: str) -> ResponseReturnValue:
 @bp.post("/projects/<code>/procurement/open")
 @allow("project.open_quotations")
 def open_quotations(code: str) -> ResponseReturnValue:
-    """Open all of the project's quotations and redirect to the procurement page."""
     project = queries.project(code)
     with begin_write() as at:
         opening_actions.open_quotations(get_actor(), project, at)
@@ -305,7 +295,6 @@ def open_quotations(code: str) -> ResponseReturnValue:
 @bp.route("/projects/<code>/award", methods=["GET", "POST"])
 @allow("project.award")
 def award(code: str) -> ResponseReturnValue:
-    """Show and handle the officer's form for choosing the winning quotation."""
     project = queries.project(code)
     form = AwardForm()
     invitation = award_queries.procurement(project.id)
@@ -343,7 +332,6 @@ def award(code: str) -> ResponseReturnValue:
 @bp.route("/projects/<code>/rescope", methods=["GET", "POST"])
 @allow("project.rescope")
 def rescope(code: str) -> ResponseReturnValue:
-    """Show and handle the form for proposing a changed scope or more money before the contract."""
     project = queries.project(code)
     form = Rescope()
     lede = _(
@@ -381,7 +369,6 @@ def rescope(code: str) -> ResponseReturnValue:
 
 
 def choices(quoted: Sequence[tuple[Quotation, Contractor]]) -> list[SelectChoice]:
-    """Return form choices for the opened quotations, labelled with bidder, price and duration."""
     return [
         SelectChoice(
             contractor.id,

@@ -23,7 +23,6 @@ bp.add_app_template_global(queries.list_withdrawals)
 @bp.route("/projects/<code>/withdrawal", methods=["GET", "POST"])
 @allow("project.request_withdrawal")
 def request_withdrawal(code: str) -> ResponseReturnValue:
-    """Show and handle the officer's request."""
     project = project_queries.project(code)
     form = Reason()
     award = award_queries.award(project.id)
@@ -50,7 +49,6 @@ def request_withdrawal(code: str) -> ResponseReturnValue:
 @bp.route("/projects/<code>/withdrawal/decide", methods=["GET", "POST"])
 @allow("project.decide_withdrawal")
 def decide_withdrawal(code: str) -> ResponseReturnValue:
-    """Show the request with the bids that remain, and handle finance's decision."""
     project = project_queries.project(code)
     form = DecideWithdrawal()
     withdrawal = queries.find_open_withdrawal(project.id)

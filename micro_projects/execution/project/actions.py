@@ -38,7 +38,6 @@ BEGUN = N_("项目%(code)s“%(title)s”已开始实施。")
 
 
 def get_ruleset(project: Project) -> Ruleset:
-    """Return the rules of the project's cycle."""
     assert project.cycle_id is not None
     return cycle_queries.by_id(project.cycle_id).pack
 

@@ -15,7 +15,6 @@ from micro_projects.kernel.refusal import require_found
 
 
 def contractor_of(person_id: int) -> Contractor | None:
-    """Return the contractor that a person represents, or None."""
     return db.session.scalar(*_select_contractor_of(person_id))
 
 
@@ -25,24 +24,20 @@ def _select_contractor_of(person_id: int) -> Select[Contractor]:
 
 
 def contractor(credit_code: str) -> Contractor:
-    """Return the contractor with this credit code. Raises `Refused` (404) if there is none."""
     return require_found(db.session.scalar(*_select_contractor(credit_code)), NO_SUCH_FIRM)
 
 
 @built_once
 def _select_contractor(credit_code: str) -> Select[Contractor]:
-    """Build the query for the contractor with this unified social credit code."""
     return select(Contractor).where(Contractor.credit_code == credit_code)
 
 
 def procurement(project_id: int) -> Procurement | None:
-    """Return a project's latest invitation to quote, or None."""
     return db.session.scalar(*_select_procurement(project_id))
 
 
 @built_once
 def _select_procurement(project_id: int) -> Select[Procurement]:
-    """Build the query for a project's latest invitation to quote."""
     query = select(Procurement).where(Procurement.project_id == project_id)
     return query.order_by(Procurement.number.desc()).limit(1)
 
@@ -54,7 +49,6 @@ def quotations(procurement_id: int) -> Sequence[tuple[Quotation, Contractor]]:
 
 @built_once
 def _select_quotations(procurement_id: int) -> Select[Quotation, Contractor]:
-    """Build the query for an invitation's opened quotations with their bidders, cheapest first."""
     return (
         select(Quotation, Contractor)
         .join(Contractor, Contractor.id == Quotation.contractor_id)
@@ -73,18 +67,15 @@ def own_quotation(procurement_id: int, contractor_id: int) -> Quotation | None:
 
 
 def award(project_id: int) -> Award | None:
-    """Return the project's current award, or None."""
     return db.session.scalar(*_select_award(project_id))
 
 
 @built_once
 def _select_award(project_id: int) -> Select[Award]:
-    """Build the query for a project's award that has not been cancelled."""
     return select(Award).where(Award.project_id == project_id, Award.cancelled_at.is_(None))
 
 
 def get_representative_id(contractor_id: int) -> int:
-    """Return the person id of a contractor's representative."""
     return db.session.scalars(*_select_representative_id(contractor_id)).one()
 
 

@@ -222,7 +222,6 @@ def list_cards(
 
 
 def list_years(place_id: int) -> list[int]:
-    """Return the years in which a community has projects, newest first."""
     native_years = select(Cycle.year).join(SubjectRow, SubjectRow.cycle_id == Cycle.id)
     native_years = native_years.where(SubjectRow.place_id == place_id, SubjectRow.kind == Project.KIND)
     imported = select(ImportedProject.year).where(ImportedProject.place_id == place_id, *_ONLY_IMPORTED)

@@ -62,7 +62,6 @@ class Description(Correctable):
         ]
 
     def list_interested(self) -> Collection[int]:
-        """Return those recused from the project."""
         return hook_queries.list_recused_people(self.project.id)
 
     def assess(self, edit: Edit, now: datetime) -> Assessment:
@@ -98,7 +97,6 @@ class Description(Correctable):
 
 
 def list_description_records(project: Project) -> list[Correctable]:
-    """Return the description of a project whose proposal is hidden."""
     query = select(Project.id).where(Project.id == project.id, description_queries.is_proposal_hidden())
     if db.session.scalar(query) is None:
         return []

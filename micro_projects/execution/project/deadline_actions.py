@@ -71,7 +71,6 @@ def hold_deadline(by: Actor, project: Project, task: ProjectTask, now: datetime)
 
 
 def is_held() -> ColumnElement[bool]:
-    """Return the SQL condition that an open task's deadline is held."""
     return ProjectTask.met_at.is_(None) & ProjectTask.due_at.is_(None) & ProjectTask.held_at.is_not(None)
 
 

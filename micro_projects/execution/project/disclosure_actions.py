@@ -37,11 +37,7 @@ def post(
     now: datetime,
     corrects: Notice | None = None,
 ) -> Notice:
-    """Post and return a public notice about a project.
-
-    `corrects` is a notice against which a factual objection was upheld; the new one supersedes it and includes the
-    decision's text.
-    """
+    """The new notice supersedes `corrects`, and includes the decision on the upheld objection."""
     answer = objection_queries.upheld_answer(corrects.id, project.id) if corrects else None
     return notice_actions.post_notice(
         by,

@@ -18,18 +18,14 @@ SETTLED = (*ASKED_OF, "evaluating")
 
 
 def begin_evaluation(project: Project, number: int, by: Actor, now: datetime) -> None:
-    """Open the task for residents to evaluate the finished project (survey `number`); the first survey also moves
-    the project to `evaluating`.
-    """
+    """Open the task for survey `number`; the first survey also moves the project to `evaluating`."""
     if project.state == "settled":
         transition_and_disclose(project, "begin_evaluation", by=by, at=now)
     task_actions.open_task(project, "evaluate", "residents", now, ref_id=number)
 
 
 def finish_evaluation(project: Project, number: int, good: bool, by: Actor, now: datetime) -> None:
-    """Complete the task for the residents' evaluation `number` of a project; the first evaluation closes the
-    project, with reservations unless `good`.
-    """
+    """The first evaluation closes the project, with reservations unless `good`."""
     task_actions.complete_task(project, "evaluate", now, number)
     if project.state == "evaluating":
         apply_transition(project, MACHINE, "close" if good else "close_with_reservations", by=by, at=now)

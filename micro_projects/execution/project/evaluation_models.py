@@ -11,10 +11,7 @@ from micro_projects.extensions import Base
 
 
 class Evaluation(Base):
-    """A residents' evaluation (评价), held 30 days after first use and again after a year.
-
-    Results from fewer people than the cycle rules' minimum are never stored here, so no page can show them.
-    """
+    """An evaluation (评价) never stores results from too few people, so no page can show them."""
 
     __tablename__ = "evaluation"
     __table_args__ = (

@@ -45,10 +45,7 @@ _DESPITE_LEADS = ("projects.accept",)
 
 
 def require_project_permission(project: Project, name: str) -> None:
-    """Raise `Refused` unless the current user has permission `name` in this project.
-
-    Contractor and supervisor pages also require being this project's contractor or supervisor.
-    """
+    """Contractor and supervisor pages also require being this project's contractor or supervisor."""
     require(may(get_actor(), name, project.place_id, project.path), NOT_ALLOWED)
     act = name.removeprefix("project.")
     require(not (project.on_paper and act in ON_SCREEN), ON_PAPER)
@@ -117,10 +114,7 @@ def with_optimistic_lock(
     there: Callable[[], Reversal | Termination | Variation | None],
     do: Callable[[datetime], Any],
 ) -> Callable[[datetime], Any]:
-    """Wrap `do` with an optimistic lock so that it acts only on the record `shown` on the page.
-
-    `there` loads the current record. If there is none, `do` runs and reports the error itself.
-    """
+    """Let `do` act only on the record `shown`; if `there` loads none, `do` reports the error itself."""
     record_version(shown.id if shown else 0)
 
     def run_if_unchanged(at: datetime) -> Any:

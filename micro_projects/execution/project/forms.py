@@ -44,13 +44,10 @@ from micro_projects.web.forms import (
 
 
 def _build_yes_no_choices(yes: Any, no: Any) -> list[SelectChoice]:
-    """Return "yes" and "no" select choices with the given labels."""
     return [SelectChoice("yes", yes), SelectChoice("no", no)]
 
 
 class RegisterContractor(Form):
-    """A contractor's registration details."""
-
     name = StringField(_l("单位名称"), [required(), at_most(80)])
     credit_code = StringField(
         _l("统一社会信用代码"),
@@ -91,8 +88,6 @@ class RegisterContractor(Form):
 
 
 class Invite(Form):
-    """An invitation to quote."""
-
     text = TextAreaField(
         _l("询价内容"),
         [required(), at_most(2000)],
@@ -106,19 +101,15 @@ class Invite(Form):
     )
 
     def papers(self) -> dict[str, StoredUpload]:
-        """Return the documents uploaded with an invitation to quote, keyed by kind (`drawing`, `bill`, `other`)."""
         uploads = {name: self[name].prepared for name in PAPERS}
         return {name: upload for name, upload in uploads.items() if upload is not None}
 
     def when(self) -> datetime:
-        """Return the entered time for opening the quotations, in the local time zone."""
         local_time: datetime = self.opens_at.data
         return local_time.replace(tzinfo=ZONE)
 
 
 class Quote(Form):
-    """A sealed quotation."""
-
     amount = MoneyField(_l("报价"), [required()])
     days = IntegerField(
         _l("所需天数"),
@@ -133,8 +124,6 @@ class Quote(Form):
 
 
 class Rescope(Form):
-    """A proposal to change a project's scope or add money before the contract."""
-
     amount = MoneyField(
         _l("追加金额"),
         [Optional()],
@@ -151,8 +140,6 @@ class Rescope(Form):
 
 
 class AwardForm(Form):
-    """The choice of the winning quotation and its reason."""
-
     contractor = RadioField(_l("中选单位"), [require_choice()], coerce=int)
     reason = TextAreaField(
         _l("理由"),
@@ -162,16 +149,12 @@ class AwardForm(Form):
 
 
 class Reason(Form):
-    """A form with a single public reason."""
-
     reason = TextAreaField(
         _l("理由"), [required(), at_most(1000), reject_personal_numbers], description=_l("理由将公开。")
     )
 
 
 class DecideWithdrawal(Form):
-    """Finance's decision on withdrawing an award or an invitation."""
-
     confirmed = RadioField(
         _l("是否撤回"), [require_choice()], choices=_build_yes_no_choices(_l("同意撤回"), _l("不同意撤回"))
     )
@@ -181,8 +164,6 @@ class DecideWithdrawal(Form):
 
 
 class RepresentativeForm(Form):
-    """A contractor's new representative and the reason for the change."""
-
     account = SelectField(
         _l("新经办人"),
         [required(), at_most(80)],
@@ -199,8 +180,6 @@ class RepresentativeForm(Form):
 
 
 class Suspend(Form):
-    """The reason for pausing work and the expected resumption date."""
-
     reason = TextAreaField(_l("理由"), [required(), at_most(1000)], description=_l("理由将公开。"))
     until_on = DateField(_l("预计恢复日期"), [required()], description=_l("到期未恢复的，将公开逾期情况。"))
 
@@ -221,8 +200,6 @@ class EvidenceField(UploadField):
 
 
 class EvidenceForm(Form):
-    """One photo or document to add to a milestone's evidence."""
-
     file = EvidenceField(_l("照片或文件"), [required()])
     alt = StringField(
         _l("说明"),
@@ -252,8 +229,6 @@ class RealDay(Form):
 
 
 class Deliver(Form):
-    """The contractor's description of a completed milestone."""
-
     text = TextAreaField(
         _l("完成情况"),
         [required(), at_most(1000), reject_personal_numbers],
@@ -266,8 +241,6 @@ class DeliverMilestone(Deliver, RealDay):
 
 
 class Check(Form):
-    """The result of checking a milestone: passed, or returned with a reason."""
-
     passed = RadioField(
         _l("现场查验结果"),
         [require_choice()],
@@ -290,15 +263,11 @@ class Check(Form):
 
 
 class Inspect(Check, RealDay):
-    """A supervisor's milestone inspection, with an optional site photo."""
-
     photo = PhotoField(_l("现场照片"))
     alt = AltField(of="photo")
 
 
 class Vary(Form):
-    """A proposed variation of price, schedule or scope."""
-
     milestone = SelectField(_l("涉及的节点"), [require_choice()], coerce=int)
     direction = RadioField(
         _l("金额变化方式"),
@@ -320,19 +289,15 @@ class Vary(Form):
     reason = TextAreaField(_l("理由"), [required(), at_most(1000)], description=_l("理由将公开。"))
 
     def validate_direction(self, field: RadioField) -> None:
-        """Require an amount when an increase or reduction is selected."""
         if field.data != "same" and self.amount.data is None and not self.amount.process_errors:
             raise ValidationError(_l("已选择追加或核减，请在下方填写变化金额；如金额不变，请选择“不变”。"))
 
     def validate_amount(self, field: MoneyField) -> None:
-        """Reject an amount unless an increase or reduction is selected."""
         if field.data and self.direction.data == "same":
             raise ValidationError(_l("已填写金额，请在上方选择追加或核减。"))
 
 
 class Reverse(Form):
-    """The cause and explanation for reversing a payment."""
-
     BY_BANK = SelectChoice("bank", _l("银行退回，仍须支付给承接单位"))
 
     cause = RadioField(
@@ -353,8 +318,6 @@ class Reverse(Form):
 
 
 class RequestAcceptance(Form):
-    """The contractor's acceptance request, with before and after photos."""
-
     text = TextAreaField(_l("完成情况"), [required(), at_most(1000), reject_personal_numbers])
     before = PhotoField(_l("改造前照片"))
     before_alt = AltField(_l("改造前照片说明"), of="before")
@@ -363,8 +326,6 @@ class RequestAcceptance(Form):
 
 
 class Accept(Form):
-    """The handover details entered when confirming acceptance."""
-
     maintainer = StringField(_l("管养单位"), [required(), at_most(80)])
     signed_by = StringField(
         _l("管养单位签收人"), [required(), at_most(40)], description=_l("填写移交单上的签字人，不公开。")

@@ -44,10 +44,7 @@ from micro_projects.voting.rounds.models import FINAL_COST, RoundProject
 
 
 def interested(project_id: int) -> set[int]:
-    """Return the ids of people with an interest in a project.
-
-    These are its authors, its contractors' representatives and anyone with a stored conflict with the winner.
-    """
+    """Return the authors, the contractors' representatives and anyone in conflict with the winner."""
     return interest_queries.find_people(project_id, interest_queries.INTERESTED)
 
 
@@ -62,9 +59,7 @@ def proposers(project: Project) -> set[int]:
 
 
 def has_interest(person_id: int) -> ColumnElement[bool]:
-    """Return a SQL condition on `Project`: the person is an author, lives with one or has a conflict with its
-    contractor.
-    """
+    """Match projects where the person is an author, lives with one or is tied to the contractor."""
     # NULL IN (...) would make the negation of this condition unknown for an imported project.
     return or_(
         func.coalesce(Project.proposal_id, 0).in_(select_written(person_id)),
@@ -73,9 +68,7 @@ def has_interest(person_id: int) -> ColumnElement[bool]:
 
 
 def _has_tie_to_winner(person_filter: ColumnElement[bool]) -> ColumnElement[bool]:
-    """Return the SQL condition that a recorded conflict of interest (`BidderTie`) matching `person_filter` exists
-    with the bidder awarded the outer query's `Project`.
-    """
+    """Match a `BidderTie` that meets `person_filter`, with the winner of the outer `Project`."""
     award = get_alias(Award, "won")
     invitation = get_alias(Procurement, "invited")
     return exists().where(
@@ -151,7 +144,6 @@ def owns_file(by: Actor, file: File) -> bool | None:
 
 
 def location(proposal_id: int, version: int) -> str:
-    """Return the location given in a version of a proposal, or an empty string."""
     proposal_version = db.session.get(ProposalVersion, (proposal_id, version))
     return proposal_version.location if proposal_version else ""
 
@@ -176,7 +168,6 @@ def find_asked_cost(proposal_id: int) -> Money | None:
 
 
 def of_proposal(proposal_id: int) -> Project | None:
-    """Return the project created from a proposal, or None."""
     return db.session.scalars(*_select_by_proposal(proposal_id)).first()
 
 
@@ -186,13 +177,11 @@ def _select_by_proposal(proposal_id: int) -> Select[Project]:
 
 
 def variations_for_council(place_id: int) -> Sequence[tuple[Project, Variation]]:
-    """Return (project, variation) for a community's variations that await the council."""
     return [(row[0], row[1]) for row in db.session.execute(*_select_variations_for_council(place_id))]
 
 
 @built_once
 def _select_variations_for_council(place_id: int) -> Executable:
-    """Build the query for a community's variations awaiting the council's decision, with their projects."""
     query = (
         select(Project, Variation)
         .join(Variation, Variation.project_id == Project.id)
@@ -204,7 +193,6 @@ def _select_variations_for_council(place_id: int) -> Executable:
 
 
 def variation_amounts(ids: Sequence[int]) -> dict[int, Money]:
-    """Return the amount of the variation awaiting the council in each given project, keyed by project id."""
     query = select(Variation.project_id, Variation.amount).where(
         Variation.project_id.in_(ids), Variation.state == "proposed", Variation.council
     )
@@ -213,9 +201,7 @@ def variation_amounts(ids: Sequence[int]) -> dict[int, Money]:
 
 
 def terminations_for_council(place_id: int, now: datetime) -> Sequence[tuple[Project, Termination]]:
-    """Return (project, termination proposal) for a community's proposed terminations that are ready for a council
-    vote: the contractor responded, its time ran out or there is none.
-    """
+    """A termination is ready once the contractor has responded or run out of time, or if there is none."""
     return [(row[0], row[1]) for row in db.session.execute(*_select_terminations_for_council(place_id, now))]
 
 
@@ -243,16 +229,12 @@ def _select_terminations_for_council(place_id: int, now: datetime) -> Executable
 
 
 def is_unfinished(cycle_id: int) -> bool:
-    """Return whether a cycle has an unfinished project, an open payment or a contractor's pending claim or
-    repayment.
-    """
+    """Return whether a cycle has an unfinished project, open payment, or pending claim or repayment."""
     return bool(db.session.scalar(select(cycle_waits(literal(cycle_id)))))
 
 
 def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
-    """Return a SQL condition that a cycle has an unfinished project, an open payment, or a contractor's claim or
-    repayment that is pending and not overdue.
-    """
+    """Match an unfinished project, an open payment, or a pending claim or repayment not yet overdue."""
     unfinished = or_(*build_unfinished_conditions().values())
     query = select(Project.id).join(SubjectRow, SubjectRow.id == Project.id)
     return query.where(SubjectRow.cycle_id == cycle_id, SubjectRow.kind == Project.KIND, unfinished).exists()

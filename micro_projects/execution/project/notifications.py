@@ -106,5 +106,4 @@ OVERDUE = N_("项目“%(title)s”中由%(holder)s办理的一个环节到期�
 
 
 def url(project: Project) -> str:
-    """Return the URL path of the project's public page."""
     return f"/projects/{project.code}"

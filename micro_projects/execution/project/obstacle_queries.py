@@ -53,7 +53,6 @@ _REFUSALS = {
 
 
 def require_unblocked(project: Project, what: str) -> None:
-    """Raise `Refused` with the first obstacle to the task `what`."""
     counts = db.session.execute(*_select_for_project(project.id)).one()
     for name in STEPS[what].waits_for:
         if name in _REFUSALS:

@@ -168,9 +168,6 @@ def _hold_task(by: Actor, project: Project, task: ProjectTask, now: datetime) ->
 
 
 def _notify_of_expired_role(project: Project, representative_ids: set[int], now: datetime) -> None:
-    """Notify the representatives, officers and administrators if any of the contractor's representatives
-    (`representative_ids`) no longer holds the contractor role.
-    """
     holders = people_queries.holders(project.path, now, ("contractor", "officer", "admin"))
     if expired_ids := representative_ids - {
         role_holder.person_id for role_holder in holders if role_holder.role == "contractor"
@@ -209,7 +206,6 @@ def _extend_for_new_holidays(by: Actor, project: Project, task: ProjectTask, now
 
 
 def _extend_dependent_deadlines(by: Actor, project: Project, until: datetime, now: datetime) -> None:
-    """Extend the deadlines of tasks that follow a contractor's response, whose own deadline moved to `until`."""
     ruleset = get_ruleset(project)
     for task in queries.list_open_tasks(project.id):
         if task.what not in AFTER_HEARING or task.due_at is None or task.overdue_at is not None:
@@ -224,9 +220,7 @@ def _extend_dependent_deadlines(by: Actor, project: Project, until: datetime, no
 
 
 def recompute_deadlines(by: Actor, project: Project, now: datetime) -> None:
-    """Recompute the deadlines of a project's open tasks, except overdue ones, after a block such as an objection,
-    freeze or payment hold begins or ends.
-    """
+    """Run this when a block such as an objection or freeze begins or ends; overdue tasks are skipped."""
     for task in queries.list_open_tasks(project.id):
         if task.overdue_at is None:
             _recompute_deadline(by, project, task, now)
@@ -276,9 +270,7 @@ def _find_announced_deadline(project: Project, task: ProjectTask) -> datetime | 
 
 
 def _reassign_escalated_task(by: Actor, project: Project, task: ProjectTask, now: datetime) -> bool:
-    """Reassign a council task to the officer if its motion passed to the sub-district; return whether the deadline
-    moved.
-    """
+    """Give the officer a task whose motion passed to the sub-district; return if the deadline moved."""
     escalation_query = select_with_office(MOTIONS[task.what], project.id).where(
         Motion.state_since >= task.since
     )
@@ -337,11 +329,7 @@ def _is_task_blocked(project: Project, task: ProjectTask) -> bool:
 
 
 def _handle_missed_claim_deadline(by: Actor, project: Project, task: ProjectTask, now: datetime) -> None:
-    """Handle a contractor's missed deadline for requesting payment: remind it, publish that and leave the money
-    claimable.
-
-    If nothing is left to request, just close the task.
-    """
+    """Remind the contractor and publish that, leaving the money claimable; if none is left, close it."""
     due = task.due_at
     assert due is not None
     reversed_payment = (
@@ -379,9 +367,7 @@ def _handle_missed_claim_deadline(by: Actor, project: Project, task: ProjectTask
 def _get_claimable_amount(
     project: Project, contract: Contract, reversed_payment: PaymentRequest | None, now: datetime
 ) -> Money:
-    """Return what a contractor can still request: the reversed payment `reversed_payment`, or else its unrequested
-    claim.
-    """
+    """Return the amount of `reversed_payment`, or else the contractor's unrequested claim."""
     if reversed_payment and (
         reversed_payment.kind in KEPT or not payment_conditions.is_contract_over(project, contract)
     ):

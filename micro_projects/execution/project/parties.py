@@ -20,7 +20,6 @@ CLERKS = frozenset({"worker", "officer"})
 
 
 def supervisors(project: Project) -> set[int]:
-    """Return the person ids of the supervisors drawn for a project."""
     if not execution_hookspecs.find_project_supervisors.is_implemented():
         return set()
     drawn: set[int] = execution_hookspecs.find_project_supervisors(project.id)
@@ -54,7 +53,6 @@ def acts_for(by: Actor | None, project: Project, firm: Contractor | None) -> boo
 
 
 def get_represented_contractor(by: Actor) -> Contractor:
-    """Return the contractor that `by` represents. Raises `Refused` if they have not registered one."""
     return require_found(award_queries.contractor_of(by.id), refusals.NO_CONTRACTOR)
 
 
@@ -72,7 +70,6 @@ def require_contractor(by: Actor, project: Project) -> Contract:
 
 
 def require_no_open_termination(project: Project) -> None:
-    """Raise `Refused` while a proposal to terminate the project or its contract is open."""
     termination = queries.termination(project.id)
     require(termination is None or termination.closed_at is not None, refusals.TERMINATION_OPEN)
 
@@ -83,7 +80,6 @@ def is_being_replaced(ending: Termination | None) -> bool:
 
 
 def with_representative(project: Project, person_id: int) -> set[int | None]:
-    """Return a set of `person_id` and the current contractor's representative, if any, to notify."""
     contract = queries.contract(project.id)
     return (
         {person_id, award_queries.get_representative_id(contract.contractor_id)} if contract else {person_id}
@@ -96,7 +92,6 @@ def payee(request: PaymentRequest) -> int:
 
 
 def contract_in_force(project: Project) -> Contract:
-    """Return the project's current contract. Raises `Refused` if there is none."""
     return require_found(queries.contract(project.id), refusals.NOT_RUNNING)
 
 

@@ -76,6 +76,5 @@ def add_photos(query: Select[*tuple[Any, ...]]) -> Select[*tuple[Any, ...]]:
 
 
 def load_photos(project_ids: Collection[int]) -> dict[int, Photos]:
-    """Return the photos of projects by id, in one query."""
     query = add_photos(select(Project.id).select_from(Project).where(Project.id.in_(project_ids)))
     return {project_id: Photos(*files) for project_id, *files in db.session.execute(query)}

@@ -34,7 +34,6 @@ OPEN_VARIATIONS = ("proposed", "moved", "noticed")
 
 
 def project(code: str) -> Project:
-    """Return the project with this code. Raises `Refused` (404) if there is none."""
     row: Project | None = db.session.scalars(*_select_project(code)).first()
     return require_found(row, NO_PROJECT)
 
@@ -46,7 +45,6 @@ def _select_project(code: str) -> Select[Project]:
 
 
 def by_id(project_id: int) -> Project:
-    """Return the project with this subject id, which must exist."""
     return db.session.get_one(Project, project_id)
 
 
@@ -54,24 +52,20 @@ def by_id(project_id: int) -> Project:
 
 
 def contract(project_id: int) -> Contract | None:
-    """Return the project's current contract, or None."""
     return db.session.scalars(*_select_contract(project_id)).first()
 
 
 @built_once
 def _select_contract(project_id: int) -> Select[Contract]:
-    """Build the query for a project's contract in force."""
     return select(Contract).where(Contract.project_id == project_id, Contract.ended_at.is_(None))
 
 
 def contracts(project_id: int) -> Sequence[Contract]:
-    """Return all of a project's contracts, oldest first."""
     return db.session.scalars(*_select_contracts(project_id)).all()
 
 
 @built_once
 def _select_contracts(project_id: int) -> Select[Contract]:
-    """Build the query for all of a project's contracts, oldest first."""
     return select(Contract).where(Contract.project_id == project_id).order_by(Contract.id)
 
 
@@ -82,24 +76,20 @@ def contract_of(project_id: int, contractor_id: int) -> Contract | None:
 
 
 def milestones(contract_id: int) -> Sequence[Milestone]:
-    """Return a contract's milestones in order."""
     return db.session.scalars(*_select_milestones(contract_id)).all()
 
 
 @built_once
 def _select_milestones(contract_id: int) -> Select[Milestone]:
-    """Build the query for a contract's milestones in order."""
     return select(Milestone).where(Milestone.contract_id == contract_id).order_by(Milestone.number)
 
 
 def milestone(project_id: int, number: int) -> Milestone:
-    """Return a milestone of the project's current contract by number. Raises `Refused` (404) if there is none."""
     return require_found(db.session.scalar(*_select_milestone(project_id, number)), NO_SUCH_PART)
 
 
 @built_once
 def _select_milestone(project_id: int, number: int) -> Select[Milestone]:
-    """Build the query for the milestone with this number under a project's contract in force."""
     return (
         select(Milestone)
         .join(Contract, Contract.id == Milestone.contract_id)
@@ -108,7 +98,6 @@ def _select_milestone(project_id: int, number: int) -> Select[Milestone]:
 
 
 def milestone_of(contract_id: int, number: int) -> Milestone:
-    """Return a milestone of any contract by number. Raises `Refused` (404) if there is none."""
     return require_found(db.session.scalar(*_select_milestone_of(contract_id, number)), NO_SUCH_PART)
 
 
@@ -124,26 +113,22 @@ def progress(contract_id: int) -> int:
 
 @built_once
 def _select_progress(contract_id: int) -> Select[int]:
-    """Build the query for a contract's percent complete: the summed weight of its verified milestones."""
     return select(func.sum(Milestone.weight)).where(
         Milestone.contract_id == contract_id, Milestone.state == "verified"
     )
 
 
 def pause(project_id: int) -> Pause | None:
-    """Return the project's current pause, or None."""
     query = select(Pause).where(Pause.project_id == project_id, Pause.resumed_at.is_(None))
     return db.session.scalar(query)
 
 
 def pauses(project_id: int) -> Sequence[Pause]:
-    """Return all of a project's pauses, newest first."""
     return db.session.scalars(*_select_pauses(project_id)).all()
 
 
 @built_once
 def _select_pauses(project_id: int) -> Select[Pause]:
-    """Build the query for a project's pauses, newest first."""
     query = select(Pause).where(Pause.project_id == project_id).options(undefer(Pause.resumed_reason_told))
     return query.order_by(Pause.id.desc())
 
@@ -152,18 +137,15 @@ def _select_pauses(project_id: int) -> Select[Pause]:
 
 
 def variations(project_id: int) -> Sequence[Variation]:
-    """Return all of a project's variations in order."""
     return db.session.scalars(*_select_variations(project_id)).all()
 
 
 @built_once
 def _select_variations(project_id: int) -> Select[Variation]:
-    """Build the query for a project's variations in order."""
     return select(Variation).where(Variation.project_id == project_id).order_by(Variation.number)
 
 
 def open_variation(project_id: int) -> Variation | None:
-    """Return the project's undecided variation, or None."""
     return db.session.scalars(*_select_open_variation(project_id)).first()
 
 
@@ -173,26 +155,22 @@ def _select_open_variation(project_id: int) -> Select[Variation]:
 
 
 def effective_variations(contract_id: int) -> Sequence[Variation]:
-    """Return a contract's variations that have taken effect, in order."""
     return db.session.scalars(*_select_effective_variations(contract_id)).all()
 
 
 @built_once
 def _select_effective_variations(contract_id: int) -> Select[Variation]:
-    """Build the query for a contract's variations that have taken effect, in order."""
     query = select(Variation).where(Variation.contract_id == contract_id, Variation.state == "effective")
     return query.order_by(Variation.number)
 
 
 def payments(project_id: int) -> Sequence[PaymentRequest]:
-    """Return all of a project's payment requests in order."""
     return db.session.scalars(
         select(PaymentRequest).where(PaymentRequest.project_id == project_id).order_by(PaymentRequest.number)
     ).all()
 
 
 def payment(project_id: int, number: int) -> PaymentRequest:
-    """Return a project's payment request by number. Raises `Refused` (404) if there is none."""
     query = select(PaymentRequest).where(
         PaymentRequest.project_id == project_id, PaymentRequest.number == number
     )
@@ -212,9 +190,6 @@ def requested(contract_id: int, kind: str, milestone_id: int | None = None) -> M
 
 @built_once
 def _select_requested(contract_id: int, kind: str, milestone_id: int | None, *, whole: bool) -> Select[Money]:
-    """Build the query for the amount of one payment kind already claimed for a milestone, or the contract if
-    `whole`.
-    """
     query = select(func.sum(PaymentRequest.amount)).where(
         PaymentRequest.contract_id == contract_id,
         PaymentRequest.kind == kind,
@@ -232,7 +207,6 @@ def paid(contract_id: int, kind: str) -> Money:
 
 @built_once
 def _select_paid_total(contract_id: int, kind: str) -> Select[Money]:
-    """Build the query for the total released under a contract for one payment kind."""
     return select(func.sum(PaymentRequest.amount)).where(
         PaymentRequest.contract_id == contract_id,
         PaymentRequest.kind == kind,
@@ -241,15 +215,12 @@ def _select_paid_total(contract_id: int, kind: str) -> Select[Money]:
 
 
 def sum_closed_payments(contract_id: int, kind: str) -> Money:
-    """Return the amount of one payment kind (such as `advance`) that can no longer be claimed under a contract:
-    released, or reversed as not owed.
-    """
+    """Sum the payments of one kind that cannot be claimed again: released, or reversed as not owed."""
     return to_money(db.session.scalar(*_select_closed_total(contract_id, kind)))
 
 
 @built_once
 def _select_closed_total(contract_id: int, kind: str) -> Select[Money]:
-    """Build the query for the total of a contract's payments of one kind that were released or are no longer owed."""
     of_kind = (PaymentRequest.contract_id == contract_id, PaymentRequest.kind == kind)
     return select(func.sum(PaymentRequest.amount)).where(
         *of_kind, (PaymentRequest.state == "released") | not_owed()
@@ -266,10 +237,7 @@ def open_payments(project_id: int) -> int:
 
 
 def select_milestone_value() -> ColumnElement[Money]:
-    """Return a milestone's value in SQL: its planned payment or, in a small purchase, the latest claim.
-
-    Both are without variations.
-    """
+    """Use the planned payment or, in a small purchase, the latest claim, both without variations."""
     covered = (
         select(func.coalesce(func.sum(Variation.amount), literal_column("0")))
         .where(Variation.contract_id == PaymentRequest.contract_id, Variation.state == "effective")
@@ -307,13 +275,11 @@ def verified_worth(contract_id: int) -> Money:
 
 
 def acceptance(project_id: int) -> Acceptance | None:
-    """Return the project's latest acceptance, or None."""
     return db.session.scalars(*_select_acceptance(project_id)).first()
 
 
 @built_once
 def _select_acceptance(project_id: int) -> Select[Acceptance]:
-    """Build the query for a project's latest acceptance round."""
     query = select(Acceptance).where(Acceptance.project_id == project_id)
     return query.order_by(Acceptance.number.desc()).limit(1)
 
@@ -328,76 +294,63 @@ def stood_accepted(project_id: int, at: datetime) -> bool:
 
 
 def get_first_acceptance_request_time(project_id: int) -> datetime:
-    """Return when acceptance was first requested for the project."""
     return db.session.scalars(*_select_first_acceptance_request_time(project_id)).one()
 
 
 @built_once
 def _select_first_acceptance_request_time(project_id: int) -> Select[datetime]:
-    """Build the query for the time at which a project's acceptance was first requested."""
     return select(func.min(Acceptance.requested_at)).where(Acceptance.project_id == project_id)
 
 
 def check_items(acceptance_id: int) -> Sequence[CheckItem]:
-    """Return an acceptance's checklist items in order."""
     return db.session.scalars(*_select_check_items(acceptance_id)).all()
 
 
 @built_once
 def _select_check_items(acceptance_id: int) -> Select[CheckItem]:
-    """Build the query for an acceptance's checklist items in order."""
     return select(CheckItem).where(CheckItem.acceptance_id == acceptance_id).order_by(CheckItem.number)
 
 
 def last_item(acceptance_id: int) -> int:
-    """Return the highest item number in an acceptance's checklist; 0 if it is empty."""
     query = select(func.max(CheckItem.number)).where(CheckItem.acceptance_id == acceptance_id)
     return db.session.scalar(query) or 0
 
 
 def settlement(project_id: int) -> Settlement | None:
-    """Return the project's final account, or None if it is not settled."""
     return db.session.get(Settlement, project_id)
 
 
 def termination(project_id: int) -> Termination | None:
-    """Return the latest proposal to terminate the project or its contract, or None."""
     return db.session.scalars(*_select_termination(project_id)).first()
 
 
 @built_once
 def _select_termination(project_id: int) -> Select[Termination]:
-    """Build the query for a project's latest termination or contractor replacement."""
     query = select(Termination).where(Termination.project_id == project_id)
     return query.order_by(Termination.id.desc()).limit(1)
 
 
 def next_number(model: type[Procurement | PaymentRequest | Variation | Acceptance], project_id: int) -> int:
-    """Return the next sequential number for a project's record of type `model`."""
     query = select(func.max(model.number)).where(model.project_id == project_id)
     return (db.session.scalar(query) or 0) + 1
 
 
 def newest_contract(project_id: int) -> Contract | None:
-    """Return the project's latest contract, even an ended one, or None."""
     query = select(Contract).where(Contract.project_id == project_id)
     return db.session.scalar(query.order_by(Contract.id.desc()).limit(1))
 
 
 def list_open_tasks(project_id: int) -> Sequence[ProjectTask]:
-    """Return a project's open tasks, earliest deadline first."""
     return db.session.scalars(*_select_open_tasks(project_id)).all()
 
 
 @built_once
 def _select_open_tasks(project_id: int) -> Select[ProjectTask]:
-    """Build the query for a project's open tasks, earliest deadline first."""
     query = select(ProjectTask).where(ProjectTask.project_id == project_id, ProjectTask.met_at.is_(None))
     return query.order_by(ProjectTask.due_at.is_(None), ProjectTask.due_at, ProjectTask.id)
 
 
 def list_overdue_tasks(project_id: int, now: datetime) -> Sequence[ProjectTask]:
-    """Return a project's overdue tasks, earliest deadline first."""
     query = select(ProjectTask).where(
         ProjectTask.project_id == project_id, ProjectTask.met_at.is_(None), ProjectTask.due_at <= now
     )

@@ -30,7 +30,6 @@ def validate_day(day: date | None, first: date, entered_at: datetime) -> datetim
 
 
 def _find_task(project: Project, what: str, ref_id: int = 0) -> ProjectTask | None:
-    """Return the latest task `what` for a record, open or not."""
     query = select(ProjectTask).filter_by(project_id=project.id, what=what, ref_id=ref_id)
     return db.session.scalar(query.order_by(ProjectTask.id.desc()).limit(1))
 
@@ -48,10 +47,7 @@ def store_day(project: Project, record: Milestone | CheckItem, done_at: datetime
 def confirm_day(
     by: Actor, project: Project, record: Milestone | CheckItem, day: date | None, now: datetime
 ) -> None:
-    """Confirm an earlier day as a supervisor, or put a later one in its place.
-
-    Call it together with the inspection, which refuses whoever entered the work.
-    """
+    """Call this together with the inspection, which refuses whoever entered the work."""
     if project.purchase or record.done_at is None or record.state not in ("delivered", "answered"):
         return
     parties.require_supervisor(by, project)

@@ -20,9 +20,7 @@ BEING_ACCEPTED = ("acceptance", "rectifying")
 
 
 def method(approved: Money, quotations_from: int) -> str:
-    """Return the procurement method: `single` quotation if the approved amount is below `quotations_from` (in fen),
-    otherwise `several` (X3).
-    """
+    """Return `single` if the approved amount is below `quotations_from`, otherwise `several` (X3)."""
     return "single" if approved.fen < quotations_from else "several"
 
 
@@ -37,14 +35,10 @@ def reason_needed(method: str, have: int, need: int, is_lowest: bool) -> bool:
 
 
 def weights_whole(weights: Sequence[int]) -> bool:
-    """Return whether the milestone weights are all positive and total 100 (X4)."""
     return bool(weights) and all(weight > 0 for weight in weights) and sum(weights) == 100
 
 
 def progress(milestones: Sequence[tuple[int, str]]) -> int:
-    """Return a project's percentage complete from its milestones' (weight, state) pairs: the total weight of the
-    verified ones (X5).
-    """
     return sum(weight for weight, state in milestones if state == "verified")
 
 

@@ -171,7 +171,6 @@ def describe_concern(project: Project) -> str:
 
 
 def describe_cost(page: ProjectPage) -> str:
-    """Return a sentence on what the project costs and who delivers it."""
     if page.standing:
         return _describe_cost_on_paper(page, page.standing)
     project = page.project
@@ -228,7 +227,6 @@ def _describe_deal(deal: Deal) -> str:
 
 
 def _format_contract_amount(signed: Money, variations: Money) -> str:
-    """Return the amount as signed, followed by the varied amount if that differs."""
     if not variations:
         return format_yuan(signed)
     return str(

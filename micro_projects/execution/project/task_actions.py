@@ -59,10 +59,7 @@ def end_of(day: date) -> datetime:
 
 
 def get_report_deadline(project: Project, day: date, what: str) -> datetime:
-    """Return the deadline of the task `deliver` or `request_acceptance` for work that is due on `day`.
-
-    A service runs until its last day, so it can only be reported and checked afterwards.
-    """
+    """A service runs until its last day, so it can only be reported and checked afterwards."""
     if project.paperwork != "service" or project.cycle_id is None:
         return end_of(day)
     ruleset = cycle_queries.by_id(project.cycle_id).pack
@@ -128,7 +125,6 @@ def request_substitute(project: Project, what: str, holder: str, now: datetime, 
 
 
 def _notify_all_recused(project: Project, holder: str, now: datetime) -> None:
-    """Notify the role's holders, officers and administrators that everyone in the role is recused from a task."""
     recipients = people_queries.holders(project.path, now, (holder, "officer", "admin"))
     message = build_message(ALL_APART, title=project.title, holder=build_message(rules.HOLDERS[holder]))
     inbox.send_notification(
@@ -151,7 +147,6 @@ def _load_checked(project: Project, what: str, ref_id: int) -> tuple[object, ...
 
 
 def is_open(project: Project, what: str, ref_id: int = 0) -> bool:
-    """Return whether the project has an open task `what` for the record `ref_id`."""
     query = select(ProjectTask.id).where(
         ProjectTask.project_id == project.id,
         ProjectTask.what == what,
@@ -162,7 +157,6 @@ def is_open(project: Project, what: str, ref_id: int = 0) -> bool:
 
 
 def get_deadlines(projects: Collection[Project], what: str) -> dict[int, datetime | None]:
-    """Return the deadline of the open task `what` in each given project, keyed by project id."""
     query = select(ProjectTask.project_id, ProjectTask.due_at).where(
         ProjectTask.project_id.in_([project.id for project in projects]),
         ProjectTask.what == what,
@@ -172,7 +166,6 @@ def get_deadlines(projects: Collection[Project], what: str) -> dict[int, datetim
 
 
 def complete_task(project: Project, what: str, now: datetime, ref_id: int = 0) -> None:
-    """Mark the project's open task `what` for `ref_id` as done; do nothing if there is none."""
     session = db.session()
     for key in session.scalars(*_build_completion_update(project.id, what, ref_id, now)).all():
         if (loaded := session.identity_map.get(session.identity_key(ProjectTask, key))) is not None:
@@ -181,7 +174,6 @@ def complete_task(project: Project, what: str, now: datetime, ref_id: int = 0) -
 
 @built_once
 def _build_completion_update(project: int, step: str, ref: int, now: datetime) -> ReturningUpdate[int]:
-    """Build the statement that completes a project's matching open tasks and returns their ids."""
     table = cast(Table, ProjectTask.__table__)
     conditions = (
         table.c.project_id == project,
@@ -234,7 +226,6 @@ def extend_deadline(task: ProjectTask, due: datetime) -> None:
 
 
 def pause(project: Project) -> None:
-    """Clear the deadlines of the contractor's delivery tasks while the work is paused."""
     missed = case((ProjectTask.overdue_at.is_not(None), ProjectTask.due_at))
     db.session.execute(
         update(ProjectTask)
@@ -244,10 +235,7 @@ def pause(project: Project) -> None:
 
 
 def postpone(project: Project, days: int, now: datetime, milestone_id: int | None = None) -> None:
-    """Move the contract's end date, milestone dates and their tasks by `days`, which may be negative.
-
-    All unverified milestones move, or only `milestone_id` if it is given.
-    """
+    """`days` may be negative. All unverified milestones move, or only `milestone_id` if it is given."""
     contract = queries.contract(project.id)
     if contract is None:
         return

@@ -47,10 +47,7 @@ def invite_provider(
     social: bool = False,
     individual: bool = False,
 ) -> Contractor:
-    """Register a provider in the officer's area, represented by a new person named `contact`.
-
-    An individual, or a social organisation that is only on file with the sub-district, gets a local code.
-    """
+    """An individual, or an organisation only on file with the sub-district, gets a local code."""
     offices = sorted(
         (holding for holding in by.holdings if holding.role == "officer"), key=lambda holding: holding.path
     )

@@ -17,8 +17,6 @@ from micro_projects.web.forms import (
 
 
 class InviteProvider(RegisterContractor):
-    """A provider's registration details as entered by an officer."""
-
     social = BooleanField(_l("属于社会组织"))
     individual = BooleanField(
         _l("属于个人（如维修师傅）"),

@@ -31,7 +31,6 @@ def list_papers(project_id: int) -> Sequence[Any]:
 
 
 def has_paper(project_id: int, kind: str, by_id: int) -> bool:
-    """Return whether this person entered such a document for the project."""
     query = select(PaperDocument.id).filter_by(project_id=project_id, kind=kind, by_id=by_id)
     return db.session.scalar(query.limit(1)) is not None
 
@@ -55,5 +54,4 @@ def find_inviting_area(firm: Contractor) -> Place | None:
 
 
 def select_paper_provider_ids() -> Select[int]:
-    """Build the query for the person ids of the providers who work on paper."""
     return select(Contractor.person_id).where(Contractor.on_paper)

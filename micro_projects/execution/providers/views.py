@@ -23,12 +23,10 @@ from micro_projects.web.transactions import begin_write
 @bp.route("/contractors/invite", methods=["GET", "POST"])
 @allow("project.invite_provider")
 def invite_provider() -> ResponseReturnValue:
-    """Show and handle the officer's form for inviting a provider."""
     form = forms.InviteProvider()
     by = get_actor()
 
     def register_provider(at: datetime) -> str:
-        """Register the provider and return the URL of its page."""
         contact = form.contact.data or form.owner.data
         contractor = actions.invite_provider(
             by,
@@ -60,7 +58,6 @@ def _build_result_url(credit_code: str, activation_code: str) -> str:
 @bp.post("/contractors/<credit_code>/activation-code")
 @allow("project.issue_provider_code")
 def issue_activation_code(credit_code: str) -> ResponseReturnValue:
-    """Issue a new activation code to a provider that has no account yet."""
     with begin_write() as at:
         code = actions.issue_activation_code(get_actor(), award_queries.contractor(credit_code), at)
     return redirect(_build_result_url(credit_code, code), 303)

@@ -17,7 +17,6 @@ def find_claim(project_id: int) -> PaymentRequest | None:
 
 
 def list_receipts(payment_id: int) -> list[tuple[PurchaseReceipt, File]]:
-    """Return a reimbursement's receipts with their scans, in the order entered."""
     query = select(PurchaseReceipt, File).join(File, File.id == PurchaseReceipt.file_id)
     query = query.where(PurchaseReceipt.payment_id == payment_id).order_by(PurchaseReceipt.id)
     return [(receipt, scan) for receipt, scan in db.session.execute(query)]

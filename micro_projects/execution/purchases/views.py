@@ -39,7 +39,6 @@ class AnnounceDate(Form):
 @bp.route("/projects/<code>/purchase/date", methods=["GET", "POST"])
 @allow("project.announce_date")
 def announce_date(code: str) -> ResponseReturnValue:
-    """Show and handle the form that announces or moves the day."""
     project = project_queries.project(code)
     form = AnnounceDate(data=record_values({"planned_on": project.planned_on}))
     if project.small_repair:

@@ -24,8 +24,6 @@ _METHODS = [SelectChoice(code, _l(label)) for code, label in rules.MANUAL_METHOD
 
 
 class SendingForm(Form):
-    """How and when finance paid."""
-
     sent_via = RadioField(_l("付款方式"), [require_choice()], choices=_METHODS)
     sent_on = DateField(_l("支付日期"), [required()])
 

@@ -35,7 +35,6 @@ def _has_record(*conditions: ColumnElement[bool]) -> ColumnElement[bool]:
 
 
 def _select_from_order(column: Any, state: str) -> ColumnElement[Any]:
-    """Select a column of the payment's current order, if that is in `state`."""
     return (
         select(column)
         .join_from(OrderedPayment, PaymentOrder)
@@ -105,8 +104,6 @@ def is_stopped() -> ColumnElement[bool]:
 
 
 class SendingStatus(NamedTuple):
-    """Where a released payment stands."""
-
     state: str
     method: str | None
     sent_on: date | None
@@ -128,7 +125,6 @@ class SendingStatus(NamedTuple):
 
 @cache
 def list_status_columns() -> tuple[ColumnElement[Any], ...]:
-    """Return the columns that fill a `SendingStatus`."""
     method, sent_on = (
         select(column).where(Sending.payment_id == PaymentRequest.id).scalar_subquery()
         for column in (Sending.method, Sending.sent_on)
@@ -138,7 +134,6 @@ def list_status_columns() -> tuple[ColumnElement[Any], ...]:
 
 
 def load_statuses(project_id: int) -> dict[int, SendingStatus]:
-    """Return the status of a project's released payments, by payment id."""
     query = select(PaymentRequest.id, *list_status_columns()).where(
         PaymentRequest.project_id == project_id, PaymentRequest.state == "released"
     )
@@ -176,7 +171,6 @@ def list_outstanding_columns(at: datetime | None = None) -> list[ColumnElement[M
 def load_outstanding(
     project_ids: Collection[int] | Select[int], at: datetime | None = None
 ) -> dict[int, Outstanding]:
-    """Return each project's unsent and unrecorded money, by project id, in one query."""
     query = select(Project.id, *list_outstanding_columns(at)).where(Project.id.in_(project_ids))
     return {project_id: Outstanding(*amounts) for project_id, *amounts in db.session.execute(query)}
 

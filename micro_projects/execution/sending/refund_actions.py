@@ -33,7 +33,6 @@ def get_unsent_refund(project: Project, pledge_number: int) -> PledgeMove:
 def record_refund_sending(
     by: Actor, project: Project, pledge_number: int, details: rules.SendingDetails, now: datetime
 ) -> None:
-    """Record and disclose how and when finance paid a contributor's oldest unsent refund."""
     permit(by, "project.record_sending", project.place_id, project.path)
     refund = get_unsent_refund(project, pledge_number)
     first = refund.at.astimezone(ZONE).date()

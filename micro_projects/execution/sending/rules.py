@@ -66,8 +66,6 @@ UNEARNED = Refusal(
 
 
 class SendingDetails(NamedTuple):
-    """How and when a payment was sent."""
-
     method: str
     sent_on: date
 
@@ -101,7 +99,6 @@ class Outstanding:
 
 
 def require_valid(details: SendingDetails, requested_on: date, today: date) -> None:
-    """Raise `Refused` unless finance could have paid in this way on this day."""
     require(details.method in MANUAL_METHODS, WRONG_METHOD)
     require(requested_on <= details.sent_on <= today, WRONG_DAY, first=requested_on.isoformat())
 

@@ -33,7 +33,6 @@ from micro_projects.web.preview import label_preview
 @bp.route("/projects/<code>/payments/<int:number>/sent", methods=["GET", "POST"])
 @allow("project.record_sending")
 def record_sending(code: str, number: int) -> ResponseReturnValue:
-    """Show and handle the form for how and when finance paid without a payment order."""
     project = project_queries.project(code)
     form = SendingForm()
     require_project_permission(project, "project.record_sending")
@@ -78,7 +77,6 @@ def record_sending(code: str, number: int) -> ResponseReturnValue:
 @bp.route("/projects/<code>/payments/<int:number>/lift-hold", methods=["GET", "POST"])
 @allow("project.lift_payment_hold")
 def lift_payment_hold(code: str, number: int) -> ResponseReturnValue:
-    """Show and handle the officer's decision that a held payment is to be sent."""
     project = project_queries.project(code)
     form = Reason()
     require_project_permission(project, "project.lift_payment_hold")
@@ -107,7 +105,6 @@ def lift_payment_hold(code: str, number: int) -> ResponseReturnValue:
 @bp.route("/projects/<code>/sources/<int:number>/sent", methods=["GET", "POST"])
 @allow("project.record_sending")
 def record_refund_sending(code: str, number: int) -> ResponseReturnValue:
-    """Show and handle the form for how and when finance refunded a contributor without a payment order."""
     project = project_queries.project(code)
     form = SendingForm(sent_on=now().astimezone(ZONE).date())
     require_project_permission(project, "project.record_sending")

@@ -29,10 +29,7 @@ DELIVERED = {
 def record_lines(
     project: Project, contract: Contract, evidence: Evidence, lines: Sequence[DeliveredItem], now: datetime
 ) -> None:
-    """Store and publish the sessions or items of a submitted milestone.
-
-    One milestone may have none, such as a report, but the last is refused if the whole contract has none.
-    """
+    """A milestone such as a report may have no lines, but the contract as a whole must have some."""
     kind = project.paperwork
     first, today = (at.astimezone(ZONE).date() for at in (project.born_at, now))
     if project.is_imported:  # it began before it was entered here

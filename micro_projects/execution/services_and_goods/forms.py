@@ -46,7 +46,6 @@ class Row(Form):
         csrf = False
 
     def is_blank(self) -> bool:
-        """Return whether nothing was typed or uploaded."""
         return not any(
             field.data or any(isinstance(raw, str) and raw.strip() for raw in field.raw_data or ())
             for field in self
@@ -54,7 +53,6 @@ class Row(Form):
         )
 
     def validate(self, extra_validators: Any = None) -> bool:
-        """Validate the row unless it is blank."""
         return self.is_blank() or super().validate(extra_validators)
 
 
@@ -83,7 +81,6 @@ class DeliverLines(DeliverMilestone):
     lines = FieldList(FormField(LineRow), max_entries=MAX_ROWS)
 
     def __init__(self, kind: str, **kwargs: Any) -> None:
-        """Build the form for a `service` or for `goods`."""
         super().__init__(**kwargs)
         pad_rows(self.lines)
         if self.done_on is not None:
@@ -96,7 +93,6 @@ class DeliverLines(DeliverMilestone):
                 del row.form.sign_in_sheet
 
     def read_lines(self) -> list[DeliveredItem]:
-        """Return the rows that were filled in."""
         return [
             DeliveredItem(row.delivered_on.data, row.title.data, row.quantity.data, row.sheet_file_id)
             for row in (entry.form for entry in self.lines)
@@ -105,8 +101,6 @@ class DeliverLines(DeliverMilestone):
 
 
 class FeedbackFields(Form):
-    """The participants' feedback on a service."""
-
     asked = IntegerField(
         _l("反馈人数"),
         [Optional(), NumberRange(0, MAX_COUNT)],

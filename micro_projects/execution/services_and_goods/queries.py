@@ -25,7 +25,6 @@ def _select_submissions(contract_id: int) -> Select[int]:
 
 
 def list_lines(contract: Contract) -> Sequence[DeliveryLine]:
-    """Return the sessions held or items delivered, by date."""
     query = select(DeliveryLine).where(
         DeliveryLine.project_id == contract.project_id,
         DeliveryLine.evidence_id.in_(_select_submissions(contract.id)),
@@ -34,7 +33,6 @@ def list_lines(contract: Contract) -> Sequence[DeliveryLine]:
 
 
 def list_photos(contract: Contract) -> Sequence[File]:
-    """Return the submitted photos, oldest first."""
     query = select(File).join(EvidenceFile, EvidenceFile.file_id == File.id)
     query = query.where(
         EvidenceFile.evidence_id.in_(_select_submissions(contract.id)), File.width.is_not(None)
@@ -61,7 +59,6 @@ def list_unphotographed(project_ids: Collection[int]) -> Sequence[Milestone]:
 
 
 def list_sheets(lines: Sequence[DeliveryLine]) -> list[tuple[DeliveryLine, File]]:
-    """Return the sessions that have a sign-in sheet, each with its file."""
     ids = [line.sheet_file_id for line in lines if line.sheet_file_id]
     files = (
         {file.id: file for file in db.session.scalars(select(File).where(File.id.in_(ids)))} if ids else {}

@@ -31,8 +31,6 @@ class Feedback(NamedTuple):
 
 
 class LineLabels(NamedTuple):
-    """The caption and column labels of a kind's delivery record."""
-
     caption: str
     delivered_on: str
     title: str

@@ -24,7 +24,6 @@ from micro_projects.web.context import get_actor_or_none
 @bp.get("/projects/<code>/delivery")
 @allow("project.read")
 def show_delivery(code: str) -> str:
-    """Show what was delivered, and the documents behind it."""
     page = page_queries.load_project_page(code)
     by = get_actor_or_none()
     return render_template(

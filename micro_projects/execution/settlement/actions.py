@@ -69,9 +69,7 @@ def begin_settling(by: Actor, project: Project, now: datetime) -> None:
 
 
 def _resume_draft(project: Project, draft: SettlementDraft, now: datetime) -> None:
-    """Resume a project's existing draft final account after a repeated acceptance: reopen its tasks with new
-    deadlines, notify whoever must respond and publish that.
-    """
+    """After a repeated acceptance, reopen the draft's tasks with new deadlines, notify and publish."""
     days = get_ruleset(project).settle_days
     task_actions.open_task(project, "settle", "finance", now, due=place_queries.due_after(now, days))
     if draft.state in rules.TURNS:
@@ -99,7 +97,6 @@ def draft_missing(now: datetime) -> None:
 
 
 def _add_draft(project: Project, contract: Contract, now: datetime) -> datetime:
-    """Store the draft final account and return the deadline for replies and remaining claims."""
     due = place_queries.due_after(now, rules.reply_days(get_ruleset(project).settle_days))
     draft = SettlementDraft(
         project_id=project.id,
@@ -114,7 +111,6 @@ def _add_draft(project: Project, contract: Contract, now: datetime) -> datetime:
 
 
 def _create_and_publish_draft(project: Project, now: datetime) -> None:
-    """Create and publish the draft final account, with tasks for the contractor to reply and finance to settle."""
     contract = parties.contract_in_force(project)
     days = get_ruleset(project).settle_days
     due = _add_draft(project, contract, now)
@@ -130,7 +126,6 @@ def _create_and_publish_draft(project: Project, now: datetime) -> None:
 
 
 def _disclose_draft(project: Project, contract: Contract, due: datetime, now: datetime) -> None:
-    """Publish the draft final account: amounts planned and paid, variations and late penalty."""
     late_penalty = claims.penalty_taken(contract, now)
     plan = settlement_queries.plan(contract.id)
     params: dict[str, Any] = {
@@ -221,9 +216,7 @@ def _close_final_account(
     text: str,
     now: datetime,
 ) -> Settlement:
-    """Deduct the penalty, release the remaining funds, store the final account, post notice E4 and return the
-    account.
-    """
+    """Deduct the penalty, release the remaining funds, store the account and post notice E4."""
     params = {"code": project.code, "title": project.title}
     open_claims = claims.get_overdue_claims(project, now)
     reserved = claims.kept_under_contract(project, Money.sum(open_claims.values()))
@@ -273,7 +266,6 @@ def _close_final_account(
 
 
 def _build_summary(params: Mapping[str, str], settlement: Settlement) -> Sentence:
-    """Build the sentence summarising a final account, mentioning any amount still owed or left over."""
     sums = {"paid": settlement.paid, "retention": settlement.retention}
     if settlement.owed and settlement.remainder:
         return build_message(
@@ -309,7 +301,6 @@ def _post_settlement_notice(
     extra_facts: dict[str, Any],
     now: datetime,
 ) -> None:
-    """Post the final account notice E4 with all of the project's ledger postings."""
     savings = project_actions.sum_contract_savings(project.subject)
     facts = {
         **extra_facts,
@@ -348,9 +339,7 @@ def require_paid(project: Project, now: datetime | None = None) -> None:
 
 
 def open_claim_tasks(project: Project, sums: Mapping[int, Money], now: datetime) -> None:
-    """When a project ends, give each contractor in `sums` (contract id -> amount still owed) a task to request
-    payment, and close such tasks of the other contracts.
-    """
+    """`sums` maps contract ids to what is still owed; the other contracts' claim tasks are closed."""
     for contract in queries.contracts(project.id):
         if contract.id in sums:
             open_claim_task(project, contract, sums[contract.id], now, TO_ASK_LEFT)
@@ -369,10 +358,7 @@ def close_claim_tasks(project: Project, contract: Contract, now: datetime) -> No
 def open_claim_task(
     project: Project, contract: Contract, sum_: Money, now: datetime, letter: str = ""
 ) -> None:
-    """Open a task for the contractor to claim `sum_`, and notify it if the message id `letter` is given.
-
-    Does nothing if the amount is zero or the task is already open.
-    """
+    """Notify only if the message id `letter` is given; skip a zero sum or a task already open."""
     if not sum_ or task_actions.is_open(project, "ask_rest", contract.id):
         return
     due = now + timedelta(days=get_ruleset(project).pay_days)

@@ -60,9 +60,7 @@ def claim(project: Project, contract: Contract, now: datetime) -> Money:
 
 
 def get_overdue_claims(project: Project, now: datetime) -> dict[int, Money]:
-    """Return the amounts that a project's contractors are still owed but did not request by their deadline, keyed
-    by contract id.
-    """
+    """Return what contractors are owed but did not request by their deadline, by contract id."""
     deadlines = _get_task_deadlines(project)
     amounts = {}
     for contract in queries.contracts(project.id):
@@ -89,16 +87,12 @@ def list_claim_deadlines(project: Project, now: datetime) -> list[datetime]:
 
 
 def kept_under_contract(project: Project, owed_: Money) -> Money:
-    """Return how much of the amount `owed_` to contractors the project can reserve: at most its unpaid contract
-    balance in the ledger.
-    """
+    """The project can reserve at most its unpaid contract balance in the ledger."""
     return min(owed_, funds_queries.balance(project.id, "contracted"))
 
 
 def _get_claim_deadline(project: Project, contract: Contract, now: datetime) -> datetime:
-    """Return a contractor's deadline for requesting unpaid money, which follows from its replacement, a termination
-    or the draft final account; a day from `now` if none applies.
-    """
+    """The deadline follows a replacement, termination or draft account; else it is a day from `now`."""
     if contract.ended_at is not None:
         return contract.ended_at + timedelta(days=get_ruleset(project).pay_days)
     termination = queries.termination(project.id)
@@ -119,9 +113,6 @@ def asked_until(project: Project, carried_at: datetime) -> datetime:
 
 
 def _get_task_deadlines(project: Project) -> dict[int, datetime]:
-    """Return the latest deadline of the project's open tasks for contractors to request payment, keyed by contract
-    id.
-    """
     deadlines: dict[int, datetime] = {}
     for task_kind, ref, contract, due in db.session.execute(*_select_task_deadlines(project.id)):
         contract_id = contract if task_kind == "request_again" else ref
@@ -131,7 +122,6 @@ def _get_task_deadlines(project: Project) -> dict[int, datetime]:
 
 @built_once
 def _select_task_deadlines(project_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the query for the deadlines of a project's open tasks to request payment."""
     contract_id = (
         select(PaymentRequest.contract_id).where(PaymentRequest.id == ProjectTask.ref_id).scalar_subquery()
     )

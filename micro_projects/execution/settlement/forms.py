@@ -17,20 +17,15 @@ LEFT = _l("仅在减免违约金时填写，须低于现有金额；全部免除
 
 
 def _build_answer_field(label: Any) -> TextAreaField:
-    """Build the required text field for a published reply that accepts or rejects, with reasons."""
     description = _l("请写明是否接受及理由，内容将公开。")
     return TextAreaField(label, [required(), at_most(1000)], description=description)
 
 
 class Settle(Form):
-    """Finance's public note on the final account."""
-
     text = TextAreaField(_l("决算说明"), [required(), at_most(1000)], description=PUBLIC)
 
 
 class Dispute(Form):
-    """The contractor's objections to the draft account, by topic."""
-
     delay = TextAreaField(
         _l("逾期天数或违约金"),
         [Optional(), at_most(1000)],
@@ -44,9 +39,6 @@ class Dispute(Form):
     other = TextAreaField(_l("其他"), [Optional(), at_most(1000)], description=PUBLIC)
 
     def points(self) -> dict[str, str]:
-        """Return the contractor's objections to the draft final account by topic (`delay`, `work`, `other`); empty
-        where there is none.
-        """
         return {topic: self[topic].data or "" for topic in rules.POINTS}
 
 
@@ -60,14 +52,10 @@ class Answers(Form):
 
 
 class Insist(Form):
-    """The contractor's reason for rejecting the sub-district's answer."""
-
     text = TextAreaField(_l("不接受的理由"), [required(), at_most(1000)], description=PUBLIC)
 
 
 class Decide(Form):
-    """The resolution of a dispute about the final account."""
-
     how = RadioField(
         _l("办结方式"),
         [require_choice()],
@@ -87,8 +75,6 @@ class Decide(Form):
 
 
 class Waive(Form):
-    """The reduced late penalty and the reason for reducing it."""
-
     penalty = MoneyField(
         _l("仍需扣除的金额"),
         [required(allow_zero=True)],
@@ -100,8 +86,6 @@ class Waive(Form):
 
 
 class Terminate(Form):
-    """The reason for terminating a project and who is at fault."""
-
     fault = RadioField(
         _l("责任方"),
         [require_choice()],
@@ -112,8 +96,6 @@ class Terminate(Form):
 
 
 class Replace(Terminate):
-    """The reason for replacing the contractor and who is at fault."""
-
     fault = RadioField(
         _l("责任方"),
         [require_choice()],
@@ -123,8 +105,6 @@ class Replace(Terminate):
 
 
 class DecideReplacement(Form):
-    """Finance's decision on replacing the contractor."""
-
     replace = RadioField(
         _l("您的决定"),
         [require_choice()],
@@ -143,16 +123,12 @@ class DecideReplacement(Form):
 
 
 class ContractorResponseForm(Form):
-    """The contractor's response to a proposed termination or replacement."""
-
     text = TextAreaField(
         _l("情况说明"), [required(), at_most(2000)], description=_l("说明将公开，并作为决策参考。")
     )
 
 
 class RepaidAdvanceForm(Form):
-    """How much of an advance was repaid and, if several are owed, of which."""
-
     contract = RadioField(_l("到账的款项"), [require_choice()], coerce=int)
     amount = MoneyField(
         _l("本次到账金额"), [Optional()], description=_l("仅部分退回时填写，全额退回请留空。")
@@ -160,8 +136,6 @@ class RepaidAdvanceForm(Form):
 
 
 class RepairOrderForm(Form):
-    """An order for another company to repair a defect."""
-
     defect = SelectField(_l("缺陷"), [require_choice()], coerce=int)
     firm = SelectField(_l("承担代修的单位"), [require_choice()], coerce=int)
     amount = MoneyField(_l("费用上限"), [required()], description=_l("从质保金支付，按实际发票结算。"))

@@ -38,9 +38,7 @@ class ReplacedContractAccount:
 
     @property
     def earned(self) -> Money:
-        """The total that this replaced contractor is entitled to: payments released, less the unearned advance,
-        plus unpaid verified work.
-        """
+        """Payments released, less the unearned advance, plus unpaid verified work."""
         return self.released - self.unearned + self.owed
 
 
@@ -73,7 +71,6 @@ class Account:
 
     @property
     def varied(self) -> Money:
-        """The net total of the variations in effect."""
         return Money.sum(variation.amount for variation in self.variations)
 
     @property
@@ -88,14 +85,11 @@ class Account:
 
     @property
     def unpaid(self) -> Money:
-        """The amount due to the contractor, after any late penalty, that is not yet paid."""
         return max(self.due - self.plan.released, ZERO)
 
     @property
     def remainder(self) -> Money:
-        """The total that the project returns to its funding sources once its final account is closed, excluding the
-        penalty and anything owed to contractors.
-        """
+        """What returns to the funding sources, excluding the penalty and anything owed to contractors."""
         owed = Money.sum(earlier.owed for earlier in self.before)
         return max(self.left - self.unpaid - self.late.stands - owed, ZERO) + self.all_back
 
@@ -114,7 +108,6 @@ class Account:
 
     @property
     def all_unpaid(self) -> Money:
-        """The amount due to the project's current and earlier contractors that is not yet paid."""
         return max(self.all_due - self.all_paid, ZERO)
 
 
@@ -179,7 +172,6 @@ def account_of(whole: ProjectPage, now: datetime) -> Account | None:
 
 
 def _summarize_replaced_contract(work: EarlierContractWork, not_owed: Money) -> ReplacedContractAccount:
-    """Summarise a replaced contractor's account: amount released, unearned advance and amount still owed."""
     share = earned_advance(work.contract.advance, work.done)
     owed = work.worth - work.paid + max(share - work.advanced, ZERO)
     return ReplacedContractAccount(

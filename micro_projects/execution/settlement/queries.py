@@ -47,7 +47,6 @@ class Penalty(NamedTuple):
 
 
 def undrafted() -> Sequence[Project]:
-    """Return the projects in settlement that have no draft account."""
     drafted = select(SettlementDraft.project_id)
     query = select(Project).where(Project.state == "settling", Project.id.not_in(drafted))
     return db.session.scalars(query.order_by(Project.id)).all()
@@ -76,7 +75,6 @@ def waiver(contract: Contract) -> PenaltyWaiver | None:
 def _select_waiver(
     project_id: int, since: datetime, until: datetime | None, *, ended: bool
 ) -> Select[PenaltyWaiver]:
-    """Build the query for the latest penalty waiver that applies to the contract running from `since` to `until`."""
     settled_with = exists().where(
         Settlement.project_id == project_id, Settlement.penalty <= PenaltyWaiver.stands
     )
@@ -137,10 +135,7 @@ def _list_work_periods(tasks: Sequence[Any], now: datetime) -> list[tuple[date, 
 
 
 def load_accepted_penalties(contract_ids: Sequence[int], now: datetime) -> dict[int, Money]:
-    """Return the penalties of accepted, unsettled contracts in one query.
-
-    It leaves out what only `kept_for_penalty` can tell: accounts of earlier releases, and reversed payments.
-    """
+    """Older releases' accounts and reversed payments are left out; only `kept_for_penalty` can tell."""
     last_session = select(func.max(DeliveryLine.delivered_on)).where(
         DeliveryLine.project_id == Contract.project_id
     )
@@ -217,7 +212,6 @@ def _list_acceptance_attempts(project_id: int) -> list[AcceptanceAttempt]:
 
 @built_once
 def _select_acceptance_attempts(project_id: int) -> Select[bool, datetime, datetime, bool]:
-    """Build the query for each acceptance round: confirmed, time requested, last rectification, any item failing."""
     rectified_at = (
         select(func.max(CheckItemEvent.at))
         .join(CheckItem, CheckItem.id == CheckItemEvent.item_id)
@@ -242,7 +236,6 @@ def is_accepted(project_id: int) -> bool:
 
 @built_once
 def _select_is_accepted(project_id: int) -> Select[int]:
-    """Build the query that returns a row if the project has a confirmed acceptance."""
     query = select(Acceptance.id).where(
         Acceptance.project_id == project_id, Acceptance.confirmed_at.is_not(None)
     )
@@ -270,7 +263,6 @@ def is_ending(project_id: int) -> bool:
 
 @built_once
 def _select_is_ending(project_id: int) -> Select[int]:
-    """Build the query that returns a row if a motion to terminate the project has carried."""
     query = select(Termination.id).where(
         Termination.project_id == project_id,
         Termination.carried.is_(True),
@@ -280,8 +272,6 @@ def _select_is_ending(project_id: int) -> Select[int]:
 
 
 class EarlierContractWork(NamedTuple):
-    """The work done and payments made under an earlier contract."""
-
     contract: Contract
     firm: str
     done: int
@@ -311,7 +301,6 @@ def worked_before(contract: Contract) -> list[EarlierContractWork]:
 
 @built_once
 def _select_earlier_work(project_id: int, contract_id: int) -> Executable:
-    """Build the query for a project's earlier contracts, each with its verified work and released payments."""
     verified = (Milestone.contract_id == Contract.id, Milestone.state == "verified")
     released = (PaymentRequest.contract_id == Contract.id, PaymentRequest.state == "released")
     varied = select(func.sum(Variation.amount)).join(Milestone, Milestone.id == Variation.milestone_id)
@@ -340,21 +329,16 @@ class PaymentPlanTotals(NamedTuple):
 
     @property
     def left(self) -> Money:
-        """The amount of the contract's payment plan that the contractor has not yet requested."""
         return self.whole - self.asked
 
 
 def plan(contract_id: int) -> PaymentPlanTotals:
-    """Return a contract's planned, requested and released totals."""
     advance, milestones, variations, requested, released = _load_plan_totals(contract_id)
     return PaymentPlanTotals(Money(advance + milestones + variations), Money(requested), Money(released))
 
 
 def within_unpaid(contract: Contract, penalty: Money) -> Money:
-    """Return `penalty` capped at the unpaid part of the contract's payment plan.
-
-    Reversing a payment after the account was drafted does not raise the cap.
-    """
+    """Cap `penalty` at the unpaid plan; reversing a payment after the draft does not raise the cap."""
     if not penalty:
         return ZERO
     advance, milestones, variations, _, *released = _load_plan_totals(
@@ -364,9 +348,7 @@ def within_unpaid(contract: Contract, penalty: Money) -> Money:
 
 
 def _select_released_at_draft(contract: Contract) -> Select[Any]:
-    """Select the total of a contract's advance and milestone payments that stood released when settlement began, by
-    audit trail order; NULL before there is a draft final account.
-    """
+    """Sum the payments that stood released when settlement began, by audit order; NULL before then."""
     start_entry = get_alias(AuditEntry, "begun")
     first = select(func.min(start_entry.id)).where(
         start_entry.subject_id == contract.project_id, start_entry.act == "project.begin_settling"
@@ -392,9 +374,7 @@ def _load_plan_totals(contract_id: int, *extra_sums: Select[Any]) -> list[int]:
 
 @built_once
 def _select_plan_totals(contract_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the query for a contract's payment plan: one row of (advance, milestone total, effective variations,
-    requested, released).
-    """
+    """Select one row of (advance, milestone total, effective variations, requested, released)."""
     planned = select(func.sum(select_milestone_value())).where(Milestone.contract_id == contract_id)
     varied = select(func.sum(Variation.amount)).where(
         Variation.contract_id == contract_id, Variation.state == "effective"
@@ -416,7 +396,6 @@ def _select_plan_totals(contract_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def draft(project_id: int) -> SettlementDraft | None:
-    """Return the project's draft final account, or None."""
     return db.session.scalar(*_select_draft(project_id))
 
 
@@ -426,20 +405,17 @@ def _select_draft(project_id: int) -> Select[SettlementDraft]:
 
 
 def points(draft_id: int) -> Sequence[SettlementPoint]:
-    """Return the points that the contractor disputes in a draft account."""
     query = select(SettlementPoint).where(SettlementPoint.draft_id == draft_id)
     return db.session.scalars(query.order_by(SettlementPoint.id)).all()
 
 
 def drafted(project_id: int) -> tuple[SettlementDraft | None, list[SettlementPoint]]:
-    """Return the project's draft account (or None) and its disputed points, in one query."""
     rows: Any = db.session.execute(*_select_draft_with_points(project_id)).all()
     return (rows[0][0] if rows else None), [row[1] for row in rows if row[1] is not None]
 
 
 @built_once
 def _select_draft_with_points(project_id: int) -> Executable:
-    """Build the query for a project's draft final account with its disputed points."""
     return (
         select(SettlementDraft, SettlementPoint)
         .outerjoin(SettlementPoint, SettlementPoint.draft_id == SettlementDraft.id)
@@ -477,7 +453,6 @@ def sum_returned_funds(project_id: int) -> dict[str, Money]:
 
 @built_once
 def _select_returned_funds(project_id: int) -> Executable:
-    """Build the query for the money returned at a project's settlement, summed by receiving account kind."""
     return (
         select(LedgerAccount.kind, func.sum(Posting.amount))
         .join(LedgerAccount, LedgerAccount.id == Posting.debit_id)

@@ -58,7 +58,6 @@ WAIVED = N_("项目%(code)s“%(title)s”逾期%(days)d天，违约金由%(was)
 
 
 def agree(by: Actor, project: Project, now: datetime) -> None:
-    """Record the contractor's agreement with the draft account, or with the answer to its dispute."""
     draft = _require_contractor_draft(by, project, "agree", now)
     draft.replied_by = by.id
     _advance_draft(by, project, draft, "agree", now)
@@ -81,9 +80,7 @@ def dispute(by: Actor, project: Project, points: Mapping[str, str], now: datetim
 def answer(
     by: Actor, project: Project, answers: Mapping[str, str], penalty: Money | None, now: datetime
 ) -> None:
-    """Record the officer's answer to every point that the contractor disputes in the draft final account;
-    `penalty`, if given, is the reduced late penalty.
-    """
+    """The officer answers every disputed point; `penalty`, if given, is the reduced late penalty."""
     permit(by, "project.answer_account", project.place_id, project.path)
     draft = require_found(queries.draft(project.id), rules.NO_DRAFT)
     require_unbarred(by, project, "answer_account", draft)
@@ -107,9 +104,7 @@ def answer(
 
 
 def insist(by: Actor, project: Project, text: str, now: datetime) -> None:
-    """Record that the contractor rejects the officer's answer to its dispute of the draft final account, and refer
-    the dispute for an independent decision.
-    """
+    """Record that the contractor rejects the officer's answer, and refer it for independent decision."""
     draft = _require_contractor_draft(by, project, "insist", now)
     require(text.strip(), refusals.REASON_NEEDED)
     draft.insisted = text
@@ -204,7 +199,6 @@ def _reduce_penalty(
 
 
 def _require_contractor_draft(by: Actor, project: Project, step: str, now: datetime) -> SettlementDraft:
-    """Return the draft account; raise `Refused` unless `by` is the contractor and can still take `step` in time."""
     permit(by, "project.reply_account", project.place_id, project.path)
     parties.require_contractor(by, project)
     draft = require_found(queries.draft(project.id), rules.NO_DRAFT)
@@ -223,9 +217,7 @@ def _advance_draft(
     holder: str = "",
     next_task: str = "",
 ) -> None:
-    """Apply a transition to the draft account, open the next task (`next_task`, for `holder`) if any, and publish
-    it.
-    """
+    """Apply and publish a transition, and open `next_task`, if any, for `holder`."""
     require(project.state == "settling", WRONG_STATE)
     for task in ("reply_account", "answer_account", "decide_account"):
         task_actions.complete_task(project, task, now)
@@ -237,7 +229,6 @@ def _advance_draft(
 
 
 def _disclose_review_stage(project: Project, draft: SettlementDraft, now: datetime) -> None:
-    """Publish the current stage of the contractor's review of the draft final account."""
     late_penalty = claims.penalty_taken(parties.contract_in_force(project), now)
     facts: dict[str, Any] = {"penalty": late_penalty.stands.fen, "reply": draft.state}
     if draft.state in ("disputed", "answered"):
@@ -272,10 +263,7 @@ def filter_impartial_ids(project: Project, draft: SettlementDraft, person_ids: I
 
 
 def assign_dispute(project: Project, draft: SettlementDraft, now: datetime) -> None:
-    """Assign a disputed final account to eligible officers, else to district staff, and notify them.
-
-    If no one is eligible, all of them and the administrators are asked for another appointee.
-    """
+    """Choose eligible officers, else district staff; if there are none, ask for another appointee."""
     holders = people_queries.holders(project.path, now, ("officer", "district", "admin"))
     recipients = {holder.person_id for holder in holders}
     template = ACCOUNT_NOBODY

@@ -34,7 +34,6 @@ class Delay:
 
     @property
     def days(self) -> int:
-        """The number of days by which the contracted work is late; zero if on time."""
         return max(0, (self.until - self.last).days - self.excused)
 
 
@@ -131,9 +130,7 @@ DECIDED = {"meeting": N_("三方当面商定"), "decision": N_("街道裁定")}
 
 
 def reply_days(settle_days: int) -> int:
-    """Return the working days allowed for each response in the review of a draft final account: half the settlement
-    period, at least one.
-    """
+    """Each response gets half the settlement period, and at least one working day."""
     return max(1, settle_days // 2)
 
 

@@ -28,7 +28,6 @@ from micro_projects.web.preview import label_preview
 @bp.get("/projects/<code>/account")
 @allow("project.read")
 def account(code: str) -> ResponseReturnValue:
-    """Show a project's final account: amounts, penalty, remainder and the state of any dispute."""
     by = get_actor_or_none()
     page = page_queries.load_project_page(code, by.id if by else 0)
     if page.standing and not page.settlement:
@@ -64,7 +63,6 @@ def _build_account_url(code: str) -> str:
 @bp.route("/projects/<code>/account/agree", methods=["GET", "POST"])
 @allow("project.reply_account")
 def agree(code: str) -> ResponseReturnValue:
-    """Show and handle the contractor's agreement with the draft account; it fails if the figures have changed."""
     project = queries.project(code)
     form = Confirm()
     require_project_permission(project, "project.reply_account")
@@ -80,7 +78,6 @@ def agree(code: str) -> ResponseReturnValue:
         )
 
     def agree_if_unchanged(at: datetime) -> None:
-        """Record the contractor's agreement to the draft account, unless it changed after the page was loaded."""
         # Otherwise the command reports why it is not possible.
         if (current_terms := _get_terms_to_agree(project, at))[0] in rules.SILENT:
             require_unchanged(str(current_terms))
@@ -103,9 +100,7 @@ def agree(code: str) -> ResponseReturnValue:
 
 
 def _get_terms_to_agree(project: Project, at: datetime) -> tuple[str, Money, Money]:
-    """Return what the contractor is asked to agree to: (the draft final account's state or "", total due after the
-    late penalty, the penalty).
-    """
+    """Return (the draft's state or an empty string, total due after the penalty, the penalty)."""
     draft = settlement_queries.draft(project.id)
     contract = parties.contract_in_force(project)
     penalty = claims.penalty_taken(contract, at).stands
@@ -115,7 +110,6 @@ def _get_terms_to_agree(project: Project, at: datetime) -> tuple[str, Money, Mon
 @bp.route("/projects/<code>/account/dispute", methods=["GET", "POST"])
 @allow("project.reply_account")
 def dispute(code: str) -> ResponseReturnValue:
-    """Show and handle the contractor's form for disputing the draft account."""
     project = queries.project(code)
     form = forms.Dispute()
     return handle_project_form(
@@ -134,7 +128,6 @@ def dispute(code: str) -> ResponseReturnValue:
 @bp.route("/projects/<code>/account/answer", methods=["GET", "POST"])
 @allow("project.answer_account")
 def answer_account(code: str) -> ResponseReturnValue:
-    """Show and handle the officer's form for answering each disputed point."""
     project = queries.project(code)
     form = forms.Answers()
     points = settlement_queries.drafted(project.id)[1]
@@ -142,7 +135,6 @@ def answer_account(code: str) -> ResponseReturnValue:
         del form[topic]
 
     def save_answers(at: datetime) -> None:
-        """Record the submitted answer to each point that the contractor disputes in the draft final account."""
         answers = {point.about: form[point.about].data or "" for point in points}
         reply_actions.answer(get_actor(), project, answers, form.penalty.data, at)
 
@@ -164,7 +156,6 @@ def answer_account(code: str) -> ResponseReturnValue:
 @bp.route("/projects/<code>/account/insist", methods=["GET", "POST"])
 @allow("project.reply_account")
 def insist(code: str) -> ResponseReturnValue:
-    """Show and handle the contractor's form for rejecting the answer to its dispute."""
     project = queries.project(code)
     form = forms.Insist()
     return handle_project_form(
@@ -183,7 +174,6 @@ def insist(code: str) -> ResponseReturnValue:
 @bp.route("/projects/<code>/account/decide", methods=["GET", "POST"])
 @allow("project.decide_account")
 def decide(code: str) -> ResponseReturnValue:
-    """Show and handle the form in which an uninvolved official resolves the account dispute."""
     project = queries.project(code)
     form = forms.Decide()
     draft, points = settlement_queries.drafted(project.id)
@@ -214,7 +204,6 @@ def decide(code: str) -> ResponseReturnValue:
 @bp.route("/projects/<code>/account/waive", methods=["GET", "POST"])
 @allow("project.waive_penalty")
 def waive_penalty(code: str) -> ResponseReturnValue:
-    """Show and handle the officer's form for reducing or waiving the late penalty."""
     project = queries.project(code)
     form = forms.Waive()
     return handle_project_form(

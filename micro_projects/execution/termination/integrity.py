@@ -22,9 +22,7 @@ PEOPLE = "9 three people"
 
 
 def checklists() -> Iterator[Finding]:
-    """Yield integrity findings for project acceptances co-signed with open checklist items, and items passed by the
-    person who did the work.
-    """
+    """Report acceptances co-signed with open items, and items passed by whoever did the work."""
     query = select(SubjectRow.code, Acceptance.number).join(
         SubjectRow, SubjectRow.id == Acceptance.project_id
     )
@@ -58,7 +56,6 @@ def checklists() -> Iterator[Finding]:
 
 
 def penalties() -> Iterator[Finding]:
-    """Yield findings for late penalties that differ from the ledger or exceed the contract's cap."""
     posted_sum = (
         select(func.sum(Posting.amount))
         .where(Posting.subject_id == Settlement.project_id, Posting.act == "penalty")

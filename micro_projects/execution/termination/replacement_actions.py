@@ -46,10 +46,7 @@ REPLACED = N_("项目%(code)s“%(title)s”更换承接单位，原合同终止
 
 
 def propose_replacement(by: Actor, project: Project, reason: str, fault: str, now: datetime) -> Termination:
-    """Propose replacing the contractor, stating the reason and who is at fault, and return the proposal.
-
-    The contractor is invited to respond before finance decides.
-    """
+    """The contractor is invited to respond before finance decides."""
     permit(by, "project.propose_replacement", project.place_id, project.path)
     require(MACHINE.can(project.state, "replace"), refusals.NOT_RUNNING)
     contract = parties.contract_in_force(project)
@@ -82,7 +79,6 @@ def _require_decidable_replacement(by: Actor, project: Project, now: datetime) -
 
 
 def keep_contractor(by: Actor, project: Project, reason: str, now: datetime) -> None:
-    """Reject a proposed contractor replacement as finance staff; the contract continues."""
     replacement = _require_decidable_replacement(by, project, now)
     require(reason.strip(), refusals.REASON_NEEDED)
     replacement.carried = False

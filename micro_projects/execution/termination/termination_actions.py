@@ -74,10 +74,7 @@ _TERMINATED_ON_PAPER = N_(
 
 
 def propose_termination(by: Actor, project: Project, reason: str, fault: str, now: datetime) -> Termination:
-    """Propose terminating a project, stating the reason and who is at fault, and return the proposal.
-
-    The contractor, if there is one, is invited to respond before the council decides.
-    """
+    """The contractor, if there is one, is invited to respond before the council decides."""
     permit(by, "project.propose_termination", project.place_id, project.path)
     require(MACHINE.can(project.state, "terminate"), refusals.NOT_RUNNING)
     contract = queries.contract(project.id)
@@ -136,7 +133,6 @@ def invite_contractor_response(
 
 
 def record_contractor_response(by: Actor, project: Project, text: str, now: datetime) -> None:
-    """Record and publish the contractor's response to a proposed termination or replacement."""
     permit(by, "project.say_its_side", project.place_id, project.path)
     parties.require_contractor(by, project)
     termination = queries.termination(project.id)
@@ -191,7 +187,6 @@ def _notify_to_request_payment(project: Project, until: datetime, now: datetime)
 
 
 def _require_pending_termination(project: Project) -> Termination:
-    """Return the project's pending termination, not counting a contractor replacement; raises `Refused` if none."""
     termination = queries.termination(project.id)
     is_pending = termination is not None and termination.closed_at is None and termination.contract_id is None
     return require_found(termination if is_pending else None, refusals.NO_MOTION)
@@ -289,7 +284,6 @@ def _was_replaced_for_fault(project: Project) -> bool:
 def _disclose_termination(
     by: Actor, project: Project, termination: Termination, owed: Money, demanded: Money, now: datetime
 ) -> None:
-    """Publish a project's termination, releasing any remaining funds in the ledger."""
     assert termination.remainder is not None
     sums = {"remainder": termination.remainder, "reclaim": demanded}
     message = build_message(TERMINATED, code=project.code, title=project.title, **sums)
@@ -318,7 +312,6 @@ def _demand_advance_repayment(
 
 
 def _drop_unverified_milestones(by: Actor, project: Project, now: datetime) -> None:
-    """Drop every unverified milestone of the project's current contract."""
     contract = queries.contract(project.id)
     if contract is None:
         return
@@ -328,7 +321,6 @@ def _drop_unverified_milestones(by: Actor, project: Project, now: datetime) -> N
 
 
 def _close_pause_and_variation(by: Actor, project: Project, termination: Termination, now: datetime) -> None:
-    """Close the open pause as of the termination date and let any open variation lapse."""
     assert termination.confirmed_by is not None and termination.confirmed_at is not None
     pause_actions.close(project, termination.confirmed_by, termination.reason, termination.confirmed_at)
     if variation := queries.open_variation(project.id):

@@ -43,7 +43,6 @@ from micro_projects.web.preview import add_warning, label_preview
 @bp.route("/projects/<code>/settle", methods=["GET", "POST"])
 @allow("project.settle")
 def settle(code: str) -> ResponseReturnValue:
-    """Show and handle the form with which finance closes a project's final account."""
     page = page_queries.load_project_page(code)
     form = settlement_forms.Settle()
     account = account_of(page, now())
@@ -65,7 +64,6 @@ def settle(code: str) -> ResponseReturnValue:
 @bp.route("/projects/<code>/termination", methods=["GET", "POST"])
 @allow("project.propose_termination")
 def propose_termination(code: str) -> ResponseReturnValue:
-    """Show and handle the form for proposing a project's termination to the council."""
     project = queries.project(code)
     form = settlement_forms.Terminate()
     others = [
@@ -95,7 +93,6 @@ def propose_termination(code: str) -> ResponseReturnValue:
 @bp.route("/projects/<code>/termination/side", methods=["GET", "POST"])
 @allow("project.say_its_side")
 def say_its_side(code: str) -> ResponseReturnValue:
-    """Show and handle the contractor's response to a proposed termination or replacement."""
     project = queries.project(code)
     form = settlement_forms.ContractorResponseForm()
     termination = queries.termination(project.id)
@@ -127,7 +124,6 @@ def say_its_side(code: str) -> ResponseReturnValue:
 @bp.route("/projects/<code>/replace", methods=["GET", "POST"])
 @allow("project.propose_replacement")
 def propose_replacement(code: str) -> ResponseReturnValue:
-    """Show and handle the officer's form for proposing to replace the contractor."""
     project = queries.project(code)
     form = settlement_forms.Replace()
     return handle_project_form(
@@ -147,7 +143,6 @@ def propose_replacement(code: str) -> ResponseReturnValue:
 @bp.route("/projects/<code>/replace/decision", methods=["GET", "POST"])
 @allow("project.replace")
 def replace(code: str) -> ResponseReturnValue:
-    """Show and handle the form in which finance approves or rejects replacing the contractor."""
     project = queries.project(code)
     form = settlement_forms.DecideReplacement()
     termination = queries.termination(project.id)
@@ -160,7 +155,6 @@ def replace(code: str) -> ResponseReturnValue:
         form.replace.choices = [SelectChoice("no", _("不更换：合同继续履行"))]
 
     def decide_replacement(at: datetime) -> None:
-        """Replace or keep the contractor, unless the proposal changed after the page was loaded."""
         require_unchanged(_build_form_version(queries.termination(project.id)))
         if form.replace.data == "yes":
             replacement_actions.replace(get_actor(), project, at)
@@ -183,16 +177,13 @@ def replace(code: str) -> ResponseReturnValue:
 
 
 def _build_form_version(termination: Termination | None) -> str:
-    """Return a version string for detecting a stale form: the termination proposal's id and whether the contractor
-    has responded; "" if there is none.
-    """
+    """The proposal's id and whether the contractor has responded serve to detect a stale form."""
     return f"{termination.id} {termination.heard_at is not None}" if termination else ""
 
 
 @bp.route("/projects/<code>/terminate", methods=["GET", "POST"])
 @allow("project.terminate")
 def terminate(code: str) -> ResponseReturnValue:
-    """Show and handle the officer's confirmation of a termination that the council carried."""
     project = queries.project(code)
     form = Confirm()
     return handle_project_form(
@@ -210,7 +201,6 @@ def terminate(code: str) -> ResponseReturnValue:
 @bp.route("/projects/<code>/reclaim", methods=["GET", "POST"])
 @allow("project.record_reclaim")
 def record_reclaim(code: str) -> ResponseReturnValue:
-    """Show and handle the form for recording a repaid advance; finance picks the contract if several owe one."""
     project = queries.project(code)
     form = settlement_forms.RepaidAdvanceForm()
     debts = debt_queries.list_project_debts(project.id)
@@ -237,7 +227,6 @@ def record_reclaim(code: str) -> ResponseReturnValue:
         warning = _("有一笔预付款尚未支付，无需退回，请直接撤回该笔付款。")
 
     def record_repayment(at: datetime) -> None:
-        """Record the repayment of an advance, unless the advances owed changed after the page was loaded."""
         if warning:
             add_warning(warning)
         require_unchanged(_build_debts_version(debt_queries.list_project_debts(project.id)))
@@ -270,7 +259,6 @@ def _build_debts_version(debts: list[Debt]) -> str:
 @bp.get("/projects/<code>/warranty")
 @allow("project.read")
 def warranty(code: str) -> str:
-    """Show a project's warranty page: end date, open defects, repair orders and the retention."""
     page = page_queries.load_project_page(code)
     by = get_actor_or_none()
     project = page.project
@@ -300,7 +288,6 @@ def warranty(code: str) -> str:
 @bp.route("/projects/<code>/warranty/mend", methods=["GET", "POST"])
 @allow("project.order_mending")
 def order_mending(code: str) -> ResponseReturnValue:
-    """Show and handle the form for ordering another company to repair an overdue defect."""
     project = queries.project(code)
     form = settlement_forms.RepairOrderForm()
     open_defects = warranty_queries.defects(project, get_ruleset(project).defect_days)

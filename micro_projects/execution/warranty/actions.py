@@ -157,7 +157,6 @@ def order_repair(
 
 
 def lapse_repair_order(by: Actor, project: Project, mending: RepairOrder, now: datetime) -> None:
-    """Let a repair order lapse because payment was not requested in time: close its task and notify the company."""
     permit(by, "project.lapse_mending", project.place_id, project.path)
     if not task_actions.is_open(project, "mend", mending.id):
         return
@@ -170,7 +169,6 @@ def lapse_repair_order(by: Actor, project: Project, mending: RepairOrder, now: d
 
 
 def notify_retention_due(by: Actor, project: Project, now: datetime) -> None:
-    """Notify each contractor that the warranty has ended and how much retention it may request."""
     permit(by, "project.tell_retention", project.place_id, project.path)
     audit_trail.write_audit_entry(by, "project.tell_retention", project.ref, now)
     for contract in queries.contracts(project.id):

@@ -80,7 +80,6 @@ def defects(project: Project, days: int) -> list[OpenDefect]:
 
 
 def repair_orders(project_id: int) -> Sequence[tuple[RepairOrder, Contractor]]:
-    """Return a project's repair orders, each with the company that carries it out."""
     return [(row[0], row[1]) for row in db.session.execute(*_select_repair_orders(project_id))]
 
 
@@ -95,10 +94,7 @@ def _select_repair_orders(project_id: int) -> Select[RepairOrder, Contractor]:
 
 
 def eligible_repairers(project_id: int) -> Sequence[Contractor]:
-    """Return the contractors eligible for a repair order: those with a contract elsewhere but none here.
-
-    An existing contract means that the company and its bank account are known.
-    """
+    """Return those with a contract elsewhere but none here, so their company and account are known."""
     current_ids = select(Contract.contractor_id).where(Contract.project_id == project_id)
     other_ids = select(Contract.contractor_id).where(Contract.project_id != project_id)
     query = select(Contractor).where(
@@ -108,7 +104,6 @@ def eligible_repairers(project_id: int) -> Sequence[Contractor]:
 
 
 def repairs_of_contractor(project_id: int, contractor_id: int) -> Sequence[RepairOrder]:
-    """Return the repair orders given to one company in a project."""
     query = select(RepairOrder).where(
         RepairOrder.project_id == project_id, RepairOrder.contractor_id == contractor_id
     )
@@ -132,10 +127,7 @@ def retention_held(contract_id: int, but: int = 0) -> Money:
 
 
 def retention_requestable(contract: Contract, now: datetime, but: int = 0) -> Money:
-    """Return the retention a contractor can still request, ignoring the payment request with id `but`.
-
-    Money reserved for repair orders is deducted only from the contract in force.
-    """
+    """Ignore the request `but`. Money reserved for repairs comes only off the contract in force."""
     reserved = ZERO if contract.ended_at else retention_reserved(contract.project_id, now)
     return retention_held(contract.id, but) - reserved
 
@@ -146,8 +138,6 @@ def retention_reserved(project_id: int, now: datetime) -> Money:
 
 
 class RepairPaymentStatus(NamedTuple):
-    """The payment status of one repair order: still requestable, pending and paid."""
-
     to_ask: Money
     waiting: Money
     """Requested, but not yet paid or returned."""
@@ -155,14 +145,11 @@ class RepairPaymentStatus(NamedTuple):
 
     @property
     def lapsed(self) -> bool:
-        """Whether the warranty repair order has lapsed with nothing paid or payable, so the defect can be
-        reassigned.
-        """
+        """Whether the order lapsed with nothing paid or payable, so that the defect can be reassigned."""
         return not (self.to_ask or self.waiting or self.paid)
 
 
 def repair_statuses(project_id: int, now: datetime) -> dict[int, RepairPaymentStatus]:
-    """Return the payment status of each of a project's repair orders, keyed by order id."""
     return {order.id: status for order, _person_id, status in list_repairs([project_id], now)}
 
 

@@ -22,7 +22,6 @@ class Checkpoint:
     """Extension lines from other implementations; this application writes none."""
 
     def __post_init__(self) -> None:
-        """Raise `BadNote` if the log checkpoint's origin, extension lines, size or root hash is invalid."""
         lines = (self.origin, *self.extensions)
         if not all(lines) or any(char < " " for line in lines for char in line):
             raise note.BadNote("the origin and every further line have something in them, and are one line")
@@ -34,7 +33,6 @@ class Checkpoint:
             raise note.BadNote("the root is no root of that size")
 
     def text(self) -> str:
-        """Serialise the checkpoint as the text of a note."""
         lines = (self.origin, str(self.size), b64encode(self.root).decode(), *self.extensions)
         return "".join(f"{line}\n" for line in lines)
 

@@ -25,7 +25,6 @@ class Verifier:
     public: bytes
 
     def __post_init__(self) -> None:
-        """Raise `BadNote` unless the witness's name is valid and its public key has 32 bytes."""
         note.check_name(self.name)
         if len(self.public) != note.KEY_BYTES:
             raise note.BadNote("a public key has 32 bytes")
@@ -59,9 +58,7 @@ def message(text: bytes, at: int) -> bytes:
 
 
 def sign(text: str, name: str, private: bytes, at: int) -> str:
-    """Return the cosignature line (with newline) of the witness `name` for a checkpoint's text at the Unix time
-    `at`.
-    """
+    """Return the cosignature line, with its newline; `at` is a Unix time."""
     checkpoint.parse(text)  # a witness signs only valid checkpoints
     if not 0 < at <= LATEST:
         raise note.BadNote("no time")
@@ -71,10 +68,7 @@ def sign(text: str, name: str, private: bytes, at: int) -> str:
 
 
 def verify(line: str, text: str, verifiers: Iterable[Verifier]) -> tuple[Verifier, int]:
-    """Verify a cosignature line for the checkpoint `text` and return its witness and Unix time.
-
-    Raises `BadNote` if it is invalid or the witness is unknown.
-    """
+    """Return the witness and Unix time. Raises `BadNote` if it is invalid or the witness is unknown."""
     parsed = note.parse_signature(line.removesuffix("\n"))
     for verifier in verifiers:
         if (verifier.name, verifier.key_hash) == (parsed.name, parsed.key_hash):

@@ -61,10 +61,7 @@ def peaks(size: int, read: Read) -> list[tuple[int, bytes]]:
 
 
 def root_of(leaves: Iterable[bytes], after: Sequence[tuple[int, bytes]] = ()) -> bytes:
-    """Compute the Merkle root from a stream of leaf hashes in O(log n) memory.
-
-    `after` gives the `peaks` of an existing tree to append the leaves to.
-    """
+    """Stream leaf hashes in O(log n) memory; `after` gives the `peaks` of a tree to append them to."""
     edge = list(after)
     for leaf in leaves:
         level = 0
@@ -77,10 +74,7 @@ def root_of(leaves: Iterable[bytes], after: Sequence[tuple[int, bytes]] = ()) ->
 
 
 def inclusion_proof(index: int, size: int, read: Read) -> list[bytes]:
-    """Return the inclusion proof of leaf `index` (RFC 9162 §2.1.3.1), nearest sibling first.
-
-    Raises `ValueError` if it is outside the tree.
-    """
+    """Follow RFC 9162 §2.1.3.1, with the nearest sibling first."""
     if not 0 <= index < size:
         raise ValueError(f"entry {index} is not in a tree of {size}")
     path: list[bytes] = []
@@ -98,11 +92,7 @@ def inclusion_proof(index: int, size: int, read: Read) -> list[bytes]:
 
 
 def consistency_proof(old: int, new: int, read: Read) -> list[bytes]:
-    """Return the consistency proof between tree sizes `old` and `new` (RFC 9162 §2.1.4.1); empty if `old` is 0 or
-    `new`.
-
-    Raises `ValueError` unless 0 ≤ old ≤ new.
-    """
+    """Follow RFC 9162 §2.1.4.1; the proof is empty if `old` is 0 or equals `new`."""
     if not 0 <= old <= new:
         raise ValueError(f"no tree of {new} extends one of {old}")
     if old in (0, new):
@@ -124,9 +114,7 @@ def consistency_proof(old: int, new: int, read: Read) -> list[bytes]:
 
 
 def verify_inclusion(leaf: bytes, index: int, size: int, proof: Sequence[bytes], root_hash: bytes) -> bool:
-    """Return whether `proof` shows the hash `leaf` at `index` in the tree of `size` with `root_hash` (RFC 9162
-    §2.1.3.2).
-    """
+    """Follow RFC 9162 §2.1.3.2; `leaf` is the leaf's hash."""
     if not 0 <= index < size or not _are_hashes(leaf, root_hash, *proof):
         return False
     node = index
@@ -148,10 +136,7 @@ def verify_inclusion(leaf: bytes, index: int, size: int, proof: Sequence[bytes],
 
 
 def verify_consistency(old: int, new: int, old_root: bytes, new_root: bytes, proof: Sequence[bytes]) -> bool:
-    """Return whether `proof` shows that the tree of size `new` extends that of size `old` (RFC 9162 §2.1.4.2).
-
-    Every tree extends the empty one, whose root must be `EMPTY_ROOT`.
-    """
+    """Follow RFC 9162 §2.1.4.2. Every tree extends the empty one, whose root must be `EMPTY_ROOT`."""
     if not 0 <= old <= new or not _are_hashes(old_root, new_root, *proof):
         return False
     if old == new:
@@ -214,5 +199,4 @@ def _fold_peaks(peaks: Sequence[bytes]) -> bytes:
 
 
 def _are_hashes(*values: bytes) -> bool:
-    """Return whether every value has the length of a SHA-256 hash."""
     return all(len(value) == HASH_BYTES for value in values)

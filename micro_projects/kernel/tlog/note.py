@@ -56,7 +56,6 @@ class Verifier:
     public: bytes
 
     def __post_init__(self) -> None:
-        """Raise `BadNote` unless the key's name is valid and the public key has 32 bytes."""
         check_name(self.name)
         if len(self.public) != KEY_BYTES:
             raise BadNote("a public key has 32 bytes")
@@ -84,7 +83,6 @@ class Signer:
     private: bytes
 
     def __post_init__(self) -> None:
-        """Raise `BadNote` unless the key's name is valid and the private key has 32 bytes."""
         check_name(self.name)
         if len(self.private) != KEY_BYTES:
             raise BadNote("a private key has 32 bytes")
@@ -100,7 +98,6 @@ class Signer:
 
     @property
     def verifier(self) -> Verifier:
-        """Return the matching public key."""
         return Verifier(self.name, public_of(self.private))
 
     @property
@@ -110,7 +107,6 @@ class Signer:
 
     @property
     def line(self) -> str:
-        """Return the public key line."""
         return self.verifier.line
 
     def sign(self, text: bytes) -> bytes:
@@ -146,7 +142,6 @@ class Note(NamedTuple):
 
 
 def sign(text: str, signers: Sequence[Signer]) -> str:
-    """Return `text` as a note signed by each of `signers`. Raises `BadNote` for invalid text or no signers."""
     _check_text(text)
     if not signers:
         raise BadNote("a note needs a signature")
@@ -197,7 +192,6 @@ def split(raw: str | bytes) -> tuple[str, list[Signature]]:
 
 
 def parse_signature(line: str) -> Signature:
-    """Parse one signature line (without its newline). Raises `BadNote` if it is malformed."""
     if not line.startswith(DASH):
         raise BadNote("a signature line begins with an em dash and a space")
     name, gap, encoded = line.removeprefix(DASH).partition(" ")
@@ -221,10 +215,7 @@ def parse_key(line: str) -> Verifier:
 
 
 def parse_secret(line: str) -> Signer:
-    """Parse a log's private signing key from its file format, ``PRIVATE+KEY+name+id+base64``.
-
-    Raises `BadNote` if it is malformed or its id does not match.
-    """
+    """Parse `PRIVATE+KEY+name+id+base64`. Raises `BadNote` if it is malformed or its id is wrong."""
     name, key_id, data = _split_key_line(line.removeprefix(SECRET), ED25519)
     signer = Signer(name, data)
     if not line.startswith(SECRET) or key_id != signer.key_hash.hex():
@@ -233,10 +224,7 @@ def parse_secret(line: str) -> Signer:
 
 
 def parse_key_of(line: str, kind: int) -> tuple[str, bytes]:
-    """Return the name and public key of a key line of type `kind`.
-
-    Raises `BadNote` if it is malformed or its id does not match.
-    """
+    """Return the name and public key. Raises `BadNote` if the line is malformed or its id is wrong."""
     name, key_id, data = _split_key_line(line, kind)
     if key_id != key_hash(name, kind, data).hex():
         raise BadNote("the id is not that of the key")
@@ -274,9 +262,7 @@ def fingerprint(public: bytes) -> str:
 
 
 def check_name(name: str) -> None:
-    """Raise `BadNote` unless `name` is a valid key name: 1 to 255 bytes, without spaces, plus signs or control
-    characters.
-    """
+    """A key name has 1 to 255 bytes, without spaces, plus signs or control characters."""
     if not name or len(name.encode()) > MOST_NAME:
         raise BadNote(f"a key's name has 1 to {MOST_NAME} bytes")
     if any(char.isspace() or char == "+" or char < " " for char in name):
@@ -295,7 +281,6 @@ def strict_base64(encoded: str) -> bytes:
 
 
 def public_of(private: bytes) -> bytes:
-    """Return the 32-byte Ed25519 public key for a private seed."""
     return Ed25519PrivateKey.from_private_bytes(private).public_key().public_bytes_raw()
 
 
@@ -316,7 +301,6 @@ def ed25519_verifies(public: bytes, message: bytes, signature: bytes) -> bool:
 
 
 def _decode_note(raw: str | bytes) -> str:
-    """Return a note as text. Raises `BadNote` if it is too long or not UTF-8."""
     data = raw.encode(errors="surrogatepass") if isinstance(raw, str) else raw
     if len(data) > MOST_BYTES:
         raise BadNote(f"longer than {MOST_BYTES} bytes")
@@ -327,7 +311,6 @@ def _decode_note(raw: str | bytes) -> str:
 
 
 def _check_text(text: str) -> None:
-    """Raise `BadNote` unless a note's text ends in a newline, has no control characters and is not too long."""
     if not text.endswith("\n"):
         raise BadNote("the text has no end")
     if any(char < " " and char != "\n" for char in text):

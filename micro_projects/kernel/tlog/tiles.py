@@ -41,7 +41,6 @@ class Tile:
 
     @property
     def is_bundle(self) -> bool:
-        """Return whether the tile holds entries rather than hashes."""
         return self.level == ENTRIES
 
     def nodes(self) -> tuple[int, range]:
@@ -76,9 +75,7 @@ def parse_path(written: str) -> Tile:
 
 
 def width(level: int, index: int, size: int) -> int:
-    """Return how many hashes or entries a transparency log tile has when the log has `size` entries, from 0
-    (absent) to 256 (full).
-    """
+    """Return how many items a tile has in a log of `size` entries, from 0 (absent) to 256 (full)."""
     item_count = size >> (max(level, 0) * HEIGHT)
     return max(0, min(WIDTH, item_count - index * WIDTH))
 
@@ -98,20 +95,15 @@ def all_tiles(size: int) -> Iterator[Tile]:
 
 
 def all_paths(size: int) -> Iterator[str]:
-    """Yield the path of every hash tile of a log of `size` entries."""
     return (tile.path for tile in all_tiles(size))
 
 
 def bundles(size: int) -> Iterator[Tile]:
-    """Yield every entry bundle tile of a log of `size` entries."""
     return _iter_level_tiles(ENTRIES, size)
 
 
 def bundle(entries: Iterable[bytes]) -> bytes:
-    """Serialise entries as a bundle, each prefixed with its big-endian uint16 length.
-
-    Raises `BadTile` if one is too long.
-    """
+    """Prefix each entry with its big-endian uint16 length. Raises `BadTile` if one is too long."""
     data = bytearray()
     for entry in entries:
         if len(entry) > MOST_ENTRY:
@@ -144,9 +136,7 @@ def hashes(data: bytes) -> Sequence[bytes]:
 
 
 def _iter_level_tiles(level: int, item_count: int) -> Iterator[Tile]:
-    """Yield the transparency log tiles of one level that has `item_count` items, 256 per tile and the last possibly
-    partial.
-    """
+    """Each tile has 256 items, and the last may be partial."""
     full, rest = divmod(item_count, WIDTH)
     yield from (Tile(level, index) for index in range(full))
     if rest:

@@ -28,11 +28,7 @@ ACTS = {"duties": "list.publish_duties", "services": "list.publish_services"}
 
 
 def publish(by: Actor, place: Place, kind: str, entries: Sequence[Entry], now: datetime) -> ListEdition:
-    """Publish and return a new edition of a duty or service list.
-
-    Requests already dispatched keep their old line. Raises `Refused` if the list is empty, unchanged or has
-    duplicate names.
-    """
+    """Publish a new edition of the list. Requests already dispatched keep their old line."""
     permit(by, ACTS[kind], place.id, place.path)
     require(entries, rules.EMPTY)
     names = [entry.name for entry in entries]

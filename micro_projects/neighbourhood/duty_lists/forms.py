@@ -12,8 +12,6 @@ from micro_projects.web.forms import FileOrRows, Form, pasted_rows, require_choi
 
 
 class ListFile(Form):
-    """Form for uploading or pasting a list."""
-
     file = FileField(
         _l("清单文件"),
         [FileOrRows(_l("请选择清单文件，或粘贴表格内容。"))],
@@ -23,8 +21,6 @@ class ListFile(Form):
 
 
 class Rating(Form):
-    """Form for rating a service."""
-
     word = RadioField(
         _l("如您使用过这项服务，请作出评价"),
         [require_choice()],

@@ -17,8 +17,6 @@ from micro_projects.neighbourhood.duty_lists.rules import NO_LINE
 
 
 class InForce(NamedTuple):
-    """An edition and the place that published it."""
-
     edition: ListEdition
     place: Place
 
@@ -37,38 +35,31 @@ def in_force(path: str, kind: str) -> InForce | None:
 
 
 def newest(place_id: int, kind: str) -> ListEdition | None:
-    """Return the newest list edition published by the area itself, or None."""
     query = select(ListEdition).where(ListEdition.place_id == place_id, ListEdition.kind == kind)
     return db.session.scalar(query.order_by(ListEdition.number.desc()).limit(1))
 
 
 def lines(edition_id: int) -> Sequence[ListLine]:
-    """Return an edition's lines in their original order."""
     query = select(ListLine).where(ListLine.edition_id == edition_id)
     return db.session.scalars(query.order_by(ListLine.id)).all()
 
 
 def lines_but(edition_id: int, codes_: Collection[str], most: int) -> Sequence[ListLine]:
-    """Return the first `most` lines of a duty or service list edition whose codes are not in `codes_`."""
     query = select(ListLine).where(ListLine.edition_id == edition_id, ListLine.code.not_in(codes_))
     return db.session.scalars(query.order_by(ListLine.id).limit(most)).all()
 
 
 def duties(path: str) -> Sequence[ListLine]:
-    """Return the lines of the duty list in force at `path`; empty if there is none."""
     current = in_force(path, "duties")
     return lines(current.edition.id) if current else []
 
 
 def line(line_id: int | None) -> ListLine | None:
-    """Return the duty or service list line with this id, or None."""
     return db.session.get(ListLine, line_id) if line_id is not None else None
 
 
 def by_code(code: str) -> tuple[ListLine, ListEdition, Place, bool]:
-    """Return (line, list edition, area, whether it has since been removed) for the newest duty or service list line
-    with this code. Raises `Refused` (404) if there is none.
-    """
+    """Return (line, edition, area, whether since removed) for the newest line with this code."""
     later = get_alias(ListEdition, "later")
     is_removed = exists().where(
         later.place_id == ListEdition.place_id,
@@ -118,7 +109,6 @@ def _count_latest_ratings(condition: ColumnElement[bool]) -> dict[str, dict[str,
 
 
 def get_own_rating(code: str, person_id: int) -> str:
-    """Return the person's latest rating of a service, or an empty string."""
     query = select(ServiceRating.word).where(ServiceRating.code == code, ServiceRating.person_id == person_id)
     return db.session.scalar(query.order_by(ServiceRating.id.desc()).limit(1)) or ""
 

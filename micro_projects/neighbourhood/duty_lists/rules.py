@@ -45,8 +45,6 @@ UNCHANGED = Refusal(
 
 
 class MatchableLine(Protocol):
-    """The attributes needed to match a list line against text."""
-
     @property
     def name(self) -> str: ...
     @property
@@ -57,10 +55,7 @@ L = TypeVar("L", bound=MatchableLine)
 
 
 def find_best_match(text: str, lines: Iterable[L]) -> L | None:
-    """Return the list line that best matches `text`, or None if none matches or several tie.
-
-    The longest match wins: a keyword found verbatim, or most of a line's name.
-    """
+    """The longest match wins, be it a verbatim keyword or most of a name; a tie gives None."""
     text = " ".join(list_numeral_spellings(to_simplified(text)))
     scores = [(_score_match(text, line), line) for line in lines]
     best = max((score for score, _ in scores), default=0.0)
@@ -80,9 +75,7 @@ def _score_match(text: str, line: MatchableLine) -> float:
 
 
 def assign_codes(place: str, kind: str, names: Sequence[str], known: Mapping[str, str]) -> list[str]:
-    """Return a stable code, such as ``FT-LH-S3``, for each name in a duty or service list: its existing one from
-    `known`, or else the next unused.
-    """
+    """Give each name a stable code such as `FT-LH-S3`: its own from `known`, or the next unused."""
     prefix = f"{place}-{LETTERS[kind]}"
     last_number = max((int(code.removeprefix(prefix)) for code in known.values()), default=0)
     codes = []

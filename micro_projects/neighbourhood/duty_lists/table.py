@@ -36,14 +36,12 @@ class Entry(NamedTuple):
 
 
 def _require_short_text(typed: str) -> str:
-    """Return the cell text, or raise `CellError` if it is too long."""
     if len(typed) > LONGEST:
         raise CellError(TOO_LONG, typed, most=LONGEST)
     return typed
 
 
 def _parse_days(typed: str) -> int:
-    """Parse a number of working days from 1 to 60, or raise `CellError`."""
     if not typed.isascii() or not typed.isdigit() or not 1 <= int(typed) <= 60:
         raise CellError(NOT_DAYS, typed)
     return int(typed)
@@ -122,5 +120,4 @@ def to_csv(kind: str, entries: Iterable[Any]) -> str:
 
 
 def _format_cell(column: Column, value: Any) -> str:
-    """Format a value as a CSV cell, using the column's label for coded values."""
     return "" if value is None else escape_formula(str(column.kind.words.get(value, value)))

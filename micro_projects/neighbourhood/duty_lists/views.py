@@ -36,7 +36,6 @@ KIND = "<any(duties, services):kind>"
 @bp.get(f"/c/<place>/{KIND}")
 @allow("list.read")
 def list_page(place: str, kind: str) -> str:
-    """Show the duty or service list in force in an area."""
     area = place_queries.place(place)
     current = queries.in_force(area.path, kind)
     rows = queries.lines(current.edition.id) if current else []
@@ -66,14 +65,12 @@ def list_file(place: str, kind: str) -> Response:
 @bp.get("/lists/<code>")
 @allow("list.read")
 def line_page(code: str) -> ResponseReturnValue:
-    """Show one duty or service from a list."""
     return _render_line_page(code, Rating(formdata=None))
 
 
 @bp.post("/lists/<code>/rate")
 @allow("list.rate")
 def rate(code: str) -> ResponseReturnValue:
-    """Save the current user's rating of a service."""
     form = Rating()
     return handle_form(
         form,
@@ -108,14 +105,12 @@ def _render_line_page(code: str, form: Rating, refused: Refused | None = None) -
 @bp.get(f"/c/<place>/{KIND}/bring")
 @allow("list.bring")
 def bring(place: str, kind: str) -> ResponseReturnValue:
-    """Show the upload form for a new list edition."""
     return _render_upload_page(_require_editable_area(place, kind), kind)
 
 
 @bp.post(f"/c/<place>/{KIND}/bring")
 @allow("list.bring")
 def bring_post(place: str, kind: str) -> ResponseReturnValue:
-    """Parse an uploaded list and show a preview or its errors; publish it once confirmed."""
     area = _require_editable_area(place, kind)
     form = ListFile()
     choices = read_column_choices(TABLES[kind])
@@ -143,10 +138,7 @@ def bring_post(place: str, kind: str) -> ResponseReturnValue:
 def _preview_or_publish(
     area: Place, kind: str, entries: Sequence[Entry], form: ListFile, preview: ImportPreview, token: str
 ) -> ResponseReturnValue:
-    """Publish an imported duty or service list and redirect to it if the user confirmed its preview.
-
-    Otherwise render the preview, or the upload form with the error.
-    """
+    """Publish the list only once the user has confirmed its preview."""
     try:
         with publish() as at:
             actions.publish(get_actor(), area, kind, entries, at)
@@ -172,7 +164,6 @@ def _preview_or_publish(
 
 
 def _require_editable_area(code: str, kind: str) -> Place:
-    """Return the area with this code. Raises `Refused` unless the user may publish its list of `kind`."""
     area = place_queries.place(code)
     require(may(get_actor(), actions.ACTS[kind], area.id, area.path), NOT_ALLOWED)
     return area

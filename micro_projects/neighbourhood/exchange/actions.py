@@ -107,7 +107,6 @@ def issue_activation_code(by: Actor, partner: Partner, now: datetime) -> str:
 
 
 def sign(by: Actor, partner: Partner, now: datetime) -> None:
-    """Sign the agreement as the partner, put it in force and publish it in the public log."""
     permit(by, "partner.sign", partner.place_id, partner.path)
     require(by.id == partner.person_id, rules.NOT_THE_PARTNER)
     require(partner.until_on > now.astimezone(ZONE).date(), rules.TERM_OVER)
@@ -138,7 +137,6 @@ def sign(by: Actor, partner: Partner, now: datetime) -> None:
 
 
 def decline(by: Actor, partner: Partner, now: datetime) -> None:
-    """Decline a draft agreement as the partner and notify its drafter."""
     permit(by, "partner.sign", partner.place_id, partner.path)
     require(by.id == partner.person_id, rules.NOT_THE_PARTNER)
     apply_transition(partner, PARTNER, "decline", by=by, at=now)
@@ -199,7 +197,6 @@ def _end_agreement(by: Actor, partner: Partner, reason: str, now: datetime) -> N
 
 
 def offer(by: Actor, partner: Partner, category: str, text: str, now: datetime) -> PartnerOffer:
-    """Add and return a resource offered by a partner whose agreement is in force."""
     permit(by, "partner.offer", partner.place_id, partner.path)
     require(by.id == partner.person_id, rules.NOT_THE_PARTNER)
     require(partner.state == "in_force", rules.NOT_IN_FORCE)
@@ -217,7 +214,6 @@ def offer(by: Actor, partner: Partner, category: str, text: str, now: datetime) 
 
 
 def withdraw_offer(by: Actor, partner: Partner, offer_id: int, now: datetime) -> None:
-    """Withdraw one of the partner's offers. Raises `Refused` if it is unknown or already withdrawn."""
     permit(by, "partner.offer", partner.place_id, partner.path)
     require(by.id == partner.person_id, rules.NOT_THE_PARTNER)
     row = db.session.get(PartnerOffer, offer_id)

@@ -22,8 +22,6 @@ def _build_category_choices() -> list[SelectChoice]:
 
 
 class Agreement(Form):
-    """Form for drafting a partner agreement."""
-
     name = StringField(_l("单位名称"), [required(), at_most(60)])
     login = StringField(
         _l("代表姓名（已有账号时填写）"),
@@ -55,8 +53,6 @@ class Agreement(Form):
 
 
 class Resource(Form):
-    """Form for adding a partner's offer."""
-
     category = RadioField(_l("类型"), [require_choice()], choices=_build_category_choices())
     text = StringField(
         _l("可提供的资源"),
@@ -78,8 +74,6 @@ class Register(Form):
 
 
 class Listing(Form):
-    """Form for listing a need publicly and matching it with an offer."""
-
     title = StringField(
         _l("服务项目"),
         [required(), at_most(rules.LONGEST_TITLE)],
@@ -91,9 +85,6 @@ class Listing(Form):
     )
 
     def __init__(self, *args: Any, offers: Sequence[OfferWithPartner], **kwargs: Any) -> None:
-        """Build the form for listing a resident's need publicly; `offers` are the partner offers it can be matched
-        with.
-        """
         super().__init__(*args, **kwargs)
         self.offer.choices = [
             SelectChoice(0, _("暂无，待单位认领")),
@@ -105,8 +96,6 @@ class Listing(Form):
 
 
 class CompletionForm(Form):
-    """Form in which a partner reports a need as done."""
-
     text = StringField(
         _l("办理情况说明"),
         [required(_l("请用一句话简要填写。")), at_most(200)],
@@ -115,21 +104,15 @@ class CompletionForm(Form):
 
 
 class ReasonForm(Form):
-    """Form for the reason a need is declined or given up."""
-
     text = StringField(_l("原因"), [required(_l("请用一句话简要填写。")), at_most(200)])
 
     def __init__(self, *args: Any, public: bool = False, **kwargs: Any) -> None:
-        """Build the form for the reason a need is declined or given up; `public` selects the hint on who can read
-        it.
-        """
+        """`public` selects the hint on who can read the reason."""
         super().__init__(*args, prefix="no-", **kwargs)
         self.text.description = _l("此项内容将公开。") if public else _l("仅该居民和社区工作人员可见。")
 
 
 class Rating(Form):
-    """Form in which a resident confirms and rates a completed need, or denies completion."""
-
     done = RadioField(
         _l("所需服务是否已完成？"),
         [require_choice()],
@@ -153,6 +136,4 @@ class Rating(Form):
 
 
 class EndAgreementForm(Form):
-    """Form for the reason an agreement ends early."""
-
     reason = StringField(_l("提前结束的原因"), [required(), at_most(200)], description=_l("此项内容将公开。"))

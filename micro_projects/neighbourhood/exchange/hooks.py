@@ -16,7 +16,6 @@ from micro_projects.proposals import hookspecs as proposal_hookspecs
 
 
 def partners(ids: Sequence[int]) -> dict[int, SubjectLink]:
-    """Return a label and URL for each partner agreement, by id."""
     rows = db.session.scalars(select(Partner).where(Partner.id.in_(ids)))
     return {
         partner.id: SubjectLink(_("%(name)s的共建协议", name=partner.name), f"/partners/{partner.code}")

@@ -83,9 +83,6 @@ def register(
 
 
 def _encrypt_text(person_id: int, text: str) -> bytes | None:
-    """Encrypt the text of a resident's need with the key of the person with id `person_id`; return None if they have
-    no key.
-    """
     key = people_queries.key_of(person_id)
     return people_queries.vault().seal(key, WORDS, text) if key else None
 
@@ -110,7 +107,6 @@ def list_(by: Actor, need: Need, title: str, category: str, offer_id: int | None
 
 
 def decline(by: Actor, need: Need, reason: str, now: datetime) -> None:
-    """Decline to list a need, with a reason, and notify the resident."""
     permit(by, "need.list", need.place_id, need.path)
     require(clean_line(reason), rules.SAYS_NOTHING)
     _transition_need(by, need, "decline", now, None, text=clean_line(reason))
@@ -147,7 +143,6 @@ def take(by: Actor, need: Need, now: datetime) -> None:
 
 
 def give_up(by: Actor, need: Need, reason: str, now: datetime) -> None:
-    """Give up a claimed need as its partner, with a reason, and relist it."""
     permit(by, "need.take", need.place_id, need.path)
     _require_partner(by, need)
     require(clean_line(reason), rules.SAYS_NOTHING)
@@ -169,7 +164,6 @@ def put_back(by: Actor, need: Need, turn: str, reason: str, now: datetime) -> No
 
 
 def finish(by: Actor, need: Need, text: str, now: datetime) -> None:
-    """Report a claimed need as done and ask the resident to confirm."""
     permit(by, "need.take", need.place_id, need.path)
     _require_partner(by, need)
     require(clean_line(text), rules.SAYS_NOTHING)
@@ -198,7 +192,6 @@ def record_unreached(by: Actor, need: Need, now: datetime) -> None:
 
 
 def confirm(by: Actor, need: Need, rating: int, now: datetime) -> None:
-    """Confirm that a need was met and store the resident's rating."""
     permit(by, "need.reply", need.place_id, need.path)
     on_behalf_of = _get_represented_resident(by, need)
     require(rating in rules.RATINGS, rules.SAYS_NOTHING)
@@ -248,7 +241,6 @@ def follow_proposal(proposal: Proposal, act: str, now: datetime) -> None:
 
 
 def _build_proposal_text(need: Need) -> Text:
-    """Build a proposal's initial text from the need's title, text and history."""
     history = [
         f"{turn.at.astimezone(ZONE).date().isoformat()} {rules.TURNS[turn.act]}"
         + (f"：{turn.text}" if turn.text else "")
@@ -293,16 +285,12 @@ def _escalate_unreviewed(by: Actor, need: Need, now: datetime) -> None:
 
 
 def _require_partner(by: Actor, need: Need) -> None:
-    """Raise `Refused` (403) unless the actor represents the partner that claimed the need."""
     partner = db.session.get(Partner, need.partner_id) if need.partner_id else None
     require(partner is not None and partner.person_id == by.id, rules.NOT_THE_PARTNER)
 
 
 def _get_represented_resident(by: Actor, need: Need) -> int | None:
-    """Return the id of the resident a worker acts for, or None if the actor is that resident.
-
-    Raises `Refused` (403) for anyone else, and for a worker who represents the need's partner.
-    """
+    """Return None if the actor is that resident. A worker who represents the partner may not act."""
     if by.id == need.person_id:
         return None
     require(by.holds(frozenset({"worker"}), need.path), rules.NOT_YOUR_NEED)

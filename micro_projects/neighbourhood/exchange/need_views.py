@@ -33,7 +33,6 @@ from micro_projects.web.transactions import begin_create
 @bp.get("/c/<place>/needs/new")
 @allow("need.register")
 def register_need(place: str) -> ResponseReturnValue:
-    """Show the form for registering a need."""
     form = forms.Register(resident=request.args.get("resident"))
     return _render_register_page(place_queries.community(place), form)
 
@@ -83,9 +82,6 @@ def need(code: str) -> ResponseReturnValue:
 
 
 def _render_need_page(code: str, refused: Refused | None = None, **submitted_forms: Any) -> str:
-    """Render the page of a resident's need with the forms available to the viewer; `sent` holds a rejected form by
-    name. Raises `Refused` (404) if they may not see it.
-    """
     row = queries.need(code)
     actor = get_actor_or_none()
     taker = db.session.get(Partner, row.partner_id) if row.partner_id else None
@@ -140,10 +136,7 @@ def _count_completions(history: Sequence[NeedTurn]) -> int:
 
 
 def _find_visible_proposal(row: Need, *, can_see_draft: bool) -> Proposal | None:
-    """Return the proposal made from a resident's need, or None.
-
-    An unsubmitted draft is returned only if `can_see_draft` is true (the viewer is that resident or a worker).
-    """
+    """A draft is returned only if `can_see_draft`, meaning the viewer is that resident or a worker."""
     proposal = db.session.get(Proposal, row.proposal_id) if row.proposal_id else None
     return proposal if proposal is not None and (can_see_draft or proposal.number is not None) else None
 
@@ -170,12 +163,10 @@ def _build_forms(
 
 
 def _build_rating_form(row: Need) -> forms.Rating:
-    """Build the form in which the resident, or a worker for them, says whether the need was met."""
     return forms.Rating(assisted=get_actor().id != row.person_id)
 
 
 def _build_listing_form(row: Need, **defaults: Any) -> forms.Listing:
-    """Build the listing form with the community's current offers as choices."""
     return forms.Listing(offers=queries.offers(row.place_id, now()), **defaults)
 
 
@@ -203,7 +194,6 @@ def _handle_need_form(
 @bp.post("/needs/<code>/list")
 @allow("need.list")
 def list_need(code: str) -> ResponseReturnValue:
-    """Publish a need on the service list."""
     form = _build_listing_form(queries.need(code))
 
     def publish_need(row: Need, at: datetime) -> None:
@@ -215,7 +205,6 @@ def list_need(code: str) -> ResponseReturnValue:
 @bp.post("/needs/<code>/decline")
 @allow("need.list")
 def decline_need(code: str) -> ResponseReturnValue:
-    """Decline to list a need, with a reason."""
     form = forms.ReasonForm()
     return _handle_need_form(
         code,
@@ -229,7 +218,6 @@ def decline_need(code: str) -> ResponseReturnValue:
 @bp.post("/needs/<code>/withdraw")
 @allow("need.withdraw")
 def withdraw_need(code: str) -> ResponseReturnValue:
-    """Withdraw a need."""
     forget_submissions()
     return _handle_need_form(
         code,
@@ -241,21 +229,18 @@ def withdraw_need(code: str) -> ResponseReturnValue:
 @bp.post("/needs/<code>/restore")
 @allow("need.withdraw")
 def restore_need(code: str) -> ResponseReturnValue:
-    """Restore the user's need, which a worker withdrew for them."""
     return _handle_need_form(code, lambda row, at: need_actions.restore(get_actor(), row, at))
 
 
 @bp.post("/needs/<code>/take")
 @allow("need.take")
 def take_need(code: str) -> ResponseReturnValue:
-    """Claim a need for the current user's organisation."""
     return _handle_need_form(code, lambda row, at: need_actions.take(get_actor(), row, at))
 
 
 @bp.post("/needs/<code>/give-up")
 @allow("need.take")
 def give_up_need(code: str) -> ResponseReturnValue:
-    """Give up a claimed need, with a reason."""
     form = forms.ReasonForm(public=True)
     return _handle_need_form(
         code, lambda row, at: need_actions.give_up(get_actor(), row, form.text.data, at), form, "giving_up"
@@ -265,7 +250,6 @@ def give_up_need(code: str) -> ResponseReturnValue:
 @bp.post("/needs/<code>/finish")
 @allow("need.take")
 def finish_need(code: str) -> ResponseReturnValue:
-    """Report a claimed need as done."""
     form = forms.CompletionForm()
     return _handle_need_form(
         code, lambda row, at: need_actions.finish(get_actor(), row, form.text.data, at), form, "finishing"
@@ -275,11 +259,9 @@ def finish_need(code: str) -> ResponseReturnValue:
 @bp.post("/needs/<code>/reply")
 @allow("need.reply")
 def reply_need(code: str) -> ResponseReturnValue:
-    """Confirm and rate a completed need, or deny its completion."""
     form = _build_rating_form(queries.need(code))
 
     def save_reply(row: Need, at: datetime) -> None:
-        """Confirm or deny completion, unless the need changed since the page was loaded."""
         require_unchanged(_count_completions(queries.load_history(row.id)))
         if form.done.data == "unreached":
             need_actions.record_unreached(get_actor(), row, at)
@@ -296,7 +278,6 @@ def reply_need(code: str) -> ResponseReturnValue:
 @bp.post("/needs/<code>/propose")
 @allow("need.propose")
 def propose_need(code: str) -> ResponseReturnValue:
-    """Create a draft proposal from an unclaimed need and redirect to its edit page."""
     return handle_form(
         None,
         lambda at: need_actions.propose(get_actor(), queries.need(code), at),

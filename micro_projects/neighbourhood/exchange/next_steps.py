@@ -55,7 +55,6 @@ def list_partner_steps(scope: Scope) -> list[NextStep]:
 
 
 def list_need_steps(scope: Scope) -> list[NextStep]:
-    """Return a step for each open need."""
     query = (
         select(
             Need,

@@ -34,7 +34,6 @@ STAYS = N_("您登记的需求%(need)s到期无单位认领。该需求将保留
 
 
 def about_partner(people: Iterable[int | None], msgid: str, partner: Partner, now: datetime) -> None:
-    """Send `people` the notification `msgid` about a partner agreement."""
     facts = {"due": partner.due_at} if "%(due)" in msgid else {}
     inbox.send_notification(
         people, build_message(msgid, name=partner.name, **facts), f"/partners/{partner.code}", now

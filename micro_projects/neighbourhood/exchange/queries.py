@@ -36,25 +36,21 @@ def next_code(kind: str, place: Place, letter: str) -> str:
 
 
 def _find_by_code(model: Any, code: str) -> Any:
-    """Return the `model` row with this subject code, or None."""
     query = select(model).join(SubjectRow, SubjectRow.id == model.id)
     return db.session.scalar(query.where(SubjectRow.kind == model.KIND, SubjectRow.code == code))
 
 
 def partner(code: str) -> Partner:
-    """Return the partner agreement with this code. Raises `Refused` (404) if there is none."""
     row: Partner = require_found(_find_by_code(Partner, code), rules.NO_PARTNER)
     return row
 
 
 def need(code: str) -> Need:
-    """Return the need with this code. Raises `Refused` (404) if there is none."""
     row: Need = require_found(_find_by_code(Need, code), rules.NO_NEED)
     return row
 
 
 def _is_in_force(day: date) -> ColumnElement[bool]:
-    """Build the SQL condition that a partner organisation's agreement is in force on the given day."""
     return and_(Partner.state == "in_force", Partner.from_on <= day, Partner.until_on > day)
 
 
@@ -64,10 +60,7 @@ def _select_represented_partners(person_id: int, place_id: int) -> Select[Partne
 
 
 def takers(person_id: int, need: Need, now: datetime) -> Sequence[Partner]:
-    """Return the active partners on whose behalf the person could claim the need.
-
-    The partner with the matched offer comes first, then those with an offer in the same category, then the oldest.
-    """
+    """Order the person's partners: the matched offer, then the same category, then the oldest."""
     offering = get_alias(Partner, "offering")
     matched = exists().where(
         PartnerOffer.id == need.offer_id,
@@ -105,20 +98,16 @@ def ended_before(partner: Partner) -> list[Partner]:
 
 
 class OfferWithPartner(NamedTuple):
-    """An offer with its partner."""
-
     offer: PartnerOffer
     partner: Partner
 
 
 def offer(place_id: int, offer_id: int, now: datetime) -> OfferWithPartner | None:
-    """Return an available offer in the community by id, or None."""
     row = db.session.execute(_select_offers(place_id, now).where(PartnerOffer.id == offer_id)).first()
     return OfferWithPartner(*row) if row else None
 
 
 def offers(place_id: int, now: datetime) -> list[OfferWithPartner]:
-    """Return the offers of the community's active partners, ordered by category."""
     query = _select_offers(place_id, now).order_by(PartnerOffer.category, PartnerOffer.id).limit(MOST)
     return [OfferWithPartner(*row) for row in db.session.execute(query)]
 
@@ -137,7 +126,6 @@ def _select_offers(place_id: int, now: datetime) -> Select[PartnerOffer, Partner
 
 
 def offers_of(partner_id: int) -> Sequence[PartnerOffer]:
-    """Return a partner's offers that are not withdrawn."""
     query = select(PartnerOffer).where(
         PartnerOffer.partner_id == partner_id, PartnerOffer.withdrawn_at.is_(None)
     )
@@ -145,8 +133,6 @@ def offers_of(partner_id: int) -> Sequence[PartnerOffer]:
 
 
 class PartnerStats(NamedTuple):
-    """A partner with its counts of completed needs."""
-
     partner: Partner
     done: int
     """Confirmed by residents."""
@@ -155,15 +141,12 @@ class PartnerStats(NamedTuple):
 
 
 def partners(place_id: int) -> list[PartnerStats]:
-    """Return every signed partner agreement of a community, in signing order, with its counts of confirmed needs
-    and satisfied residents.
-    """
+    """Return the signed agreements in order, with counts of confirmed needs and satisfied residents."""
     return [PartnerStats(*row) for row in db.session.execute(*_select_partners(place_id))]
 
 
 @built_once
 def _select_partners(place_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the query for signed agreements with their confirmed and satisfied counts."""
     done = select(func.count()).where(Need.partner_id == Partner.id, Need.state == "confirmed")
     return (
         select(Partner, done.scalar_subquery(), done.where(Need.rating == 3).scalar_subquery())
@@ -186,9 +169,7 @@ def organisations(standings: Sequence[PartnerStats]) -> list[PartnerStats]:
 
 
 def build_deputy_rota(standings: Sequence[PartnerStats]) -> list[rules.RotaEntry]:
-    """Return each partner organisation's (name, signing date, end date) for the rotation of the exchange's deputy
-    chair. A renewed agreement keeps its original position.
-    """
+    """Return each partner's (name, signing date, end date); a renewal keeps its original position."""
     ends = (
         (terms[0].partner, _get_current_agreement(terms).ended_at) for terms in _group_renewals(standings)
     )
@@ -244,8 +225,6 @@ def _to_local_date(at: datetime) -> date:
 
 
 class NeedRow(NamedTuple):
-    """A listed need with the name of the partner that claimed it."""
-
     need: Need
     partner: str | None
 
@@ -264,7 +243,6 @@ def needs(place_id: int, states: Sequence[str], before: int, limit: int) -> list
 
 
 def counts(place_id: int) -> dict[str, int]:
-    """Return the number of a community's needs in each state."""
     return {row[0]: row[1] for row in db.session.execute(*_select_counts(place_id))}
 
 
@@ -279,7 +257,6 @@ def _select_counts(place_id: int) -> Select[str, int]:
 
 
 def count_open_needs(person_id: int) -> int:
-    """Count a resident's open needs."""
     query = select(func.count()).where(
         Need.person_id == person_id, Need.state.in_(("registered", *rules.OPEN))
     )
@@ -287,7 +264,6 @@ def count_open_needs(person_id: int) -> int:
 
 
 def list_own_needs(person_id: int, place_id: int) -> Sequence[Need]:
-    """Return a resident's latest needs in a community, open ones first."""
     query = (
         select(Need)
         .join(SubjectRow, SubjectRow.id == Need.id)
@@ -353,7 +329,6 @@ def is_dismissed(partner: Partner, need: Need) -> bool:
 
 
 def load_history(need_id: int) -> Sequence[NeedTurn]:
-    """Return the history entries of a need, oldest first."""
     return db.session.scalars(select(NeedTurn).where(NeedTurn.need_id == need_id).order_by(NeedTurn.id)).all()
 
 
@@ -389,15 +364,12 @@ def why_no_proposal(need: Need, now: datetime) -> Refusal | None:
 
 
 def taken_by(partner_id: int) -> Sequence[Need]:
-    """Return the needs that a partner has claimed and not yet finished."""
     query = select(Need).where(Need.partner_id == partner_id, Need.state == "taken")
     return db.session.scalars(query.order_by(Need.id)).all()
 
 
 def done_by(partner_id: int, before: int, limit: int) -> Sequence[Need]:
-    """Return a page of a partner's claimed and finished needs, newest first, with ids below `before` (0 for no
-    bound).
-    """
+    """Return claimed and finished needs, newest first, with ids below `before` (0 for no bound)."""
     query = select(Need).where(Need.partner_id == partner_id)
     if before:
         query = query.where(Need.id < before)

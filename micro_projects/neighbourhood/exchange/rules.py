@@ -217,18 +217,14 @@ class HalfYear(NamedTuple):
 
     @property
     def begins(self) -> date:
-        """The first day of the half-year."""
         return date(self.year, 7 if self.second else 1, 1)
 
 
 def half_of(day: date) -> HalfYear:
-    """Return the half-year that contains `day`."""
     return HalfYear(day.year, day.month > 6)
 
 
 class RotaEntry(NamedTuple):
-    """A partner's entry in the deputy chair rota."""
-
     name: str
     signed_on: date
     ended_on: date | None

@@ -36,7 +36,6 @@ OVER = ("confirmed", "silent", "proposed")
 @bp.get("/c/<place>/exchange")
 @allow("exchange.read")
 def exchange(place: str) -> str:
-    """Show a community's exchange: offers, listed needs, partners and the half-yearly assembly."""
     community = place_queries.community(place)
     tab = request.args.get("show", "")
     at = now()
@@ -73,9 +72,7 @@ def exchange(place: str) -> str:
 def _get_assembly_topic_and_deputy(
     partner_stats: list[queries.PartnerStats], at: datetime
 ) -> tuple[str, str]:
-    """Return the agenda topic of this half-year's meeting of partner organisations, and the name of the one that is
-    its deputy chair.
-    """
+    """Return the topic of this half-year's partner meeting, and the name of its deputy chair."""
     today = at.astimezone(ZONE).date()
     half = rules.half_of(today)
     topic = f"大邻里联盟{half.year}年{'下' if half.second else '上'}半年会议"  # zh only
@@ -98,7 +95,6 @@ def draft_partner(place: str) -> ResponseReturnValue:
 
 
 def _render_draft_page(place: Place, form: forms.Agreement, refused: Refused | None = None) -> str:
-    """Render the agreement form. Raises `Refused` unless the user may draft agreements in `place`."""
     require(may(get_actor(), "partner.draft", place.id, place.path), NOT_ALLOWED)
     return render_template(
         "neighbourhood/exchange/draft.html", place=place, form=form, extra=format_refusal_lines(refused)
@@ -108,7 +104,6 @@ def _render_draft_page(place: Place, form: forms.Agreement, refused: Refused | N
 @bp.post("/c/<place>/partners/new")
 @allow("partner.draft")
 def draft_partner_post(place: str) -> ResponseReturnValue:
-    """Create a draft partner agreement."""
     community = place_queries.community(place)
     form = forms.Agreement()
 
@@ -157,7 +152,6 @@ def retract_partner(code: str) -> ResponseReturnValue:
 @bp.get("/partners/<code>")
 @allow("exchange.read")
 def partner(code: str) -> ResponseReturnValue:
-    """Show a partner's agreement, offers and claimed needs."""
     return _render_partner_page(queries.partner(code))
 
 
@@ -196,7 +190,6 @@ def _render_partner_page(
 @bp.post("/partners/<code>/sign")
 @allow("partner.sign")
 def sign_partner(code: str) -> ResponseReturnValue:
-    """Sign a partner agreement, which publishes it."""
     return handle_form(
         None,
         lambda at: actions.sign(get_actor(), queries.partner(code), at),
@@ -209,7 +202,6 @@ def sign_partner(code: str) -> ResponseReturnValue:
 @bp.post("/partners/<code>/decline")
 @allow("partner.sign")
 def decline_partner(code: str) -> ResponseReturnValue:
-    """Decline a draft partner agreement."""
     return handle_form(
         None,
         lambda at: actions.decline(get_actor(), queries.partner(code), at),
@@ -222,7 +214,6 @@ def decline_partner(code: str) -> ResponseReturnValue:
 @bp.post("/partners/<code>/end")
 @allow("partner.end")
 def end_partner(code: str) -> ResponseReturnValue:
-    """End a partner agreement early, with a reason."""
     form = forms.EndAgreementForm()
     return handle_form(
         form,
@@ -236,7 +227,6 @@ def end_partner(code: str) -> ResponseReturnValue:
 @bp.post("/partners/<code>/offers")
 @allow("partner.offer")
 def offer(code: str) -> ResponseReturnValue:
-    """Add a resource to a partner's offers."""
     form = forms.Resource()
     return handle_form(
         form,
@@ -250,7 +240,6 @@ def offer(code: str) -> ResponseReturnValue:
 @bp.post("/partners/<code>/offers/<int:number>/withdraw")
 @allow("partner.offer")
 def withdraw_offer(code: str, number: int) -> ResponseReturnValue:
-    """Withdraw one of a partner's offers."""
     forget_submissions()
     return handle_form(
         None,

@@ -15,7 +15,6 @@ from micro_projects.voting.rounds.models import Round
 
 
 def find_uncounted_rounds(now: datetime) -> Iterator[Due]:
-    """Yield a scheduled job item for each finished voting round whose turnout is not stored yet."""
     for round_id, since in queries.uncounted():
         yield Due(str(round_id), since)
 
@@ -26,7 +25,6 @@ def count(due: Due) -> Counted:
 
 
 def store_turnout(due: Due, now: datetime, counted: Counted) -> None:
-    """Store the counted turnout of the round named by `due`."""
     actions.keep_turnout(CLOCK_ACTOR, round_queries.by_id(int(due.key)), counted, now)
 
 

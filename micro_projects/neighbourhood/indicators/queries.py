@@ -48,8 +48,6 @@ ACCEPTED = ("accepted", "settling", "settled", "evaluating", "closed", "closed_w
 
 
 class YearFigures(NamedTuple):
-    """One community's figures of one year."""
-
     code: str
     name: str
     name_en: str
@@ -58,24 +56,18 @@ class YearFigures(NamedTuple):
 
 
 def of_years(*conditions: ColumnElement[bool]) -> Sequence[YearFigures]:
-    """Return the indicators of every community and year matching `conditions`, by code, newest year first (five
-    queries).
-    """
+    """Return the indicators matching `conditions`, by code, newest year first, in five queries."""
     return _build_year_figures(db.session.execute(_select_indicators(YEARS, *conditions)).all())
 
 
 def of_year(year: int, also_before: str = "") -> Sequence[YearFigures]:
-    """Return all communities' indicators for `year`, plus the previous year's for the community coded
-    `also_before`.
-    """
+    """Also return the previous year's indicators for the community coded `also_before`."""
     return _build_year_figures(db.session.execute(*_select_year_indicators(also_before, year=year)).all())
 
 
 @built_once
 def _select_year_indicators(code: str, *, year: int) -> Executable:
-    """Build the query for all communities' performance indicators in `year`, plus the previous year's for the
-    community `code`. Only adjacent years are bound, as each adds a dozen parameters.
-    """
+    """Add the year before for `code`. Only adjacent years are bound, as each adds a dozen parameters."""
     nearby_years = range(year - 1, year + 2) if year in YEARS else YEARS
     return _select_indicators(
         nearby_years, (Cycle.year == year) | ((Cycle.year == year - 1) & (Place.code == code))
@@ -105,7 +97,6 @@ def _select_indicators(years_: range, *conditions: ColumnElement[bool]) -> Execu
 
 
 def _build_year_figures(rows: Sequence[Any]) -> Sequence[YearFigures]:
-    """Convert indicator query rows to `YearFigures` values, adding financial totals and timeliness figures."""
     ids = [row[0] for row in rows]
     at = now()
     days = _load_days_to_use(ids)
@@ -147,12 +138,10 @@ def _name_totals(totals: Totals) -> dict[str, int]:
 
 
 def of_place(place_id: int) -> ColumnElement[bool]:
-    """Build the filter for `of_years` that selects one community."""
     return _CYCLE_SUBJECT.place_id == place_id
 
 
 def years() -> Sequence[int]:
-    """Return the years that have indicators, newest first."""
     query = select(Cycle.year).where(Cycle.pack_hash.is_not(None)).distinct().order_by(Cycle.year.desc())
     return db.session.scalars(query).all()
 
@@ -163,9 +152,7 @@ _CYCLE_SUBJECT = get_alias(SubjectRow, "of the cycle at hand")
 
 @lru_cache(maxsize=4)
 def _build_count_subqueries(years_: range) -> dict[str, ScalarSelect[Any]]:
-    """Build the count subqueries behind the performance indicators, by indicator code (``of_<code>`` for a
-    denominator). Each is correlated with the outer query's cycle.
-    """
+    """Return subqueries correlated to the cycle, by indicator code (`of_<code>` for a denominator)."""
     decided = and_(Notice.cycle_id == Cycle.id, Objection.state.in_(("upheld", "settled")))
     ordered = select(Proposal.id).where(Proposal.id == Project.proposal_id, IS_URGENT_ORDER)
     later = aliased(Proposal)
@@ -206,7 +193,6 @@ def _build_count_subqueries(years_: range) -> dict[str, ScalarSelect[Any]]:
 
 
 def _to_cycle_subquery(query: Select[Any]) -> ScalarSelect[Any]:
-    """Turn `query` into a scalar subquery correlated with the outer cycle."""
     return query.correlate(Cycle).scalar_subquery()
 
 
@@ -222,7 +208,6 @@ def _count_in_cycle(model: Any, *where: ColumnElement[bool]) -> ScalarSelect[Any
 
 
 def _count_in_projects(model: Any, *where: ColumnElement[bool]) -> ScalarSelect[Any]:
-    """Build a subquery counting matching `model` rows that belong to the outer cycle's projects."""
     query = select(func.count(model.id)).join(SubjectRow, SubjectRow.id == model.project_id)
     return _to_cycle_subquery(
         query.where(SubjectRow.cycle_id == Cycle.id, SubjectRow.kind == "project", *where)
@@ -230,7 +215,6 @@ def _count_in_projects(model: Any, *where: ColumnElement[bool]) -> ScalarSelect[
 
 
 def _count_in_place(model: Any, *where: ColumnElement[bool]) -> ScalarSelect[Any]:
-    """Build a subquery counting matching `model` rows in the outer cycle's community."""
     query = select(func.count(model.id))
     place_model = model
     if issubclass(model, IsSubject):
@@ -252,7 +236,6 @@ def _is_latest_rating(years_: range) -> ColumnElement[bool]:
 
 
 def _is_in_cycle_year(at: Any, years_: range) -> ColumnElement[bool]:
-    """Build the SQL condition that timestamp `at` falls in the outer cycle's calendar year."""
     first = {year: datetime(year, 1, 1, tzinfo=ZONE) for year in years_}
     following = {year: first[year + 1] for year in years_[:-1]}
     return and_(at >= case(first, value=Cycle.year), at < case(following, value=Cycle.year))
@@ -286,7 +269,6 @@ def _select_days(cycle_ids: Sequence[int]) -> Select[int | None, datetime | None
 
 
 def _count_days_between(submitted_at: datetime, in_use_on: date) -> int:
-    """Return the number of days from submission to first use."""
     return (in_use_on - submitted_at.astimezone(ZONE).date()).days
 
 
@@ -310,10 +292,7 @@ def cells(place_code: str, year: int) -> Sequence[TurnoutRow]:
 
 @built_once
 def _select_turnout_cells(code: str) -> Executable:
-    """Build the query for the turnout breakdown of the latest valid voting round in the cycle with this code.
-
-    Selects breakdown, key, grid name, eligible voters and votes.
-    """
+    """Select (breakdown, key, grid name, eligible voters, votes) for the cycle's latest valid round."""
     newest = select(func.max(Round.id)).join(SubjectRow, SubjectRow.id == Round.id)
     cycle = aliased(SubjectRow)
     newest = newest.join(cycle, cycle.id == SubjectRow.cycle_id)

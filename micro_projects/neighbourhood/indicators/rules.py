@@ -22,8 +22,6 @@ NO_YEAR = Refusal(
 
 
 class Indicator(NamedTuple):
-    """The definition of one indicator."""
-
     code: str
     """The identifier used in the CSV export."""
     kind: str
@@ -135,8 +133,6 @@ class Figures:
 
 
 class Value(NamedTuple):
-    """An indicator value with its optional denominator."""
-
     number: int
     of: int | None
 
@@ -147,14 +143,11 @@ class Value(NamedTuple):
 
     @property
     def money(self) -> Money:
-        """The number as `Money`, for money indicators."""
         return Money(self.number)
 
 
 def drop_small_samples(counts: Mapping[str, int]) -> dict[str, int]:
-    """Return the indicator `counts` without those based on individuals' answers (service ratings) where too few
-    people answered to publish them.
-    """
+    """Drop the counts of individuals' answers (service ratings) where too few answered to publish."""
     too_small = {code for code in OF_PEOPLE if counts.get(f"of_{code}", 0) < FEWEST}
     return {code: number for code, number in counts.items() if code.removeprefix("of_") not in too_small}
 
@@ -174,8 +167,6 @@ def combine_figures(every: Iterable[Figures]) -> Figures:
 
 
 class Cell(NamedTuple):
-    """The number of eligible voters in a group and how many voted."""
-
     on_roll: int
     voted: int
 
@@ -186,10 +177,7 @@ class Cell(NamedTuple):
 
 
 def find_suppressed_keys(cells: Mapping[str, Cell]) -> Collection[str]:
-    """Return the keys of turnout cells to suppress for privacy.
-
-    Small cells are suppressed, plus enough others that they cannot be derived from the published total.
-    """
+    """Suppress small cells, plus enough others that they cannot be derived from the published total."""
     ordered = sorted(cells, key=lambda key: (cells[key].least, cells[key].on_roll, key))
     suppressed = [key for key in ordered if cells[key].least < FEWEST]
     visible = ordered[len(suppressed) :]

@@ -31,10 +31,7 @@ def check_postings(cycle_ids: Sequence[int], now: datetime) -> dict[int, list[bo
 
 @built_once
 def _select_postings(cycle_ids: Sequence[int]) -> Select[int, datetime, str, datetime | None]:
-    """Build the query for the cycles' public notices that have an end date.
-
-    Selects cycle id, publication time, calendar version and when the notice was first posted on paper.
-    """
+    """Select (cycle id, publication time, calendar version, first posting) of notices with an end."""
     first = select(func.min(PostingReport.at)).where(PostingReport.notice_id == Notice.id).scalar_subquery()
     query = select(Notice.cycle_id, Notice.posted_at, Notice.calendar_version, first)
     return query.where(Notice.cycle_id.in_(cycle_ids), Notice.ends_at.is_not(None))
@@ -52,9 +49,7 @@ def check_milestones(cycle_ids: Sequence[int], now: datetime) -> dict[int, list[
 
 @built_once
 def _select_milestones(cycle_ids: Sequence[int]) -> Select[int | None, date, datetime | None]:
-    """Build the query for (cycle id, due date, delivery time) of submitted, verified and overdue contract
-    milestones. Those paused or dropped in time never become overdue.
-    """
+    """Select (cycle id, due date, delivery time); those paused or dropped in time are never overdue."""
     completed_at = func.coalesce(Milestone.done_at, Milestone.delivered_at)
     overdue = exists().where(
         ProjectTask.project_id == Contract.project_id,

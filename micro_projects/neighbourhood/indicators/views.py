@@ -38,7 +38,6 @@ PARTS = {"grid": N_("按网格"), "age": N_("按年龄段（以列入名册时�
 @bp.get("/c/<place>/<int:year>/indicators")
 @allow("indicators.read")
 def indicators(place: str, year: int) -> str:
-    """Show a community's indicators for a year beside the previous year and the district total."""
     community = place_queries.community(place)
     year_rows = queries.of_year(year, place)
     figures_by_year = {row.year: row.figures for row in year_rows if row.code == place}
@@ -67,7 +66,6 @@ def indicators(place: str, year: int) -> str:
 @bp.get("/indicators/<int:year>")
 @allow("indicators.read")
 def compared(year: int) -> str:
-    """Show all communities' indicators for a year side by side."""
     rows = require_found(queries.of_year(year) or None, NO_YEAR)
     columns = [indicator for indicator in INDICATORS if indicator.code in COMPARED]
     return render_template(
@@ -85,7 +83,6 @@ def compared(year: int) -> str:
 @bp.get("/c/<place>/indicators.csv")
 @allow("indicators.read")
 def indicators_file(place: str) -> ResponseReturnValue:
-    """Download a community's indicators for all years as CSV."""
     community: Place = place_queries.community(place)
     return _build_csv_response(queries.of_years(queries.of_place(community.id)), f"{place}-indicators.csv")
 
@@ -93,7 +90,6 @@ def indicators_file(place: str) -> ResponseReturnValue:
 @bp.get("/indicators.csv")
 @allow("indicators.read")
 def compared_file() -> ResponseReturnValue:
-    """Download every community's indicators for all years as CSV."""
     return _build_csv_response(queries.of_years(), "indicators.csv")
 
 
@@ -104,7 +100,6 @@ def _build_csv_response(rows: Iterable[YearFigures], name: str) -> Response:
 
 
 def _iter_csv_rows(rows: Iterable[YearFigures]) -> Iterator[tuple[Cell, ...]]:
-    """Yield one CSV row per community, year and indicator that has a value."""
     for row in rows:
         for indicator in INDICATORS:
             value = row.figures.value(indicator)
@@ -123,7 +118,6 @@ def _iter_csv_rows(rows: Iterable[YearFigures]) -> Iterator[tuple[Cell, ...]]:
 
 
 def _group_turnout_cells(cells: Sequence[TurnoutRow]) -> list[tuple[str, list[tuple[str, TurnoutRow]]]]:
-    """Group turnout cells into titled tables of (label, cell) rows."""
     return [
         (_(name), [(_get_cell_label(cell), cell) for cell in cells if cell.part == part])
         for part, name in PARTS.items()
@@ -132,7 +126,6 @@ def _group_turnout_cells(cells: Sequence[TurnoutRow]) -> list[tuple[str, list[tu
 
 
 def _get_cell_label(cell: TurnoutRow) -> str:
-    """Return the display label of a turnout cell's grid or age band."""
     if not cell.key:
         return str(_("未登记"))
     if cell.part == "grid":

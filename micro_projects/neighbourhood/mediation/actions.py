@@ -103,10 +103,7 @@ def _call_mediator(
 
 
 def answer_invitation(by: Actor, typed: str, willing: bool, now: datetime) -> Mediation:
-    """Accept or refuse the invitation with code `typed` and return its mediation.
-
-    Raises `Refused` for an unknown code or the actor's own.
-    """
+    """Accept or refuse the invitation with the code `typed`, which must not be the actor's own."""
     permit(by, "mediation.join", 0, "")
     mediation = require_found(queries.invited(base32.normalize_code(typed)), rules.NO_CODE)
     participants = queries.parts(mediation.id)
@@ -212,7 +209,6 @@ def answer_mediator(by: Actor, case: Case, agreed: bool, now: datetime) -> None:
 
 
 def recuse(by: Actor, case: Case, now: datetime) -> None:
-    """Recuse the actor as mediator of the case and propose another."""
     permit(by, "mediation.speak", 0, "")
     require(case.mine.part == "mediator", rules.NOT_NOW)
     add_history_entry(case.mediation, "recuse", by.id, now)
@@ -220,7 +216,6 @@ def recuse(by: Actor, case: Case, now: datetime) -> None:
 
 
 def _change_mediator(case: Case, now: datetime) -> None:
-    """Take the case from its mediator and look for another."""
     if case.mediation.state == "requested":
         case.mediation.due_at = now + rules.TO_JOIN
         audit_trail.write_audit_entry(
@@ -267,7 +262,6 @@ def _remove_mediator(case: Case) -> None:
 
 
 def _add_participant(mediation: Mediation, role: str, person_id: int) -> None:
-    """Add a participant to the mediation, with their identity encrypted."""
     sealed = sealing.seal(mediation.key, {"person": person_id})
     row = MediationPart(
         mediation_id=mediation.id, part=role, who=sealing.hash_person_id(person_id), person=sealed, said=None
@@ -277,7 +271,6 @@ def _add_participant(mediation: Mediation, role: str, person_id: int) -> None:
 
 
 def _decrypt_person_id(mediation: Mediation, part: MediationPart) -> int:
-    """Decrypt and return a participant's person id."""
     return int(sealing.opened(mediation.key, part.person)["person"])
 
 

@@ -39,19 +39,15 @@ class ExclusionForm(Form):
     )
 
     def __init__(self, *args: Any, holders: Sequence[Person] = (), **kwargs: Any) -> None:
-        """Build the form with the people who could receive it."""
         super().__init__(*args, **kwargs)
         self._ids = {person.token: person.id for person in holders}
         self.excluded.choices = [SelectChoice(person.token, person.public_name) for person in holders]
 
     def read_excluded(self) -> list[int]:
-        """Return the ids of the people who were ticked."""
         return [self._ids[token] for token in self.excluded.data or ()]
 
 
 class Request(ExclusionForm):
-    """Form for requesting mediation."""
-
     kind = RadioField(
         _l("纠纷或问题类型"),
         [require_choice()],
@@ -67,7 +63,6 @@ class Request(ExclusionForm):
     resident = HiddenField()
 
     def validate_contact(self, field: StringField) -> None:
-        """Require consent and contact details together."""
         if self.consent.data and not field.data:
             raise ValidationError(_l("如需调解员联系对方，请填写双方的联系方式。"))
         if field.data and not self.consent.data:
@@ -75,14 +70,10 @@ class Request(ExclusionForm):
 
 
 class Consent(ExclusionForm):
-    """Form for passing a waiting request to a mediator."""
-
     contact = StringField(_CONTACT, [required(), at_most(200)], description=_CONTACT_HINT)
 
 
 class Invitation(Form):
-    """Form for answering a mediation invitation by its code."""
-
     code = StringField(
         _l("邀请码"),
         [required(), at_most(40)],
@@ -96,20 +87,14 @@ class Invitation(Form):
 
 
 class MessageForm(Form):
-    """Form for a message to the other participants."""
-
     text = TextAreaField(_l("您的留言"), [required(_TEXT_REQUIRED), at_most(rules.LONGEST)])
 
 
 class MeetingForm(Form):
-    """Form for the time and place of a mediation meeting."""
-
     text = StringField(_l("见面时间和地点"), [required(), at_most(200)])
 
 
 class Agreement(Form):
-    """Form for drafting the settlement agreement."""
-
     text = TextAreaField(
         _l("双方商定事项"),
         [required(_TEXT_REQUIRED), at_most(rules.LONGEST)],
@@ -119,8 +104,6 @@ class Agreement(Form):
 
 
 class Failure(Form):
-    """Form for ending a mediation without agreement."""
-
     text = TextAreaField(
         _l("调解未成功时的后续建议"),
         [required(_TEXT_REQUIRED), at_most(rules.LONGEST)],
@@ -129,8 +112,6 @@ class Failure(Form):
 
 
 class Question(ExclusionForm):
-    """Form for a question to the legal counsel."""
-
     text = TextAreaField(
         _l("您的问题"),
         [required(_TEXT_REQUIRED), at_most(rules.LONGEST)],
@@ -139,6 +120,4 @@ class Question(ExclusionForm):
 
 
 class Answer(Form):
-    """Form for the legal counsel's answer."""
-
     text = TextAreaField(_l("答复"), [required(_TEXT_REQUIRED), at_most(rules.LONGEST)])

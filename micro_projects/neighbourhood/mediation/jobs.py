@@ -20,13 +20,11 @@ _A_TERM_ENDED = exists().where(RoleHolding.role.in_(rules.OFFICES), RoleHolding.
 
 
 def out_of_office(now: datetime) -> Iterator[Due]:
-    """Yield a scheduled job item for each mediation whose mediator's term of office has ended."""
     for part in queries.out_of_office(now):
         yield Due(f"{part.mediation_id}:{part.id}", now)
 
 
 def replace(due: Due, now: datetime) -> None:
-    """Propose a new mediator for the mediation named by `due`."""
     actions.replace_mediator(CLOCK_ACTOR, db.session.get_one(Mediation, int(due.key.partition(":")[0])), now)
 
 

@@ -100,7 +100,6 @@ def follow_up(by: Actor, row: LegalQuestion, place: Place, text: str, now: datet
 
 
 def answer(by: Actor, row: LegalQuestion, place: Place, text: str, now: datetime) -> None:
-    """Store the counsel's encrypted answer to a legal question and notify the asker."""
     permit(by, "legal.answer", place.id, place.path)
     require(row.answered_at is None, rules.ANSWERED)
     require(row.who != sealing.hash_person_id(by.id), rules.OWN_QUESTION)

@@ -25,13 +25,11 @@ from micro_projects.web.transactions import begin_create
 @bp.get("/c/<place>/legal/new")
 @allow("legal.ask")
 def ask_counsel(place: str) -> ResponseReturnValue:
-    """Show the form for asking the legal counsel a question."""
     community = place_queries.community(place)
     return _render_question_form(community, _build_question_form(community))
 
 
 def _build_question_form(place: Place) -> forms.Question:
-    """Build the question form with the counsel who could read it."""
     return forms.Question(holders=queries.list_office_holders(place, ("counsel",), now()))
 
 
@@ -47,7 +45,6 @@ def _render_question_form(
 @bp.post("/c/<place>/legal/new")
 @allow("legal.ask")
 def ask_counsel_post(place: str) -> ResponseReturnValue:
-    """Submit a question to the legal counsel."""
     community = place_queries.community(place)
     form = _build_question_form(community)
     return handle_form(
@@ -64,14 +61,12 @@ def ask_counsel_post(place: str) -> ResponseReturnValue:
 @bp.get("/legal/<token>")
 @allow("mediation.read")
 def legal_question(token: str) -> ResponseReturnValue:
-    """Show a legal question and its answer to the asker or the counsel."""
     return _render_question_page(token, forms.Answer())
 
 
 def _render_question_page(
     token: str, form: forms.Answer, refused: Refused | None = None
 ) -> ResponseReturnValue:
-    """Render a decrypted legal question, with the answer form if the viewer may answer."""
     row, place = queries.question(get_actor(), token)
     question = sealing.opened(row.key, row.question)
     answer = sealing.opened(row.key, row.answer)
@@ -100,7 +95,6 @@ def _render_question_page(
 @bp.post("/legal/<token>")
 @allow("legal.answer")
 def answer_question(token: str) -> ResponseReturnValue:
-    """Submit the counsel's answer to a legal question."""
     form = forms.Answer()
 
     def save_answer(at: datetime) -> None:
@@ -118,7 +112,6 @@ def answer_question(token: str) -> ResponseReturnValue:
 @bp.post("/legal/<token>/follow-up")
 @allow("mediation.speak")
 def follow_up_question(token: str) -> ResponseReturnValue:
-    """Write again after an answer, as the asker or the counsel."""
     form = forms.Answer()
     return handle_form(
         form,

@@ -21,10 +21,7 @@ from micro_projects.web.formatting import ZONE
 
 
 def say(by: Actor, case: Case, text: str, now: datetime, *, sitting: bool = False) -> None:
-    """Add a participant's message to the mediation and extend its deadline.
-
-    With `sitting`, the mediator announces a meeting.
-    """
+    """A message extends the deadline. With `sitting`, the mediator announces a meeting."""
     permit(by, "mediation.speak", 0, "")
     require(case.mediation.state == "talking", rules.NOT_NOW)
     require(not sitting or case.mine.part == "mediator", rules.NOT_NOW)
@@ -122,7 +119,6 @@ def answer_kept(by: Actor, case: Case, kept: bool, now: datetime) -> None:
 
 
 def leave(by: Actor, case: Case, now: datetime) -> None:
-    """End the mediation because the acting party withdraws, and notify the others."""
     permit(by, "mediation.speak", 0, "")
     require(case.mine.part in rules.PARTIES, rules.NOT_NOW)
     add_history_entry(case.mediation, "leave", by.id, now)
@@ -171,7 +167,6 @@ def handle_deadline(by: Actor, mediation: Mediation, now: datetime) -> None:
 
 
 def _require_pending_answer(case: Case, state: str) -> None:
-    """Raise `Refused` unless the case is in `state` and the viewer is a party who has not answered yet."""
     must_answer = case.mine.part in rules.PARTIES and rules.has_turn(
         state, case.mine.part, has_answered=case.mine.said is not None, is_in_person=case.is_in_person
     )
@@ -186,7 +181,6 @@ def _clear_answers(case: Case) -> None:
 
 
 def _have_all_agreed(case: Case) -> bool:
-    """Return whether both parties to the mediation answered yes to the pending question."""
     db.session.flush()
     return all(part.said for part in case.parts if part.part in rules.PARTIES)
 
@@ -197,5 +191,4 @@ def _get_reader_ids(case: Case) -> set[int]:
 
 
 def _notify_others(by: Actor, case: Case, now: datetime) -> None:
-    """Notify the parties and the mediator, except the actor."""
     notifications.tell(set(case.people(*rules.READERS)) - {by.id}, now)

@@ -38,11 +38,9 @@ class Case(NamedTuple):
     mine: MediationPart
 
     def person(self, part: MediationPart) -> int:
-        """Decrypt and return a participant's person id."""
         return int(sealing.opened(self.mediation.key, part.person)["person"])
 
     def people(self, *wanted: str) -> list[int]:
-        """Return the person ids of participants in the `wanted` roles."""
         return [self.person(part) for part in self.parts if part.part in wanted]
 
     @property
@@ -52,10 +50,7 @@ class Case(NamedTuple):
 
 
 def case(by: Actor, token: str) -> Case:
-    """Return the mediation with this token.
-
-    Raises `Refused` (404) unless the actor is a party or its accepted mediator.
-    """
+    """Anyone but a party or the accepted mediator gets a 404."""
     mediation = require_found(
         db.session.scalar(select(Mediation).where(Mediation.token == token)), rules.NO_CASE
     )
@@ -98,19 +93,15 @@ def _filter_readable(
 
 
 def parts(mediation_id: int) -> Sequence[MediationPart]:
-    """Return all participants of a mediation."""
     query = select(MediationPart).where(MediationPart.mediation_id == mediation_id)
     return db.session.scalars(query.order_by(MediationPart.id)).all()
 
 
 def invited(code: str) -> Mediation | None:
-    """Return the mediation with this open invitation code, or None."""
     return db.session.scalar(select(Mediation).where(Mediation.code == sealing.code_index(code)))
 
 
 class HistoryEntry(NamedTuple):
-    """A decrypted history entry of a mediation."""
-
     act: str
     by: str
     text: str
@@ -122,7 +113,6 @@ class HistoryEntry(NamedTuple):
 
 
 def load_history(case_: Case) -> list[HistoryEntry]:
-    """Return the decrypted history of a mediation, oldest first."""
     query = select(MediationLine).where(MediationLine.mediation_id == case_.mediation.id)
     rows = db.session.scalars(query.order_by(MediationLine.id)).all()
     entries: list[tuple[dict[str, Any], datetime]] = [
@@ -157,10 +147,7 @@ def list_own_cases(person_id: int, before: int = 0) -> paging.Page[tuple[Mediati
 def _list_participations(
     person_id: int, before: int = 0, limit: int | None = None
 ) -> list[tuple[Mediation, MediationPart]]:
-    """Return the (mediation, participant) pairs of a person's cases, newest first, with ids below `before`.
-
-    Leaves out erased cases and those where they are a rejected or merely proposed mediator.
-    """
+    """Leave out erased cases, and those where they are a rejected or merely proposed mediator."""
     query = (
         select(Mediation, MediationPart)
         .join(MediationPart, MediationPart.mediation_id == Mediation.id)
@@ -208,7 +195,6 @@ def candidates(place: Place, now: datetime) -> dict[int, int]:
 
 
 def list_office_holders(place: Place, roles: Sequence[str], now: datetime) -> Sequence[Person]:
-    """Return the people who hold one of these roles for a community."""
     person_ids = [holder.person_id for holder in people_queries.holders(place.path, now, roles)]
     return db.session.scalars(select(Person).where(Person.id.in_(person_ids)).order_by(Person.id)).all()
 
@@ -267,10 +253,7 @@ def out_of_office(now: datetime, mediation_id: int | None = None) -> list[Mediat
 
 
 def question(by: Actor, token: str) -> tuple[LegalQuestion, Place]:
-    """Return a legal question and its community.
-
-    Raises `Refused` (404) unless the actor is the asker or its counsel.
-    """
+    """Anyone but the asker or the question's counsel gets a 404."""
     query = select(LegalQuestion, Place).join(Place, Place.id == LegalQuestion.place_id)
     row = require_found(db.session.execute(query.where(LegalQuestion.token == token)).first(), rules.NO_CASE)
     legal_question = row[0]
@@ -317,9 +300,7 @@ def counsel_for(asker: int, place: Place, now: datetime, excluded: Collection[in
 
 
 def kept_too_long(now: Moment) -> ColumnElement[bool]:
-    """Build the SQL condition for legal questions past their retention period that an earlier release left without
-    an erasure deadline.
-    """
+    """Match expired legal questions that an earlier release left without an erasure deadline."""
     has_no_expiry = LegalQuestion.due_at.is_(None) & LegalQuestion.key.is_not(None)
     return has_no_expiry & (LegalQuestion.asked_at <= now - rules.FORGOTTEN)
 
@@ -342,9 +323,7 @@ def counts(place_id: int, until: datetime) -> dict[tuple[str, str], int]:
 
 
 def answered(place_id: int, until: datetime) -> tuple[int, int]:
-    """Return how many legal questions were answered before `until` and how many were late, rounded down for
-    privacy.
-    """
+    """Count the questions answered before `until`, and the late ones, rounded down for privacy."""
     query = select(func.count(), func.count().filter(LegalQuestion.late)).where(
         LegalQuestion.place_id == place_id, LegalQuestion.answered_at < until
     )

@@ -169,7 +169,6 @@ OWN_QUESTION = Refusal(
 
 
 def has_turn(state: str, part: str, *, has_answered: bool, is_in_person: bool) -> bool:
-    """Return whether a mediation waits for this participant."""
     if part == "mediator":
         return state == "talking" or (is_in_person and state in IN_PERSON)
     return (
@@ -178,9 +177,7 @@ def has_turn(state: str, part: str, *, has_answered: bool, is_in_person: bool) -
 
 
 def outcome(state: str) -> str:
-    """Return the outcome under which a mediation's final state is counted publicly: ``kept``, ``broken`` or
-    ``silent`` if an agreement was signed, otherwise ``none``.
-    """
+    """Return `kept`, `broken` or `silent` if an agreement was signed, otherwise `none`."""
     return state if state in OUTCOMES else "none"
 
 
@@ -191,9 +188,7 @@ def chosen(candidates: Mapping[int, int], near: set[int]) -> int | None:
 
 
 def accepted(acts: Sequence[str]) -> bool:
-    """Return whether the history entry kinds in `acts` show that both parties accepted the latest proposed
-    mediator, or that the applicant called one in and the other party never joined online.
-    """
+    """Both parties must accept, unless the applicant called one in and the other never joined online."""
     if "intake" in acts and "join" not in acts:
         return True
     answers = [act for act in acts if act in ("propose", "accept")]

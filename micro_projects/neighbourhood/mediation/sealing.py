@@ -31,9 +31,7 @@ def seal(key: bytes | None, said: dict[str, Any]) -> bytes:
 
 
 def opened(key: bytes | None, sealed: bytes | None) -> dict[str, Any]:
-    """Decrypt a dictionary stored for a mediation or legal question with the case's data key; return an empty one
-    if the key is None or lost, or the value is None.
-    """
+    """Decrypt with the case's key; the result is empty if the key is None or lost, or the value None."""
     if key is None or sealed is None or is_lost(key):
         return {}
     payload: dict[str, Any] = json.loads(people_queries.vault().open(key, BOUND, sealed))

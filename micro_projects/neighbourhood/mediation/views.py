@@ -37,7 +37,6 @@ _MEDIATOR_LEAVES = N_("该调解员将不再办理此事。如社区没有其他
 
 
 def secret_page(template: str, **facts: Any) -> ResponseReturnValue:
-    """Render a mediation template with ``Cache-Control: no-store``."""
     response = make_response(render_template(f"neighbourhood/mediation/{template}", rules=rules, **facts))
     response.headers["Cache-Control"] = "no-store"
     return response
@@ -46,7 +45,6 @@ def secret_page(template: str, **facts: Any) -> ResponseReturnValue:
 @bp.get("/c/<place>/mediation")
 @allow("mediation.read_counts")
 def mediation(place: str) -> str:
-    """Show the public introduction to mediation and legal advice, with a community's statistics."""
     community = place_queries.community(place)
     until = rules.counted_until(now().astimezone(ZONE))
     counts = queries.counts(community.id, until)
@@ -65,7 +63,6 @@ def mediation(place: str) -> str:
 @bp.get("/private")
 @allow("mediation.read")
 def private() -> ResponseReturnValue:
-    """Show the current user's mediations and legal questions, and the invitation form."""
     return _render_private_page(forms.Invitation(formdata=None))
 
 
@@ -85,7 +82,6 @@ def _render_private_page(form: forms.Invitation, refused: Refused | None = None)
 @bp.post("/private")
 @allow("mediation.join")
 def answer_invitation() -> ResponseReturnValue:
-    """Accept or refuse a mediation invitation by its code."""
     form = forms.Invitation()
     return handle_form(
         form,
@@ -103,7 +99,6 @@ def answer_invitation() -> ResponseReturnValue:
 @bp.get("/c/<place>/mediation/new")
 @allow("mediation.request")
 def request_mediation(place: str) -> ResponseReturnValue:
-    """Show the form for requesting mediation."""
     community = place_queries.community(place)
     return _render_request(
         community, forms.Request(resident=request.args.get("resident"), holders=_list_mediators(community.id))
@@ -111,14 +106,12 @@ def request_mediation(place: str) -> ResponseReturnValue:
 
 
 def _list_mediators(place_id: int) -> Sequence[Person]:
-    """Return the people who could get one of the community's cases."""
     return queries.list_office_holders(place_queries.by_id(place_id), rules.OFFICES, now())
 
 
 @bp.post("/c/<place>/mediation/new")
 @allow("mediation.request")
 def request_mediation_post(place: str) -> ResponseReturnValue:
-    """Create a mediation request and redirect to the case."""
     community = place_queries.community(place)
     form = forms.Request(holders=_list_mediators(community.id))
     return handle_form(
@@ -160,7 +153,6 @@ def _render_request(place: Place, form: forms.Request, refused: Refused | None =
 @bp.get("/mediations/<token>")
 @allow("mediation.read")
 def mediation_case(token: str) -> ResponseReturnValue:
-    """Show a mediation to one of its participants."""
     return _render_case_page(token)
 
 
@@ -213,7 +205,6 @@ def _build_forms(case: Case, last_draft: queries.HistoryEntry | None) -> dict[st
 
 
 def _read_yes_no() -> bool:
-    """Return whether the submitted ``answer`` is yes. Raises `Refused` if it is neither yes nor no."""
     answer = request.form.get("answer")
     require(answer in ("yes", "no"), rules.NOT_NOW)
     return answer == "yes"
@@ -247,7 +238,6 @@ def _handle_yes_no_answer(
     """
 
     def answer_if_unchanged(case: Case, at: datetime) -> None:
-        """Check that the question is unchanged and record the answer."""
         require_unchanged(_get_case_version(queries.load_history(case)))
         record_answer(get_actor(), case, _read_yes_no(), at)
 
@@ -259,14 +249,12 @@ def _handle_yes_no_answer(
 @bp.post("/mediations/<token>/mediator")
 @allow("mediation.speak")
 def answer_mediator(token: str) -> ResponseReturnValue:
-    """Accept or reject the proposed mediator."""
     return _handle_yes_no_answer(token, actions.answer_mediator, no=_(_MEDIATOR_LEAVES))
 
 
 @bp.post("/mediations/<token>/consent")
 @allow("mediation.speak")
 def consent_to_mediator(token: str) -> ResponseReturnValue:
-    """Pass the applicant's request to a mediator."""
     form = forms.Consent(holders=_list_mediators(queries.case(get_actor(), token).mediation.place_id))
     return _handle_case_form(
         token,
@@ -281,7 +269,6 @@ def consent_to_mediator(token: str) -> ResponseReturnValue:
 @bp.post("/mediations/<token>/in-person")
 @allow("mediation.speak")
 def record_in_person(token: str) -> ResponseReturnValue:
-    """Record what the parties told the mediator in person."""
     return _handle_yes_no_answer(
         token, negotiation_actions.record_in_person, yes=_(_ANSWER_FINAL), no=_(_ANSWER_FINAL)
     )
@@ -290,7 +277,6 @@ def record_in_person(token: str) -> ResponseReturnValue:
 @bp.post("/mediations/<token>/recuse")
 @allow("mediation.speak")
 def recuse_mediator(token: str) -> ResponseReturnValue:
-    """Recuse the current user as mediator of the case."""
     return handle_form(
         None,
         lambda at: actions.recuse(get_actor(), queries.case(get_actor(), token), at),
@@ -303,7 +289,6 @@ def recuse_mediator(token: str) -> ResponseReturnValue:
 @bp.post("/mediations/<token>/say")
 @allow("mediation.speak")
 def say_in_mediation(token: str) -> ResponseReturnValue:
-    """Post a message to the other participants of a mediation."""
     form = forms.MessageForm()
     return _handle_case_form(
         token, lambda case, at: negotiation_actions.say(get_actor(), case, form.text.data, at), form, "say"
@@ -313,7 +298,6 @@ def say_in_mediation(token: str) -> ResponseReturnValue:
 @bp.post("/mediations/<token>/sitting")
 @allow("mediation.speak")
 def sitting(token: str) -> ResponseReturnValue:
-    """Announce the time and place of a mediation meeting."""
     form = forms.MeetingForm(prefix="at-")
     return _handle_case_form(
         token,
@@ -326,7 +310,6 @@ def sitting(token: str) -> ResponseReturnValue:
 @bp.post("/mediations/<token>/agreement")
 @allow("mediation.speak")
 def draft_agreement(token: str) -> ResponseReturnValue:
-    """Submit the mediator's draft agreement for signing."""
     form = forms.Agreement(prefix="as-")
 
     def save_draft(case: Case, at: datetime) -> None:
@@ -339,7 +322,6 @@ def draft_agreement(token: str) -> ResponseReturnValue:
 @bp.post("/mediations/<token>/agreement/answer")
 @allow("mediation.speak")
 def answer_agreement(token: str) -> ResponseReturnValue:
-    """Sign the draft agreement, or reopen talks."""
     return _handle_yes_no_answer(
         token, negotiation_actions.answer_agreement, yes=_("协议经双方签署即生效，不得单方面撤回。")
     )
@@ -348,14 +330,12 @@ def answer_agreement(token: str) -> ResponseReturnValue:
 @bp.post("/mediations/<token>/agreement/retract")
 @allow("mediation.speak")
 def retract_agreement(token: str) -> ResponseReturnValue:
-    """Take back the mediator's draft agreement, to correct it."""
     return _handle_case_form(token, lambda case, at: negotiation_actions.retract_draft(get_actor(), case, at))
 
 
 @bp.post("/mediations/<token>/kept")
 @allow("mediation.speak")
 def answer_kept(token: str) -> ResponseReturnValue:
-    """Record whether the current party considers the agreement performed."""
     return _handle_case_form(
         token,
         lambda case, at: negotiation_actions.answer_kept(get_actor(), case, _read_yes_no(), at),
@@ -366,7 +346,6 @@ def answer_kept(token: str) -> ResponseReturnValue:
 @bp.post("/mediations/<token>/leave")
 @allow("mediation.speak")
 def leave_mediation(token: str) -> ResponseReturnValue:
-    """Withdraw from a mediation, which ends it."""
     return _handle_case_form(
         token, lambda case, at: negotiation_actions.leave(get_actor(), case, at), consequence=_(_CASE_ENDS)
     )
@@ -375,7 +354,6 @@ def leave_mediation(token: str) -> ResponseReturnValue:
 @bp.post("/mediations/<token>/fail")
 @allow("mediation.speak")
 def fail_mediation(token: str) -> ResponseReturnValue:
-    """End a mediation without agreement, as its mediator."""
     form = forms.Failure(prefix="no-")
     return _handle_case_form(
         token,

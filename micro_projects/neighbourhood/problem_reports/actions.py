@@ -50,10 +50,7 @@ def report(
     stranger: GuestReporter | None = None,
     resident: RollEntry | None = None,
 ) -> ServiceRequest:
-    """Create, dispatch and return a neighbourhood service request.
-
-    `duty` is a duty list code, `rules.DANGER`, or empty to match by text.
-    """
+    """`duty` is a duty list code, `rules.DANGER`, or empty to match by text."""
     permit(by, "matter.report", place.id, place.path)
     text = clean_public_text(text)
     position, grid = _resolve_location(place, spot)
@@ -95,10 +92,7 @@ def _find_duty_line(place: Place, text: str, duty: str) -> ListLine | None:
 
 
 def _resolve_location(place: Place, spot: Spot) -> tuple[tuple[int, int] | None, Place | None]:
-    """Return (coordinates, grid) for the location of a reported problem; either may be None.
-
-    Raises `Refused` if either is outside the community.
-    """
+    """Return (coordinates, grid); either may be None, but neither may be outside the community."""
     grids = {grid.code: grid for grid in place_queries.grids(place.id)}
     if spot.at is not None:
         map_ = map_queries.in_force(place.id)

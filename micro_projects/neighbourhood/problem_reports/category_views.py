@@ -51,7 +51,6 @@ def suggest_category(place: str) -> Response:
 @bp.post("/matters/<code>/category")
 @allow("matter.reply")
 def change_category(code: str) -> ResponseReturnValue:
-    """Correct the category of the visitor's own report."""
     form = CategoryForm(duties=duty_list_queries.duties(queries.by_code(code).home))
 
     def save_category(service_request: ServiceRequest, at: datetime) -> None:

@@ -27,9 +27,7 @@ from micro_projects.web.access import permit
 
 
 def cluster_similar_requests(matter: ServiceRequest, now: datetime) -> ServiceRequest | None:
-    """Merge recent service requests about the same duty as `matter` into a new, dispatched cluster request if
-    enough people reported it. Return the cluster, or None.
-    """
+    """Merge recent requests about the same duty into a new cluster, if enough people reported it."""
     line = duty_list_queries.line(matter.line_id)
     if line is None:
         return None
@@ -63,9 +61,7 @@ def cluster_similar_requests(matter: ServiceRequest, now: datetime) -> ServiceRe
 
 
 def _list_similar_requests(service_request: ServiceRequest, now: datetime) -> Sequence[ServiceRequest]:
-    """Return the unanswered service requests in `service_request`'s community about the same duty list line that were
-    recently reported or joined.
-    """
+    """Return the community's unanswered requests on the same duty, recently reported or joined."""
     since = now - rules.SIGNAL_WITHIN
     neighbour = get_alias(ServiceRequest, "neighbour")
     joined = select(neighbour.id).where(
@@ -83,7 +79,6 @@ def _list_similar_requests(service_request: ServiceRequest, now: datetime) -> Se
 
 
 def _count_recent_reporters(similar: Sequence[ServiceRequest], now: datetime) -> int:
-    """Count the distinct people who recently reported or joined these service requests."""
     ids = [member.id for member in similar]
     query = select(func.count(ServiceRequest.reporter_id.distinct())).where(
         ServiceRequest.id.in_(ids) | ServiceRequest.joined_id.in_(ids),
@@ -93,7 +88,6 @@ def _count_recent_reporters(similar: Sequence[ServiceRequest], now: datetime) ->
 
 
 def _merge_into_cluster(service_request: ServiceRequest, cluster: ServiceRequest, now: datetime) -> None:
-    """Merge a service request into the cluster `cluster` and notify its reporters."""
     reporter_ids = queries.reporters(service_request)
     add_history_entry(service_request, "join", CLOCK_ACTOR, now, cluster.code)
     service_request.joined_id = service_request.signal_id = cluster.id
@@ -115,28 +109,21 @@ def _repoint_merged_requests(service_request: ServiceRequest) -> None:
 
 
 def select_left_behind() -> Select[int, datetime]:
-    """Build a query for (id, time clustered) of service requests that were merged into a cluster of similar reports
-    but still have others merged into them.
-    """
+    """Select (id, time clustered) of clustered requests that still have others merged into them."""
     neighbour = get_alias(ServiceRequest, "neighbour")
     behind = select(neighbour.id).where(neighbour.joined_id == ServiceRequest.id).exists()
     return select(ServiceRequest.id, ServiceRequest.state_since).where(ServiceRequest.signal_id > 0, behind)
 
 
 def gather(by: Actor, matter: ServiceRequest, now: datetime) -> None:
-    """Move the service requests merged into `matter` to the cluster of similar reports that it joined.
-
-    Called by the scheduler.
-    """
+    """Move the requests merged into `matter` to the cluster that it joined."""
     permit(by, "matter.gather", matter.place_id, matter.path)
     _repoint_merged_requests(matter)
     audit_trail.write_audit_entry(by, "matter.gather", matter.ref, now)
 
 
 def in_charge(signal: ServiceRequest, now: datetime) -> list[str]:
-    """Return the names of the staff responsible for a cluster of similar service requests: holders of its assigned
-    role and of the level above.
-    """
+    """Return the names of the holders of the cluster's assigned role and of the level above."""
     holders = queries.holders(signal.path, None, now)
     offices = (signal.office, ABOVE[signal.office])
     return [

@@ -69,9 +69,6 @@ class ProblemReportForm(Report):
     width = IntegerField(validators=[Optional()])
 
     def __init__(self, *args: Any, grids: Sequence[Place], duties: Iterable[ListLine], **kwargs: Any) -> None:
-        """Build the form for reporting a neighbourhood problem, with `grids` as locations and `duties` as
-        categories.
-        """
         super().__init__(*args, **kwargs)
         self.duties = list(duties)
         self.grid.choices = [
@@ -116,56 +113,41 @@ class ProblemReportForm(Report):
         self.mark(*map_.drawing.to.position((self.x.data + 0.5) * per_pixel, (self.y.data + 0.5) * per_pixel))
 
     def mark(self, lon: int | None, lat: int | None) -> None:
-        """Set the form's hidden position fields."""
         self.lon.data = lon
         self.lat.data = lat
         self.lon.raw_data = self.lat.raw_data = None  # otherwise the submitted values are rendered
 
     def spot(self) -> Spot:
-        """Return the position and grid entered in the form."""
         has_position = self.lon.data is not None and self.lat.data is not None
         return Spot((self.lon.data, self.lat.data) if has_position else None, self.grid.data or "")
 
 
 class ClassifyForm(Form):
-    """Form for choosing the duty list line of a service request."""
-
     duty = SelectField(_l("对应的清单事项"), [require_choice()], choices=[])
 
     def __init__(self, *args: Any, duties: Iterable[ListLine], **kwargs: Any) -> None:
-        """Build the form for classifying a service request under one of `duties`, the lines of the duty list."""
         super().__init__(*args, **kwargs)
         self.duty.choices = choices((line.code, f"{line.name}（{line.unit}）") for line in duties)
 
 
 class CategoryForm(Form):
-    """Form in which a reporter corrects the category of their report."""
-
     duty = SelectField(_l("问题类型"), [require_choice()], choices=[])
 
     def __init__(self, *, duties: Iterable[ListLine], **kwargs: Any) -> None:
-        """Build the form with a danger and the duty list's lines as choices."""
         super().__init__(prefix="category-", **kwargs)
         lines = ((line.code, line.name) for line in duties)
         self.duty.choices = choices([(DANGER, _("有危险，可能伤到人")), *lines])
 
 
 class RequestAssistanceForm(Form):
-    """Form for choosing the level asked to assist."""
-
     office = SelectField(_l("协办层级"), [require_choice()], choices=[])
 
     def __init__(self, *args: Any, levels: Iterable[str], **kwargs: Any) -> None:
-        """Build the form for asking for help with a service request; `levels` are the administrative levels to
-        offer.
-        """
         super().__init__(*args, **kwargs)
         self.office.choices = choices((key, _(LEVELS[key])) for key in levels)
 
 
 class UrgentProjectForm(Form):
-    """Form for requesting or approving an urgent project."""
-
     title = StringField(
         _l("项目名称"), [at_most(LONGEST_TITLE)], description=_l("将用于公示和账目，例如“3栋供水主管抢修”。")
     )
@@ -187,8 +169,6 @@ class UrgentProjectForm(Form):
 
 
 class AssistanceReportForm(Form):
-    """Form in which an assisting level reports its work."""
-
     text = TextAreaField(
         _l("协办情况"),
         [required(_l("请填写内容，一两句话即可。")), at_most(LONGEST)],

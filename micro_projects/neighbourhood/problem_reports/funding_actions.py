@@ -36,9 +36,7 @@ from micro_projects.web.access import permit
 
 
 def mark_needs_funding(by: Actor, matter: ServiceRequest, text: str, now: datetime) -> None:
-    """Mark a service request as needing funding, so any resident on the roll can make it a proposal within four
-    weeks.
-    """
+    """Any resident on the roll can then make the request a proposal within four weeks."""
     permit(by, "matter.price", matter.place_id, matter.path)
     require(handles(by, matter), service_request_rules.NOT_YOURS)
     require(matter.kind != "defect", rules.FIRM_PAYS)
@@ -83,7 +81,6 @@ def propose(by: Actor, matter: ServiceRequest, now: datetime) -> Proposal:
 
 
 def _link_to_proposal(proposal: Proposal, service_request: ServiceRequest, by: Actor, now: datetime) -> None:
-    """Link a service request to the proposal `proposal`, suspend its deadline and notify the other reporters."""
     add_history_entry(service_request, "propose", by, now)
     service_request.proposal_id = proposal.id
     apply_transition(service_request, MACHINE, "propose", by=by, at=now, proposal=proposal.id)
@@ -98,9 +95,7 @@ def _link_to_proposal(proposal: Proposal, service_request: ServiceRequest, by: A
 
 
 def _is_decided_by_council(proposal: Proposal) -> bool:
-    """Return whether the council rather than residents decides the proposal, by cycle rules or because of low
-    turnout.
-    """
+    """The council decides instead of residents by the cycle's rules, or because of low turnout."""
     row = round_queries.on_ballot_of(proposal.id)
     return (row[1] if row else proposal_queries.cycle_of(proposal).pack).resolve_by == "council"
 

@@ -28,7 +28,6 @@ from micro_projects.web.preview import publish
 @bp.post("/matters/<code>/price")
 @allow("matter.price")
 def price(code: str) -> ResponseReturnValue:
-    """Mark a service request as needing funding."""
     form = Reason(prefix="price-")
     return handle_request_form(
         code,
@@ -43,19 +42,16 @@ def price(code: str) -> ResponseReturnValue:
 @bp.post("/matters/<code>/urgent")
 @allow("proposal.urge")
 def urgent(code: str) -> ResponseReturnValue:
-    """Order an urgent project for a service request that cannot wait for the vote."""
     return _handle_urgent_form(code, urgent_actions.order)
 
 
 @bp.post("/matters/<code>/urgent/request")
 @allow("matter.request_urgent")
 def request_urgent_project(code: str) -> ResponseReturnValue:
-    """Ask the officers to approve an urgent project."""
     return _handle_urgent_form(code, urgent_actions.request_approval)
 
 
 def _handle_urgent_form(code: str, action: Callable[..., object]) -> ResponseReturnValue:
-    """Pass the details of an urgent project to the action that requests or orders it."""
     form = UrgentProjectForm(prefix="urgent-")
 
     def read_request() -> Values:
@@ -64,7 +60,6 @@ def _handle_urgent_form(code: str, action: Callable[..., object]) -> ResponseRet
 
     @guard_edit(form, read_request)
     def submit_details(service_request: ServiceRequest, at: datetime) -> None:
-        """Call the action with the form's values."""
         details = (form.why.data, form.wish.data, form.kind.data, form.estimate.data)
         early = {"repaired_on": form.repaired_on.data, "early_reason": form.early_reason.data or ""}
         extra = early if action is urgent_actions.order else {}
@@ -76,7 +71,6 @@ def _handle_urgent_form(code: str, action: Callable[..., object]) -> ResponseRet
 @bp.post("/matters/<code>/urgent/decline")
 @allow("proposal.urge")
 def decline_urgent_project(code: str) -> ResponseReturnValue:
-    """Decline a worker's request for an urgent project."""
     form = Reason(prefix="decline-")
     return handle_request_form(
         code,
@@ -91,7 +85,6 @@ def decline_urgent_project(code: str) -> ResponseReturnValue:
 @bp.post("/matters/<code>/propose")
 @allow("matter.propose")
 def propose(code: str) -> ResponseReturnValue:
-    """Create a draft proposal from a service request and redirect to its edit page."""
     return handle_form(
         None,
         lambda at: funding_actions.propose(get_actor(), queries.by_code(code), at),

@@ -29,7 +29,6 @@ from micro_projects.web.access import permit
 
 
 def classify(by: Actor, matter: ServiceRequest, duty: str, now: datetime) -> None:
-    """Classify an unmatched service request under the duty list line `duty` and reassign it accordingly."""
     permit(by, "matter.sort", matter.place_id, matter.path)
     _require_handler(by, matter)
     require(matter.about_id is None and matter.line_id is None, rules.SORTED)
@@ -66,7 +65,6 @@ def may_change_category(
 
 
 def change_category(by: Actor, matter: ServiceRequest, duty: str, now: datetime) -> None:
-    """Reassign the actor's own report under another duty list line, or as a danger."""
     permit(by, "matter.reply", matter.place_id, matter.path)
     require(may_change_category(by, matter, queries.list_history_entries(matter.id)), rules.CATEGORY_FIXED)
     line = next(
@@ -101,7 +99,6 @@ def ask_help(by: Actor, matter: ServiceRequest, office: str, now: datetime) -> N
 
 
 def report_assistance(by: Actor, matter: ServiceRequest, text: str, now: datetime) -> None:
-    """Record what an assisting level did for a service request."""
     permit(by, "matter.do_part", matter.place_id, matter.path)
     MACHINE.target(matter.state, "answer")
     office = next(
@@ -118,6 +115,5 @@ def report_assistance(by: Actor, matter: ServiceRequest, text: str, now: datetim
 
 
 def _require_handler(by: Actor, service_request: ServiceRequest) -> None:
-    """Raise `Refused` unless the actor handles the service request and it still awaits an answer."""
     require(handles(by, service_request), service_request_rules.NOT_YOURS)
     MACHINE.target(service_request.state, "answer")

@@ -22,7 +22,6 @@ from micro_projects.web.context import get_actor
 @bp.post("/matters/<code>/sort")
 @allow("matter.sort")
 def sort(code: str) -> ResponseReturnValue:
-    """Classify a service request under a duty list line."""
     form = ClassifyForm(prefix="sort-", duties=duty_list_queries.duties(queries.by_code(code).home))
     return handle_request_form(
         code,
@@ -38,7 +37,6 @@ def sort(code: str) -> ResponseReturnValue:
 @bp.post("/matters/<code>/help")
 @allow("matter.ask_help")
 def ask_help(code: str) -> ResponseReturnValue:
-    """Ask another level to assist with a service request."""
     form = RequestAssistanceForm(prefix="help-", levels=LEVELS)
     return handle_request_form(
         code,
@@ -54,7 +52,6 @@ def ask_help(code: str) -> ResponseReturnValue:
 @bp.post("/matters/<code>/part")
 @allow("matter.do_part")
 def do_part(code: str) -> ResponseReturnValue:
-    """Submit an assisting level's report of its work."""
     form = AssistanceReportForm(prefix="part-")
     return handle_request_form(
         code,

@@ -23,7 +23,6 @@ MOST = 50
 
 
 def phone_tasks(actor: Actor, now: datetime) -> list[Task]:
-    """Return the service requests awaiting a worker's answer as mobile tasks, earliest deadline first."""
     offices = [(holding.role, holding.path) for holding in actor.holdings if holding.role == "worker"]
     if not offices:
         return []
@@ -43,10 +42,7 @@ def phone_tasks(actor: Actor, now: datetime) -> list[Task]:
 
 
 def page(matter: ServiceRequest, who: Actor) -> str:
-    """Render the mobile page for answering a service request offline.
-
-    Only the handler sees the report text, and never hidden text.
-    """
+    """Only the handler sees the report's text on this offline page, and never hidden text."""
     is_handler = matter.state == "dispatched" and handles(who, matter)
     history = queries.load_history(matter)
     reports = [entry for entry in history if is_handler and entry.act in ("report", "deny") and entry.text]

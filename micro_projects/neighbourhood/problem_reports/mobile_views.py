@@ -19,14 +19,12 @@ from micro_projects.web.optimistic_lock import require_unchanged
 @bp.get("/supervise/matters/<code>")
 @allow("matter.answer")
 def phone_answer(code: str) -> ResponseReturnValue:
-    """Show the mobile answer form for a service request."""
     return mobile_pages.page(queries.by_code(code), get_actor())
 
 
 @bp.post("/supervise/matters/<code>")
 @allow("matter.answer")
 def send_answer(code: str) -> ResponseReturnValue:
-    """Receive an answer from a mobile phone, possibly written offline."""
     service_request = queries.by_code(code)
     form = Answer()
 

@@ -144,8 +144,6 @@ class Spot(NamedTuple):
 
 
 class HistoryEntry(Protocol):
-    """The attributes of a history entry that `list_pending_assistance` needs."""
-
     @property
     def act(self) -> str: ...
     @property
@@ -153,9 +151,7 @@ class HistoryEntry(Protocol):
 
 
 def list_pending_assistance(turns: Iterable[HistoryEntry]) -> list[str]:
-    """Return the administrative levels that, by a service request's history `turns`, were asked to assist and have
-    not replied, in the order asked.
-    """
+    """Return the levels that were asked to assist and have not replied, in the order asked."""
     pending: dict[str, None] = {}
     for entry in turns:
         if entry.act == "invite":

@@ -23,9 +23,7 @@ MOST = 100
 
 
 def build_timeline(matter: ServiceRequest) -> list[dict[str, Any]]:
-    """Return the timeline entries linking a service request to its proposal and project; empty if there is no such
-    link.
-    """
+    """Return the entries that link a request to its proposal and project, if any."""
     proposal_id = matter.proposal_id or _find_proposal_id(matter)
     if proposal_id is None:
         return []
@@ -42,28 +40,23 @@ def build_timeline(matter: ServiceRequest) -> list[dict[str, Any]]:
 
 
 def _find_proposal_id(service_request: ServiceRequest) -> int | None:
-    """Return the id of the proposal behind the project that the request concerns, or None."""
     if service_request.about_id is None:
         return None
     return db.session.scalar(select(Project.proposal_id).where(Project.id == service_request.about_id))
 
 
 def _iter_proposal_items(proposal: Any) -> Iterator[dict[str, Any]]:
-    """Yield the timeline entries of a proposal, starting with its title."""
     yield {"title": _("提案：%(title)s", title=proposal.title), "url": f"/proposals/{proposal.code}"}
     yield from proposal_life(proposal)
 
 
 def _list_linked_history(proposal_id: int) -> list[tuple[ServiceRequest, ServiceRequestEvent]]:
-    """Return the (request, history entry) pairs of requests that led to a proposal or reported its project
-    unsolved.
-    """
+    """Return (request, entry) for requests that led to a proposal or reported its project unsolved."""
     return [(row[0], row[1]) for row in db.session.execute(*_select_linked_history(proposal_id))]
 
 
 @built_once
 def _select_linked_history(proposal_id: int) -> Select[ServiceRequest, ServiceRequestEvent]:
-    """Build the query for the history of service requests linked to a proposal or its project."""
     project = select(Project.id).where(Project.proposal_id == proposal_id).scalar_subquery()
     return (
         select(ServiceRequest, ServiceRequestEvent)
@@ -81,7 +74,6 @@ def _select_linked_history(proposal_id: int) -> Select[ServiceRequest, ServiceRe
 
 
 def _to_timeline_item(service_request: ServiceRequest, entry: ServiceRequestEvent) -> dict[str, Any]:
-    """Convert a service request's history entry to a timeline entry."""
     is_unsolved_report = entry.act == "report" and service_request.kind == "unsolved"
     return {
         "when": moment(entry.at),

@@ -132,10 +132,7 @@ def order(
     repaired_on: date | None = None,
     early_reason: str = "",
 ) -> Proposal:
-    """Order an urgent project for a service request and return its proposal.
-
-    Its author is a record that stands for the community, so that nobody is recused from carrying it out.
-    """
+    """The proposal's author stands for the community, so that nobody is recused from carrying it out."""
     permit(by, "proposal.urge", matter.place_id, matter.path)
     cycle = _find_paying_cycle(matter, now)
     add_history_entry(matter, "price", by, now, clean_public_text(why), office="officer")
@@ -168,9 +165,7 @@ def order(
 
 
 def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
-    """Handle the end of an urgent order's public notice (kind E8): create the project and close its service
-    requests, or resume them if the council refused it. Other notice kinds are ignored.
-    """
+    """After notice E8, create the project and close its requests, or resume them if it was refused."""
     if kind != "E8":
         return
     proposal = proposal_queries.by_id(subject_id)

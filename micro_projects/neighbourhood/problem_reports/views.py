@@ -37,7 +37,6 @@ from micro_projects.web.transactions import begin_create
 @bp.get("/c/<place>/matters/new")
 @allow("matter.report")
 def trouble(place: str) -> ResponseReturnValue:
-    """Show the form for reporting a neighbourhood problem."""
     community = place_queries.community(place)
     line = request.args.get("line", "")
     return _render_report_page(
@@ -49,7 +48,6 @@ def trouble(place: str) -> ResponseReturnValue:
 @bp.post("/c/<place>/matters/new")
 @allow("matter.report")
 def trouble_post(place: str) -> ResponseReturnValue:
-    """Submit a neighbourhood problem. Anonymous reports are rate limited by IP address."""
     community = place_queries.community(place)
     signed_in = get_actor_or_none() is not None
     if "map" in request.args:  # a pending photo is tied to one URL
@@ -64,12 +62,10 @@ def trouble_post(place: str) -> ResponseReturnValue:
 @bp.post("/c/<place>/matters/where")
 @allow("matter.report")
 def where(place: str) -> ResponseReturnValue:
-    """Re-render the report form with the clicked map position marked."""
     return _render_after_map_click(place_queries.community(place))
 
 
 def _render_after_map_click(community: Place) -> ResponseReturnValue:
-    """Re-render the report form after a map click, preserving any uploaded photo."""
     form = _build_report_form(community)
     form.press(map_queries.in_force(community.id))
     is_anonymous_upload = get_actor_or_none() is None and request.files.get(form.photo.name)
@@ -81,13 +77,11 @@ def _render_after_map_click(community: Place) -> ResponseReturnValue:
 
 
 def _submit_report(community: Place, form: ProblemReportForm) -> ResponseReturnValue:
-    """Validate the report form, create the service request and redirect to it."""
     by = get_actor_or_none()
     guest = form.stranger(get_actor_or_none() is not None)
     resident_ref = form.resident.data if "resident" in form else None
 
     def create_request(at: datetime, known: Hit | None) -> ServiceRequest:
-        """Create the service request, for the assisted resident `known` if given."""
         return actions.report(
             by or VISITOR,
             community,
@@ -101,7 +95,6 @@ def _submit_report(community: Place, form: ProblemReportForm) -> ResponseReturnV
         )
 
     def build_result_url(service_request: ServiceRequest) -> str:
-        """Remember a reporter without an account in the session and return the request's URL."""
         if guest is not None and not resident_ref:
             guest_reporters.remember_reporter(service_request.reporter_id)
         return url_for("neighbourhood.matter", code=service_request.code, sent=1)
@@ -122,7 +115,6 @@ def _apply_rate_limit(limiter: Callable[[str], None]) -> tuple[Sequence[str], in
 
 
 def _build_report_form(community: Place, **kwargs: Any) -> ProblemReportForm:
-    """Build the problem report form for the current user, with the community's grids and duties."""
     actor = get_actor_or_none()
     worker = may(actor, "matter.help", community.id, community.path)
     return ProblemReportForm(
@@ -135,7 +127,6 @@ def _build_report_form(community: Place, **kwargs: Any) -> ProblemReportForm:
 
 
 def _render_report_page(community: Place, form: ProblemReportForm, extra: Any = ()) -> Response:
-    """Render the problem report form with its map, allowing geolocation and dropping an out-of-area position."""
     map_ = map_queries.in_force(community.id)
     spot = form.spot().at
     if map_ and spot and not map_.map.extent.holds(*spot):
@@ -162,11 +153,9 @@ def _render_report_page(community: Place, form: ProblemReportForm, extra: Any = 
 @bp.post("/matters/<code>/also")
 @allow("matter.report")
 def also(code: str) -> ResponseReturnValue:
-    """Add the current visitor as a reporter of an existing problem ("me too")."""
     by = get_actor_or_none()
 
     def build_result_url(service_request: ServiceRequest) -> str:
-        """Remember an anonymous reporter in the session and return the URL of the merged request."""
         if by is None:
             guest_reporters.remember_reporter(service_request.reporter_id)
         target = queries.by_id(

@@ -41,8 +41,6 @@ FOLLOW_CODE = "follow_code"
 
 
 class GuestReporter(NamedTuple):
-    """The optional name and contact details of a reporter without an account."""
-
     name: str = ""
     contact: str = ""
 
@@ -58,10 +56,7 @@ def report(
     stranger: GuestReporter | None = None,
     resident: RollEntry | None = None,
 ) -> ServiceRequest:
-    """Create, dispatch and return a service request about a project.
-
-    `stranger` is a reporter without an account; `resident` is a roll entry on whose behalf a worker reports.
-    """
+    """`stranger` is a reporter without an account; `resident` is a roll entry a worker reports for."""
     require(topic in rules.TOPICS, rules.NO_TOPIC)
     text = clean_public_text(text)
     reporting = resolve_reporter(by, about.place_id, about.path, pack_of(about), now, stranger, resident)
@@ -117,9 +112,7 @@ def resolve_reporter(
 def record_report(
     made: ServiceRequest, who: ReporterContext, text: str, photo: StoredUpload | None, now: datetime
 ) -> None:
-    """Store the reporter's text and photo as the first history entry of the service request `made`, register it for
-    moderation and write the audit entry.
-    """
+    """Store the text and photo as the first history entry, register it for moderation and audit it."""
     reporter, helper, is_public = who
     is_held = (text != ME_TOO or photo is not None) and holding.covers_text(text, made.place_id)
     is_public |= is_held  # one review is enough for a visitor's text
@@ -143,9 +136,7 @@ def record_report(
 
 
 def open_unsolved(project: Project, by: Actor, now: datetime) -> None:
-    """Open and dispatch a service request for a project that residents judged ineffective, and notify the person
-    who wanted the project. Does nothing if one is already open.
-    """
+    """Open one request for a project that residents judged ineffective, and notify whoever wanted it."""
     if queries.has_open(project.id, "unsolved"):
         return
     service_request = _register_project_request(
@@ -165,9 +156,7 @@ def open_unsolved(project: Project, by: Actor, now: datetime) -> None:
 
 
 def _find_initiator_id(project: Project, now: datetime) -> int:
-    """Return the id of the person who wanted the project: its author or, if urgent, the first reporter with a
-    login, failing that a worker.
-    """
+    """Return the author or, if urgent, the first reporter with a login, failing that a worker."""
     if (
         project.proposal_id is None or project.author_id is None
     ):  # imported: whoever took it over follows it up
@@ -194,21 +183,18 @@ def clean_public_text(text: str) -> str:
 
 
 def _create_guest_reporter(by: Actor, guest: GuestReporter, now: datetime) -> Actor:
-    """Create a person with a tracking code and encrypted name and contact details; return them as an actor."""
     code = base32.generate_code(rules.CODE_LENGTH)
     person = people_actions.add_person(by, guest.name, now, contact=guest.contact, follow_code=code)
     return Actor(person.id, person.public_name)
 
 
 def _build_resident_actor(resident: RollEntry | None) -> Actor | None:
-    """Return the actor for a roll entry, or None if there is no entry."""
     if resident is None:
         return None
     return Actor(resident.person_id, people_queries.names([resident.person_id])[resident.person_id])
 
 
 def _find_warranty_contractor_id(project: Project, now: datetime) -> int | None:
-    """Return the id of the contractor whose warranty covers the project today, or None."""
     covered = rules.in_warranty(project.in_use_on, project.retention_until, now.astimezone(ZONE).date())
     contract = project_queries.newest_contract(project.id) if covered else None
     return contract.contractor_id if contract else None
@@ -217,7 +203,6 @@ def _find_warranty_contractor_id(project: Project, now: datetime) -> int | None:
 def _register_project_request(
     project: Project, kind: str, topic: str, reporter_id: int, contractor_id: int | None, now: datetime
 ) -> ServiceRequest:
-    """Allocate a code and insert a service request about a project."""
     code = f"{project.code}-M{queries.next_number(project.id)}"
     subject = audit_trail.new_subject("matter", code, project.place_id, project.path, project.cycle_id)
     return register(
@@ -235,7 +220,6 @@ def _register_project_request(
 
 
 def register(subject: SubjectRow, now: datetime, **known: Any) -> ServiceRequest:
-    """Insert and return a service request in its initial state (立案), with `known` as column values."""
     service_request = ServiceRequest(
         id=subject.id,
         subject=subject,
@@ -255,7 +239,6 @@ def register(subject: SubjectRow, now: datetime, **known: Any) -> ServiceRequest
 
 
 def _dispatch_by_topic(service_request: ServiceRequest, now: datetime) -> None:
-    """Dispatch a service request to the role responsible for its kind and topic."""
     dispatch(service_request, rules.get_initial_office(service_request.kind, service_request.topic), now)
 
 

@@ -25,9 +25,7 @@ from micro_projects.neighbourhood.service_requests.queries import OPEN
 
 
 def select_forgotten(ended: Moment) -> Select[int]:
-    """Build a query for people known only by a tracking code whose service requests and objections all ended by
-    `ended`.
-    """
+    """Select people known only by a tracking code whose requests and objections all ended by `ended`."""
     own_request = get_alias(ServiceRequest, "own")
     has_request = exists().where(
         own_request.reporter_id == PersonSecret.person_id,
@@ -47,13 +45,11 @@ def select_forgotten(ended: Moment) -> Select[int]:
 
 
 def forgotten(now: datetime) -> Iterator[Due]:
-    """Yield job items for the next batch of people whose personal data is due for erasure."""
     for person_id in db.session.scalars(select_forgotten(now - KEPT).limit(AT_ONCE)).all():
         yield Due(str(person_id), now)
 
 
 def forget(due: Due, now: datetime) -> None:
-    """Erase the personal data of the person named by `due`, after checking it is still due."""
     is_this_person = PersonSecret.person_id == int(due.key)
     require_due(db.session.scalar(select_forgotten(now - KEPT).where(is_this_person)))
     forget_person(CLOCK_ACTOR, int(due.key), now)

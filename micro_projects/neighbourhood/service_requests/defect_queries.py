@@ -16,7 +16,6 @@ from micro_projects.neighbourhood.service_requests.rules import HOLDING
 
 
 def open_defects(project_id: int) -> list[int]:
-    """Return the ids of the defects that block the release of a project's retention."""
     return [defect.id for defect in open_defect_rows(project_id)]
 
 
@@ -26,18 +25,13 @@ def open_defect_rows(project_id: int) -> Sequence[ServiceRequest]:
 
 
 def defects_passed_on(project_id: int) -> list[tuple[ServiceRequest, datetime | None]]:
-    """Return a project's blocking defects, each with when it was last passed to the contractor, or None.
-
-    For a danger that the contractor reported itself, the time of that report is used.
-    """
+    """Give when each defect was last passed to the contractor or, for a danger, reported by it."""
     return [(row[0], row[1]) for row in db.session.execute(*_select_defects_passed_on(project_id))]
 
 
 @built_once
 def _select_defects_passed_on(project_id: int) -> Select[ServiceRequest, datetime]:
-    """Build the query for a project's open warranty defects, each with when it was last passed to the contractor
-    or, for a danger, reported by the contractor itself.
-    """
+    """Select when each open defect was last passed to the contractor or, for a danger, reported by it."""
     conditions = (ServiceRequestEvent.matter_id == ServiceRequest.id, ServiceRequestEvent.act == "pass_on")
     own_report = get_alias(ServiceRequest, "own")
     passed_at = select(func.max(ServiceRequestEvent.at)).where(*conditions)
@@ -68,7 +62,6 @@ def count_contractor_defects(firm_id: int) -> tuple[int, int, int]:
 
 @built_once
 def _select_contractor_defects(firm_id: int) -> Select[int, int, int]:
-    """Build the query for a contractor's reported, repaired and overdue defect counts."""
     late = _was_overdue_with("contractor")
     repaired = and_(
         ServiceRequest.answered_at.is_not(None),

@@ -86,10 +86,7 @@ def assign_all(
 
 
 def invite(matter: ServiceRequest, office: str, by: Actor, now: datetime) -> bool:
-    """Ask the administrative level `office` to assist with a service request, notify its staff and return True.
-
-    Return False, doing nothing, if that falls to the role already handling the request.
-    """
+    """Ask the level `office` to assist; return False if that falls to the role already handling it."""
     holders = queries.holders(matter.path, matter.firm_id, now, in_grid=matter.grid_id is not None)
     recused = get_recused_ids(matter, holders.names)
     office = rules.first_free(office, holders.by_office, recused)
@@ -102,9 +99,7 @@ def invite(matter: ServiceRequest, office: str, by: Actor, now: datetime) -> boo
 
 
 def _get_answer_days(service_request: ServiceRequest) -> int:
-    """Return the working days allowed for an answer: from the duty list unless dangerous, otherwise from the cycle
-    rules.
-    """
+    """Return working days: from the duty list unless dangerous, otherwise from the cycle's rules."""
     duty = duty_list_queries.line(service_request.line_id) if service_request.topic != "danger" else None
     if duty is not None and duty.days is not None:
         return duty.days
@@ -130,9 +125,7 @@ def get_recused_ids(
     reporters: set[int] | None = None,
     complaint: str | None = None,
 ) -> set[int]:
-    """Return the ids of people recused from a service request: its reporters, anyone whom it names and, for
-    integrity complaints, anyone interested. Pass what is already loaded.
-    """
+    """Recuse the reporters, anyone named and, for integrity complaints, anyone interested."""
     recused = set(queries.reporters(matter) if reporters is None else reporters)
     complaint = queries.get_complaint_text(matter) if complaint is None else complaint
     recused |= {person for person, name in names.items() if names_person(complaint, name)}
@@ -177,10 +170,7 @@ def find_paper_provider(by: Actor | None, matter: ServiceRequest) -> Contractor 
 
 
 def answers_as(by: Actor, office: str, matter: ServiceRequest) -> bool:
-    """Return whether the actor holds the role `office` for the request's area.
-
-    ``grid`` means a worker of that exact grid.
-    """
+    """Return whether the actor holds `office` for the area; `grid` means a worker of that exact grid."""
     if office == "grid":
         return any(holding.role == "worker" and holding.path == matter.path for holding in by.holdings)
     return by.holds(frozenset({office}), matter.home)
@@ -199,11 +189,7 @@ def add_history_entry(
     office: str = "",
     day: date | None = None,
 ) -> ServiceRequestEvent:
-    """Insert and return a history entry of a service request.
-
-    Call it before the state transition, because triggers check the history. `office` names an assisting role
-    instead of the assigned one.
-    """
+    """Call this before the transition, as triggers check the history; `office` is an assisting role."""
     entry = build_history_entry(
         matter, act, by, now, text, file_id=file_id, helper=helper, shown=shown, office=office, day=day
     )

@@ -25,13 +25,10 @@ from micro_projects.web.forms import Form, ValidationError, at_most, require_cho
 
 
 def choices(named: Iterable[tuple[str, str]]) -> list[SelectChoice]:
-    """Build select choices with a blank first option, so nothing is preselected for an irreversible step."""
     return [SelectChoice("", _l("请选择")), *(SelectChoice(value, name) for value, name in named)]
 
 
 class Report(Form):
-    """Form for reporting a problem. Its fields depend on whether the user is signed in and is a worker."""
-
     topic = RadioField(
         _l("问题类型"),
         [require_choice()],
@@ -51,11 +48,7 @@ class Report(Form):
     contact = StringField(_l("电话或其他联系方式"), [at_most(100)])
 
     def __init__(self, *args: Any, signed_in: bool, worker: bool, **kwargs: Any) -> None:
-        """Build the form for reporting a problem.
-
-        Only a community `worker` gets the fields for reporting on someone's behalf; other `signed_in` users are not
-        asked for a name or contact details.
-        """
+        """Only a `worker` can report for someone; other `signed_in` users give no name or contact."""
         super().__init__(*args, **kwargs)
         if not worker:
             del self.helping, self.resident
@@ -63,7 +56,6 @@ class Report(Form):
             del self.name, self.contact
 
     def validate_helping(self, field: BooleanField) -> None:
-        """Require the "on behalf of" box when a worker enters someone's name or contact details."""
         if (self.name.data or self.contact.data) and not (field.data or self.resident.data):
             raise ValidationError(
                 _l("如所填称呼或电话属于其他居民，请勾选此项；如为您本人反映，请清空这两栏。")
@@ -77,8 +69,6 @@ class Report(Form):
 
 
 class TrackingCodeForm(Form):
-    """Form for entering a report's tracking code."""
-
     code = StringField(
         _l("查询码"),
         [required(_l("请输入反映问题时获得的查询码。")), at_most(40)],
@@ -87,8 +77,6 @@ class TrackingCodeForm(Form):
 
 
 class Answer(Form):
-    """Form for answering a service request."""
-
     text = TextAreaField(
         _l("答复"),
         [required(_l("请填写内容，一两句话即可。")), at_most(rules.LONGEST)],
@@ -105,8 +93,6 @@ class RepairAnswer(Answer, RealDay):
 
 
 class Reason(Form):
-    """Form for the public reason behind a handling step."""
-
     text = TextAreaField(
         _l("理由"),
         [required(_l("请填写内容，一两句话即可。")), at_most(rules.LONGEST)],
@@ -115,10 +101,7 @@ class Reason(Form):
 
 
 class Reply(Form):
-    """Form in which the reporter says whether the problem is solved.
-
-    Between the two questions it only offers reopening.
-    """
+    """Ask whether the problem is solved; between the two questions, only offer reopening."""
 
     solved = RadioField(
         _l("问题是否已解决？"),
@@ -152,8 +135,6 @@ class Reply(Form):
 
 
 class Join(Form):
-    """Form for choosing the service request to merge into."""
-
     other = SelectField(_l("与之重复的事项"), [require_choice()], choices=[])
 
     def __init__(self, *args: Any, others: Sequence[tuple[str, str]], **kwargs: Any) -> None:

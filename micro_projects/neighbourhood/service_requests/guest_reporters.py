@@ -19,10 +19,7 @@ _FOLLOWED = "followed"
 
 
 def count_report(address: str) -> None:
-    """Count an anonymous report from an IP address, before its photo is processed.
-
-    Raises `Refused` (429) over the rate limit.
-    """
+    """Count an anonymous report against its IP address's limit, before its photo is processed."""
     record_attempt({f"report|{address}": rules.PER_ADDRESS, "report": rules.FROM_ALL}, rules.TOO_MANY)
 
 
@@ -32,10 +29,7 @@ def count_photo(address: str) -> None:
 
 
 def find_by_tracking_code(code: str, address: str) -> int:
-    """Return the id of the reporter without an account who has this tracking code, or raise `Refused`.
-
-    Wrong codes are rate limited by IP `address`.
-    """
+    """Return the reporter's id. Wrong codes are rate-limited by IP `address`."""
     normalized = base32.normalize_code(code)
     require(base32.is_valid_code(normalized, rules.CODE_LENGTH), rules.MISTYPED, length=rules.CODE_LENGTH)
     person = queries.person_with(FOLLOW_CODE, normalized)
@@ -61,10 +55,8 @@ def get_remembered_reporter() -> Actor | None:
 
 
 def forget_reporter() -> None:
-    """Remove the remembered reporter from the session."""
     session.pop(_FOLLOWED, None)
 
 
 def code_of(person_id: int) -> str:
-    """Return a person's tracking code, grouped for display."""
     return base32.grouped(queries.secret(person_id, FOLLOW_CODE) or "", rules.CODE_GROUP)

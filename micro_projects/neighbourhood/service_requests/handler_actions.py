@@ -128,22 +128,18 @@ def pass_on(by: Actor, matter: ServiceRequest, text: str, now: datetime) -> None
 
 
 def is_reported_by_contractor(matter: ServiceRequest) -> bool:
-    """Return whether the contractor's representative is a reporter, in which case the contractor cannot handle the
-    request.
-    """
+    """If its representative is a reporter, the contractor cannot handle the request."""
     return matter.firm_id is not None and award_queries.get_representative_id(
         matter.firm_id
     ) in queries.reporters(matter)
 
 
 def _require_open(by: Actor, service_request: ServiceRequest) -> None:
-    """Raise `Refused` unless the actor handles the service request and it still awaits an answer."""
     require(handles(by, service_request), rules.NOT_YOURS)
     MACHINE.target(service_request.state, "answer")
 
 
 def _reassign(by: Actor, service_request: ServiceRequest, act: str, office: str, now: datetime) -> None:
-    """Reassign the service request to the role `office` and write audit entry `act`."""
     previous_office = service_request.office
     assign(service_request, office, now)
     audit_trail.write_audit_entry(
@@ -183,9 +179,7 @@ def show(by: Actor, matter: ServiceRequest, now: datetime) -> None:
 
 
 def may_show(by: Actor | None, matter: ServiceRequest) -> bool:
-    """Return whether the actor may publish unreviewed text: the assigned role, the moderator or (except for
-    integrity complaints) a worker.
-    """
+    """The assigned role, the moderator or (bar integrity complaints) a worker may publish the text."""
     if by is None or by.person_id is None:
         return False
     offices = {

@@ -29,7 +29,6 @@ from micro_projects.web.transactions import begin_form_write, begin_write
 @bp.post("/matters/<code>/answer")
 @allow("matter.answer")
 def answer(code: str) -> ResponseReturnValue:
-    """Submit the handler's answer to a service request, or a progress update."""
     form = RepairAnswer()
 
     def save_answer(service_request: ServiceRequest, at: datetime) -> None:
@@ -53,7 +52,6 @@ def answer(code: str) -> ResponseReturnValue:
 @bp.post("/matters/<code>/return")
 @allow("matter.return")
 def send_back(code: str) -> ResponseReturnValue:
-    """Send a service request one level up, with a reason."""
     form = Reason(prefix="back-")
     return handle_request_form(
         code,
@@ -68,7 +66,6 @@ def send_back(code: str) -> ResponseReturnValue:
 @bp.post("/matters/<code>/pass-on")
 @allow("matter.pass_on")
 def pass_on(code: str) -> ResponseReturnValue:
-    """Pass a service request to the contractor for repair."""
     form = Reason(prefix="on-")
     return handle_request_form(
         code,
@@ -81,7 +78,6 @@ def pass_on(code: str) -> ResponseReturnValue:
 @bp.post("/matters/<code>/join")
 @allow("matter.join")
 def join(code: str) -> ResponseReturnValue:
-    """Merge a service request into a duplicate."""
     form = Join(others=queries.others_open(queries.by_code(code)))
     return handle_request_form(
         code,
@@ -102,7 +98,6 @@ def handle_request_form(
     """
 
     def run_if_unchanged(at: datetime) -> None:
-        """Run `do` unless a reporter has written more since the page was loaded."""
         service_request = queries.by_code(code)
         require_unchanged(queries.get_history_version(queries.load_history(service_request)))
         do(service_request, at)
@@ -125,7 +120,6 @@ def _render_request_page(code: str, **context: Any) -> str:
 @bp.post("/matters/<code>/show")
 @allow("matter.show")
 def show(code: str) -> ResponseReturnValue:
-    """Publish the unreviewed text of a reporter without an account."""
     return handle_request_form(
         code,
         "show",
@@ -138,7 +132,6 @@ def show(code: str) -> ResponseReturnValue:
 @bp.post("/matters/<code>/contact")
 @allow("matter.reveal")
 def reveal(code: str) -> ResponseReturnValue:
-    """Show the reporter's contact details to the handler; the access is audited."""
     return handle_form(
         None,
         lambda at: handler_actions.reveal(get_actor(), queries.by_code(code), at),

@@ -48,7 +48,6 @@ assert set(CLOSED) == MACHINE.finals
 
 
 def opened(matter: ServiceRequest, now: datetime) -> None:
-    """Log publicly that a service request was reported and dispatched."""
     params = {"about": matter.about_code} if matter.about_id else {}
     message = build_message(OPENED[matter.kind], **params, matter=matter.code, due=matter.due_at)
     project = {"project": matter.about_code} if matter.about_id else {}
@@ -56,13 +55,11 @@ def opened(matter: ServiceRequest, now: datetime) -> None:
 
 
 def answered(matter: ServiceRequest, now: datetime, done_on: date | None = None) -> None:
-    """Log publicly that a service request was answered, by which role, and the real day of a repair."""
     facts = {"done_on": done_on.isoformat()} if done_on else {}
     _disclose_request("matter.answered", matter, build_message(ANSWERED, matter=matter.code), now, **facts)
 
 
 def reopened(matter: ServiceRequest, now: datetime) -> None:
-    """Log publicly that a service request was reopened because its reporter says it is unsolved."""
     message = build_message(REOPENED, matter=matter.code, due=matter.due_at)
     _disclose_request(
         "matter.reopened", matter, message, now, until=_format_deadline(matter), reopened=matter.reopened
@@ -77,22 +74,17 @@ def closed(matter: ServiceRequest, now: datetime, other: str = "") -> None:
 
 
 def costly(matter: ServiceRequest, now: datetime, *, throughout: bool = True) -> None:
-    """Log publicly that a service request needs funding and can become a proposal.
-
-    `throughout` is false if the proposal period does not cover that whole time.
-    """
+    """Publish the need for funding; `throughout` is false if proposing does not cover the whole time."""
     message = build_message(COSTLY if throughout else COSTLY_WHILE, matter=matter.code, due=matter.due_at)
     _disclose_request("matter.costly", matter, message, now, until=_format_deadline(matter))
 
 
 def proposed(matter: ServiceRequest, now: datetime, *, by_council: bool = False) -> None:
-    """Log publicly that a service request became a proposal."""
     message = build_message(PROPOSED_TO_COUNCIL if by_council else PROPOSED, matter=matter.code)
     _disclose_request("matter.proposed", matter, message, now)
 
 
 def resumed(matter: ServiceRequest, now: datetime) -> None:
-    """Log publicly that handling of a service request resumed because no project resulted."""
     message = build_message(RESUMED, matter=matter.code, due=matter.due_at)
     _disclose_request("matter.resumed", matter, message, now, until=_format_deadline(matter))
 
@@ -106,7 +98,6 @@ def built(
     by_council: bool = False,
     by_office: bool = False,
 ) -> None:
-    """Log publicly that a service request was closed because its proposal became a project."""
     template = BUILT_BY_OFFICE if by_office else BUILT_BY_COUNCIL if by_council else CLOSED["built"]
     message = build_message(ORDERED if urgent else template, matter=matter.code, proposal=proposal)
     _disclose_request(
@@ -129,6 +120,5 @@ def _format_deadline(service_request: ServiceRequest) -> str:
 def _disclose_request(
     kind: str, matter: ServiceRequest, words: Sentence, now: datetime, **facts: Any
 ) -> None:
-    """Write a public log entry about a service request, adding its code, kind and assigned role to `facts`."""
     common_facts = {"matter": matter.code, "kind": matter.kind, "held_by": matter.office}
     disclose_about(matter, kind, words, at=now, facts={**common_facts, **facts})

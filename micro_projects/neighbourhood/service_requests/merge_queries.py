@@ -36,9 +36,7 @@ def is_like(matter: ServiceRequest, other: ServiceRequest) -> bool:
 
 
 def _preserves_deadline(service_request: ServiceRequest) -> ColumnElement[bool]:
-    """Build the SQL condition that merging the service request `service_request` into another neither extends its
-    deadline nor takes a defect from its contractor.
-    """
+    """A merge must neither extend the request's deadline nor take a defect from its contractor."""
     in_time = ServiceRequest.due_at <= service_request.due_at if service_request.due_at else false()
     if service_request.office == "contractor":
         return and_(ServiceRequest.office == "contractor", ServiceRequest.state == "dispatched", in_time)
@@ -80,7 +78,6 @@ def _select_compatible_requests(service_request: ServiceRequest) -> Select[Servi
 
 
 def _select_with_report_text() -> Select[ServiceRequest, str]:
-    """Build a query for service requests with their report text, empty unless public."""
     is_report = and_(ServiceRequestEvent.matter_id == ServiceRequest.id, ServiceRequestEvent.act == "report")
     public = and_(
         ServiceRequestEvent.shown_at.is_not(None),

@@ -70,7 +70,6 @@ class _Facts:
 
     @cached_property
     def ids(self) -> list[int]:
-        """The requests' ids."""
         return [request.id for request in self.requests]
 
     @cached_property
@@ -87,7 +86,6 @@ class _Facts:
 
     @cached_property
     def reporters(self) -> dict[int, set[int]]:
-        """Each request's reporters."""
         return queries.reporters_of(self.requests)
 
     @cached_property
@@ -97,12 +95,10 @@ class _Facts:
 
     @cached_property
     def urgent_requests(self) -> dict[int, UrgentRequest]:
-        """The undecided requests for an urgent project."""
         return dict(urgent_queries.list_open_requests(self.ids))
 
     @cached_property
     def contractors(self) -> dict[int | None, Contractor]:
-        """The contractors whose warranties cover the defects, by id."""
         firm_ids = {request.firm_id for request in self.requests}
         return {
             row.id: row for row in db.session.scalars(select(Contractor).where(Contractor.id.in_(firm_ids)))
@@ -156,7 +152,6 @@ class _Facts:
 
 
 def list_request_steps(scope: Scope) -> list[NextStep]:
-    """Return the steps of open service requests, and of any whose text awaits review."""
     query = select(ServiceRequest).join(SubjectRow, SubjectRow.id == ServiceRequest.id)
     query = query.where(
         SubjectRow.place_id.in_(scope.place_ids), queries.OPEN | queries.has_unreviewed_text()

@@ -47,14 +47,12 @@ MANY = N_("%(number)d件居民反映事项到期尚无答复记录，现转由�
 
 
 def notify_overdue_summary(person: int, number: int, now: datetime) -> None:
-    """Send a person one summary notification that `number` overdue service requests were assigned to them."""
     inbox.send_notification([person], build_message(MANY, number=number), "/desk", now, at_once=True)
 
 
 def notify_about_request(
     people: Iterable[int | None], msgid: str, matter: ServiceRequest, now: datetime
 ) -> None:
-    """Send `people` the notification `msgid` about a service request, with its deadline if the message uses it."""
     facts: dict[str, object] = {"due": matter.due_at} if "%(due)" in msgid else {}
     if matter.topic == "honesty" and msgid not in (TO_ANSWER, TO_KNOW, TO_HELP):
         facts["private"] = True

@@ -46,20 +46,16 @@ class Figures(NamedTuple):
 
 
 def reportable(place_id: int, limit: int = PROJECTS) -> Sequence[Project]:
-    """Return a community's newest projects, for choosing one to report a problem about."""
     return db.session.scalars(*_select_reportable_projects(place_id, limit)).all()
 
 
 @built_once
 def _select_reportable_projects(place_id: int, limit: int) -> Select[Project]:
-    """Build the query for a community's newest projects."""
     query = select(Project).join(SubjectRow, SubjectRow.id == Project.id)
     return query.where(SubjectRow.place_id == place_id).order_by(Project.id.desc()).limit(limit)
 
 
 def figures(place_id: int) -> list[Figures]:
-    """Return the counts of a community's service requests, by kind."""
-
     return [
         Figures(row[0], *(int(value or 0) for value in row[1:]))
         for row in db.session.execute(*_select_figures(place_id))
@@ -68,8 +64,6 @@ def figures(place_id: int) -> list[Figures]:
 
 @built_once
 def _select_figures(place_id: int) -> Select[str, int, int, int, int, int, int, int, int]:
-    """Build the query that counts a community's service requests by kind and outcome."""
-
     def count_matching(condition: ColumnElement[bool]) -> ColumnElement[int]:
         return func.sum(case((condition, 1), else_=0))
 
@@ -95,7 +89,6 @@ def _select_figures(place_id: int) -> Select[str, int, int, int, int, int, int, 
 
 
 def total(of: Sequence[Figures]) -> Figures:
-    """Sum per-kind service request counts into one `Figures`."""
     return (
         Figures("", *(sum(column) for column in zip(*(row[1:] for row in of), strict=True))) if of else NONE
     )
@@ -117,14 +110,12 @@ def of_place(place_id: int, part: str, before: int, limit: int) -> Sequence[Requ
 
 
 def list_open_problem_reports(place_id: int, limit: int) -> Sequence[RequestRow]:
-    """Return a community's newest open neighbourhood problems."""
     return _list_request_rows(
         and_(SubjectRow.place_id == place_id, ServiceRequest.about_id.is_(None)), "open", 0, limit
     )
 
 
 def of_subject(about_id: int, part: str, before: int, limit: int) -> Sequence[RequestRow]:
-    """Return a page of the service requests about one project, newest first."""
     return _list_request_rows(ServiceRequest.about_id == about_id, part, before, limit)
 
 
@@ -145,9 +136,7 @@ def at_counter(person_id: int, place_id: int, worker_id: int) -> Sequence[Servic
 
 
 def confided_to(turn_id: int) -> set[int | None] | None:
-    """Return the ids of workers who may know who wrote this history entry of an integrity complaint; None if the
-    service request has another topic.
-    """
+    """Return the workers who may know the entry's author; None unless it is an integrity complaint."""
     query = select(ServiceRequestEvent.helper_id).join(
         ServiceRequest, ServiceRequest.id == ServiceRequestEvent.matter_id
     )
@@ -186,9 +175,7 @@ def _select_counter_requests(person_id: int, place_id: int, worker_id: int) -> S
 def _list_request_rows(
     condition: ColumnElement[bool], status_filter: str, before: int, limit: int, include_private: bool = False
 ) -> Sequence[RequestRow]:
-    """Return a page of service requests matching `condition`, blanking non-public report text unless
-    `include_private`.
-    """
+    """Non-public report text is blanked unless `include_private`."""
     is_report = and_(ServiceRequestEvent.matter_id == ServiceRequest.id, ServiceRequestEvent.act == "report")
     query = (
         select(ServiceRequest, ServiceRequestEvent)
@@ -214,9 +201,7 @@ def _list_request_rows(
 
 
 def get_merge_count_and_reserve(trouble: ServiceRequest, year: int) -> tuple[int, bool]:
-    """Return (number of service requests merged into `trouble`, whether the open cycle that pays in `year` has
-    urgent reserve money left).
-    """
+    """Return (requests merged into `trouble`, whether the cycle paying in `year` has urgent reserve)."""
     paying = select_paying(trouble.place_id, year).with_only_columns(Cycle.id).correlate(None)
     reserves = select(Cycle.id).join(LedgerAccount, LedgerAccount.owner_id.in_(select_year_ids(Cycle.id)))
     is_open = reserves.where(

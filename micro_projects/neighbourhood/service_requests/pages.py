@@ -44,8 +44,6 @@ SAYS = ("report", "confirm", "deny")
 
 
 class HistoryItem(NamedTuple):
-    """A history entry prepared for the current viewer."""
-
     row: ServiceRequestEvent
     who: str
     words: str
@@ -55,8 +53,6 @@ class HistoryItem(NamedTuple):
 
 
 class ViewerRoles(NamedTuple):
-    """The viewer's relationship to a service request."""
-
     reporter: Actor | None
     """The reporter they act as: themselves, the holder of an entered tracking code, or a resident at the counter."""
     helper: Actor | None
@@ -71,9 +67,7 @@ class ViewerRoles(NamedTuple):
 
 
 def find_acting_reporter(matter: ServiceRequest) -> tuple[Actor | None, Actor | None]:
-    """Return (reporter, assisting user) if the current browser session acts for a reporter of this service request;
-    otherwise (None, None).
-    """
+    """Return (reporter, assisting user) if this session acts for a reporter, else (None, None)."""
     actor = get_actor_or_none()
     tracked_reporter = guest_reporters.get_remembered_reporter()
     if actor is None and tracked_reporter is None:
@@ -124,10 +118,7 @@ def get_viewer_roles(matter: ServiceRequest, unseen: bool) -> ViewerRoles:
 
 
 def build_request_page(matter: ServiceRequest, now: datetime, **sent: Any) -> dict[str, Any]:
-    """Build the template context of a service request's page.
-
-    `sent` holds a rejected form by name and `extra` error lines.
-    """
+    """`sent` holds a rejected form by name, and `extra` holds error lines."""
     rows = queries.load_history(matter)
     has_unreviewed = any(entry.shown_at is None for entry in rows)
     viewer = get_viewer_roles(matter, has_unreviewed)
@@ -212,7 +203,6 @@ def build_request_page(matter: ServiceRequest, now: datetime, **sent: Any) -> di
 
 
 def _describe_subject(service_request: ServiceRequest) -> SubjectLink:
-    """Return the label and URL of the project or community that the service request concerns."""
     if service_request.about_id is None:
         place = place_queries.by_id(service_request.place_id)
         return SubjectLink(get_place_name(place), url_for("neighbourhood.of_place", place=place.code))
@@ -223,12 +213,10 @@ def _describe_subject(service_request: ServiceRequest) -> SubjectLink:
 
 
 def reply_form(matter: ServiceRequest, **kwargs: Any) -> forms.Reply:
-    """Build the reporter's reply form for the request's current state."""
     return forms.Reply(asked=matter.asked, open_=matter.state == "answered", **kwargs)
 
 
 def _acts_for_other_reporter(viewer: ViewerRoles) -> bool:
-    """Return whether the viewer acts for a reporter other than the signed-in user."""
     actor = get_actor_or_none()
     return viewer.reporter is not None and (actor is None or actor.person_id != viewer.reporter.person_id)
 
@@ -321,7 +309,6 @@ def _get_author_label(entry: ServiceRequestEvent, officials: dict[int, str]) -> 
 
 
 def list_page(lines: Any, part: str, here: str, **more: Any) -> dict[str, Any]:
-    """Build the template context shared by all service request lists, including the next-page URL."""
     return {
         "page": lines,
         "status_filter": part,

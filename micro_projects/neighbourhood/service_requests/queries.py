@@ -35,7 +35,6 @@ MOST_ALIKE = 500
 
 
 def by_code(code: str) -> ServiceRequest:
-    """Return the service request with this code. Raises `Refused` (404) if there is none."""
     return require_found(db.session.scalar(*_select_by_code(code)), NO_MATTER)
 
 
@@ -46,12 +45,10 @@ def _select_by_code(code: str) -> Select[ServiceRequest]:
 
 
 def by_id(matter_id: int) -> ServiceRequest:
-    """Return the service request with this id, which must exist."""
     return db.session.get_one(ServiceRequest, matter_id)
 
 
 def of_turn(turn_id: int) -> ServiceRequest:
-    """Return the service request that a history entry belongs to."""
     query = select(ServiceRequest).join(
         ServiceRequestEvent, ServiceRequestEvent.matter_id == ServiceRequest.id
     )
@@ -67,18 +64,15 @@ def next_code(place: Place) -> str:
 
 
 def next_number(about_id: int) -> int:
-    """Return the sequence number for the next service request about a project."""
     return 1 + (db.session.scalar(select(func.count()).where(ServiceRequest.about_id == about_id)) or 0)
 
 
 def list_history_entries(matter_id: int) -> Sequence[ServiceRequestEvent]:
-    """Return a service request's history entries, oldest first."""
     return db.session.scalars(*_select_history_entries(matter_id)).all()
 
 
 @built_once
 def _select_history_entries(matter_id: int) -> Select[ServiceRequestEvent]:
-    """Build the query for a service request's history, oldest first."""
     query = select(ServiceRequestEvent).where(ServiceRequestEvent.matter_id == matter_id)
     return query.order_by(ServiceRequestEvent.id)
 
@@ -99,10 +93,7 @@ def get_complaint_text(matter: ServiceRequest) -> str:
 
 
 def load_complaint_texts(ids: Sequence[int]) -> dict[int, str]:
-    """Return the reporters' text for each of several service requests, by id.
-
-    It includes held and hidden text, since whoever that names is still recused.
-    """
+    """Held and hidden text is included, since whoever it names is still recused."""
     written = select_original(ServiceRequestEvent.text, cast(ServiceRequestEvent.id, String))
     query = (
         select(ServiceRequest.id, ServiceRequest.joined_id, written)
@@ -121,9 +112,7 @@ def load_complaint_texts(ids: Sequence[int]) -> dict[int, str]:
 
 
 def get_history_version(course: Sequence[ServiceRequestEvent]) -> int:
-    """Return the id of the latest report or denial with content in a service request's history, or 0. Used as the
-    version for optimistic locking.
-    """
+    """Return the id of the latest report or denial with content, or 0, for optimistic locking."""
     entry_ids = (
         entry.id for entry in course if entry.act in ("report", "deny") and (entry.text or entry.file_id)
     )
@@ -139,7 +128,6 @@ def reporters(matter: ServiceRequest) -> set[int]:
 
 
 def reporters_of(matters: Sequence[ServiceRequest]) -> dict[int, set[int]]:
-    """Return the reporters' person ids for several service requests, by request id, in one query."""
     reporter_ids = {service_request.id: {service_request.reporter_id} for service_request in matters}
     for joined_id, signal_id, person in db.session.execute(*_select_reporters_of(list(reporter_ids))):
         for target_id in (joined_id, signal_id):
@@ -150,9 +138,7 @@ def reporters_of(matters: Sequence[ServiceRequest]) -> dict[int, set[int]]:
 
 @built_once
 def _select_reporters_of(ids: Sequence[int]) -> Select[int | None, int | None, int]:
-    """Build the query for (merged-into id, cluster id, reporter id) of service requests merged or clustered into
-    those with these ids.
-    """
+    """Select (merged-into id, cluster id, reporter id) of requests merged or clustered into these."""
     query = select(ServiceRequest.joined_id, ServiceRequest.signal_id, ServiceRequest.reporter_id)
     return query.where(or_(ServiceRequest.joined_id.in_(ids), ServiceRequest.signal_id.in_(ids)))
 
@@ -171,7 +157,6 @@ def get_reporters_to_ask(matter: ServiceRequest) -> set[int]:
 
 
 def answerers(turns_: Sequence[ServiceRequestEvent]) -> set[int | None]:
-    """Return the ids of the people who wrote an answer among these history entries."""
     return {entry.by_id for entry in turns_ if entry.act == "answer"}
 
 
@@ -197,10 +182,7 @@ class Holders(NamedTuple):
 
 
 def holders(path: str, firm_id: int | None, now: datetime, *, in_grid: bool = False) -> Holders:
-    """Return who can act today in each handling role for an area, and who answers for the contractor.
-
-    `in_grid` means the area is a grid.
-    """
+    """Return who can act today in each role, and for the contractor; `in_grid` means it is a grid."""
     rows = people_queries.holders(path, now, ("worker", "affairs", "officer", "district"))
     by_office: dict[str, set[int]] = {}
     available = leave_queries.find_available((holder.person_id for holder in rows), now)
@@ -227,7 +209,6 @@ def others_open(matter: ServiceRequest, limit: int = MOST_ALIKE) -> Sequence[tup
 
 
 def has_open(about_id: int, kind: str) -> bool:
-    """Return whether a project has an open service request of `kind`."""
     query = select(ServiceRequest.id).where(
         ServiceRequest.about_id == about_id, ServiceRequest.kind == kind, OPEN
     )
@@ -235,9 +216,7 @@ def has_open(about_id: int, kind: str) -> bool:
 
 
 def load_contribution_texts(ids: Sequence[int]) -> dict[int, ContributionText]:
-    """Return what reporters wrote in these service request history entries, for moderation: author, text, URL and
-    area by entry id.
-    """
+    """Return the author, text, URL and area by entry id, for moderation."""
     query = (
         select(ServiceRequestEvent, SubjectRow)
         .join(SubjectRow, SubjectRow.id == ServiceRequestEvent.matter_id)
@@ -252,15 +231,12 @@ def load_contribution_texts(ids: Sequence[int]) -> dict[int, ContributionText]:
 
 
 def photo_of(turn_id: int) -> File | None:
-    """Return the photo attached to a service request's history entry, or None."""
     query = select(File).join(ServiceRequestEvent, ServiceRequestEvent.file_id == File.id)
     return db.session.scalar(query.where(ServiceRequestEvent.id == turn_id))
 
 
 def photo_only_for() -> ColumnElement[int]:
-    """Build a SQL expression for the id of the only person who may open a service request's photo: its author if
-    moderation hid the report, otherwise NULL.
-    """
+    """Give the author's id if moderation hid the report, as only they may open its photo; else NULL."""
     beside = (ServiceRequestEvent.matter_id == File.subject_id, ServiceRequestEvent.file_id == File.id)
     return moderation_queries.author_if_hidden("matter", ServiceRequestEvent.id, *beside)
 
@@ -269,7 +245,6 @@ def photo_only_for() -> ColumnElement[int]:
 
 
 def late(now: datetime) -> Sequence[ServiceRequest]:
-    """Return the service requests whose answer is overdue."""
     return _list_past_deadline("dispatched", now)
 
 
@@ -278,10 +253,7 @@ TOGETHER = ("line_id", "grid_id", "office", "topic", "due_at")
 
 
 def get_escalation_key(matter: ServiceRequest) -> tuple[Any, ...]:
-    """Return the grouping key for escalating overdue service requests together.
-
-    Only neighbourhood problems are grouped; other kinds need their handlers determined individually.
-    """
+    """Only neighbourhood problems escalate together; other kinds need their handlers found singly."""
     if matter.kind != "trouble":
         return (matter.id,)
     return (0, matter.place_id, *(getattr(matter, name) for name in TOGETHER))
@@ -304,7 +276,6 @@ def to_ask(now: datetime) -> Sequence[ServiceRequest]:
 
 
 def list_unanswered_follow_ups(now: datetime) -> Sequence[ServiceRequest]:
-    """Return the service requests whose follow-up question has expired unanswered."""
     return [candidate for candidate in _list_past_deadline("answered", now, "solved") if candidate.asked >= 2]
 
 
@@ -314,7 +285,6 @@ def to_expire(now: datetime) -> Sequence[ServiceRequest]:
 
 
 def proposed(proposal_id: int) -> Sequence[ServiceRequest]:
-    """Return the service requests that await the outcome of a proposal."""
     return db.session.scalars(*_select_awaiting_proposal(proposal_id)).all()
 
 
@@ -328,7 +298,6 @@ def _select_awaiting_proposal(proposal_id: int) -> Select[ServiceRequest]:
 
 
 def _list_past_deadline(state: str, now: datetime, *other_states: str) -> Sequence[ServiceRequest]:
-    """Return the service requests in the given states whose deadline has passed, earliest first."""
     query = select(ServiceRequest).where(
         ServiceRequest.state.in_((state, *other_states)), ServiceRequest.due_at <= now
     )
@@ -339,10 +308,7 @@ def _list_past_deadline(state: str, now: datetime, *other_states: str) -> Sequen
 
 
 def to_answer(actor_id: int, offices: Sequence[tuple[str, str]], limit: int) -> Sequence[ServiceRequest]:
-    """Return the service requests awaiting a person's answer or assistance.
-
-    `offices` are their (role, area path) pairs.
-    """
+    """Return the requests awaiting an answer or assistance; `offices` are (role, area path) pairs."""
     holdings = tuple(
         Holding(role, 0, path) for role, path in offices if role in OFFICES or role == "contractor"
     )
@@ -379,9 +345,7 @@ def _select_awaiting_answer(actor: Actor, limit: int) -> Select[ServiceRequest]:
 
 
 def _iter_role_conditions(role: str, path: str) -> Iterator[ColumnElement[bool]]:
-    """Yield SQL conditions for service requests that the staff `role` in the area `path` handles or was asked to
-    assist with.
-    """
+    """Match the requests that `role` at `path` handles or was asked to assist with."""
     in_area = starts_with(SubjectRow.path, path)
     if role == "worker":
         in_grid = and_(ServiceRequest.grid_id.is_not(None), SubjectRow.path == path)
@@ -422,9 +386,7 @@ def has_unreviewed_text() -> ColumnElement[bool]:
 
 
 def is_not_hidden() -> ColumnElement[bool]:
-    """Build the SQL condition that moderation has not hidden a service request's report, or that of some request
-    merged into it.
-    """
+    """Match a request whose report, or that of some request merged into it, is not hidden."""
     hidden = select(ServiceRequestEvent.matter_id).where(
         ServiceRequestEvent.id.in_(
             moderation_queries.hidden_ids("matter").where(ModerationReview.state != "held")

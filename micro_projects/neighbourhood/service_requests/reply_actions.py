@@ -69,10 +69,7 @@ def confirm(by: Actor, matter: ServiceRequest, now: datetime, *, helper: Actor |
 
 
 def deny(by: Actor, matter: ServiceRequest, text: str, now: datetime, *, helper: Actor | None = None) -> None:
-    """Record that the reporter considers the problem unsolved and reopen the request.
-
-    The second denial escalates it; the third ends it as failed.
-    """
+    """Reopen the request as unsolved. The second denial escalates it; the third ends it as failed."""
     _require_reporter(by, matter, helper)
     require(MACHINE.can(matter.state, "reopen"), WRONG_STATE)
     text = clean_public_text(text)
@@ -100,7 +97,6 @@ def _notify_if_assisted(by: Actor, matter: ServiceRequest, helper: Actor | None,
 
 
 def _require_reporter(by: Actor, service_request: ServiceRequest, helper: Actor | None) -> None:
-    """Raise `Refused` unless the actor is a reporter and neither they nor their helper answered the request."""
     permit(by, "matter.reply", service_request.place_id, service_request.path)
     require(by.person_id in queries.reporters(service_request), rules.NOT_REPORTER)
     answered = queries.answerers(queries.list_history_entries(service_request.id))
@@ -112,9 +108,7 @@ def _require_reporter(by: Actor, service_request: ServiceRequest, helper: Actor 
 def _transition_request(
     by: Actor, helper: Actor | None, service_request: ServiceRequest, act: str, now: datetime
 ) -> None:
-    """Apply state transition `act` to a service request, attributing it to `helper` on the reporter's behalf if
-    there is one.
-    """
+    """If there is a `helper`, the transition is attributed to them on the reporter's behalf."""
     apply_transition(
         service_request, MACHINE, act, by=helper or by, at=now, on_behalf_of=by.id if helper else None
     )
@@ -123,7 +117,6 @@ def _transition_request(
 def _close_request(
     by: Actor, helper: Actor | None, service_request: ServiceRequest, act: str, now: datetime
 ) -> None:
-    """End a service request with the final transition `act`, clear its deadline and log the closure publicly."""
     _transition_request(by, helper, service_request, act, now)
     service_request.due_at = None
     db.session.flush()

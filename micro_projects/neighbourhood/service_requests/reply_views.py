@@ -35,14 +35,12 @@ from micro_projects.web.transactions import begin_write
 @bp.get("/matters/follow")
 @allow("matter.follow")
 def follow() -> str:
-    """Show the form for entering a tracking code."""
     return render_template("neighbourhood/follow.html", form=TrackingCodeForm(formdata=None))
 
 
 @bp.post("/matters/follow")
 @allow("matter.follow")
 def follow_post() -> ResponseReturnValue:
-    """Check a tracking code, remember it in the session and redirect to its service request."""
     form = TrackingCodeForm()
     if not form.validate():
         return render_template("neighbourhood/follow.html", form=form), 422
@@ -69,11 +67,9 @@ def leave() -> ResponseReturnValue:
 @bp.post("/matters/<code>/reply")
 @allow("matter.reply")
 def reply(code: str) -> ResponseReturnValue:
-    """Submit the reporter's reply on whether the problem is solved."""
     form = reply_form(queries.by_code(code))
 
     def save_reply(at: datetime) -> None:
-        """Confirm or deny the solution as the current reporter."""
         service_request = queries.by_code(code)
         by, helper = find_acting_reporter(service_request)
         by = require_found(by, rules.NOT_REPORTER)

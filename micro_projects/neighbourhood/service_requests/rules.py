@@ -287,25 +287,19 @@ def get_repair_start(topic: str, since: datetime, passed_on: datetime | None) ->
 
 
 def copied(office: str, kind: str) -> str:
-    """Return the staff role that is also notified when a service request of `kind` is assigned to the role
-    `office`, or an empty string.
-    """
+    """Return the role that is also notified when `office` is assigned, or an empty string."""
     return "worker" if office == "contractor" else "officer" if kind == "unsolved" else ""
 
 
 def first_free(office: str, holders: Mapping[str, Collection[int]], apart: Collection[int]) -> str:
-    """Return the staff role that should handle a service request: `office`, or the first role above it with a
-    holder not in `apart` (recused). Falls back to the top role.
-    """
+    """Return the first role from `office` up with a holder not in `apart` (recused), else the top one."""
     while office != ABOVE[office] and not set(holders.get(office, ())) - set(apart):
         office = ABOVE[office]
     return office
 
 
 def days(office: str, topic: str, matter_days: int, defect_days: int) -> int:
-    """Return the working days allowed for answering a service request: `defect_days` for a contractor, one for a
-    danger, otherwise `matter_days`.
-    """
+    """Return working days: `defect_days` for a contractor, one for a danger, otherwise `matter_days`."""
     if topic == "danger" and office != "contractor":
         return DANGER_DAYS
     return defect_days if office == "contractor" else matter_days

@@ -36,7 +36,6 @@ from micro_projects.web.transactions import begin_create
 @bp.get("/matters/<code>")
 @allow("matter.read")
 def matter(code: str) -> str:
-    """Show a service request with its status and history."""
     return render_template(
         "neighbourhood/service_request.html", **build_request_page(queries.by_code(code), now())
     )
@@ -45,7 +44,6 @@ def matter(code: str) -> str:
 @bp.get("/c/<place>/matters")
 @allow("matter.read")
 def of_place(place: str) -> str:
-    """List a community's service requests with outcome statistics."""
     community = place_queries.community(place)
     status_filter = request.args.get("show", "")
     figures = page_queries.figures(community.id)
@@ -65,7 +63,6 @@ def of_place(place: str) -> str:
 @bp.get("/projects/<code>/matters")
 @allow("matter.read")
 def of_project(code: str) -> str:
-    """List the service requests about one project."""
     project = project_queries.project(code)
     status_filter = request.args.get("show", "")
     rows = page_queries.of_subject(project.id, status_filter, paging.after_id(), paging.SIZE + 1)
@@ -79,7 +76,6 @@ def of_project(code: str) -> str:
 @bp.get("/matters/mine")
 @allow("matter.mine")
 def mine() -> str:
-    """List the current user's own service requests."""
     rows = page_queries.of_reporter(get_actor().id, paging.after_id(), paging.SIZE + 1)
     page = paging.page(rows, key=lambda line: line.matter.id)
     return render_template("neighbourhood/mine.html", **list_page(page, "", url_for("neighbourhood.mine")))
@@ -91,7 +87,6 @@ def mine() -> str:
 @bp.get("/matters/new")
 @allow("matter.report")
 def report() -> ResponseReturnValue:
-    """Show the form for reporting a problem with a project."""
     project = _get_requested_project()
     return _render_report_page(
         project, _build_report_form(project, formdata=None, resident=request.args.get("resident"))
@@ -101,7 +96,6 @@ def report() -> ResponseReturnValue:
 @bp.post("/matters/new")
 @allow("matter.report")
 def report_post() -> ResponseReturnValue:
-    """Submit a report about a project. Anonymous reports are rate limited by IP address."""
     project = _get_requested_project()
     signed_in = get_actor_or_none() is not None
     extra, status = (
@@ -113,7 +107,6 @@ def report_post() -> ResponseReturnValue:
 
 
 def _submit_report(project_code: str, form: forms.Report) -> ResponseReturnValue:
-    """Validate the report form, create the service request and redirect to it."""
     by = get_actor_or_none()
     guest = form.stranger(get_actor_or_none() is not None)
 
@@ -133,7 +126,6 @@ def _submit_report(project_code: str, form: forms.Report) -> ResponseReturnValue
         return service_request, guest is not None and resident is None
 
     def build_result_url(reported: tuple[ServiceRequest, bool]) -> str:
-        """Remember a reporter without an account in the session and return the request's URL."""
         service_request, without_account = reported
         if without_account:
             guest_reporters.remember_reporter(service_request.reporter_id)
@@ -151,14 +143,12 @@ def _submit_report(project_code: str, form: forms.Report) -> ResponseReturnValue
 
 
 def _get_requested_project() -> Project:
-    """Return the project named by the ``about`` query argument. Raises `Refused` (404) if there is none."""
     code = request.args.get("about", "")
     require(code, rules.NO_ABOUT)
     return project_queries.project(code)
 
 
 def _build_report_form(project: Project, **kwargs: Any) -> forms.Report:
-    """Build the report form with the fields that suit the current user."""
     actor = get_actor_or_none()
     worker = may(actor, "matter.help", project.place_id, project.path)
     return forms.Report(signed_in=actor is not None, worker=worker, **kwargs)

@@ -9,6 +9,4 @@ from micro_projects.web.forms import Form, required
 
 
 class DeathForm(Form):
-    """Which office holder has died."""
-
     person = SelectField(_l("去世的任职人员"), [required()], choices=[])

@@ -32,7 +32,6 @@ from micro_projects.web.preview import publish
 @bp.route("/people/<place>/deaths", methods=["GET", "POST"])
 @allow("people.report_death")
 def show_deaths(place: str) -> ResponseReturnValue:
-    """List the reports around an area, and report a death."""
     area = place_queries.place(place)
     form = _fill_choices(DeathForm(), area)
     return handle_form(
@@ -49,7 +48,6 @@ def show_deaths(place: str) -> ResponseReturnValue:
 @bp.post("/people/<place>/deaths/<int:number>/confirm")
 @allow("people.confirm_death")
 def confirm_death(place: str, number: int) -> ResponseReturnValue:
-    """Confirm a death or its reversal."""
     area = place_queries.place(place)
     return handle_form(
         None,
@@ -63,7 +61,6 @@ def confirm_death(place: str, number: int) -> ResponseReturnValue:
 @bp.post("/people/<place>/deaths/<int:number>/decline")
 @allow("people.confirm_death")
 def decline_death(place: str, number: int) -> ResponseReturnValue:
-    """Withdraw or send back a report."""
     area = place_queries.place(place)
     return handle_form(
         None,
@@ -76,7 +73,6 @@ def decline_death(place: str, number: int) -> ResponseReturnValue:
 @bp.post("/people/<place>/deaths/<int:number>/reverse")
 @allow("people.report_death")
 def dispute_death(place: str, number: int) -> ResponseReturnValue:
-    """Ask for a confirmed death to be reversed."""
     area = place_queries.place(place)
     return handle_form(
         None,

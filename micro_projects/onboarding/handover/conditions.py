@@ -175,12 +175,10 @@ class Conditions:
 
 
 def load_conditions(viewer: Actor, place: Place, now: datetime) -> Conditions:
-    """Return the conditions of one community's re-elections."""
     return Conditions(Scope({place.id: place.path}, now, viewer=viewer))
 
 
 def compute_deadline(handover: Handover) -> datetime:
-    """Return by when a re-election should be confirmed or returned."""
     return max(handover.recorded_at, midnight(handover.from_on, ZONE)) + rules.TIME_TO_CONFIRM
 
 

@@ -36,8 +36,6 @@ def _build_duty_field(role: str) -> StringField:
 
 
 class ElectionForm(Form):
-    """The new members, their term and duties, and the election's record."""
-
     members = TextAreaField(
         _l("新一届成员"),
         [required(), at_most(6000)],
@@ -63,11 +61,9 @@ class ElectionForm(Form):
     committee = _build_duty_field("committee")
 
     def validate_members(self, field: Field) -> None:
-        """Require a workable number of readable lines."""
         check_council_size(len(parse_members(field.data)))
 
     def read_election(self) -> Election:
-        """Return the validated answers."""
         named = {role: _parse_holders(self[role].data) for role in ALL_DUTIES}
         return Election(
             kind=self.kind.data,
@@ -81,6 +77,4 @@ class ElectionForm(Form):
 
 
 class ReturnForm(Form):
-    """Why the record of a re-election is returned."""
-
     reason = StringField(_l("退回原因"), [at_most(200)])

@@ -26,7 +26,6 @@ label_task("handover.issue_slips", NC_("task", "发放激活单"), Button.ISSUE)
 
 
 def list_steps(scope: Scope) -> list[NextStep]:
-    """Return one step for each open re-election."""
     if (scope.code and _SUFFIX not in scope.code) or (scope.viewer and not scope.viewer.roles):
         return []
     conditions = Conditions(scope)

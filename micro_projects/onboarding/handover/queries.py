@@ -35,7 +35,6 @@ class Successor:
 
     @property
     def id(self) -> int:
-        """The person's id."""
         return self.row.person_id
 
     @property
@@ -54,7 +53,6 @@ class Successor:
 
 
 def find_latest(place_id: int) -> Handover | None:
-    """Return a community's newest record of a re-election."""
     return db.session.scalar(
         select(Handover).filter_by(place_id=place_id).order_by(Handover.id.desc()).limit(1)
     )

@@ -87,7 +87,6 @@ class Election:
 
     @property
     def duties(self) -> list[tuple[str, Member]]:
-        """Every role with each of its holders."""
         return [*self.holders.items(), *self.co_holders]
 
 

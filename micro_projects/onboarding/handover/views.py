@@ -40,7 +40,6 @@ from micro_projects.web.secret_flash import read_secret, store_secret
 @bp.route("/c/<place>/council/handover/new", methods=["GET", "POST"])
 @allow("council.record_handover")
 def record_handover(place: str) -> ResponseReturnValue:
-    """Record the new council in one form."""
     community = place_queries.community(place)
     permit(get_actor(), "council.record_handover", community.id, community.path)
     today = now().astimezone(ZONE).date()
@@ -152,7 +151,6 @@ def _get_handover_id() -> int:
 @bp.post("/c/<place>/council/handover/confirm")
 @allow("council.confirm_handover")
 def confirm_handover(place: str) -> ResponseReturnValue:
-    """Confirm a re-election. Its page lists what becomes public."""
     community = place_queries.community(place)
     return handle_form(
         None,
@@ -165,7 +163,6 @@ def confirm_handover(place: str) -> ResponseReturnValue:
 @bp.post("/c/<place>/council/handover/return")
 @allow("council.return_handover")
 def return_handover(place: str) -> ResponseReturnValue:
-    """Return or withdraw the record of a re-election."""
     community = place_queries.community(place)
     form = ReturnForm()
     return handle_form(
@@ -181,7 +178,6 @@ def return_handover(place: str) -> ResponseReturnValue:
 @bp.post("/c/<place>/council/handover/slips")
 @allow("council.hand_over")
 def issue_handover_slips(place: str) -> ResponseReturnValue:
-    """Issue activation codes to the ticked newcomers."""
     community = place_queries.community(place)
     tokens = request.form.getlist("person")
     return handle_form(

@@ -158,7 +158,6 @@ def save_settings(
 
 
 def add_grids(by: Actor, place: Place, grid_names: Sequence[str], now: datetime) -> None:
-    """Add the grids that the community does not have yet."""
     permit(by, "places.add", place.id, place.path)
     codes = {grid.name: grid.code for grid in place_queries.grids(place.id)}
     for name in grid_names:

@@ -53,8 +53,6 @@ def _build_features_field() -> SelectMultipleField:
 
 
 class CommunityStep(Form):
-    """Step 1: name, budget and preset."""
-
     name = StringField(
         _l("社区或小区名称"),
         [required(), at_most(40), Regexp(_AREA_NAME, message=_l("名称中请勿使用特殊符号。"))],
@@ -92,7 +90,6 @@ class CommunityStep(Form):
     features = _build_features_field()
 
     def validate_budget(self, field: Field) -> None:
-        """Reject a budget with which no cycle could be planned."""
         if validation.faults(build_ruleset(budget=field.data)):
             raise ValidationError(_("金额过小或过大，请核对（单位：元）。"))
 
@@ -144,7 +141,6 @@ def parse_members(text: str) -> dict[int, Member]:
 
 
 def check_council_size(size: int) -> None:
-    """Raise `ValidationError` for too few or too many members."""
     if not rules.FEWEST_MEMBERS <= size <= rules.MOST_MEMBERS:
         raise ValidationError(
             _(
@@ -156,8 +152,6 @@ def check_council_size(size: int) -> None:
 
 
 class PeopleStep(Form):
-    """Step 2: the council's members and the holder of each duty."""
-
     members = TextAreaField(
         _l("议事会成员"),
         [required(), at_most(6000)],
@@ -185,7 +179,6 @@ class PeopleStep(Form):
     auditor = _build_duty_field("auditor")
 
     def read_holders(self) -> dict[str, str]:
-        """Return the name given for each duty."""
         return {role: self[role].data or "" for role in DUTIES}
 
     def read_members(self) -> list[Member]:
@@ -199,11 +192,9 @@ class PeopleStep(Form):
         return list(members.values())
 
     def validate_members(self, _field: Field) -> None:
-        """Require a workable number of members."""
         check_council_size(len(self.read_members()))
 
     def validate_term_until(self, field: Field) -> None:
-        """Reject a term that is already over."""
         if field.data and field.data <= now().astimezone(ZONE).date():
             raise ValidationError(_("请填写今天之后的日期；如任期已满，请填写预计换届日期。"))
 
@@ -215,8 +206,6 @@ class PeopleStep(Form):
 
 
 class AccountStep(Form):
-    """Step 3: the administrator's login and password."""
-
     login = StringField(
         _l("账号"), [required(), at_most(80)], default="admin", render_kw={"autocomplete": "username"}
     )
@@ -226,8 +215,6 @@ class AccountStep(Form):
 
 
 class SettingsForm(Form):
-    """A community's features, admission of residents, contact details and further grids."""
-
     features = _build_features_field()
     needs_id_number = BooleanField(
         _l("居民登记时须填写证件号码"),
@@ -240,11 +227,9 @@ class SettingsForm(Form):
     grids = TextAreaField(_l("添加网格"), [at_most(1000)], description=_l("每行一个，例如：第1网格。"))
 
     def read_grids(self) -> list[str]:
-        """Return the distinct names of the grids to add."""
         return list(dict.fromkeys(filter(None, map(str.strip, (self.grids.data or "").splitlines()))))
 
     def validate_grids(self, _field: Field) -> None:
-        """Reject names that no area could have."""
         for name in self.read_grids():
             if not _AREA_NAME.match(name):
                 raise ValidationError(_("辖区名称过长或含有无效字符：%(place)s。", place=name[:40]))

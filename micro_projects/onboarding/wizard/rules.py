@@ -107,7 +107,6 @@ def find_clash(role: str, holders: Mapping[str, str]) -> str | None:
 
 
 def suggest_term_end(today: date) -> date:
-    """Return the end of a usual term that starts today."""
     return today + timedelta(days=round(365.25 * TERM_YEARS))
 
 

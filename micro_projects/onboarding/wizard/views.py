@@ -46,7 +46,6 @@ def load_sole_community() -> None:
 @bp.get("/start/community")
 @allow("founding.found")
 def show_wizard() -> ResponseReturnValue:
-    """Show the wizard's first step to whoever entered the setup code."""
     if queries.is_founded() or not setup_code.is_open():
         return redirect(url_for("founding.start"))
     return _render_step((CommunityStep(), PeopleStep(), AccountStep()), 1)
@@ -119,7 +118,6 @@ def _render_step(forms: Sequence[Form], step: int, extra: Sequence[str] = ()) ->
 @bp.get("/c/<place>/responsibilities")
 @allow("people.holders")
 def show_duties(place: str) -> str:
-    """Show who holds each duty, which need different people, and who takes approvals and appeals."""
     community = place_queries.community(place)
     holders = people_queries.holders(community.path, now(), list(rules.DUTIES))
     return render_template(
@@ -139,7 +137,6 @@ def show_duties(place: str) -> str:
 @bp.route("/c/<place>/settings", methods=["GET", "POST"])
 @allow("founding.edit_settings")
 def edit_settings(place: str) -> ResponseReturnValue:
-    """Show and save a community's settings."""
     community = place_queries.community(place)
     by = get_actor()
     permit(by, "founding.edit_settings", community.id, community.path)
@@ -152,7 +149,6 @@ def edit_settings(place: str) -> ResponseReturnValue:
 
     @guard_edit(form, read_settings)
     def save_settings(at: datetime) -> None:
-        """Store the settings and the new grids."""
         actions.save_settings(
             by,
             community,

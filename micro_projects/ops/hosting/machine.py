@@ -79,14 +79,12 @@ class Machine:
         return result.stdout
 
     def resolve_host(self, host: str) -> set[str]:
-        """Return a host's IP addresses; none if DNS does not know it."""
         try:
             return {str(found[4][0]) for found in socket.getaddrinfo(host, None)}
         except (OSError, UnicodeError):
             return set()
 
     def check_reachable(self, host: str, port: int) -> None:
-        """Raise `OSError` unless the host accepts a connection."""
         socket.create_connection((host, port), timeout=20).close()
 
     def write_file(self, path: Path, text: str, mode: int = 0o600) -> None:
@@ -128,5 +126,4 @@ class Machine:
             return bool(is_migrated and connection.execute(query).fetchone())
 
     def is_founded(self) -> bool:
-        """Return whether a council has been set up."""
         return self.has_row("SELECT 1 FROM place")

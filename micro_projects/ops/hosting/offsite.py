@@ -37,7 +37,6 @@ _COPY_MARK = "last_offsite_copy"
 
 
 def read_sheet(machine: Machine) -> Sheet:
-    """Return the sheet in use. Raises `StepError` if off-site backups were never set up."""
     if not machine.sheet.exists():
         raise StepError("set_up_offsite")
     return Sheet(**json.loads(machine.sheet.read_text(encoding="utf-8")))
@@ -49,7 +48,6 @@ def save_sheet(machine: Machine, sheet: Sheet) -> None:
 
 
 def print_sheet(machine: Machine) -> None:
-    """Print the recovery sheet."""
     sheet = read_sheet(machine)
     print_text("=" * 72)
     print_message("sheet_heading", domain=preflight.read_domain(machine))

@@ -40,7 +40,6 @@ def parse_domain(typed: str) -> str:
 
 
 def read_domain(machine: Machine) -> str:
-    """Return the site's domain name, or "" before there is one."""
     return urlsplit(machine.read_settings().get("BASE_URL", "")).hostname or ""
 
 
@@ -76,10 +75,7 @@ def check_disk(machine: Machine, extra_bytes: int = 0) -> None:
 
 
 def check_dns(machine: Machine, domain: str) -> None:
-    """Raise `StepError` if DNS does not know the domain.
-
-    A cloud server does not see its own public address, so only the certificate authority can tell where it leads.
-    """
+    """Only check that the domain resolves, as a cloud server does not see its own public address."""
     if not machine.resolve_host(domain):
         raise StepError("no_dns", domain=domain)
 

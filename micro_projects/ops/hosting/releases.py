@@ -94,7 +94,6 @@ def activate_release(machine: Machine, release: Path) -> None:
 
 
 def remove_unused(machine: Machine) -> None:
-    """Delete every release but the one in use."""
     for release in machine.releases.iterdir():
         if release.name != machine.current.readlink().name:
             (release / _COMPLETE).unlink(missing_ok=True)

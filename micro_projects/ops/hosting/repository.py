@@ -62,7 +62,6 @@ def parse_address(typed: str) -> str:
 
 
 def ask_storage() -> tuple[str, str, str]:
-    """Ask for the storage's address, account and password."""
     address = parse_address(ask_question("ask_address"))
     account = ask_question("ask_account")
     if not re.fullmatch(r"\w[\w.@+-]*", account, re.A):
@@ -145,7 +144,6 @@ def _write_askpass(machine: Machine) -> Path:
 
 
 def list_snapshots(machine: Machine, sheet: Sheet) -> list[Snapshot]:
-    """Return the repository's copies, oldest first."""
     run_restic(machine, sheet, "unlock")  # only the locks of processes that have died
     listed = json.loads(run_restic(machine, sheet, "snapshots", "--json")) or []
     snapshots = [Snapshot(entry["id"], datetime.fromisoformat(entry["time"])) for entry in listed]

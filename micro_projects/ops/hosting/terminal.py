@@ -34,12 +34,10 @@ def print_text(text: str) -> None:
 
 
 def print_message(code: str, **facts: object) -> None:
-    """Print a message in both languages."""
     print_text(format_message(code, **facts))
 
 
 def ask_question(code: str, **facts: object) -> str:
-    """Ask until the answer is not empty. Raises `StepError` at the end of the input."""
     print_message(code, **facts)
     try:
         while not (answer := input("> ").strip()):

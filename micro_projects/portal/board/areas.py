@@ -24,7 +24,6 @@ def suggest_start_page(actor: Actor) -> str:
 
 
 def _list_areas(actor: Actor, roles: frozenset[str]) -> list[str]:
-    """Return the codes of the areas in which the actor holds one of `roles`, widest first and without grids."""
     return [
         path.split("/")[-2]
         for path in sorted(actor.paths(*roles), key=lambda path: (path.count("/"), path))

@@ -24,8 +24,6 @@ _NAMED_ROLES = frozenset({*ROLES, "author", "panel", "trustee"})
 
 @dataclass(frozen=True, slots=True)
 class BoardStep:
-    """A step with the names of those who can take it."""
-
     line: StepLine
     names: list[str]
     about: str
@@ -52,7 +50,6 @@ def is_turn_of(step: NextStep, reader: Actor | None, now: datetime) -> bool:
 
 
 def get_named_people(step: NextStep) -> frozenset[int]:
-    """Return those who can take a step, if staff may see their names."""
     is_named = step.roles <= _NAMED_ROLES and not (step.record.confidential and "author" in step.roles)
     return step.people if is_named else frozenset()
 
@@ -130,7 +127,6 @@ def export_row(shown: BoardRow) -> dict[str, Any]:
 
 
 def _export_step(entry: BoardStep) -> dict[str, Any]:
-    """Return a step for JSON."""
     line = entry.line
     step = entry.line.step
     due = step.due or line.waits_until

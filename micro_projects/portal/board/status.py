@@ -20,7 +20,6 @@ def list_status(place: str, now: datetime) -> list[dict[str, Any]]:
 
 
 def format_status(row: Mapping[str, Any]) -> str:
-    """Return a row as one line of tab-separated fields."""
     flag = "STUCK" if row["stuck"] else "LATE" if row["late"] else ""
     fields = [row[key] for key in ("code", "title", "stage", "next_step", "waits_for", "due")]
     return "\t".join(" ".join((field or "-").split()) for field in (*fields, flag, row.get("remedy")))

@@ -132,7 +132,6 @@ def withdraw_promise(by: Actor, proposal: Proposal, row: WrittenPromise, reason:
 
 
 def _require_complete_promise(promise: Promise, now: datetime) -> None:
-    """Raise `Refused` unless the consent or commitment has every detail that its kind requires."""
     require(promise.kind in condition_rules.WRITTEN, condition_rules.NO_CONDITION)
     is_not_applicable = promise.party == "none"
     require(promise.party in condition_rules.PARTIES, condition_rules.NO_CONDITION)

@@ -22,7 +22,6 @@ def may_be_activity(proposal: Proposal, ruleset: Ruleset) -> bool:
 
 
 def is_activity(proposal: Proposal, ruleset: Ruleset) -> bool:
-    """Return whether a proposal is a small activity."""
     return bool(proposal.kind) and may_be_activity(proposal, ruleset)
 
 

@@ -35,8 +35,6 @@ from micro_projects.web.i18n.locale import adapt_chinese
 
 
 class AspectForm(Form):
-    """Subform for one aspect of a risk assessment."""
-
     class Meta(Form.Meta):
         """Subform options: the parent form carries the CSRF token."""
 
@@ -88,7 +86,6 @@ class AspectForm(Form):
         return Aspect(name, likelihood, int(self.severity.data or 0), *texts)
 
     def fill(self, known: Aspect) -> None:
-        """Prefill the subform from an earlier assessment's aspect."""
         self.likelihood.data = str(known.likelihood)
         self.severity.data = str(known.severity)
         texts = map(or_blank, (known.affected, known.harm, known.measure))
@@ -99,8 +96,6 @@ _NAMES = {key: _l(name) for key, name in ASPECTS.items()}
 
 
 class RiskForm(Form):
-    """Form for a risk assessment covering all six aspects."""
-
     who = StringField(
         _l("评估方"), [required(), at_most(80)], description=_l("请填写单位或部门名称，该名称将公开。")
     )
@@ -126,7 +121,6 @@ class RiskForm(Form):
         return bool(self.none_else.data)
 
     def aspects(self) -> list[Aspect]:
-        """Return the entered values of all six risk aspects."""
         return [self[name].form.aspect(name) for name in ASPECTS]
 
     def began_with(self, known: list[Aspect]) -> None:
@@ -135,7 +129,6 @@ class RiskForm(Form):
             self[aspect.aspect].form.earlier = aspect
 
     def fill(self, who: str, known: list[Aspect]) -> None:
-        """Prefill the form from an earlier assessment."""
         self.who.data = who
         for aspect in known:
             self[aspect.aspect].form.fill(aspect)
@@ -179,8 +172,6 @@ def suggest_assessor(by: Actor) -> str:
 
 
 class _DocumentForm(Form):
-    """Fields shared by the consent and maintenance forms."""
-
     conditions = TextAreaField(
         _l("条件和说明"),
         [Optional(), at_most(1000)],
@@ -202,8 +193,6 @@ class _DocumentForm(Form):
 
 
 class ConsentForm(_DocumentForm):
-    """Form for recording the site owner's consent."""
-
     party = RadioField(
         _l("场地产权方或管理单位"),
         [require_choice()],
@@ -216,8 +205,6 @@ class ConsentForm(_DocumentForm):
 
 
 class MaintainerForm(_DocumentForm):
-    """Form for recording a maintenance commitment."""
-
     party = RadioField(
         _l("管养单位"),
         [require_choice()],
@@ -228,7 +215,6 @@ class MaintainerForm(_DocumentForm):
     starts_on = DateField(_l("管养起始日期"), [required(_l("请填写日期。"))])
 
     def validate_yearly_cost(self, field: Any) -> None:
-        """Require a yearly cost; zero is allowed."""
         if field.data is None:
             raise StopValidation(field.gettext("请填写金额，无费用填 0。"))
 
@@ -237,16 +223,12 @@ PROMISES = {"consent": ConsentForm, "maintainer": MaintainerForm}
 
 
 class TakeBackForm(Form):
-    """Form for the reason a consent or commitment is revoked."""
-
     reason = TextAreaField(
         _l("收回原因"), [required(), at_most(1000)], description=_l("请按对方的书面说明填写，内容将公开。")
     )
 
 
 class NotApplicableForm(Form):
-    """Form for the reason a condition does not apply."""
-
     reason = TextAreaField(
         _l("不适用的理由"),
         [required(), at_most(1000), reject_personal_numbers],

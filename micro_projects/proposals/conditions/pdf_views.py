@@ -19,14 +19,12 @@ from micro_projects.web.pdf.documents import Document
 @bp.get("/proposals/<code>/conditions/<kind>.pdf")
 @allow("proposal.read")
 def promise_sheet(code: str, kind: str) -> ResponseReturnValue:
-    """Download a blank consent or maintenance commitment form for a proposal as PDF."""
     if kind not in WRITTEN:
         abort(404)
     return documents.send_pdf(lambda: _build_promise_document(code, kind), f"{code}-{kind}")
 
 
 def _build_promise_document(code: str, kind: str) -> Document:
-    """Build the printable consent or maintenance commitment document for a submitted proposal."""
     details = page_queries.load_proposal_page(code)
     proposal = details.proposal
     require(proposal.number is not None, rules.NO_PROPOSAL)

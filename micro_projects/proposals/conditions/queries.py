@@ -39,9 +39,6 @@ def load_conditions(proposals: Iterable[Proposal]) -> dict[int, list[ConditionSt
 
 @built_once
 def _select_condition_rows(ids: Sequence[int]) -> Executable:
-    """Build the union query for the records behind these proposals' ballot conditions: the newest risk assessment,
-    site consent, maintenance commitment and legality opinion.
-    """
     legality = (
         [proposal_hookspecs.select_legality_opinions(ids)]
         if proposal_hookspecs.select_legality_opinions.is_implemented()
@@ -51,7 +48,6 @@ def _select_condition_rows(ids: Sequence[int]) -> Executable:
 
 
 def unmet(proposal: Proposal) -> list[str]:
-    """Return the kinds of ballot condition that a proposal does not meet."""
     return rules.unmet(load_conditions([proposal])[proposal.id])
 
 
@@ -89,15 +85,12 @@ def freezes(cycle: Cycle, first_d2: datetime | None, calendar: int = 0) -> datet
 
 
 class AssessmentDetails(NamedTuple):
-    """An assessment with who recorded it and its aspects."""
-
     assessment: RiskAssessment
     by: str
     aspects: list[Aspect]
 
     @property
     def level(self) -> str:
-        """The overall risk level: ``low``, ``medium`` or ``high``."""
         return rules.level(self.aspects)
 
 
@@ -129,18 +122,15 @@ def as_written(assessment_id: int) -> Sequence[RiskAspect]:
 
 
 def promises(proposal_id: int) -> Sequence[WrittenPromise]:
-    """Return a proposal's consents and maintenance commitments, newest first."""
     query = select(WrittenPromise).where(WrittenPromise.proposal_id == proposal_id)
     return db.session.scalars(query.order_by(WrittenPromise.id.desc())).all()
 
 
 def promise(proposal_id: int, kind: str) -> WrittenPromise | None:
-    """Return a proposal's newest consent or commitment of `kind`, or None."""
     return next((row for row in promises(proposal_id) if row.kind == kind), None)
 
 
 def maintainer(proposal_id: int) -> str:
-    """Return the name in the newest unrevoked maintenance commitment, or an empty string."""
     rows = (
         candidate
         for candidate in promises(proposal_id)

@@ -34,7 +34,6 @@ GET_CONSENT = N_("您的提案《%(title)s》须取得场地产权方的书面�
 
 
 def ask_for_consent(proposal: Proposal, now: datetime) -> None:
-    """Notify the author if they have to obtain the site owner's consent."""
     if "consent" in condition_queries.unmet(proposal):
         message = build_message(GET_CONSENT, title=proposal.title)
         send_notification(
@@ -92,7 +91,6 @@ def find_due_reminders(now: datetime) -> Iterator[Due]:
 
 
 def remind(due: Due, now: datetime) -> None:
-    """Notify the author of any signed documents that the proposal still lacks."""
     proposal = queries.by_id(int(due.key.partition(":")[0]))
     missing = [kind for kind in condition_queries.unmet(proposal) if kind in WRITTEN]
     until = condition_queries.find_deadline(queries.cycle_of(proposal), proposal.simplified)

@@ -119,13 +119,11 @@ def hearing_of(proposal: Proposal, *, anew: bool = False) -> str:
 
 
 def _require_can_assess(by: Actor, proposal: Proposal) -> None:
-    """Raise `Refused` if the proposal's conditions are frozen or the actor has a conflict of interest."""
     require(condition_rules.can_record(proposal.state), condition_rules.CONDITIONS_FIXED)
     require_no_interest(by, proposal)
 
 
 def _clean_aspect(aspect: Aspect) -> Aspect:
-    """Return the aspect with its text normalised and truncated, or dropped if it does not apply."""
     if not aspect.applies:
         return Aspect(aspect.aspect, aspect.likelihood, aspect.severity)
     texts = (clean_paragraphs(text)[:LONGEST] for text in (aspect.affected, aspect.harm, aspect.measure))
@@ -191,7 +189,6 @@ def _disclose_assessment(proposal: Proposal, details: AssessmentDetails, now: da
 
 
 def _build_aspect_facts(aspect: Aspect) -> dict[str, object]:
-    """Return a risk aspect as public log facts."""
     return {
         "aspect": aspect.aspect,
         "likelihood": aspect.likelihood,

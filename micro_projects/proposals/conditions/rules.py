@@ -151,7 +151,6 @@ class Aspect:
 
     @property
     def applies(self) -> bool:
-        """Whether this risk aspect applies to the proposal, that is, has a likelihood above zero."""
         return self.likelihood > 0
 
     @property
@@ -164,7 +163,6 @@ class Aspect:
 
     @property
     def score(self) -> int:
-        """Likelihood times severity."""
         return self.likelihood * self.severity
 
 
@@ -190,7 +188,6 @@ def build_activity_aspects(hazard: str, measure: str) -> list[Aspect]:
 
 
 def level_of(score: int) -> str:
-    """Return the risk level (``low``, ``medium`` or ``high``) for a score."""
     if score >= HIGH:
         return "high"
     return "medium" if score >= MEDIUM else "low"
@@ -227,15 +224,12 @@ class ConditionRecord:
 
 @dataclass(frozen=True, slots=True)
 class ConditionStatus:
-    """The status of one ballot condition."""
-
     kind: str
     state: str
     standing: ConditionRecord | None = field(default=None)
 
     @property
     def met(self) -> bool:
-        """Whether the condition is met."""
         return self.state == "met"
 
     @property
@@ -279,5 +273,4 @@ def list_statuses(known: Mapping[str, ConditionRecord], version: int) -> list[Co
 
 
 def unmet(listed: Iterable[ConditionStatus]) -> list[str]:
-    """Return the kinds of the conditions that are not met."""
     return [line.kind for line in listed if not line.met]

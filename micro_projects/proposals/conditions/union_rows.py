@@ -106,9 +106,6 @@ def promises(ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
 
 
 def to_condition_record(row: Row) -> ConditionRecord:
-    """Convert a row of the ballot conditions query to a `ConditionRecord`, the newest record of one condition of a
-    proposal.
-    """
     assert row.at is not None
     risk = row.kind == "risk"
     return ConditionRecord(

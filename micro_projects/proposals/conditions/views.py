@@ -64,7 +64,6 @@ SHOWN = {
 @bp.get("/c/<place>/<cycle:year>/conditions")
 @allow("proposal.read")
 def cycle_conditions(place: str, year: Slug) -> str:
-    """Show the ballot conditions of every proposal in a cycle that can still reach the ballot."""
     community = place_queries.place(place)
     cycle = cycle_queries.cycle(place, year)
     rows = queries.of_cycle(cycle.id, condition_rules.OPEN)
@@ -83,7 +82,6 @@ def cycle_conditions(place: str, year: Slug) -> str:
 @bp.get("/proposals/<code>/conditions")
 @allow("proposal.read")
 def conditions(code: str) -> str:
-    """Show the status of a proposal's four ballot conditions and who must act by when."""
     actor = get_actor_or_none()
     details = page_queries.load_proposal_page(code, judge_id=actor.id if actor and actor.roles else 0)
     proposal = details.proposal
@@ -112,7 +110,6 @@ def conditions(code: str) -> str:
 @bp.get("/proposals/<code>/risk")
 @allow("proposal.read")
 def risk(code: str) -> ResponseReturnValue:
-    """Show a proposal's risk assessments, newest first."""
     return _render_risk_page(code)
 
 
@@ -147,7 +144,6 @@ def _render_risk_page(code: str, extra: Any = ()) -> str:
 @bp.get("/proposals/<code>/risk/assess")
 @allow("proposal.assess_risk")
 def assessing(code: str) -> ResponseReturnValue:
-    """Show the risk assessment form, prefilled from the newest assessment."""
     proposal = queries.by_code(code)
     require_no_interest(get_actor(), proposal)
     form = _build_risk_form(proposal)
@@ -161,7 +157,6 @@ def assessing(code: str) -> ResponseReturnValue:
 @bp.post("/proposals/<code>/risk/assess")
 @allow("proposal.assess_risk")
 def assess(code: str) -> ResponseReturnValue:
-    """Assess the risk of the version in force."""
     proposal = queries.by_code(code)
     form = _build_risk_form(proposal)
     if assessments := condition_queries.assessments(proposal.id):
@@ -169,7 +164,6 @@ def assess(code: str) -> ResponseReturnValue:
 
     @guard_edit(form, lambda: _read_assessment(proposal), version=lambda: proposal.version)
     def save_assessment(at: datetime) -> None:
-        """Save the assessment unless it or the proposal's text changed since the page was loaded."""
         risk_actions.assess_risk(get_actor(), proposal, form.who.data, form.aspects(), at)
 
     return handle_form(
@@ -184,11 +178,9 @@ def assess(code: str) -> ResponseReturnValue:
 @bp.post("/proposals/<code>/risk/confirm")
 @allow("proposal.assess_risk")
 def confirm_risk(code: str) -> ResponseReturnValue:
-    """Confirm that the newest risk assessment still applies."""
     proposal = queries.by_code(code)
 
     def confirm_assessment(at: datetime) -> None:
-        """Confirm the assessment unless the proposal's text changed since the page was loaded."""
         require_unchanged(proposal.version)
         risk_actions.confirm_risk(get_actor(), proposal, at)
 
@@ -210,7 +202,6 @@ def _build_risk_form(proposal: Proposal) -> RiskForm:
 
 
 def _read_assessment(proposal: Proposal) -> Values:
-    """Return the newest assessment as form data."""
     form = RiskForm(formdata=None, meta={"csrf": False})
     if assessments := condition_queries.assessments(proposal.id):
         form.fill(assessments[0].assessment.who, assessments[0].aspects)
@@ -244,7 +235,6 @@ def _render_assessment_form(code: str, form: Any, extra: Any = ()) -> str:
 @bp.get("/proposals/<code>/conditions/<promise_kind>")
 @allow("proposal.condition")
 def promise(code: str, promise_kind: str) -> ResponseReturnValue:
-    """Show the form for recording a consent or maintenance commitment."""
     require(promise_kind in PROMISES, condition_rules.NO_CONDITION)
     return _render_promise_form(code, promise_kind, PROMISES[promise_kind]())
 
@@ -252,13 +242,11 @@ def promise(code: str, promise_kind: str) -> ResponseReturnValue:
 @bp.post("/proposals/<code>/conditions/<promise_kind>")
 @allow("proposal.condition")
 def promise_post(code: str, promise_kind: str) -> ResponseReturnValue:
-    """Record a consent or maintenance commitment."""
     require(promise_kind in PROMISES, condition_rules.NO_CONDITION)
     form = PROMISES[promise_kind]()
     proposal = queries.by_code(code)
 
     def save_promise(at: datetime) -> None:
-        """Record the site consent or maintenance commitment."""
         with _guard_promise(form, proposal, promise_kind):
             actions.record_promise(
                 get_actor(), proposal, _read_promise_form(promise_kind, form, proposal, at), at
@@ -274,9 +262,6 @@ def promise_post(code: str, promise_kind: str) -> ResponseReturnValue:
 
 
 def _read_promise_form(kind: str, form: Any, proposal: Proposal, at: datetime) -> Promise:
-    """Store the uploaded signed document privately and return the form's values as the details of a site consent or
-    maintenance commitment.
-    """
     file_id = None
     if form.document.prepared is not None:
         with force_chinese():
@@ -310,7 +295,6 @@ def _read_promise_form(kind: str, form: Any, proposal: Proposal, at: datetime) -
 
 
 def _render_promise_form(code: str, kind: str, form: Any, extra: Any = ()) -> str:
-    """Render the consent or maintenance commitment form."""
     return _render_condition_form(
         "proposal.condition", "proposals/conditions/promise.html", code, form, extra, kind
     )
@@ -319,7 +303,6 @@ def _render_promise_form(code: str, kind: str, form: Any, extra: Any = ()) -> st
 @bp.route("/proposals/<code>/conditions/<promise_kind>/not-applicable", methods=["GET", "POST"])
 @allow("proposal.condition")
 def record_not_applicable(code: str, promise_kind: str) -> ResponseReturnValue:
-    """Show and handle the form that answers a condition with "not applicable"."""
     require(promise_kind in PROMISES, condition_rules.NO_CONDITION)
     proposal = queries.by_code(code)
     usual = condition_rules.USUAL_REASONS.get((promise_kind, proposal.kind))
@@ -344,7 +327,6 @@ def record_not_applicable(code: str, promise_kind: str) -> ResponseReturnValue:
 @bp.get("/proposals/<code>/conditions/<promise_kind>/withdraw")
 @allow("proposal.withdraw_condition")
 def taking_back(code: str, promise_kind: str) -> ResponseReturnValue:
-    """Show the form for revoking a consent or maintenance commitment."""
     require(promise_kind in PROMISES, condition_rules.NO_CONDITION)
     return _render_revocation_form(code, promise_kind, TakeBackForm())
 
@@ -352,13 +334,11 @@ def taking_back(code: str, promise_kind: str) -> ResponseReturnValue:
 @bp.post("/proposals/<code>/conditions/<promise_kind>/withdraw")
 @allow("proposal.withdraw_condition")
 def take_back(code: str, promise_kind: str) -> ResponseReturnValue:
-    """Revoke the newest consent or maintenance commitment."""
     require(promise_kind in PROMISES, condition_rules.NO_CONDITION)
     form = TakeBackForm()
     proposal = queries.by_code(code)
 
     def revoke_promise(at: datetime) -> None:
-        """Revoke the proposal's newest site consent or maintenance commitment, or raise `Refused` if there is none."""
         row = condition_queries.promise(proposal.id, promise_kind)
         require(row is not None, condition_rules.NO_CONDITION)
         assert row is not None
@@ -375,7 +355,6 @@ def take_back(code: str, promise_kind: str) -> ResponseReturnValue:
 
 
 def _render_revocation_form(code: str, kind: str, form: Any, extra: Any = ()) -> str:
-    """Render the form for revoking a consent or commitment."""
     name = "proposal.withdraw_condition"
     return _render_condition_form(name, "proposals/conditions/take_back.html", code, form, extra, kind)
 
@@ -383,7 +362,6 @@ def _render_revocation_form(code: str, kind: str, form: Any, extra: Any = ()) ->
 def _render_condition_form(
     act_name: str, template: str, code: str, form: Any, extra: Any, kind: str = ""
 ) -> str:
-    """Render a ballot condition form. Raises `Refused` unless the user has permission `act_name` for the proposal."""
     details = page_queries.load_proposal_page(code)
     proposal = details.proposal
     require(may(get_actor(), act_name, proposal.place_id, proposal.path), NOT_ALLOWED)

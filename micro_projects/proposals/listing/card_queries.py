@@ -44,7 +44,6 @@ class ProposalFilter:
 
 
 def select_cards(cycle_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the query for what the cards of a cycle's submitted proposals show."""
     return (
         select(
             ProposalNumber.number,

@@ -33,7 +33,6 @@ SORTS = {
 
 
 def render_proposals(community: Place, cycle: Cycle) -> str:
-    """Render the cycle's proposals that match the query string."""
     group = read_choice("part", GROUPS)
     filters = card_queries.ProposalFilter(
         states=GROUPS[group][1] if group else (),

@@ -23,7 +23,6 @@ IS_URGENT_ORDER = Proposal.state.in_(("urgent", "ratified", "not_ratified")) | (
 
 
 def select_counts(cycle_id: int) -> Select[str, int]:
-    """Build a query for (state, count) of a cycle's submitted proposals."""
     query = select(ProposalCount.in_state, ProposalCount.proposals)
     return query.where(ProposalCount.cycle_id == cycle_id, SOME)
 
@@ -37,7 +36,6 @@ def counts_and_stopped(cycle_id: int) -> tuple[dict[str, int], dict[str, str]]:
 
 @built_once
 def _select_counts_and_stopped(cycle_id: int) -> Executable:
-    """Build the union query for a cycle's counts by state and its stopped urgent orders."""
     stopped = (
         select(Proposal.state, literal(1), SubjectRow.code)
         .select_from(Notice)

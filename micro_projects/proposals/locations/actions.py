@@ -18,7 +18,6 @@ from micro_projects.web.access import permit
 
 
 def set_point(by: Actor, proposal: Proposal, where: Location, now: datetime) -> ProposalPoint:
-    """Store and return a proposal's new map position: a point, only a grid, or none."""
     permit(by, "proposal.set_point", proposal.place_id, proposal.path)
     behalf = require_author(by, proposal)
     refusal = rules.find_timing_refusal(proposal.state, author=not is_worker(by, proposal.path))

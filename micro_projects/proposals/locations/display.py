@@ -14,8 +14,6 @@ from micro_projects.proposals.locations.queries import Point
 
 
 class Row(NamedTuple):
-    """A proposal with its display number on the page."""
-
     number: int
     code: str
     title: str

@@ -27,7 +27,6 @@ class PointForm(Form):
     off = SubmitField(_l("从地图上移除"))
 
     def shown_size(self) -> int:
-        """Return the requested map width if allowed, otherwise the smallest."""
         width = self.width.data or request.args.get("width", type=int)
         return width if width in SIZES else SIZES[0]
 

@@ -29,19 +29,14 @@ class Point(NamedTuple):
 
 
 def newest(proposal_id: int) -> Point | None:
-    """Return a proposal's current map position, or None."""
     return next(iter(_load_points(*_select_by_id(proposal_id)).values()), None)
 
 
 def by_codes(codes: Sequence[str]) -> dict[str, Point]:
-    """Return the current map positions of several proposals by code, omitting those without one."""
     return _load_points(*_select_by_codes(codes)) if codes else {}
 
 
 def _load_points(query: Located, params: dict[str, Any]) -> dict[str, Point]:
-    """Run a query for proposals' map positions with the parameters `params`; return the points by proposal code,
-    omitting removed ones.
-    """
     rows = db.session.execute(query, params)
     points = [
         _recompute_grid(Point(code, id_, lon, lat, grid or ""), original_map_id)

@@ -30,14 +30,12 @@ from micro_projects.web.optimistic_lock import Values, guard_edit, record_values
 @bp.get("/proposals/<code>/point")
 @allow("proposal.set_point")
 def point(code: str) -> ResponseReturnValue:
-    """Show the clickable map and grid list for a proposal."""
     return _render_location_page(PointForm(), code)
 
 
 @bp.post("/proposals/<code>/point")
 @allow("proposal.set_point")
 def set_point(code: str) -> ResponseReturnValue:
-    """Save a proposal's map position."""
     form = PointForm()
     details = page_queries.load_proposal_page(code)
     map_ = _require_map(details.proposal)
@@ -58,7 +56,6 @@ def set_point(code: str) -> ResponseReturnValue:
 
 
 def _render_location_page(form: PointForm, code: str, extra: Any = ()) -> str:
-    """Render the map position form. Raises `Refused` unless the user may set the position now."""
     details = page_queries.load_proposal_page(code)
     proposal = details.proposal
     by = get_actor()
@@ -90,7 +87,6 @@ def _render_location_page(form: PointForm, code: str, extra: Any = ()) -> str:
 
 
 def _read_position(current: Point | None) -> Values:
-    """Return the position that the form replaces; the page itself shows it."""
     return {"position": repr((current.lon, current.lat, current.grid)) if current else ""}
 
 
@@ -102,7 +98,6 @@ def spot(map_: Edition, point_: Point | None) -> tuple[int, int] | None:
 
 
 def _require_map(proposal: Proposal) -> Edition:
-    """Return the current map of the proposal's community. Raises `Refused` (404) if there is none."""
     return require_found(map_queries.in_force(proposal.place_id), rules.NO_MAP)
 
 

@@ -37,7 +37,6 @@ def add_photo(by: Actor, proposal: Proposal, photo: StoredUpload, alt: str, now:
 
 
 def remove_photo(by: Actor, proposal: Proposal, photo_id: int, now: datetime) -> None:
-    """Mark one of the proposal's photos as removed."""
     permit(by, "proposal.remove_photo", proposal.place_id, proposal.path)
     behalf = require_author(by, proposal)
     require(proposal.state in rules.STATES, rules.TOO_LATE)

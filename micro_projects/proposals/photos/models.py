@@ -10,8 +10,6 @@ from micro_projects.extensions import Base
 
 
 class ProposalPhoto(Base):
-    """A photo of a proposal; ordered by id."""
-
     __tablename__ = "proposal_photo"
     __table_args__ = (Index("ix_proposal_photo_proposal_id_id", "proposal_id", "id"),)
 

@@ -15,7 +15,6 @@ from micro_projects.proposals.proposal.models import Proposal
 
 
 def list_photos(proposal_id: int) -> Sequence[tuple[int, File]]:
-    """Return (photo id, file) for a proposal's current photos, in upload order."""
     query = (
         select(ProposalPhoto.id, File)
         .join(File, File.id == ProposalPhoto.file_id)
@@ -44,7 +43,6 @@ def select_sole_viewer() -> ScalarSelect[int]:
 def first(
     proposal_id: ColumnElement[int] | InstrumentedAttribute[int] | InstrumentedAttribute[int | None],
 ) -> ScalarSelect[str]:
-    """Build a subquery for the file token of a proposal's first photo, or NULL."""
     return (
         select(File.token)
         .join(ProposalPhoto, ProposalPhoto.file_id == File.id)

@@ -27,18 +27,15 @@ from micro_projects.web.transactions import begin_create
 @bp.get("/proposals/<code>/photos")
 @allow("proposal.add_photo")
 def photos(code: str) -> ResponseReturnValue:
-    """Show the author a proposal's photos and the upload form."""
     return _render_photos_page(ProposalPhotoForm(formdata=None), code)
 
 
 @bp.post("/proposals/<code>/photos")
 @allow("proposal.add_photo")
 def add_photo(code: str) -> ResponseReturnValue:
-    """Upload a photo to a proposal."""
     form = ProposalPhotoForm()
 
     def save_photo(at: datetime) -> None:
-        """Attach the uploaded photo, using the title as its default description."""
         proposal = queries.by_code(code)
         photo = require_found(form.photo.prepared, file_rules.EMPTY)
         actions.add_photo(get_actor(), proposal, photo, form.shows.data or proposal.title, at)
@@ -56,7 +53,6 @@ def add_photo(code: str) -> ResponseReturnValue:
 @allow("proposal.remove_photo")
 @ask_first(REMOVAL_IS_FINAL)
 def remove_photo(code: str, number: int) -> ResponseReturnValue:
-    """Remove a photo from a proposal."""
     forget_submissions()
     return handle_form(
         None,
@@ -67,7 +63,6 @@ def remove_photo(code: str, number: int) -> ResponseReturnValue:
 
 
 def _render_photos_page(form: ProposalPhotoForm, code: str, refused: Refused | None = None) -> str:
-    """Render the photo page. Raises `Refused` unless the user may still change the proposal's photos."""
     details = page_queries.load_proposal_page(code)
     require_author(get_actor(), details.proposal)
     require(details.proposal.state in rules.STATES, rules.TOO_LATE)

@@ -27,7 +27,6 @@ def list_admissions(now: datetime) -> Iterator[Due]:
 
 
 def admit_proposal(due: Due, now: datetime) -> None:
-    """Offer the proposal named by `due` to its batch."""
     proposal_id, cycle_id = map(int, due.key.split(":"))
     require_due(queries.may_admit(cycle_id))
     actions.admit_proposal(

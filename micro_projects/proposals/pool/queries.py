@@ -25,7 +25,6 @@ _BATCH = get_alias(SubjectRow, "taking batch")
 
 
 def _select_batches() -> Select[Cycle, Phase]:
-    """Build the query for cycles with their proposing phase, earliest cut-off first."""
     query = (
         select(Cycle, Phase)
         .select_from(Cycle)
@@ -75,7 +74,6 @@ def predict_next_batch(place_id: int, now: datetime) -> tuple[int, int]:
 
 
 def predict_next_batches(place_ids: Sequence[int], now: datetime) -> dict[int, tuple[int, int]]:
-    """Return `predict_next_batch` for each community."""
     if not place_ids:
         return {}
     query = select(Cycle).join(_BATCH, (_BATCH.id == Cycle.id) & (_BATCH.kind == Cycle.KIND))
@@ -126,13 +124,11 @@ def _select_proposals(place_id: int) -> Select[Proposal]:
 
 
 def list_pooled(place_id: int, after: int, limit: int) -> Sequence[Proposal]:
-    """Return a page of a community's waiting proposals, oldest first."""
     query = _select_proposals(place_id).where(Proposal.state == "pooled", Proposal.pool_number > after)
     return db.session.scalars(query.order_by(Proposal.pool_number).limit(limit)).all()
 
 
 def count_pooled(place_id: int, author_id: int) -> int:
-    """Count an author's waiting proposals."""
     query = _select_proposals(place_id).where(
         Proposal.state == "pooled", Proposal.author_id == author_id, ~Proposal.by_committee
     )
@@ -140,7 +136,6 @@ def count_pooled(place_id: int, author_id: int) -> int:
 
 
 def count_waiting(place_id: int) -> int:
-    """Count the proposals in a community's pool."""
     # With a join, SQLite would read every proposal of the community instead of only the pooled ones.
     own_place_id = select(SubjectRow.place_id).where(SubjectRow.id == Proposal.id).scalar_subquery()
     query = select(func.count(Proposal.id)).where(Proposal.state == "pooled", own_place_id == place_id)

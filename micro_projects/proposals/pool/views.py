@@ -22,7 +22,6 @@ from micro_projects.web.context import now
 @bp.get("/c/<place>/pool")
 @allow("proposal.read")
 def pool(place: str) -> str:
-    """List the proposals that wait for the next batch."""
     community = place_queries.community(place)
     rows = queries.list_pooled(community.id, paging.after_id(), paging.SIZE + 1)
     return render_template(

@@ -125,7 +125,6 @@ def note_overdue(by: Actor, cycle: Cycle, until: datetime, now: datetime) -> Non
 
 
 def _notify_roles(roles: Sequence[str], message: Sentence, cycle: Cycle, now: datetime) -> None:
-    """Send the holders of these roles a link to the batch's review."""
     person_ids = {holder.person_id for holder in people_queries.holders(cycle.path, now, roles)}
     send_notification(
         sorted(person_ids), message, "/c/{place}/{year}/prior-review".format(**cycle.url_args), now

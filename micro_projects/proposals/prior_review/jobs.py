@@ -18,7 +18,6 @@ OVERDUE = "proposal.review_overdue"
 
 
 def list_ready(now: datetime) -> Iterator[Due]:
-    """Yield each batch that has become ready for its review."""
     done = done_keys(REQUEST)
     for cycle, wait in queries.list_waiting_batches(now).items():
         if str(cycle.id) not in done:
@@ -26,7 +25,6 @@ def list_ready(now: datetime) -> Iterator[Due]:
 
 
 def request_review(due: Due, now: datetime) -> None:
-    """Ask for the review of the batch named by `due`."""
     cycle = cycle_queries.by_id(int(due.key))
     wait = queries.find_wait(cycle, now)
     require_due(wait)
@@ -35,7 +33,6 @@ def request_review(due: Due, now: datetime) -> None:
 
 
 def list_late(now: datetime) -> Iterator[Due]:
-    """Yield each batch whose review is overdue."""
     done = done_keys(OVERDUE)
     for cycle, wait in queries.list_waiting_batches(now).items():
         if wait.until <= now and str(cycle.id) not in done:
@@ -47,7 +44,6 @@ def list_late(now: datetime) -> Iterator[Due]:
 
 
 def note_overdue(due: Due, now: datetime) -> None:
-    """Publish the delay of the batch named by `due`."""
     cycle = cycle_queries.by_id(int(due.key))
     wait = queries.find_wait(cycle, now)
     require_due(wait and wait.until <= now)

@@ -32,22 +32,18 @@ class Wait(NamedTuple):
 
 
 def is_pending(proposal: Proposal) -> bool:
-    """Return whether a proposal awaits its prior review."""
     return proposal.prior_review == "pending" and proposal.state in rules.SCREENED
 
 
 def list_waiting_batches(now: datetime) -> dict[Cycle, Wait]:
-    """Return the batches that are ready for their review."""
     return _load_waits(now)
 
 
 def find_wait(cycle: Cycle, now: datetime) -> Wait | None:
-    """Return a batch's wait, or None if its review is complete or cannot begin yet."""
     return _load_waits(now, SubjectRow.cycle_id == cycle.id).get(cycle)
 
 
 def find_waits(cycle_ids: Sequence[int], now: datetime) -> dict[Cycle, Wait]:
-    """Return those of these batches that are ready for their review."""
     return _load_waits(now, SubjectRow.cycle_id.in_(cycle_ids)) if cycle_ids else {}
 
 
@@ -88,7 +84,6 @@ def list_reviews(cycle_id: int, *conditions: ColumnElement[bool]) -> Sequence[Ro
 
 
 def find_review(proposal: Proposal) -> Row[*tuple[Any, ...]] | None:
-    """Return a proposal's row of `list_reviews`. Runs no query if it has none."""
     if proposal.prior_review not in rules.RESULTS or proposal.cycle_id is None:
         return None
     return list_reviews(proposal.cycle_id, Proposal.id == proposal.id)[0]

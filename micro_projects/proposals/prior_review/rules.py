@@ -38,7 +38,5 @@ REPLACES_OPINION = Refusal(
 
 @dataclass(frozen=True, slots=True)
 class Meeting:
-    """The day on which the body met, and the scan of its record."""
-
     held_on: date
     file_id: int

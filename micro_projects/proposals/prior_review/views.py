@@ -16,7 +16,6 @@ from micro_projects.web.context import get_actor_or_none, now
 @bp.get("/c/<place>/<cycle:year>/prior-review")
 @allow("proposal.read")
 def show_prior_review(place: str, year: Slug) -> str:
-    """Show what the body decided, or by when it has to."""
     cycle = cycle_queries.cycle(place, year)
     return render_template(
         "proposals/prior_review.html",

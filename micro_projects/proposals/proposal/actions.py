@@ -370,7 +370,6 @@ def require_within_cap(cycle: Cycle, words: Text | Proposal) -> None:
 
 
 def require_no_contact(words: Text) -> None:
-    """Raise `Refused` if the proposal text contains a personal number, such as a mobile or ID number."""
     pii.require_no_personal_numbers(*(value for value in words.columns().values() if isinstance(value, str)))
 
 
@@ -437,7 +436,6 @@ def _resolve_author_id(by: Actor, cycle: Cycle, entry: RollEntry | None) -> int:
 
 
 def new_row(by: Actor, cycle: Cycle, author: int, words: Text, now: datetime) -> Proposal:
-    """Insert and return a proposal in the draft state with a random draft code."""
     clean = words.clean()
     code = f"draft-{secrets.token_hex(8)}"
     subject = audit_trail.new_subject("proposal", code, cycle.place_id, cycle.path, cycle.id)
@@ -462,7 +460,6 @@ def new_row(by: Actor, cycle: Cycle, author: int, words: Text, now: datetime) ->
 
 
 def _assign_cycle_number(proposal: Proposal, cycle: Cycle, now: datetime) -> None:
-    """Give the proposal the cycle's next number. Raises `Refused` if the author has reached their limit."""
     number = queries.next_number(cycle.id)
     limit = cycle.pack.proposals_per_resident
     submitted_count = queries.submitted_by(proposal.author_id, cycle.id)
@@ -471,7 +468,6 @@ def _assign_cycle_number(proposal: Proposal, cycle: Cycle, now: datetime) -> Non
 
 
 def _assign_pool_number(proposal: Proposal, cycle: Cycle) -> None:
-    """Give the proposal the pool's next number. Raises `Refused` if the author has too many waiting."""
     limit = cycle.pack.proposals_per_resident
     require(
         proposal.by_committee or pool_queries.count_pooled(cycle.place_id, proposal.author_id) < limit,
@@ -484,13 +480,11 @@ def _assign_pool_number(proposal: Proposal, cycle: Cycle) -> None:
 
 
 def move_to_cycle(proposal: Proposal, cycle: Cycle) -> None:
-    """Attach a draft or pooled proposal to a cycle."""
     proposal.subject.cycle_id = cycle.id
     db.session.flush()  # before it is numbered: a trigger then lists it under its subject's cycle
 
 
 def give_number(proposal: Proposal, cycle: Cycle, number: int, now: datetime) -> None:
-    """Give a proposal its number, submission time and public code."""
     community = cycle.code.rpartition("-")[0]
     proposal.number = number
     proposal.submitted_at = now
@@ -513,7 +507,6 @@ def _require_window(cycle: Cycle, now: datetime) -> None:
 
 
 def _notify_submitted(proposal: Proposal, cycle: Cycle, now: datetime) -> None:
-    """Notify the author that the proposal was submitted and how many seconds it needs by when."""
     notifications.send(
         [proposal.author_id],
         notifications.SUBMITTED,
@@ -526,5 +519,4 @@ def _notify_submitted(proposal: Proposal, cycle: Cycle, now: datetime) -> None:
 
 
 def _get_on_behalf_id(by: Actor, person_id: int) -> int | None:
-    """Return `person_id` as the audit trail's on-behalf-of id, or None if that is the actor."""
     return None if by.person_id == person_id else person_id

@@ -142,7 +142,6 @@ def _build_proposal_facts(
     screening: Screening | None,
     withheld: Mapping[int, set[str]],
 ) -> dict[str, Any]:
-    """Return one proposal's facts for a notice: text, seconds and screening outcome, with redactions applied."""
     redacted = withheld.get(proposal.author_id, ())
     reason = screening.reason_told if screening else None
     return {
@@ -236,9 +235,6 @@ def _post_supplements(
 
 
 def _includes_deliberation_facts(kind: str) -> bool:
-    """Return whether a public notice of `kind` includes facts about the proposals' deliberation, which only the
-    deliberation notice (D2) does.
-    """
     return kind == "D2" and proposal_hookspecs.get_deliberation_facts.is_implemented()
 
 
@@ -264,7 +260,6 @@ def note_texts(notice: Notice, subjects: Sequence[Subject], now: datetime) -> No
 
 @built_once
 def _select_current_versions(ids: Sequence[int]) -> Select[int, int, bytes]:
-    """Build a query for the current version number and text hash of these proposals."""
     query = select(Proposal.id, ProposalVersion.number, ProposalVersion.text_hash)
     query = query.join(Proposal, Proposal.id == ProposalVersion.proposal_id)
     return query.where(Proposal.id.in_(ids), ProposalVersion.number == Proposal.version)
@@ -437,7 +432,6 @@ def _demand_new_versions(proposals: Sequence[Proposal], notice: Notice, by: Acto
 
 
 def _notify_authors(proposals: Sequence[Proposal], msgid: str, now: datetime) -> None:
-    """Send each proposal's author the notification `msgid`, in one batch."""
     with inbox.batch_notifications():
         for proposal in proposals:
             notifications.send([proposal.author_id], msgid, proposal, now)

@@ -86,7 +86,6 @@ def attempt(do: Callable[[], object]) -> tuple[list[str], int]:
 
 
 def translate_sentence(sentence: Sentence) -> str:
-    """Translate and format a `Sentence` in the reader's language."""
     return format_message(_(sentence.msgid), sentence.kept(), language())
 
 
@@ -180,8 +179,6 @@ def find_status_entry(life: Sequence[dict[str, Any]]) -> dict[str, Any]:
 
 @dataclass(frozen=True, slots=True)
 class AvailableActions:
-    """The actions available to the viewer on a proposal's page."""
-
     second: bool = False
     second_for: bool = False
     own: bool = False
@@ -256,7 +253,6 @@ def is_appeal_extended(sheet: ProposalPage, now: datetime) -> bool:
 
 
 def _may_carry(details: ProposalPage, now: datetime) -> bool:
-    """Return whether the proposal can be carried into the next cycle now."""
     proposal = details.proposal
     following = (
         page_queries.next_cycle(proposal.place_id, details.cycle.slug)
@@ -381,7 +377,6 @@ def first_sentence(
 
 
 def _reword_for_local_rules(text: str, details: ProposalPage) -> str:
-    """Return a status sentence adjusted for prior review and for the committee's proposals."""
     proposal = details.proposal
     if (proposal.state, proposal.prior_review) == ("screened_in", "pending"):
         return AWAITS_REVIEW

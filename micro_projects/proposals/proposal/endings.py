@@ -39,5 +39,4 @@ def quote_reason(reason: str) -> str | Sentence:
 
 
 def translate_reason(reason: str) -> str:
-    """Return a cancellation's reason for a page."""
     return _(reason) if reason in _REASONS.values() else reason

@@ -45,12 +45,10 @@ from micro_projects.web.forms import (
 
 
 def yes_no(yes: Any, no: Any) -> list[SelectChoice]:
-    """Return ``yes`` and ``no`` form choices with the given labels."""
     return [SelectChoice("yes", yes), SelectChoice("no", no)]
 
 
 def offer_grounds(form: Any, pack: Ruleset) -> None:
-    """Make a screening form offer the negative list of these rules."""
     grounds = (SelectChoice(code, label) for code, label in list_grounds(pack).items())
     form.ground.choices = [form.ground.choices[0], *grounds]
 
@@ -59,12 +57,10 @@ class EstimateField(MoneyField):
     """A money field that also accepts amounts as people say them, such as 3万5."""
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Create the field; templates render it like any other money field."""
         super().__init__(*args, **kwargs)
         self.type = "MoneyField"
 
     def process_formdata(self, valuelist: list[str]) -> None:
-        """Parse the amount; an invalid one becomes a field error."""
         self.data = None
         if valuelist and str(valuelist[0]).strip():
             try:
@@ -87,8 +83,6 @@ for _name, _spec in FIELD_SPECS.items():
 
 
 class ProposalTextForm(_TextFieldsForm):
-    """Form for a proposal's text, kind and estimate."""
-
     kind = RadioField(
         _l("类别"),
         [Optional()],
@@ -119,7 +113,6 @@ class ProposalTextForm(_TextFieldsForm):
         return not empty
 
     def words(self) -> Text:
-        """Return the form's values as a proposal `Text`."""
         values = {name: self[name].data or "" for name in (*self.TEXTS, "kind")}
         return Text(**values, estimate=self.estimate.data or ZERO)
 
@@ -153,8 +146,6 @@ class DraftForm(ProposalTextForm):
 
 
 class SecondForm(Form):
-    """Form in which a worker seconds a proposal for a resident."""
-
     resident = StringField(
         _l("委托附议的居民"),
         [required(), at_most(80)],
@@ -175,13 +166,10 @@ class OpenFieldsForm(Form):
     estimate = EstimateField(_l("估算"), [Optional()], description=_l("提案人未填写，由工作人员补填。"))
 
     def get_filled(self) -> dict[str, Any]:
-        """Return the values as keyword arguments for the screening actions."""
         return {"kind": self.kind.data or "", "estimate": self.estimate.data}
 
 
 class PrepareForm(OpenFieldsForm):
-    """Form for the worker's screening notes."""
-
     ground = SelectField(
         _l("可能适用的条款"),
         [Optional()],
@@ -194,8 +182,6 @@ class PrepareForm(OpenFieldsForm):
 
 
 class ScreenForm(OpenFieldsForm):
-    """Form for the officer's screening decision."""
-
     passed = RadioField(
         _l("初审结果"),
         [require_choice()],
@@ -218,14 +204,11 @@ class ScreenForm(OpenFieldsForm):
     )
 
     def validate_ground(self, field: SelectField) -> None:
-        """Reject a pass that also names a ground from the negative list."""
         if field.data and self.passed.data == "yes":
             raise ValidationError(_l("已选择不通过的依据，请将结果改为“不通过”，或清除所选依据。"))
 
 
 class AppealForm(Form):
-    """Form for an appeal against screening."""
-
     text = TextAreaField(
         _l("申诉理由"),
         [required(), at_most(text_fields.LONGEST_TEXT), reject_personal_numbers],
@@ -253,8 +236,6 @@ class ApprovalMeetingForm(Form):
 
 
 class DecisionForm(ApprovalMeetingForm):
-    """Form for approving or refusing a selected proposal."""
-
     approved = RadioField(
         _l("决定"),
         [require_choice()],
@@ -275,7 +256,6 @@ class DecisionForm(ApprovalMeetingForm):
     )
 
     def validate_ground(self, field: SelectField) -> None:
-        """Reject an approval that also names a ground for refusal."""
         if field.data and self.approved.data == "yes":
             raise ValidationError(
                 _l("已选择依据条款，请在上方选择“不予审定”；如予以审定，请将条款改回“予以审定时无须选择”。")
@@ -287,12 +267,10 @@ class PlainForm(Form):
 
 
 def fill_from(form: Any, words: Text) -> None:
-    """Prefill a form with a stored proposal text."""
     for name, value in read_text_values(words).items():
         form[name].data = value
 
 
 def read_text_values(words: Text) -> dict[str, object]:
-    """Return a stored proposal text as form data."""
     values = {name: getattr(words, name) for name in (*ProposalTextForm.TEXTS, "kind")}
     return {**values, "estimate": words.estimate or None}

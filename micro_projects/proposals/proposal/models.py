@@ -120,7 +120,6 @@ class HasText:
 
     @property
     def words(self) -> Text:
-        """The row's text columns as a `Text`."""
         return Text.of(self)
 
 

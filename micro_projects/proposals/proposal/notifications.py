@@ -127,7 +127,6 @@ _AT_ONCE = frozenset(
 def send(
     people: Iterable[int | None], msgid: str, proposal: Proposal, now: datetime, **facts: object
 ) -> None:
-    """Send `people` the notification `msgid` about a proposal."""
     message = build_message(msgid, title=proposal.title, **facts)
     inbox.send_notification(people, message, f"/proposals/{proposal.code}", now, at_once=msgid in _AT_ONCE)
 

@@ -43,5 +43,4 @@ def newest() -> ScalarSelect[str]:
 
 
 def until_in(facts: str) -> datetime:
-    """Return the new deadline stored in the JSON facts of a ``proposal.extend`` audit entry."""
     return datetime.fromisoformat(json.loads(facts)["until"])

@@ -35,9 +35,6 @@ def load_outstanding(path: str, now: datetime) -> OutstandingIssues:
 
 @built_once
 def _select_outstanding(path: str, now: datetime) -> Select[Proposal, datetime]:
-    """Build the query for (proposal, overdue since) of overdue approvals and unratified urgent projects in the area
-    at `path` and below.
-    """
     due = (DueWork.job == "proposal.approval_overdue") & (DueWork.key == approval_key())
     late = (Proposal.state == "selected") & (DueWork.due_at <= now)
     return (

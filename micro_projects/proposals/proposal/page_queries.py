@@ -68,13 +68,11 @@ from micro_projects.proposals.proposal.status_labels import DECIDING, NOT_VOTED_
 
 
 def screenings(ids: Sequence[int]) -> dict[int, Screening]:
-    """Return the screenings of these proposals, by proposal id."""
     rows = db.session.scalars(select(Screening).where(Screening.proposal_id.in_(ids)))
     return {row.proposal_id: row for row in rows}
 
 
 def phase_start(cycle_id: int, name: str) -> datetime:
-    """Return the planned start of the cycle's phase `name`."""
     starts: datetime = db.session.scalars(*_select_phase_start(cycle_id, name)).one()
     return starts
 
@@ -98,7 +96,6 @@ def authors_of(ids: Sequence[int]) -> dict[int, set[int]]:
 
 
 def _build_author_query(ids: Sequence[int]) -> Select[int, int]:
-    """Build a recursive query for (proposal id, author id), including merged proposals."""
     parts = _select_parts(ids)
     return select(parts.c.whole, parts.c.author_id)
 
@@ -185,8 +182,6 @@ def submitted_from(draft_code: str, person_id: int) -> str | None:
 
 
 class ProposalPage(NamedTuple):
-    """A proposal with the related data that its page needs."""
-
     proposal: Proposal
     version: ProposalVersion | None
     author: str
@@ -236,7 +231,6 @@ class ProposalPage(NamedTuple):
     """Whether it continues other proposals, by a merge or from an earlier batch."""
 
     def list_co_authors(self) -> list[str]:
-        """Return the public names of its other authors."""
         if not self.has_parts:
             return []
         parts = _select_parts([self.proposal.id])
@@ -276,9 +270,6 @@ def load_proposal_page(code: str, entry_id: int = 0, judge_id: int = 0) -> Propo
 def _select_proposal_page(
     code: str, entry_id: int, judge_id: int, *, judged: bool
 ) -> Select[*tuple[Any, ...]]:
-    """Build the single query for a proposal's page: the proposal with this code, its text, author, cycle and other
-    related data, in the order of `ProposalPage`.
-    """
     merged_into, carried, copied, subject = (aliased(SubjectRow) for _ in range(4))
     newest = select(func.max(Decision.id)).where(Decision.proposal_id == Proposal.id)
     d1 = select(func.min(Notice.ends_at)).where(Notice.cycle_id == Cycle.id, Notice.kind == "D1")
@@ -354,8 +345,6 @@ def _select_proposal_page(
 
 
 class HistoryEvent(NamedTuple):
-    """One event in a proposal's history: an audit action or a notice."""
-
     at: datetime
     act: str
     notice: str | None
@@ -386,13 +375,11 @@ _BY_OFFICE_FACT = '"by_office":true'
 
 
 def load_history(proposal_id: int) -> list[HistoryEvent]:
-    """Return a proposal's steps and notices in chronological order."""
     return [HistoryEvent(*row[:3], *row[5:]) for row in db.session.execute(*_select_history(proposal_id))]
 
 
 @built_once
 def _select_history(proposal_id: int) -> CompoundSelect[*tuple[Any, ...]]:
-    """Build the union query of a proposal's audit steps and notices, in chronological order."""
     unvoted = (AuditEntry.act == "proposal.not_fund") & ~AuditEntry.facts.contains('"round"')
     by_office = AuditEntry.facts.contains(_BY_OFFICE_FACT, autoescape=True)
     met_at = select(func.max(_SESSION.c.opened_at)).where(
@@ -447,7 +434,6 @@ def two_versions(proposal_id: int, number: int) -> tuple[ProposalVersion, Propos
 
 
 def next_cycle(place_id: int, after_year: Slug) -> Cycle | None:
-    """Return the community's earliest open cycle after `after_year`, or None."""
     query = select(Cycle).join(SubjectRow, SubjectRow.id == Cycle.id)
     query = query.where(
         SubjectRow.place_id == place_id, Cycle.ordinal > slug_to_ordinal(after_year), Cycle.state == "open"

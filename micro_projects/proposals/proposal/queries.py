@@ -40,12 +40,10 @@ from micro_projects.proposals.proposal.text_fields import FIELD_SPECS
 
 
 def by_code(code: str) -> Proposal:
-    """Return the proposal with this code. Raises `Refused` (404) if there is none."""
     return require_found(find(code), rules.NO_PROPOSAL)
 
 
 def find(code: str) -> Proposal | None:
-    """Return the proposal with this code, or None."""
     return db.session.scalar(*_select_by_code(code))
 
 
@@ -56,18 +54,15 @@ def _select_by_code(code: str) -> Select[Proposal]:
 
 
 def by_id(proposal_id: int) -> Proposal:
-    """Return the proposal with this id, which must exist."""
     return db.session.get_one(Proposal, proposal_id)
 
 
 def titles(codes: Sequence[str]) -> dict[str, str]:
-    """Return proposal titles by code."""
     return {row[0]: row[1] for row in db.session.execute(*_select_titles(codes))}
 
 
 @built_once
 def _select_titles(codes: Sequence[str]) -> Select[str, str]:
-    """Build the query for (code, title) of these proposals."""
     return (
         select(SubjectRow.code, Proposal.title)
         .join(Proposal, Proposal.id == SubjectRow.id)
@@ -76,7 +71,6 @@ def _select_titles(codes: Sequence[str]) -> Select[str, str]:
 
 
 def by_ids(ids: Sequence[int]) -> Sequence[Proposal]:
-    """Return the proposals with these ids, ordered by number."""
     return db.session.scalars(*_select_by_ids(ids)).all()
 
 
@@ -86,7 +80,6 @@ def _select_by_ids(ids: Sequence[int]) -> Select[Proposal]:
 
 
 def cycle_of(proposal: Proposal) -> Cycle:
-    """Return the cycle that a proposal belongs to."""
     assert proposal.cycle_id is not None
     return cycle_queries.by_id(proposal.cycle_id)
 
@@ -128,7 +121,6 @@ def urgent_on_notice(cycle_id: int) -> Sequence[Proposal]:
 
 
 def states(cycle_id: int) -> set[str]:
-    """Return the distinct states of a cycle's submitted proposals."""
     return set(db.session.scalars(*_select_states(cycle_id)))
 
 
@@ -140,7 +132,6 @@ def _select_states(cycle_id: int) -> Select[str]:
 
 
 def drafts_of(author_id: int, cycle_id: int) -> int:
-    """Count an author's open drafts in a cycle."""
     query = select(func.count()).select_from(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
     query = query.where(SubjectRow.cycle_id == cycle_id, Proposal.author_id == author_id)
     return db.session.scalar(query.where(Proposal.state == "draft")) or 0
@@ -160,23 +151,19 @@ def submitted_by(author_id: int, cycle_id: int) -> int:
 
 
 def next_number(cycle_id: int) -> int:
-    """Return the number for the cycle's next submitted proposal, starting at 1."""
     query = select(func.max(ProposalNumber.number)).where(ProposalNumber.cycle_id == cycle_id)
     return (db.session.scalar(query) or 0) + 1
 
 
 def draft(proposal_id: int) -> ProposalDraft:
-    """Return the draft text row of a proposal, which must exist."""
     return db.session.get_one(ProposalDraft, proposal_id)
 
 
 def version(proposal_id: int, number: int) -> ProposalVersion:
-    """Return one text version of a proposal. Raises `Refused` (404) if there is none."""
     return require_found(db.session.get(ProposalVersion, (proposal_id, number)), rules.NO_PROPOSAL)
 
 
 def versions(ids: Sequence[int]) -> dict[int, ProposalVersion]:
-    """Return the current text versions of these proposals, by proposal id."""
     if not ids:
         return {}
     return {row.proposal_id: row for row in db.session.scalars(*_select_current_versions(ids))}
@@ -195,7 +182,6 @@ def read_original_text(version: ProposalVersion) -> text_fields.Text:
 
 
 def text_of(version: ProposalVersion | ProposalDraft) -> text_fields.Text:
-    """Return the text of a version or draft as a `Text`."""
     return version.words
 
 
@@ -211,7 +197,6 @@ def hash_in_notice(proposal_id: int, kind: str) -> bytes | None:
 
 @built_once
 def _select_hash_in_notice(proposal_id: int, kind: str) -> Select[bytes]:
-    """Build the query for a proposal's text hash in its latest notice of `kind`."""
     query = select(DisclosedText.text_hash).where(
         DisclosedText.proposal_id == proposal_id, DisclosedText.kind == kind
     )
@@ -219,7 +204,6 @@ def _select_hash_in_notice(proposal_id: int, kind: str) -> Select[bytes]:
 
 
 def entry(code: str, place_id: int) -> RollEntry:
-    """Return the active roll entry with this code in a community. Raises `Refused` if there is none."""
     query = select(RollEntry).where(
         RollEntry.code == code, RollEntry.place_id == place_id, RollEntry.removed_at.is_(None)
     )
@@ -237,7 +221,6 @@ def entry_typed(typed: str, place_id: int, by: Actor | None = None) -> RollEntry
 
 
 def entry_of(person_id: int, place_id: int) -> RollEntry | None:
-    """Return a person's active entry on a community's roll, or None."""
     query = select(RollEntry).where(
         RollEntry.person_id == person_id, RollEntry.place_id == place_id, RollEntry.removed_at.is_(None)
     )
@@ -250,12 +233,10 @@ def has_standing(proposal: Proposal) -> bool:
 
 
 def screening(proposal_id: int) -> Screening | None:
-    """Return a proposal's screening record, or None if screening has not started."""
     return db.session.scalar(select(Screening).where(Screening.proposal_id == proposal_id))
 
 
 def appeal(proposal_id: int) -> ScreeningAppeal | None:
-    """Return a proposal's appeal against screening, or None."""
     return db.session.get(ScreeningAppeal, proposal_id)
 
 
@@ -268,7 +249,6 @@ def appeal_until(proposal: Proposal) -> datetime | None:
 
 
 def appeals_waiting(place_id: int) -> Sequence[tuple[Proposal, ScreeningAppeal]]:
-    """Return a community's undecided screening appeals with their proposals, oldest first."""
     return [(row[0], row[1]) for row in db.session.execute(*_select_pending_appeals(place_id))]
 
 
@@ -285,7 +265,6 @@ def _select_pending_appeals(place_id: int) -> Executable:
 
 
 def appeal_open(cycle_id: int) -> bool:
-    """Return whether the cycle has an undecided appeal against screening."""
     query = (
         select(ScreeningAppeal.proposal_id)
         .join(SubjectRow, SubjectRow.id == ScreeningAppeal.proposal_id)
@@ -295,7 +274,6 @@ def appeal_open(cycle_id: int) -> bool:
 
 
 def first_notice(cycle_id: int, kind: str) -> Notice | None:
-    """Return a cycle's first notice of `kind`, or None."""
     query = select(Notice).where(Notice.cycle_id == cycle_id, Notice.kind == kind)
     return db.session.scalar(query.order_by(Notice.id).limit(1))
 
@@ -307,14 +285,12 @@ def pending_reruns(proposal_id: int) -> Sequence[Rerun]:
 
 @built_once
 def _select_pending_reruns(proposal_id: int) -> Select[Rerun]:
-    """Build the query for a proposal's unmet demands for a new version."""
     query = select(Rerun).where(Rerun.proposal_id == proposal_id, Rerun.settled_at.is_(None))
     query = query.join(Proposal, Proposal.id == Rerun.proposal_id).where(Proposal.state.in_(rules.MAY_OWE))
     return query.order_by(Rerun.id)
 
 
 def rerun(rerun_id: int) -> Rerun:
-    """Return the demand for a new text version with this id."""
     return db.session.get_one(Rerun, rerun_id)
 
 
@@ -347,7 +323,6 @@ def screening_until(proposal: Proposal, cycle: Cycle) -> datetime:
 
 
 def done_keys(job: str) -> set[str]:
-    """Return the keys of the items that scheduled job `job` has completed."""
     return set(db.session.scalars(select(DueWork.key).where(DueWork.job == job)))
 
 
@@ -364,12 +339,10 @@ def was_deferred(proposal: Proposal) -> bool:
 
 
 def carried_to(proposal_id: int) -> Proposal | None:
-    """Return the proposal of a later cycle that this one was carried into, or None."""
     return db.session.scalar(select(Proposal).where(Proposal.carried_from_id == proposal_id).limit(1))
 
 
 def waits_to_be_carried(proposal: Proposal) -> bool:
-    """Return whether the proposal was deferred and has not been carried over yet."""
     return was_deferred(proposal) and carried_to(proposal.id) is None
 
 

@@ -33,12 +33,10 @@ OWN_WORDS = tuple(name for name, about in FIELD_SPECS.items() if about.own)
 
 
 def redact_version(version: ProposalVersion) -> Text:
-    """Return a version's text with redactions applied."""
     return redact_versions([version])[0]
 
 
 def redact_versions(versions: Sequence[ProposalVersion]) -> list[Text]:
-    """Return the texts of several versions with redactions applied."""
     return [
         redact_text(version.words, redacted)
         for version, redacted in zip(versions, list_redacted_strings(versions), strict=True)
@@ -48,7 +46,6 @@ def redact_versions(versions: Sequence[ProposalVersion]) -> list[Text]:
 def redact_version_and_reason(
     version: ProposalVersion, screening: Screening | None
 ) -> tuple[Text, str | None]:
-    """Return a version's text and its screening reason, both with redactions applied."""
     (redacted,) = list_redacted_strings([version])
     reason = screening.reason_told if screening else None
     return redact_text(version.words, redacted), WITHHELD if reason and reason in redacted else reason

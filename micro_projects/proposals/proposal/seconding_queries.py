@@ -18,17 +18,14 @@ from micro_projects.proposals.proposal.models import (
 
 
 def has_seconded(proposal_id: int, entry_id: int) -> bool:
-    """Return whether the resident of a roll entry has seconded the proposal."""
     return bool(seconding(proposal_id, [entry_id]))
 
 
 def seconding(proposal_id: int, entries: Collection[int]) -> set[int]:
-    """Return those roll entry ids whose residents have seconded the proposal."""
     return set(db.session.scalars(_select_supporter_entries(proposal_id).where(RollEntry.id.in_(entries))))
 
 
 def seconded_by(entry_id: int) -> Exists:
-    """Build the SQL condition that the resident of this roll entry has seconded a `Proposal`."""
     return _select_supporter_entries(Proposal.id).where(RollEntry.id == entry_id).correlate(Proposal).exists()
 
 
@@ -40,7 +37,6 @@ def _select_supporter_entries(proposal_id: int | InstrumentedAttribute[int]) -> 
 
 
 def seconders(proposal_id: int) -> set[int]:
-    """Return the person ids of a proposal's supporters."""
     return set(load_supporters(proposal_id))
 
 

@@ -47,7 +47,6 @@ class ProposalForm(DraftForm):
     """The URLs of the similar proposals that were shown while the author typed."""
 
     def __init__(self, place_id: int, **kwargs: Any) -> None:
-        """Build the form with the community's map, if it has one."""
         super().__init__(**kwargs)
         self.map = map_queries.in_force(place_id)
         grids = self.map.grids if self.map else {}
@@ -63,7 +62,6 @@ class ProposalForm(DraftForm):
         return Location(grid=self.grid.data or "")
 
     def validate_grid(self, _field: SelectField) -> None:
-        """Reject and clear a point outside the community."""
         position = self.get_position().at
         if self.map and position and not self.map.map.extent.holds(*position):
             self.x.data = self.y.data = self.x.raw_data = self.y.raw_data = None

@@ -17,8 +17,6 @@ LONGEST_TEXT = 3000
 
 @dataclass(frozen=True, slots=True)
 class FieldSpec:
-    """The specification of one proposal text field."""
-
     label: str
     hint: str = ""
     most: int = LONGEST_LINE
@@ -32,8 +30,6 @@ class FieldSpec:
 
 
 class DisplayField(NamedTuple):
-    """One field of a text as a page shows it."""
-
     name: str
     label: str
     value: str
@@ -73,11 +69,9 @@ class Text:
 
     @classmethod
     def of(cls, row: Any) -> Text:
-        """Build a `Text` from any object with the same attributes, such as a version or draft."""
         return cls(**{text_field.name: getattr(row, text_field.name) for text_field in fields(cls)})
 
     def columns(self) -> dict[str, Any]:
-        """Return the fields as a dictionary of column values."""
         return {text_field.name: getattr(self, text_field.name) for text_field in fields(self)}
 
     def clean(self) -> Text:

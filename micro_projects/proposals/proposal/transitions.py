@@ -131,7 +131,6 @@ def disclose_not_voted_again(proposals: Sequence[Proposal], at: datetime, *, exc
 
 
 def _disclose_transition(proposal: Proposal, template: str, previous_state: str, at: datetime) -> None:
-    """Write a ``proposal.moved`` public log entry for a change from state `previous_state`."""
     disclose_about(
         proposal,
         "proposal.moved",

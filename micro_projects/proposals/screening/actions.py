@@ -39,7 +39,6 @@ def prepare_screening(
     kind: str = "",
     estimate: Money | None = None,
 ) -> None:
-    """Save a worker's screening notes and the ground from the negative list that may apply."""
     permit(by, "proposal.prepare_screening", proposal.place_id, proposal.path)
     require(proposal.state == "seconded", WRONG_STATE)
     require(not ground or ground in list_grounds(queries.cycle_of(proposal).pack), rules.GROUND_NEEDED)
@@ -150,7 +149,6 @@ def appeal_decided(proposal_id: int, carried: bool, by: Actor, now: datetime) ->
 
 
 def _create_screening(proposal: Proposal) -> Screening:
-    """Add an empty screening record for the proposal to the session and return it."""
     row = Screening(proposal_id=proposal.id)
     db.session.add(row)
     return row

@@ -26,7 +26,6 @@ LATE_IN_OFFICE = N_(
 
 
 def remind(by: Actor, proposal: Proposal, until: datetime, now: datetime) -> None:
-    """Remind the council's moderators that a screening appeal must be decided by `until`."""
     permit(by, "proposal.remind_appeal", proposal.place_id, proposal.path)
     _require_open_appeal(proposal)
     audit_trail.write_audit_entry(by, "proposal.remind_appeal", proposal.ref, now, until=until.isoformat())
@@ -63,6 +62,5 @@ def note_overdue(by: Actor, proposal: Proposal, until: datetime, now: datetime) 
 
 
 def _require_open_appeal(proposal: Proposal) -> None:
-    """Raise `Refused` unless the proposal has an undecided appeal."""
     row = queries.appeal(proposal.id)
     require(row is not None and row.decided_at is None, WRONG_STATE)

@@ -25,7 +25,6 @@ session.
 
 
 def find_due_reminders(now: datetime) -> Iterator[Due]:
-    """Yield a job item for each screening appeal whose deadline is near."""
     waiting = due_queries.appeals()
     done_keys, working_days = (queries.done_keys(REMIND), calendar()) if waiting else (set(), None)
     passed_on = due_queries.get_office_appeal_deadlines([appeal.id for appeal in waiting])
@@ -62,12 +61,10 @@ def late(now: datetime) -> Iterator[Due]:
 
 
 def _get_council_deadline(appeal: due_queries.WaitingProposal) -> datetime:
-    """Return the council's deadline for deciding a waiting appeal."""
     return place_queries.due_after(appeal.since, appeal.cycle.pack.appeal_council_days)
 
 
 def remind(due: Due, now: datetime) -> None:
-    """Send the reminder for the screening appeal named by `due`."""
     proposal = queries.by_id(int(due.key))
     until = queries.appeal_until(proposal)
     require_due(until)
@@ -76,7 +73,6 @@ def remind(due: Due, now: datetime) -> None:
 
 
 def note(due: Due, now: datetime) -> None:
-    """Publish that the screening appeal named by `due` is overdue."""
     proposal_id, _, office = due.key.partition(":")
     require_due(bool(office) == bool(due_queries.get_office_appeal_deadlines([int(proposal_id)])))
     appeal_actions.note_overdue(CLOCK_ACTOR, queries.by_id(int(proposal_id)), due.due_at, now)

@@ -153,7 +153,6 @@ def get_referral_deadline(proposal: Proposal) -> datetime:
 
 
 def get_referral_deadlines(refused: Sequence[Proposal]) -> dict[int, datetime]:
-    """Return the referral deadlines of several refused proposals, by id."""
     if not refused:
         return {}
     working_days = place_queries.calendar()
@@ -263,7 +262,6 @@ def _require_valid_ruling(by: Actor, proposal: Proposal, ruling: Ruling) -> None
 
 
 def _store_decision(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Decision:
-    """Insert and return the `Decision` row for a ruling."""
     row = Decision(
         proposal_id=proposal.id,
         by_id=by.id,
@@ -281,7 +279,6 @@ def _store_decision(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime
 
 
 def _disclose_ruling(proposal: Proposal, ruling: Ruling, msgid: str, now: datetime) -> None:
-    """Write the public log entry for an approval or refusal."""
     params: dict[str, object] = {"code": proposal.code, "title": proposal.title}
     meeting = {}
     if ruling.meeting_number:
@@ -312,7 +309,6 @@ def _disclose_ruling(proposal: Proposal, ruling: Ruling, msgid: str, now: dateti
 def _disclose_proposal(
     kind: str, sentence: Sentence, proposal: Proposal, now: datetime, facts: dict[str, object]
 ) -> None:
-    """Write a public log entry of `kind` about a proposal, adding its code to `facts`."""
     disclose_about(
         proposal,
         kind,

@@ -41,21 +41,18 @@ from micro_projects.web.preview import publish
 @bp.get("/proposals/<code>/screening")
 @allow("proposal.screening")
 def screening(code: str) -> ResponseReturnValue:
-    """Show a proposal's screening page with the forms available to the user."""
     return _render_screening_page(code, None, ReviewForm())
 
 
 @bp.post("/proposals/<code>/screening/prepare")
 @allow("proposal.prepare_screening")
 def prepare(code: str) -> ResponseReturnValue:
-    """Save a worker's screening notes."""
     form = PrepareForm()
     proposal = queries.by_code(code)
     offer_grounds(form, queries.cycle_of(proposal).pack)
 
     @guard_edit(form, lambda: _read_notes(queries.screening(proposal.id)), version=lambda: proposal.version)
     def save_notes(at: datetime) -> None:
-        """Save the screening notes unless they or the text changed since the page was loaded."""
         actions.prepare_screening(
             get_actor(), proposal, form.ground.data, form.note.data, at, **form.get_filled()
         )
@@ -85,7 +82,6 @@ def screen(code: str) -> ResponseReturnValue:
         labels={"noted_text": _("社区核对情况")},
     )
     def save_screening(at: datetime) -> None:
-        """Record the screening decision unless the text or the notes changed since the page was loaded."""
         passed = form.passed.data == "yes"
         actions.screen(
             get_actor(), proposal, passed, form.ground.data, form.get_reason(), at, **form.get_filled()
@@ -106,7 +102,6 @@ def screen(code: str) -> ResponseReturnValue:
 
 
 def _read_notes(row: Screening | None) -> Values:
-    """Return what the form for screening notes replaces."""
     return {"ground": row.prepared_ground, "note": row.prepared_note} if row else {"ground": "", "note": ""}
 
 
@@ -131,7 +126,6 @@ def _lead_on(proposal: Proposal, step_name: str) -> str:
 
 
 def _render_screening_page(code: str, notes_form: Any, decision_form: Any, extra: Any = ()) -> str:
-    """Render the screening page with whichever of the two forms the user may submit."""
     details = page_queries.load_proposal_page(code, judge_id=get_actor().id)
     proposal = details.proposal
     is_recused = details.stands_aside
@@ -207,7 +201,6 @@ def _build_ruling(form: DecisionForm, file_id: int | None) -> Ruling:
 
 
 def _store_decision_document(form: DecisionForm, proposal: Any, at: datetime) -> int | None:
-    """Store the uploaded decision document privately and return its file id, or None without one."""
     prepared = form.document.prepared
     if prepared is None:
         return None
@@ -218,7 +211,6 @@ def _store_decision_document(form: DecisionForm, proposal: Any, at: datetime) ->
 
 
 def _render_decision_page(code: str, form: Any, extra: Any = ()) -> str:
-    """Render the approval form. Raises `Refused` without permission or with a conflict of interest."""
     details = page_queries.load_proposal_page(code)
     proposal = details.proposal
     act_name = "proposal.decide_finally" if proposal.state == "reconsidering" else "proposal.decide"

@@ -28,7 +28,6 @@ def reindex(proposal_id: int, now: datetime) -> None:
 
 
 def rows_of(proposal_id: int, place_id: int, title: str, problem: str) -> list[dict[str, int | str]]:
-    """Return the similarity index rows for one proposal's text."""
     return [
         {"place_id": place_id, "term": term, "proposal_id": proposal_id}
         for term in rules.weights(title, problem)

@@ -18,8 +18,6 @@ _DELIBERATION_STATES = ("deliberating", "deferred")
 
 
 class Suggestion(NamedTuple):
-    """One entry in the list of similar proposals."""
-
     title: str
     url: str
     told: str
@@ -32,12 +30,10 @@ class Suggestion(NamedTuple):
 
 
 def lines(found: Iterable[Similar], me: Actor) -> list[Suggestion]:
-    """Return a display line with a suggested next step for each similar proposal."""
     return [_build_suggestion(similar, me) for similar in found]
 
 
 def _build_suggestion(similar: Similar, actor: Actor) -> Suggestion:
-    """Build the display line for a similar proposal, with advice that depends on its state and author."""
     url = url_for("proposals.proposal", code=similar.code)
     label = get_state_label(similar.state, None, similar.code in find_provisional([similar.state]))
     status = f"{_('%(year)s年', year=similar.year)} · {_(label)}"
@@ -72,7 +68,6 @@ def _build_suggestion(similar: Similar, actor: Actor) -> Suggestion:
 
 
 def draft_lines(found: Iterable[tuple[str, str]]) -> list[Suggestion]:
-    """Return display lines for the user's own similar drafts, given as (code, title)."""
     return [
         Suggestion(
             title,

@@ -51,7 +51,6 @@ def similar(place_id: int, title: str, problem: str, but: int = 0) -> list[Simil
 
 
 def _build_term_selector(place_id: int) -> Having:
-    """Return a function that builds the query for a community's proposal ids containing a term."""
     return lambda term: select(SimilarTerm.proposal_id.label("id")).where(
         SimilarTerm.place_id == place_id, SimilarTerm.term == term
     )

@@ -50,7 +50,6 @@ def terms(text: str) -> list[str]:
 
 
 def _singularize(word: str) -> str:
-    """Strip the plural "s" from an English word."""
     return word[:-1] if len(word) > 3 and word.endswith("s") and not word.endswith("ss") else word
 
 
@@ -72,7 +71,6 @@ def likeness(mine: Mapping[str, float], theirs: Mapping[str, float], common: Ite
     common_terms = frozenset(common)
 
     def get_weight(side: Mapping[str, float], term: str) -> float:
-        """Return a term's weight, reduced if it is common."""
         return side[term] * (COMMON_WEIGHT if term in common_terms else 1.0)
 
     shared = sum(get_weight(mine, word) * get_weight(theirs, word) for word in mine.keys() & theirs.keys())

@@ -62,5 +62,4 @@ def fill_open_fields(
 
 
 def require_filled(proposal: Proposal) -> None:
-    """Raise `Refused` (422) while the proposal lacks a category or an estimate."""
     require(not proposal_rules.list_open_fields(proposal), proposal_rules.OPEN_FIELDS)

@@ -30,7 +30,6 @@ from micro_projects.web.optimistic_lock import (
 @bp.get("/proposals/<code>/correct")
 @allow("proposal.correct")
 def correcting(code: str) -> ResponseReturnValue:
-    """Show the correction form, prefilled with the current text."""
     details = page_queries.load_proposal_page(code)
     form = ProposalTextForm(formdata=None)
     form.leave_open(proposal_rules.list_open_fields(details.proposal))
@@ -41,7 +40,6 @@ def correcting(code: str) -> ResponseReturnValue:
 @bp.post("/proposals/<code>/correct")
 @allow("proposal.correct")
 def correct(code: str) -> ResponseReturnValue:
-    """Save a correction to a submitted proposal."""
     form = ProposalTextForm()
     proposal = queries.by_code(code)
     form.leave_open(proposal_rules.list_open_fields(proposal))
@@ -50,7 +48,6 @@ def correct(code: str) -> ResponseReturnValue:
 
     @guard_edit(form, lambda: read_current_text(proposal), version=lambda: proposal.version)
     def save_correction(at: datetime) -> None:
-        """Save the correction unless the text changed since the page was loaded."""
         actions.correct(get_actor(), proposal, form.words(), at)
 
     return handle_form(

@@ -12,14 +12,11 @@ from micro_projects.proposals.proposal.text_fields import FIELD_SPECS, Text
 
 
 class FieldChange(NamedTuple):
-    """A field that reads differently."""
-
     label: str
     changes: list[word_diff.Change]
 
 
 def field_changes(old: Text, new: Text) -> list[FieldChange]:
-    """Return the word-level changes in each field that differs between two texts, in display order."""
     fields = [(_(spec.label), getattr(old, name), getattr(new, name)) for name, spec in FIELD_SPECS.items()]
     fields += [
         (_("类别"), _(KINDS[old.kind]) if old.kind else "", _(KINDS[new.kind]) if new.kind else ""),

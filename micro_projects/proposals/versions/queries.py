@@ -13,14 +13,11 @@ from micro_projects.proposals.proposal.models import Proposal, ProposalVersion, 
 
 
 class VersionRow(NamedTuple):
-    """A version and who wrote it."""
-
     version: ProposalVersion
     name: str
 
 
 def list_versions(proposal_id: int) -> list[VersionRow]:
-    """Return a proposal's versions with their authors' names, oldest first."""
     query = (
         select(ProposalVersion, authorship.PUBLIC_NAME)
         .join_from(ProposalVersion, Proposal, Proposal.id == ProposalVersion.proposal_id)

@@ -24,7 +24,6 @@ NOT_OWED = Refusal(
 
 
 def remind(by: Actor, proposal: Proposal, now: datetime) -> None:
-    """Remind the author of the deadline for a demanded new version."""
     permit(by, "proposal.expire", proposal.place_id, proposal.path)
     owed = queries.pending_reruns(proposal.id)
     require(owed and proposal.state in STATES, NOT_OWED)

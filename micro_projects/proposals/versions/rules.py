@@ -40,6 +40,5 @@ def is_typo_fix(old: Text, new: Text) -> bool:
 
 
 def _count_changed_characters(old: str, new: str) -> int:
-    """Return the number of characters that differ between two strings."""
     steps = SequenceMatcher(None, old, new, autojunk=False).get_opcodes()
     return sum(max(i2 - i1, j2 - j1) for tag, i1, i2, j1, j2 in steps if tag != "equal")

@@ -36,7 +36,6 @@ def versions(code: str) -> str:
 
 
 def _read_version_argument(name: str, default: int, maximum: int) -> int:
-    """Return query argument `name` as a version number from 1 to `maximum`, or `default` if missing or invalid."""
     text = request.args.get(name, "")
     number = int(text) if text.isascii() and text.isdigit() and len(text) < 6 else 0
     return number if 1 <= number <= maximum else default

@@ -24,7 +24,6 @@ Translate = Callable[[str], str]
 
 
 def summarise(report: ComplianceReport) -> str:
-    """Return how many projects passed, have exceptions or were not checked, and any other exceptions."""
     counts = Counter(row.status for row in report.rows)
     summary = _(
         "共%(total)d个项目：记录齐全、按时%(compliant)d个，不合规%(failed)d个，未核查%(unchecked)d个。",
@@ -51,7 +50,6 @@ def list_exceptions(report: ComplianceReport) -> list[list[str]]:
 
 
 def describe_cell(cell: rules.Cell, translate: Translate = _) -> str:
-    """Return a step's failed checks, or its status if there are none."""
     if cell.note:
         return translate(cell.note)
     failures = [

@@ -100,7 +100,6 @@ def _compute_root(leaves: dict[int, bytes], size: int, read: merkle.Read) -> byt
     ancestors = [{index >> level for index in leaves} for level in range(size.bit_length())]
 
     def compute_node(level: int, index: int) -> bytes:
-        """Return the hash of a complete subtree."""
         if index not in ancestors[level]:
             return read(level, index)
         if level == 0:

@@ -29,8 +29,6 @@ Disclosures = defaultdict[tuple[int, str], list[Disclosure]]
 
 
 class NoticeFailure(NamedTuple):
-    """An exception in the handling of a notice."""
-
     code: str
     """The notice's or the objection's."""
     kind: str
@@ -120,7 +118,6 @@ def _find_objections(objections: Sequence[Any], subject_id: int) -> tuple[str, s
 
 
 def _select_notices(scope: Scope, now: datetime) -> Select[*tuple[Any, ...]]:
-    """Build the query for the year's notices, repeated for each unanswered or overdue objection."""
     on_board = select(func.min(PostingReport.at)).where(PostingReport.notice_id == Notice.id)
     unanswered = Objection.state.in_(("received", "acknowledged"))
     overdue = or_(Objection.missed_at.is_not(None), unanswered & (Objection.due_at < now))

@@ -54,7 +54,6 @@ class ComplianceRow(NamedTuple):
 
     @property
     def steps(self) -> list[tuple[str, Cell]]:
-        """Every cell with the name of its step."""
         return [*zip(rules.STEPS, self.cells, strict=True), (rules.DELIVERY, self.delivery)]
 
 
@@ -234,13 +233,11 @@ def _select_projects(scope: Scope) -> Select[*tuple[Any, ...]]:
 
 
 def _select_overdue(kind: str, subject_id: Any) -> Select[int]:
-    """Return a subquery for the log entries that report a subject's missed deadlines."""
     is_subject = and_(LogEntry.subject_kind == kind, LogEntry.subject_id == subject_id)
     return select(LogEntry.index).where(is_subject, LogEntry.kind.endswith(".overdue"))
 
 
 def _select_proposals(scope: Scope) -> Select[int | None]:
-    """Return a subquery for the ids of the proposals that became the year's projects."""
     return select(Project.proposal_id).where(Project.id.in_(scope.select_subjects("project")))
 
 

@@ -72,7 +72,6 @@ class Cell:
 
     @property
     def is_pending(self) -> bool:
-        """Whether some check cannot be decided yet."""
         return None in [check.passed for part in self.parts or (self,) for check in part.checks.values()]
 
     @property
@@ -239,7 +238,6 @@ def list_omissions(notices: Collection[Disclosure], now: datetime) -> list[str]:
 
 
 def find_worst(checks: Sequence[Check]) -> Check:
-    """Return the first failed check, else the first undecided one, else the first."""
     return checks[0] if len(checks) == 1 else min(checks, key=lambda check: _RANKS[check.passed])
 
 

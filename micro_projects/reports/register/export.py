@@ -70,7 +70,6 @@ def build_sheet(
     responses: Mapping[int, Mapping[str, str]] | None = None,
     corrected_ids: Collection[int] = (),
 ) -> Sheet:
-    """Return the register with a row of totals."""
     columns = [
         (_("编号"), 22),
         (_("辖区"), 14),

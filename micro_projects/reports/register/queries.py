@@ -22,8 +22,6 @@ from micro_projects.supervision.oversight.findings.models import Finding, Findin
 
 
 class Entry(NamedTuple):
-    """A finding with its area, its project's title and the money recovered."""
-
     finding: Finding
     place: Place
     title: str | None
@@ -46,7 +44,6 @@ class Totals(NamedTuple):
 
 
 def build_condition(place: Place, year: int | None, status: str, now: datetime) -> ColumnElement[bool]:
-    """Return the condition for an area's findings, optionally of one budget year and status."""
     by_status = {
         "open": Finding.state != "closed",
         "overdue": Finding.due_at <= now,
@@ -72,7 +69,6 @@ def list_entries(condition: ColumnElement[bool], offset: int = 0, limit: int | N
 
 
 def load_totals(condition: ColumnElement[bool], now: datetime) -> Totals:
-    """Return the totals of all matching findings."""
     query = select(
         func.count(),
         func.count().filter(Finding.due_at <= now),

@@ -34,14 +34,12 @@ STATUSES = {
 @bp.get("/reports/findings")
 @allow("reports.read")
 def open_register() -> ResponseReturnValue:
-    """Redirect to the register of the user's area."""
     return redirect(url_for("reports.show_register", place=find_own_area().code))
 
 
 @bp.get("/reports/<place>/findings")
 @allow("reports.read")
 def show_register(place: str) -> str:
-    """Show an area's findings, the most overdue first."""
     area = place_queries.place(place)
     at = now()
     start = paging.after_id()
@@ -87,7 +85,6 @@ def export_register(place: str) -> Response:
 
 
 def _read_filters() -> tuple[int | None, str]:
-    """Return the year and status in the query string. Raises `Refused` (404) for impossible ones."""
     year = parse_integer(request.args.get("year", ""))
     status = request.args.get("status", "")
     require(status in STATUSES and (year is None or year in rules.YEARS), rules.NO_REPORT)

@@ -84,7 +84,6 @@ def list_objections(project: Project) -> Sequence[Row[str, Objection]]:
 
 
 def list_answers(objections: Sequence[Row[str, Objection]]) -> Sequence[Row[*tuple[Any, ...]]]:
-    """Return the published answers to the objections."""
     key = ObjectionDecision.objection_id
     return db.session.execute(
         select_answers().add_columns(key).where(key.in_(row[1].id for row in objections))

@@ -34,7 +34,6 @@ class Step(NamedTuple):
 
     @property
     def year(self) -> int | None:
-        """The year in which it took place."""
         return self.cell.at.astimezone(ZONE).year if self.cell.at else None
 
     def format_day(self, when: date) -> str:

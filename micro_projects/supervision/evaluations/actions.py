@@ -129,7 +129,6 @@ def prepare_draw(
 
 
 def await_number(by: Actor, project: Project, draw: EvaluationDraw, now: datetime) -> None:
-    """Open a task for community workers to enter the overdue lottery number for an evaluation's draw."""
     permit(by, "evaluation.await_number", project.place_id, project.path)
     task_actions.open_task(
         project, "draw_evaluation", "worker", now, due=place_queries.due_after(now, 2), ref_id=draw.number
@@ -138,7 +137,6 @@ def await_number(by: Actor, project: Project, draw: EvaluationDraw, now: datetim
 
 
 def drawn(lot: RandomDraw, now: datetime) -> None:
-    """Complete the task to enter the lottery number, if the random draw belongs to an evaluation."""
     draw = queries.draw_of(lot.id)
     if draw is not None:
         task_actions.complete_task(
@@ -228,7 +226,6 @@ def _open_evaluation(
     *,
     selection: str = "",
 ) -> Evaluation:
-    """Store an evaluation with its invitees, and notify them."""
     evaluation_actions.begin_evaluation(project, number, by, now)
     midnight = now.astimezone(ZONE).replace(hour=0, minute=0, second=0, microsecond=0)
     evaluation = Evaluation(
@@ -268,7 +265,6 @@ def _choose_invitees(
 
 
 def _store_invitations(made: Evaluation, chosen: list[queries.DrawnResident]) -> None:
-    """Store the chosen residents as invitees of the evaluation, each with a unique questionnaire code."""
     slips: set[str] = set()
     while len(slips) < len(chosen):
         slips.add(base32.generate_code(rules.SLIP))

@@ -34,8 +34,6 @@ CALL_AGAIN = timedelta(hours=3)
 
 
 class Answers(NamedTuple):
-    """A resident's answers to the two evaluation questions."""
-
     solved: bool
     satisfaction: int
 
@@ -163,7 +161,6 @@ def note_call(
 
 
 def _require_open_evaluation(project: Project, now: datetime) -> Evaluation:
-    """Return the project's evaluation that is accepting answers. Raises `Refused` if there is none."""
     evaluation = require_found(queries.newest(project.id), rules.NOT_ASKING)
     require(evaluation.closed_at is None and now < evaluation.closes_at, rules.OVER, at=evaluation.closes_at)
     return evaluation

@@ -35,7 +35,6 @@ class Box(NamedTuple):
 
     @property
     def answers(self) -> list[Answer]:
-        """All the answers."""
         return [*self.final, *self.by_staff.values()]
 
 

@@ -21,8 +21,6 @@ VERDICTS = {
 
 
 class RoundDisplay(NamedTuple):
-    """An evaluation round prepared for display."""
-
     course: EvaluationRound
     title: str
     sentence: str
@@ -32,7 +30,6 @@ class RoundDisplay(NamedTuple):
 
 
 def describe_round(one: EvaluationRound, now: datetime) -> RoundDisplay:
-    """Prepare an evaluation round for display, with its title, status and summary sentence."""
     evaluation = one.evaluation
     number = (one.draw or one.evaluation).number  # type: ignore[union-attr]
     title = _("第二次居民评价") if number == 2 else _("首次居民评价")
@@ -79,7 +76,6 @@ def _describe_result_without_draw(evaluation: Evaluation) -> str:
 
 
 def result(made: Evaluation) -> str:
-    """Return the translated result sentence for a closed evaluation."""
     if made.yes is None or not made.answers:
         return str(
             _(

@@ -144,7 +144,6 @@ def without_number(now: datetime) -> Sequence[EvaluationDraw]:
 
 @built_once
 def _select_without_number(now: datetime) -> Executable:
-    """Build the query for due draws that lack their lottery number and have no task for it yet."""
     task = select(ProjectTask.id).where(
         ProjectTask.project_id == EvaluationDraw.project_id,
         ProjectTask.what == "draw_evaluation",
@@ -167,12 +166,10 @@ def _select_without_number(now: datetime) -> Executable:
 
 
 def to_remind(now: datetime) -> Sequence[Evaluation]:
-    """Return the open evaluations that are half over and have had no reminder."""
     return db.session.scalars(select_to_remind(now)).all()
 
 
 def select_to_remind(now: Moment) -> Select[Evaluation]:
-    """Build the query for open evaluations that are half over and have had no reminder."""
     query = select(Evaluation).where(
         Evaluation.closed_at.is_(None),
         Evaluation.reminded_at.is_(None),
@@ -183,7 +180,6 @@ def select_to_remind(now: Moment) -> Select[Evaluation]:
 
 
 def to_close(now: datetime) -> Sequence[Evaluation]:
-    """Return the unclosed evaluations that are past their deadline."""
     query = select(Evaluation).where(Evaluation.closed_at.is_(None), Evaluation.closes_at <= now)
     return db.session.scalars(query.order_by(Evaluation.closes_at, Evaluation.id)).all()
 

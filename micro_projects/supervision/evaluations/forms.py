@@ -12,8 +12,6 @@ from micro_projects.web.forms import Form, at_most, require_choice, required, to
 
 
 class Answer(Form):
-    """The two evaluation questions: was the problem solved, and how satisfied is the resident."""
-
     solved = RadioField(
         _l("问题解决了吗？"),
         [require_choice(_l("请先回答此题。"))],
@@ -31,8 +29,6 @@ class Answer(Form):
 
 
 class StaffAnswerForm(Answer):
-    """The evaluation form that staff fill in for a resident."""
-
     who = StringField(
         _l("回答人"),
         [required(), at_most(80)],

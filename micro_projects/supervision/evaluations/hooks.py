@@ -22,7 +22,6 @@ from micro_projects.supervision.evaluations.queries import has_answered
 
 
 def drawn(lot: RandomDraw, members: Sequence[int], by: Actor, now: datetime) -> None:
-    """Handle a completed evaluation draw by closing the task to enter its lottery number."""
     actions.drawn(lot, now)
 
 
@@ -32,7 +31,6 @@ def is_draw_needed() -> ColumnElement[bool]:
 
 
 def project_links(project: Project, actor: Actor | None) -> list[tuple[str, str]]:
-    """Return the (label, URL) link to a project's evaluations; empty if it is not in use or was terminated."""
     if project.in_use_on is None or project.state == "terminated":
         return []
     return [(_("居民评价的方式和结果"), url_for("evaluations.evaluation", code=project.code))]

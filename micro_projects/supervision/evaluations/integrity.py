@@ -52,13 +52,11 @@ def answers() -> Iterator[Finding]:
 
 
 def _select_row_count(table: Any) -> Any:
-    """Return a subquery counting the rows of `table` for the outer `Evaluation`."""
     query = select(func.count()).where(table.evaluation_id == Evaluation.id)
     return query.correlate(Evaluation).scalar_subquery()
 
 
 def asked() -> Iterator[Finding]:
-    """Yield a finding where an evaluation's recorded number of invitees differs from its invitee rows."""
     drawn = exists().where(
         EvaluationDraw.project_id == Evaluation.project_id, EvaluationDraw.number == Evaluation.number
     )

@@ -20,7 +20,6 @@ from micro_projects.supervision.evaluations.models import EvaluationDraw
 
 
 def draws(now: datetime) -> Iterator[Due]:
-    """Yield a due job for each evaluation whose population should be frozen."""
     for project_id, number, asks_at in due_queries.to_draw(now):
         lead = rules.LEAD if actions.needs_public_draw(project_queries.by_id(project_id)) else timedelta()
         yield Due(f"{project_id}:{number}:{asks_at.isoformat()}", asks_at - lead)
@@ -44,13 +43,11 @@ def prepare_draw(due: Due, now: datetime, ahead: actions.PopulationSnapshot | No
 
 
 def without_number(now: datetime) -> Iterator[Due]:
-    """Yield a due job for each evaluation draw whose lottery number has not been entered."""
     for draw in due_queries.without_number(now):
         yield Due(f"{draw.project_id}:{draw.number}", draw.asks_at)
 
 
 def await_number(due: Due, now: datetime) -> None:
-    """Open the task to enter the due draw's lottery number, unless it has been entered meanwhile."""
     project, draw = _load_project_and_draw(due)
     random_draw = db.session.get_one(RandomDraw, draw.lot_id)
     require_due(random_draw.drawn_at is None and random_draw.second_entered_by is None)
@@ -58,18 +55,15 @@ def await_number(due: Due, now: datetime) -> None:
 
 
 def openings(now: datetime) -> Iterator[Due]:
-    """Yield a due job for each evaluation that is ready to open."""
     for draw, since in due_queries.to_begin(now):
         yield Due(f"{draw.project_id}:{draw.number}", since)
 
 
 def begin(due: Due, now: datetime) -> None:
-    """Open the due evaluation and invite the drawn residents."""
     actions.begin(CLOCK_ACTOR, *_load_project_and_draw(due), now)
 
 
 def _load_project_and_draw(due: Due) -> tuple[Project, EvaluationDraw]:
-    """Return the project and draw in a job's key, aborting the job if the project can no longer be evaluated."""
     project_id, number = (int(part) for part in due.key.split(":"))
     project = project_queries.by_id(project_id)
     require_due(project.state in ASKED_OF)
@@ -77,18 +71,15 @@ def _load_project_and_draw(due: Due) -> tuple[Project, EvaluationDraw]:
 
 
 def reminders(now: datetime) -> Iterator[Due]:
-    """Yield a due job for each evaluation that needs its halfway reminder."""
     for evaluation in due_queries.to_remind(now):
         yield Due(str(evaluation.id), evaluation.opens_at + timedelta(days=rules.REMIND_AFTER))
 
 
 def remind(due: Due, now: datetime) -> None:
-    """Remind the due evaluation's invitees who have not answered."""
     actions.remind(CLOCK_ACTOR, *_load_project_and_evaluation(due), now)
 
 
 def closings(now: datetime) -> Iterator[Due]:
-    """Yield a due job for each evaluation that is past its deadline, and awaits no confirmation."""
     for evaluation in due_queries.to_close(now):
         is_waiting = db.session.execute(queries.select_unconfirmed([evaluation.id]).limit(1)).first()
         if not is_waiting or due_queries.compute_confirming_deadline(evaluation.closes_at) <= now:
@@ -96,12 +87,10 @@ def closings(now: datetime) -> Iterator[Due]:
 
 
 def close(due: Due, now: datetime) -> None:
-    """Count the due evaluation and publish its result."""
     actions.close(CLOCK_ACTOR, *_load_project_and_evaluation(due), now)
 
 
 def _load_project_and_evaluation(due: Due) -> tuple[Project, Evaluation]:
-    """Return the project and evaluation that a job's key identifies."""
     evaluation = db.session.get_one(Evaluation, int(due.key))
     return project_queries.by_id(evaluation.project_id), evaluation
 

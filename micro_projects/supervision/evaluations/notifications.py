@@ -14,5 +14,4 @@ ANSWERED_FOR_YOU = N_("工作人员已代您登记对项目“%(title)s”的评
 
 
 def build_answer_url(project: Project) -> str:
-    """Return the path of the project's evaluation form."""
     return f"/projects/{project.code}/evaluate"

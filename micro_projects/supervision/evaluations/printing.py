@@ -25,7 +25,6 @@ from micro_projects.web.pdf.render import typeset
 
 
 def slips(project: Project, made: Evaluation, to: Sequence[InviteeRow], now: datetime) -> bytes:
-    """Return a PDF with a named, coded questionnaire for each of the residents `to`."""
     names = people_queries.secrets([invitee.person_id for invitee in to], "name")
     with force_chinese():
         data = {

@@ -31,13 +31,11 @@ from micro_projects.supervision.oversight.supervisors.supervision_actions import
 
 
 def newest(project_id: int) -> Evaluation | None:
-    """Return a project's newest evaluation, or None."""
     return db.session.scalars(*_select_newest(project_id)).first()
 
 
 @built_once
 def _select_newest(project_id: int) -> Select[Evaluation]:
-    """Build the query for a project's newest evaluation."""
     query = select(Evaluation).where(Evaluation.project_id == project_id)
     return query.order_by(Evaluation.number.desc()).limit(1)
 
@@ -95,7 +93,6 @@ def _find_nearby_grids(project: Project) -> dict[int, str]:
 
 
 def _get_supervisor_ids(project_id: int) -> set[int]:
-    """Return the ids of everyone who has ever supervised the project."""
     query = select(Supervisor.person_id).where(
         Supervisor.project_id == project_id, Supervisor.holding_id.is_not(None)
     )
@@ -103,7 +100,6 @@ def _get_supervisor_ids(project_id: int) -> set[int]:
 
 
 def _list_resident_ids(place_id: int, grids: Sequence[int] = ()) -> list[int]:
-    """Return the ids of the people on a community's roll, optionally only in `grids`."""
     query = select(RollEntry.person_id).where(RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
     if grids:
         query = query.where(RollEntry.grid_id.in_(grids))
@@ -152,7 +148,6 @@ def list_eligible_entries(project: Project) -> list[DrawnResident]:
 
 
 def draw_of(lot_id: int) -> EvaluationDraw | None:
-    """Return the evaluation draw that uses this random draw, or None."""
     return db.session.scalar(select(EvaluationDraw).where(EvaluationDraw.lot_id == lot_id))
 
 
@@ -179,7 +174,6 @@ def find_invitation(evaluation_id: int, entry_id: int) -> EvaluationInvitation |
 
 
 def by_slip(evaluation_id: int, slip: str) -> EvaluationInvitation | None:
-    """Return the invitation with this questionnaire code, or None."""
     query = select(EvaluationInvitation).where(
         EvaluationInvitation.evaluation_id == evaluation_id, EvaluationInvitation.slip == slip
     )
@@ -187,7 +181,6 @@ def by_slip(evaluation_id: int, slip: str) -> EvaluationInvitation | None:
 
 
 def has_answered(evaluation_id: int, entry_id: int) -> bool:
-    """Return whether the resident has answered the evaluation through any channel."""
     query = select(EvaluationMark.entry_id).where(
         EvaluationMark.evaluation_id == evaluation_id, EvaluationMark.entry_id.in_(entries_like(entry_id))
     )
@@ -215,14 +208,10 @@ def list_invitees(evaluation_id: int) -> list[InviteeRow]:
 
 @built_once
 def _select_invitees_cached(evaluation_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the cached query for an evaluation's invitees."""
     return _select_invitees(evaluation_id)
 
 
 def _select_invitees(evaluation_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the query for an evaluation's invitees in draw order: invitation, person id, masked name, household,
-    grid name and answer channel.
-    """
     return (
         select(
             EvaluationInvitation,
@@ -246,14 +235,12 @@ def _select_invitees(evaluation_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def list_pending_invitees(evaluation_id: int) -> list[InviteeRow]:
-    """Return the invitees whose answer is still awaited."""
     return [
         InviteeRow(*row) for row in db.session.execute(_select_invitees(evaluation_id).where(is_silent()))
     ]
 
 
 def list_invitee_page(evaluation_id: int, ranks: range, *, only_pending: bool = False) -> list[InviteeRow]:
-    """Return the invitees with these ranks, or only those of them whose answer is still awaited."""
     query = _select_invitees(evaluation_id).where(EvaluationInvitation.rank.between(ranks[0], ranks[-1]))
     return [
         InviteeRow(*row) for row in db.session.execute(query.where(is_silent()) if only_pending else query)
@@ -261,7 +248,6 @@ def list_invitee_page(evaluation_id: int, ranks: range, *, only_pending: bool = 
 
 
 def count_answers(evaluation_id: int) -> int:
-    """Count the invitees who have answered."""
     query = select(func.count()).where(EvaluationMark.evaluation_id == evaluation_id, EvaluationMark.drawn)
     return db.session.scalar(query) or 0
 
@@ -295,7 +281,6 @@ def select_unconfirmed(evaluation_ids: Sequence[int]) -> Select[EvaluationMark, 
 
 
 def count_by_channel(evaluation_id: int) -> dict[str, int]:
-    """Count an evaluation's respondents by channel."""
     query = select(EvaluationMark.channel, func.count()).where(EvaluationMark.evaluation_id == evaluation_id)
     return {row[0]: row[1] for row in db.session.execute(query.group_by(EvaluationMark.channel))}
 
@@ -322,7 +307,6 @@ def load_tallies(evaluation_id: int) -> dict[bool, Tally]:
 
 
 def count_staff_answers(evaluation_id: int) -> int:
-    """Count the invitees whose answer was entered by staff."""
     query = select(func.count()).where(EvaluationMark.evaluation_id == evaluation_id, EvaluationMark.drawn)
     return db.session.scalar(query.where(EvaluationMark.channel != "web")) or 0
 
@@ -339,7 +323,6 @@ class EvaluationRound(NamedTuple):
 
 
 def list_rounds(project_id: int) -> list[EvaluationRound]:
-    """Return a project's evaluation rounds, newest first."""
     drawn = _list_drawn_rounds(project_id)
     drawn_ids = [round_.evaluation.id for round_ in drawn if round_.evaluation]
     query = select(Evaluation).where(Evaluation.project_id == project_id, Evaluation.id.not_in(drawn_ids))
@@ -348,7 +331,6 @@ def list_rounds(project_id: int) -> list[EvaluationRound]:
 
 
 def _list_drawn_rounds(project_id: int) -> list[EvaluationRound]:
-    """Return those of a project's evaluation rounds that have a draw, newest first."""
     query = (
         select(EvaluationDraw, RandomDraw, Evaluation)
         .join(RandomDraw, RandomDraw.id == EvaluationDraw.lot_id)
@@ -364,8 +346,6 @@ def _list_drawn_rounds(project_id: int) -> list[EvaluationRound]:
 
 
 class ResidentStatus(NamedTuple):
-    """A resident's own status in an evaluation round."""
-
     lot_code: str | None
     """Their public code in the random draw."""
     asked: bool
@@ -373,7 +353,6 @@ class ResidentStatus(NamedTuple):
 
 
 def get_resident_status(course: EvaluationRound, person_id: int, entry_id: int) -> ResidentStatus:
-    """Return a resident's draw code and whether they were invited and have answered in an evaluation round."""
     evaluation_id = course.evaluation.id if course.evaluation else 0
     draw_id = course.lot.id if course.lot else 0
     draw_code = (
@@ -421,7 +400,6 @@ def being_called(evaluation_id: int, by_id: int, since: datetime) -> EvaluationI
 
 @built_once
 def _select_being_called(evaluation_id: int, by_id: int, since: datetime) -> Select[EvaluationInvitation]:
-    """Build the query for the outstanding invitee most recently assigned to a staff member."""
     query = _select_pending_invitees(evaluation_id).where(
         EvaluationInvitation.caller_id == by_id, EvaluationInvitation.called_at >= since
     )
@@ -429,7 +407,6 @@ def _select_being_called(evaluation_id: int, by_id: int, since: datetime) -> Sel
 
 
 def _select_pending_invitees(evaluation_id: int) -> Select[EvaluationInvitation]:
-    """Build the query for an evaluation's invitees whose answer is still awaited."""
     return select(EvaluationInvitation).where(
         EvaluationInvitation.evaluation_id == evaluation_id, is_silent()
     )

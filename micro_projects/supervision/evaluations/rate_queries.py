@@ -88,7 +88,6 @@ def _count_matching(condition: Any) -> Any:
 
 
 def _join_closed_evaluations(query: Any) -> Any:
-    """Make a query select from closed evaluations, joined to project, area, cycle and current contractor."""
     return (
         query.select_from(Evaluation)
         .join(Project, Project.id == Evaluation.project_id)
@@ -115,7 +114,6 @@ class Figure(NamedTuple):
 
 
 def figures() -> Sequence[Figure]:
-    """Return all closed evaluations with their projects' details."""
     query = _join_closed_evaluations(
         select(
             SubjectRow.code,

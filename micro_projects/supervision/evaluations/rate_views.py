@@ -36,7 +36,6 @@ COLUMNS = (
 @bp.get("/solved")
 @allow("evaluation.read")
 def rates() -> str:
-    """Show how many projects residents judged solved, grouped by the ``by`` argument."""
     by = request.args.get("by", "")
     by = by if by in BY else "kind"
     rows = rate_queries.rates(by, None)
@@ -56,7 +55,6 @@ def rates() -> str:
 @bp.get("/solved.csv")
 @allow("evaluation.read")
 def rates_file() -> ResponseReturnValue:
-    """Send the published figures of all closed evaluations as CSV."""
     output = io.StringIO(newline="")
     writer = csv.writer(output)
     writer.writerow(COLUMNS)

@@ -53,19 +53,16 @@ def _load_permitted_evaluation(code: str) -> tuple[Project, Evaluation]:
 @bp.get("/projects/<code>/evaluation/asked")
 @allow("evaluation.record")
 def asked(code: str) -> ResponseReturnValue:
-    """List the invited residents, with masked names, and whether each has answered."""
     return _render_invitees_by_code(code)
 
 
 def _render_invitees_by_code(code: str, refused: Refused | None = None) -> ResponseReturnValue:
-    """Check permission and return the invitee list page for project `code`, with any error."""
     return _render_invitees(*_load_permitted_evaluation(code), refused)
 
 
 def _render_invitees(
     project: Project, evaluation: Evaluation, refused: Refused | None
 ) -> ResponseReturnValue:
-    """Return the invitee list page with any error, and the HTTP status."""
     ranks = _read_page_ranks(evaluation)
     page = render_template(
         "supervision/evaluations/asked.html",
@@ -84,7 +81,6 @@ def _render_invitees(
 @bp.post("/projects/<code>/evaluation/call")
 @allow("evaluation.record")
 def next_call(code: str) -> ResponseReturnValue:
-    """Assign the current user the next resident to phone and redirect to the call page."""
     project = project_queries.project(code)
     return handle_form(
         None,
@@ -97,14 +93,10 @@ def next_call(code: str) -> ResponseReturnValue:
 @bp.get("/projects/<code>/evaluation/call")
 @allow("evaluation.record")
 def call(code: str) -> ResponseReturnValue:
-    """Show the call page: the assigned resident's phone number and the two questions."""
     return _render_call_page(code, Answer(formdata=None))
 
 
 def _render_call_page(code: str, form: Answer, refused: Refused | None = None) -> ResponseReturnValue:
-    """Return the uncached page for phoning a resident about project `code`'s evaluation, or the invitee list if no
-    call is assigned to the current user.
-    """
     project, evaluation = _load_permitted_evaluation(code)
     invitation = queries.being_called(evaluation.id, get_actor().id, now() - CALL_AGAIN)
     if invitation is None:
@@ -128,14 +120,12 @@ def _render_call_page(code: str, form: Answer, refused: Refused | None = None) -
 
 
 def _read_submitted_rank() -> int | None:
-    """Return the draw rank of the resident for whom the submitted evaluation phone-call form was shown, or None."""
     return parse_integer(request.form.get("rank", ""))
 
 
 @bp.post("/projects/<code>/evaluation/call/note")
 @allow("evaluation.record")
 def note_call(code: str) -> ResponseReturnValue:
-    """Record the outcome of a call and move on to the next resident."""
     project = project_queries.project(code)
     form = Answer()
     outcome = request.form.get("outcome", "answered")
@@ -146,7 +136,6 @@ def note_call(code: str) -> ResponseReturnValue:
         answer_actions.note_call(get_actor(), project, result, answers, at, rank=_read_submitted_rank())
 
     def next_call(_: None) -> str:
-        """Assign the next call and return its URL, or the invitee list's URL if none is left."""
         try:
             with begin_write() as at:
                 answer_actions.give_call(get_actor(), project, at)
@@ -178,14 +167,12 @@ def slips(code: str) -> ResponseReturnValue:
 @bp.get("/projects/<code>/evaluation/enter")
 @allow("evaluation.record")
 def entering(code: str) -> ResponseReturnValue:
-    """Show the form for entering a paper questionnaire or an answer given at the counter."""
     return _render_entry_form(code, StaffAnswerForm(formdata=None))
 
 
 @bp.post("/projects/<code>/evaluation/enter")
 @allow("evaluation.record")
 def enter(code: str) -> ResponseReturnValue:
-    """Record one answer entered by staff and redirect to a blank form."""
     project = project_queries.project(code)
     form = StaffAnswerForm()
     return handle_form(

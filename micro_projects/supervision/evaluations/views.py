@@ -22,7 +22,6 @@ from micro_projects.web.form_handling import handle_form
 @bp.get("/projects/<code>/evaluation")
 @allow("evaluation.read")
 def evaluation(code: str) -> str:
-    """Show a project's evaluation rounds and results, with the visitor's own status."""
     project = project_queries.project(code)
     by = get_actor_or_none()
     rounds = queries.list_rounds(project.id) if project.state != "terminated" else []
@@ -45,14 +44,12 @@ def evaluation(code: str) -> str:
 @bp.get("/projects/<code>/evaluate")
 @allow("evaluation.answer")
 def evaluate(code: str) -> ResponseReturnValue:
-    """Show the two-question evaluation form to a resident."""
     return _render_answer_form(project_queries.project(code), Answer(formdata=None))
 
 
 @bp.post("/projects/<code>/evaluate")
 @allow("evaluation.answer")
 def answer(code: str) -> ResponseReturnValue:
-    """Record the resident's submitted answers and redirect to the evaluation page."""
     project = project_queries.project(code)
     form = Answer()
     return handle_form(
@@ -64,7 +61,6 @@ def answer(code: str) -> ResponseReturnValue:
 
 
 def _is_counted(project: Project, evaluation: Evaluation) -> bool:
-    """Return whether the visitor's answer would enter the verdict."""
     by = get_actor_or_none()
     if by is None or (entry_id := by.roll_entry(project.place_id)) is None:
         return False
@@ -74,7 +70,6 @@ def _is_counted(project: Project, evaluation: Evaluation) -> bool:
 
 
 def _render_answer_form(project: Project, form: Answer, refused: Refused | None = None) -> str:
-    """Render the evaluation form with any error. Raises `Refused` if the project has no evaluation."""
     latest = require_found(queries.newest(project.id), rules.NOT_ASKING)
     entry = get_actor().roll_entry(project.place_id)
     return render_template(

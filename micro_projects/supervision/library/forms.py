@@ -14,8 +14,6 @@ from micro_projects.web.forms import Form, at_most, required
 
 
 class Lesson(Form):
-    """The form for a project's lesson and the quantity used to compute its unit price."""
-
     lesson = TextAreaField(
         _l("经验"),
         [required(_l("请简要填写项目经验。")), at_most(LONGEST_LESSON)],
@@ -32,7 +30,6 @@ class Lesson(Form):
     )
 
     def validate(self, extra_validators: object = None) -> bool:
-        """Validate the form, requiring item, quantity and unit to be all filled or all empty."""
         is_valid = super().validate(extra_validators)
         measure_fields = [self.what, self.quantity, self.unit]
         empty = [field for field in measure_fields if not field.data]
@@ -43,7 +40,6 @@ class Lesson(Form):
         return is_valid
 
     def measure(self) -> Measure | None:
-        """Return the submitted item, unit and quantity, or None if they are blank."""
         if not self.quantity.data:
             return None
         return Measure(self.what.data, self.unit.data, int(self.quantity.data * 1000))

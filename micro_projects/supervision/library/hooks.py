@@ -35,7 +35,6 @@ def disclosed(ref: Subject, kind: str, sentence: Sentence, at: datetime) -> None
 
 
 def project_links(project: Project, actor: Actor | None) -> list[tuple[str, str]]:
-    """Return the (label, URL) link to a project's library entry; empty until it is settled."""
     if project.state not in evaluation_actions.SETTLED:
         return []
     return [(_("资料库：单价、经验和提案模板"), url_for("library.past", code=project.code))]

@@ -17,7 +17,6 @@ MOST = 60
 
 
 def _select_finished(kind: str, place_id: int | None) -> Select[ImportedProject]:
-    """Select finished imported projects, optionally of one kind or community."""
     query = select(ImportedProject).where(
         ImportedProject.stage == "finished", ImportedProject.withdrawn_at.is_(None)
     )
@@ -26,7 +25,6 @@ def _select_finished(kind: str, place_id: int | None) -> Select[ImportedProject]
 
 
 def list_newest(kind: str, place_id: int | None, before: int, limit: int) -> Sequence[ImportedProject]:
-    """Return a page of projects with ids below `before`, last imported first."""
     query = _select_finished(kind, place_id)
     query = query.where(ImportedProject.id < before) if before else query
     return db.session.scalars(query.order_by(ImportedProject.id.desc()).limit(limit)).all()

@@ -34,15 +34,12 @@ MOST = 60
 
 
 class LibraryEntry(NamedTuple):
-    """A past project with its code and community."""
-
     past: PastProject
     code: str
     place: Place
 
 
 def _select_entries() -> Select[PastProject, str, Place]:
-    """Build the base query for past projects with their code and community."""
     return (
         select(PastProject, SubjectRow.code, Place)
         .join(SubjectRow, SubjectRow.id == PastProject.project_id)
@@ -51,16 +48,12 @@ def _select_entries() -> Select[PastProject, str, Place]:
 
 
 def past(code: str) -> LibraryEntry:
-    """Return the library entry for a project code. Raises `Refused` (404) if there is none."""
     query = _select_entries().where(SubjectRow.kind == "project", SubjectRow.code == code)
     query = query.options(undefer(PastProject.any_withheld))
     return LibraryEntry(*require_found(db.session.execute(query).first(), rules.NOT_LISTED))
 
 
 def newest(kind: str, place_id: int | None, before: int, limit: int) -> list[LibraryEntry]:
-    """Return a page of past projects, newest first, with ids below `before`, optionally filtered by kind and
-    community.
-    """
     query = _apply_filters(_select_entries(), kind, place_id)
     if before:
         query = query.where(PastProject.project_id < before)
@@ -102,7 +95,6 @@ def find_similar_projects(title: str, wish: str, kind: str, path: str) -> list[P
 
 
 def _to_past_price(entry: LibraryEntry) -> PastPrice:
-    """Convert a library entry to the form used for price guidance."""
     row = entry.past
     return PastPrice(entry.code, row.title, row.unit, row.quantity, row.spent, row.path, row.in_use_on.year)
 
@@ -111,7 +103,6 @@ def _find_candidates(weights: dict[str, float], kind: str, place_id: int | None)
     """Return, by id, the past projects that share the rarest of the weighted search terms `weights`."""
 
     def select_by_term(term: str) -> Select[int]:
-        """Build the query for ids of past projects that contain a term, within the kind and community filters."""
         query = select(PastTerm.project_id.label("id")).where(PastTerm.term == term, PastTerm.kind == kind)
         if place_id:
             same_project = PastProject.project_id == PastTerm.project_id
@@ -125,7 +116,6 @@ def _find_candidates(weights: dict[str, float], kind: str, place_id: int | None)
 
 
 def _apply_filters(query: Any, kind: str, place_id: int | None) -> Any:
-    """Filter a past-project query by kind and community, where given."""
     if kind:
         query = query.where(PastProject.kind == kind)
     return query.where(PastProject.place_id == place_id) if place_id else query
@@ -141,8 +131,6 @@ def cycle_for(place_id: int, now: datetime) -> Cycle | None:
 
 
 class Source(NamedTuple):
-    """The records from which a settled project's library entry is built."""
-
     project: Project
     settlement: Settlement | None
     """Like the next two, None if the step was taken on paper."""
@@ -152,15 +140,11 @@ class Source(NamedTuple):
 
 
 def source(project_id: int) -> Source:
-    """Return a settled project with its final account, last acceptance, first contract and proposal text."""
     return Source(*db.session.execute(*_select_source(project_id)).one())
 
 
 @built_once
 def _select_source(project_id: int) -> Select[Project, Settlement, Acceptance, Contract, ProposalVersion]:
-    """Build the query for a settled project with its final account, last acceptance, first contract and proposal
-    text.
-    """
     first = select(func.min(Contract.id)).where(Contract.project_id == project_id).scalar_subquery()
     last = select(func.max(Acceptance.id)).where(Acceptance.project_id == project_id).scalar_subquery()
     return (
@@ -185,7 +169,6 @@ def measured(proposal_id: int) -> rules.Measure | None:
 
 
 def unlisted() -> list[int]:
-    """Return the ids of settled projects that have no library entry."""
     listed_ids = select(PastProject.project_id)
     return list(
         db.session.scalars(select(Settlement.project_id).where(Settlement.project_id.not_in(listed_ids)))
@@ -193,6 +176,5 @@ def unlisted() -> list[int]:
 
 
 def evaluated(project_id: int) -> Evaluation | None:
-    """Return a project's newest closed evaluation, or None."""
     query = select(Evaluation).where(Evaluation.project_id == project_id, Evaluation.closed_at.is_not(None))
     return db.session.scalar(query.order_by(Evaluation.number.desc()).limit(1))

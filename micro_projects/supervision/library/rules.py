@@ -34,8 +34,6 @@ NO_CYCLE = Refusal(
 
 
 class Item(Protocol):
-    """A line of an expert cost estimate."""
-
     @property
     def item(self) -> str: ...
     @property
@@ -69,8 +67,6 @@ def compute_unit_price(cost: Money, quantity: int | None) -> Money | None:
 
 
 class PastPrice(NamedTuple):
-    """The data of a past project used for price guidance."""
-
     code: str
     title: str
     unit: str
@@ -155,7 +151,6 @@ def number_of(text: str, unit: str) -> int | None:
 
 
 def _parse_chinese_numeral(numeral: str) -> int:
-    """Parse a Chinese numeral up to 9,999, such as 四, 十二 or 一百零五."""
     total = digit = 0
     for char in numeral:
         if char in _POWERS:

@@ -46,7 +46,6 @@ from micro_projects.web.transactions import begin_create
 @bp.get("/library")
 @allow("library.read")
 def search(words: str = "") -> str:
-    """Show past projects matching the ``q``, ``kind`` and ``place`` arguments, or the newest."""
     words = clean_line(request.args.get("q", "")[:MOST_TYPED])
     kind = request.args.get("kind", "")
     kind = kind if kind in KINDS else ""
@@ -109,12 +108,10 @@ def _list_imported(search_text: str, kind: str, place: Place | None) -> dict[str
 @bp.get("/library/<code>")
 @allow("library.read")
 def past(code: str) -> ResponseReturnValue:
-    """Show a past project with its cost, verdict and lesson."""
     return _render_entry_page(code)
 
 
 def _render_entry_page(code: str, refused: Refused | None = None) -> ResponseReturnValue:
-    """Return a past project's page with any error, and the HTTP status."""
     entry = queries.past(code)
     by = get_actor_or_none()
     wish = entry.past.wish
@@ -143,7 +140,6 @@ def _render_entry_page(code: str, refused: Refused | None = None) -> ResponseRet
 @bp.get("/library/<code>/lesson")
 @allow("library.write_lesson")
 def lesson(code: str) -> ResponseReturnValue:
-    """Show the form for writing or editing a project's lesson."""
     row = queries.past(code).past
     number = quantity(row.quantity) if row.quantity else None
     form = Lesson(formdata=None, data=_read_lesson(row))
@@ -152,7 +148,6 @@ def lesson(code: str) -> ResponseReturnValue:
 
 
 def _render_lesson_form(code: str, form: Lesson, refused: Refused | None = None) -> str:
-    """Check permission and render the lesson form with any error."""
     entry = queries.past(code)
     permit(get_actor(), "library.write_lesson", entry.past.place_id, entry.past.path)
     record_values(_read_lesson(entry.past))
@@ -166,7 +161,6 @@ def _render_lesson_form(code: str, form: Lesson, refused: Refused | None = None)
 
 
 def _read_lesson(row: PastProject) -> Values:
-    """Return what the lesson form replaces."""
     number = Decimal(quantity(row.quantity)) if row.quantity else None
     return {"lesson": row.lesson, "what": row.what, "quantity": number, "unit": row.unit}
 
@@ -174,12 +168,10 @@ def _read_lesson(row: PastProject) -> Values:
 @bp.post("/library/<code>/lesson")
 @allow("library.write_lesson")
 def write_lesson(code: str) -> ResponseReturnValue:
-    """Save and publish the submitted lesson, then redirect to the library entry."""
     form = Lesson()
 
     @guard_edit(form, lambda: _read_lesson(queries.past(code).past))
     def save_lesson(at: datetime) -> None:
-        """Save the lesson, unless it has changed since the form was shown."""
         actions.write_lesson(get_actor(), project_queries.project(code), form.lesson.data, form.measure(), at)
 
     return handle_form(
@@ -194,7 +186,6 @@ def write_lesson(code: str) -> ResponseReturnValue:
 @bp.post("/library/<code>/copy")
 @allow("library.copy")
 def copy(code: str) -> ResponseReturnValue:
-    """Create a draft proposal in the user's community from a past project and redirect to its editor."""
     row = queries.past(code).past
     by = get_actor()
     return handle_form(

@@ -36,8 +36,6 @@ from micro_projects.web.forms import (
 
 
 class Consent(Form):
-    """The form for volunteering as a supervisor and declaring no conflict of interest."""
-
     declared = BooleanField(
         _l("本人与提案人、承接单位无亲属、雇佣或买卖关系，也未经手该项目。"),
         [required(_l("请确认您与项目无利害关系，否则不能报名。"))],
@@ -45,8 +43,6 @@ class Consent(Form):
 
 
 class JoinPanel(Consent):
-    """The form for volunteering for a panel, whose projects are not known in advance."""
-
     declared = BooleanField(
         _l("如我经手过所分配的项目，或与其提案人、承接单位有亲属、雇佣或买卖关系，我将主动辞任。"),
         [required(_l("请勾选此项，承诺如有利害关系将主动辞任。"))],
@@ -54,8 +50,6 @@ class JoinPanel(Consent):
 
 
 class NameStandIn(Form):
-    """The form that names a council member to stand in as supervisor."""
-
     person = RadioField(_l("代任人"), [required(_l("请从列表中选择。"))], coerce=int, validate_choice=False)
     agreed = BooleanField(
         _l("该成员已同意，并承诺回避与其有利害关系的项目。"), [required(_l("请先征得本人同意，再勾选。"))]
@@ -84,8 +78,6 @@ class PrepareLot(Form):
 
 
 class Visit(Form):
-    """The site visit form: checklist, notes and up to three photos."""
-
     visited_on = DateField(_l("查看日期"), [required(_l("请填写日期。"))])
     text = TextAreaField(
         _l("检查情况"),
@@ -100,11 +92,9 @@ class Visit(Form):
     alt3 = AltField(_l("照片三说明"), of="photo3")
 
     def found(self) -> dict[str, str]:
-        """Return the checklist answers, by item."""
         return {item: self[item].data for item in rules.ALL_CHECKS if self[item].data}
 
     def photos(self) -> list[tuple[Any, str]]:
-        """Return (prepared file, description) for each uploaded photo."""
         pairs = ((self.photo1, self.alt1), (self.photo2, self.alt2), (self.photo3, self.alt3))
         return [(photo.prepared, alt.data) for photo, alt in pairs if photo.prepared]
 
@@ -148,13 +138,10 @@ class OfflineSubmissionForm(Form):
 
     @property
     def at(self) -> datetime:
-        """`written_at` as a UTC datetime."""
         return datetime.fromtimestamp(self.written_at.data, UTC)
 
 
 class Report(Form):
-    """The form for a supervisor's three-sentence final report."""
-
     looked = TextAreaField(_l("查看的内容"), [required(), at_most(300), reject_personal_numbers])
     good = TextAreaField(_l("做得好的方面"), [required(), at_most(300), reject_personal_numbers])
     wrong = TextAreaField(
@@ -165,25 +152,19 @@ class Report(Form):
 
 
 class AttachmentForm(Form):
-    """A form with up to three public documents."""
-
     document1 = TableField(_l("附件%(n)d", n=1))
     document2 = TableField(_l("附件%(n)d", n=2))
     document3 = TableField(_l("附件%(n)d", n=3))
 
     @property
     def uploads(self) -> list[TableField]:
-        """The upload fields."""
         return [self.document1, self.document2, self.document3]
 
     def list_documents(self) -> list[StoredUpload]:
-        """Return the documents stored during validation."""
         return [upload.prepared for upload in self.uploads if upload.prepared]
 
 
 class Raise(AttachmentForm):
-    """The form for raising a finding."""
-
     severity = RadioField(_l("严重程度"), [require_choice()], choices=[])
     text = TextAreaField(
         _l("发现的问题"),
@@ -231,8 +212,6 @@ class Raise(AttachmentForm):
 
 
 class Answer(AttachmentForm):
-    """The form for answering a finding."""
-
     office = SelectField(_l("所代表的责任方"), choices=[], validate_choice=False)
     text = TextAreaField(
         _l("书面答复"),
@@ -245,8 +224,6 @@ class Answer(AttachmentForm):
 
 
 class RecoveryForm(Form):
-    """The form for booking money recovered on a finding."""
-
     contract = SelectField(_l("退款单位"), [require_choice()], choices=[], coerce=int, validate_choice=False)
     amount = MoneyField(_l("到账金额"), [required()])
     reference = StringField(
@@ -257,8 +234,6 @@ class RecoveryForm(Form):
 
 
 class Review(Form):
-    """The form for reviewing a finding's answer."""
-
     outcome = RadioField(
         _l("复查结果"),
         [require_choice()],
@@ -275,8 +250,6 @@ class Review(Form):
 
 
 class Drop(Form):
-    """The form for withdrawing a finding."""
-
     text = TextAreaField(
         _l("撤回原因"),
         [required(), at_most(1000), reject_personal_numbers],
@@ -285,5 +258,4 @@ class Drop(Form):
 
 
 def local(value: datetime, zone: Any) -> datetime:
-    """Attach the time zone to a naive datetime from a form."""
     return value.replace(tzinfo=zone)

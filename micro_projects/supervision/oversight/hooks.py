@@ -57,12 +57,10 @@ HOLDS = {
 
 
 def supervisors(project_id: int) -> set[int]:
-    """Return the ids of a project's serving supervisors."""
     return queries.serving(project_id)
 
 
 def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
-    """Return the title and URL of each finding, by id."""
     rows = db.session.scalars(select(Finding).where(Finding.id.in_(ids)))
     return {
         finding.id: SubjectLink(_("发现事项%(code)s", code=finding.code), f"/findings/{finding.code}")
@@ -71,7 +69,6 @@ def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
 
 
 def payment_holds(project_id: int) -> list[str]:
-    """Return a translated explanation of each active hold on a project's payments."""
     return [
         _(
             HOLDS[finding.state],
@@ -113,7 +110,6 @@ def raise_after_objection(project: Project, answer: str, by: Actor, now: datetim
 
 
 def open_findings(project_id: int) -> list[int]:
-    """Return the ids of a project's open findings, excluding questions."""
     return finding_queries.open_of(project_id)
 
 
@@ -159,7 +155,6 @@ def _get_rectification_start(
 
 
 def project_findings(project_id: int) -> list[dict[str, Any]]:
-    """Return a project's findings as template rows."""
     return [
         {
             "title": _(rules.SEVERITIES[finding.severity]),
@@ -221,7 +216,6 @@ def lot_wanted() -> ColumnElement[bool]:
 
 
 def list_project_links(project: Project, actor: Actor | None) -> list[tuple[str, str]]:
-    """Return the link by which residents volunteer, while the project needs supervisors."""
     if project.state in FINISHED:
         return []
     return [(_("居民监督员：职责和报名"), url_for("oversight.call", code=project.code))]

@@ -67,7 +67,6 @@ def seats() -> Iterator[Finding]:
 
 
 def check_recoveries() -> Iterator[Finding]:
-    """Yield a finding for each recovery whose amount differs from its postings."""
     query = select(SubjectRow.code, Recovery.amount, Posting).join_from(Recovery, Posting)
     rows = db.session.execute(query.join(SubjectRow, SubjectRow.id == Recovery.finding_id)).all()
     cycles = {posting.cycle_id for _, _, posting in rows}

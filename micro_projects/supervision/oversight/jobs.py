@@ -33,14 +33,12 @@ from micro_projects.supervision.oversight.visits import report_actions, report_q
 
 
 def late_lots(now: datetime) -> Iterator[Due]:
-    """Yield a due job for each supervisor draw that was not prepared in time."""
     for call in queries.overdue_lots(now):
         assert call.lot_due_at is not None
         yield Due(f"{call.project_id}:{call.lot_due_at.isoformat()}", call.lot_due_at)
 
 
 def disclose_late_lot(due: Due, now: datetime) -> None:
-    """Publish that the due project's supervisor draw is overdue, if it still is."""
     call = db.session.get_one(Supervision, int(due.key.split(":")[0]))
     project = project_queries.by_id(call.project_id)
     require_due(project.state not in FINISHED)
@@ -60,28 +58,24 @@ def _is_stuck(record: IsSubject, name: str, now: datetime) -> bool:
 
 
 def list_call_reviews(now: datetime) -> Iterator[Due]:
-    """Yield a due job for each project without a panel whose vacancy calls for a change."""
     for call in db.session.scalars(vacancy_actions.select_unfilled(now)).all():
         if vacancy_actions.find_change(call, now):
             yield Due(f"{call.project_id}:{newest_act(now)}", now)
 
 
 def review_call(due: Due, now: datetime) -> None:
-    """Review the due project's call for supervisors."""
     vacancy_actions.review_call(
         CLOCK_ACTOR, db.session.get_one(Supervision, int(due.key.partition(":")[0])), now
     )
 
 
 def late_findings(now: datetime) -> Iterator[Due]:
-    """Yield a due job for each finding whose answer or review is overdue."""
     for finding in finding_queries.overdue(now):
         assert finding.due_at is not None
         yield Due(f"{finding.id}:{finding.due_at.isoformat()}:{finding.state}", finding.due_at)
 
 
 def disclose_late_finding(due: Due, now: datetime) -> None:
-    """Publish that the due finding is overdue, if it still is."""
     finding = db.session.get_one(Finding, int(due.key.split(":")[0]))
     if finding.due_at is not None and finding.due_at <= now and finding.overdue_at is None:
         if _is_stuck(finding, "finding.answer", now):
@@ -91,7 +85,6 @@ def disclose_late_finding(due: Due, now: datetime) -> None:
 
 
 def list_escalations(now: datetime) -> Iterator[Due]:
-    """Yield a due job for each overdue finding of which the district must be notified."""
     for finding in db.session.scalars(finding_queries.select_to_escalate(now)).all():
         at = finding.escalate_at or finding.overdue_at
         assert at is not None
@@ -99,7 +92,6 @@ def list_escalations(now: datetime) -> Iterator[Due]:
 
 
 def escalate_finding(due: Due, now: datetime) -> None:
-    """Escalate the due finding, if it is still overdue."""
     query = finding_queries.select_to_escalate(now).where(Finding.id == int(due.key.split(":")[0]))
     if finding := db.session.scalar(query):
         escalation_actions.escalate_finding(CLOCK_ACTOR, finding, now)
@@ -124,7 +116,6 @@ def discharge(due: Due, now: datetime) -> None:
 
 
 def reports(now: datetime) -> Iterator[Due]:
-    """Yield a due job for each supervisor who should be asked for, or reminded of, their final report."""
     for seat, since in report_queries.to_ask():
         if since < now - timedelta(days=rules.REPORT_WITHIN):
             continue
@@ -135,7 +126,6 @@ def reports(now: datetime) -> Iterator[Due]:
 
 
 def ask_report(due: Due, now: datetime) -> None:
-    """Send the due supervisor the report request or reminder, unless it was already sent."""
     number, _, again = due.key.partition(":")
     seat = db.session.get_one(Supervisor, int(number))
     if (seat.reminded_at if again == "remind" else seat.asked_at) is None:
@@ -143,14 +133,12 @@ def ask_report(due: Due, now: datetime) -> None:
 
 
 def list_panel_reviews(now: datetime) -> Iterator[Due]:
-    """Yield a due job for each panel of supervisors that must be formed or checked for vacancies."""
     for panel in panel_queries.list_due_reviews(now):
         assert panel.review_at is not None
         yield Due(f"{panel.cycle_id}:{panel.reviews}", panel.review_at)
 
 
 def review_panel(due: Due, now: datetime) -> None:
-    """Review the due panel, if it is still due."""
     panel = db.session.get_one(SupervisorPanel, int(due.key.partition(":")[0]))
     require_due(panel.review_at is not None and panel.review_at <= now)
     panel_actions.review_panel(CLOCK_ACTOR, panel, now)

@@ -37,7 +37,6 @@ label_task("supervision.volunteer", NC_("task", "报名参加监督"), Button.JO
 
 
 def list_steps(scope: Scope) -> list[NextStep]:
-    """Return the steps of calls for supervisors and of findings."""
     viewer = scope.viewer
     own = []
     if viewer and ("supervisor" in viewer.roles or (viewer.rolls and not viewer.is_bound_by(rules.NOT_FREE))):

@@ -36,12 +36,10 @@ PURPOSE = "supervisors"
 
 
 def supervision(project_id: int) -> Supervision:
-    """Return a project's call for supervisors. Raises `Refused` (404) if there is none."""
     return require_found(db.session.get(Supervision, project_id), rules.NO_CALL)
 
 
 def call_of(project_id: int) -> Supervision | None:
-    """Return a project's call for supervisors, or None."""
     return db.session.get(Supervision, project_id)
 
 
@@ -68,13 +66,11 @@ def consenting(project_id: int) -> set[int]:
 
 
 def consents(project_id: int) -> int:
-    """Return the number of volunteers to supervise the project."""
     query = select(func.count()).where(Consent.project_id == project_id, Consent.withdrawn_at.is_(None))
     return db.session.scalar(query) or 0
 
 
 def council(path: str, now: datetime) -> set[int]:
-    """Return the ids of the current council members of the community at `path`."""
     return _list_council_members([path], now)
 
 
@@ -127,25 +123,21 @@ def candidates(lot_id: int) -> dict[int, str]:
 
 
 def lots(project_id: int) -> Sequence[RandomDraw]:
-    """Return a project's supervisor draws, oldest first."""
     return db.session.scalars(*_select_lots(project_id)).all()
 
 
 @built_once
 def _select_lots(project_id: int) -> Select[RandomDraw]:
-    """Build the query for a project's supervisor draws, oldest first."""
     query = select(RandomDraw).where(RandomDraw.subject_id == project_id, RandomDraw.purpose == PURPOSE)
     return query.order_by(RandomDraw.id)
 
 
 def seats(project_id: int) -> Sequence[Supervisor]:
-    """Return a project's serving, reserve and former supervisors in rank order."""
     query = select(Supervisor).where(Supervisor.project_id == project_id)
     return db.session.scalars(query.order_by(Supervisor.rank)).all()
 
 
 def serving(project_id: int) -> set[int]:
-    """Return the ids of a project's serving supervisors."""
     return set(db.session.scalars(*_select_serving(project_id)))
 
 
@@ -175,7 +167,6 @@ def _select_unrecused_seat(project_id: int, person_id: int) -> Select[int]:
 
 
 def supervised_by(person_id: int) -> set[int]:
-    """Return the ids of the projects that the person currently supervises."""
     query = select(Supervisor.project_id).where(
         Supervisor.person_id == person_id, Supervisor.state == "serving"
     )
@@ -183,7 +174,6 @@ def supervised_by(person_id: int) -> set[int]:
 
 
 def seat_of(project_id: int, person_id: int) -> Supervisor:
-    """Return the person's serving seat on the project. Raises `Refused` (403) if they have none."""
     query = select(Supervisor).where(
         Supervisor.project_id == project_id,
         Supervisor.person_id == person_id,
@@ -193,8 +183,6 @@ def seat_of(project_id: int, person_id: int) -> Supervisor:
 
 
 class Seat(NamedTuple):
-    """A supervisor's seat prepared for display."""
-
     person_id: int
     name: str
     state: str
@@ -208,15 +196,11 @@ class Seat(NamedTuple):
 
 
 def seats_shown(project_id: int) -> Sequence[Seat]:
-    """Return a project's supervisor seats with public names, in rank order."""
     return [Seat(*row) for row in db.session.execute(*_select_named_seats(project_id))]
 
 
 @built_once
 def _select_named_seats(project_id: int) -> Executable:
-    """Build the query for a project's supervisor seats in rank order: person id, name, state, tier, rank, since
-    when, reason for leaving, when they read the guide and whether they served.
-    """
     return (
         select(
             Supervisor.person_id,
@@ -253,7 +237,6 @@ def to_discharge(now: datetime | None = None) -> Sequence[tuple[Supervisor, date
 
 @built_once
 def _select_to_discharge(today: date) -> Executable:
-    """Build the query for serving supervisors whose project is final or who can no longer serve."""
     return (
         select(Supervisor, Project.state, Project.state_since)
         .join(Project, Project.id == Supervisor.project_id)
@@ -303,8 +286,6 @@ def has_left(today: date, since: SQLColumnExpression[datetime]) -> ColumnElement
 
 
 class Visit(NamedTuple):
-    """A site visit as listed, with its author's name and counts."""
-
     inspection: Inspection
     by: str
     wrong: int
@@ -313,7 +294,6 @@ class Visit(NamedTuple):
 
 
 def visits(project_id: int, limit: int = 50, before: int = 0) -> Sequence[Visit]:
-    """Return a page of a project's site visits, newest first, with ids below `before` (0 for the start)."""
     return [
         Visit(*row)
         for row in db.session.execute(*_select_visits(project_id, limit, before, paged=bool(before)))
@@ -322,9 +302,6 @@ def visits(project_id: int, limit: int = 50, before: int = 0) -> Sequence[Visit]
 
 @built_once
 def _select_visits(project_id: int, limit: int, before: int, *, paged: bool) -> Executable:
-    """Build the query for a page of a project's site visits, newest first, each with its author's name and its
-    numbers of failed checklist items and photos.
-    """
     wrong = (
         select(func.count())
         .where(InspectionItem.inspection_id == Inspection.id, InspectionItem.found == "no")
@@ -349,19 +326,16 @@ def _select_visits(project_id: int, limit: int, before: int, *, paged: bool) -> 
 
 
 def inspection(code: str) -> Inspection:
-    """Return the site visit with this code. Raises `Refused` (404) if there is none."""
     query = select(Inspection).options(undefer(Inspection.told)).where(Inspection.code == code)
     return require_found(db.session.scalar(query), rules.NO_INSPECTION)
 
 
 def next_visit(project_id: int) -> int:
-    """Return the sequence number of the project's next site visit."""
     query = select(func.max(Inspection.number)).where(Inspection.project_id == project_id)
     return (db.session.scalar(query) or 0) + 1
 
 
 def items(inspection_id: int) -> dict[str, str]:
-    """Return a site visit's checklist results, by item."""
     query = select(InspectionItem.item, InspectionItem.found).where(
         InspectionItem.inspection_id == inspection_id
     )
@@ -369,7 +343,6 @@ def items(inspection_id: int) -> dict[str, str]:
 
 
 def photos(inspection_id: int) -> Sequence[File]:
-    """Return a site visit's photos."""
     query = select(File).join(InspectionPhoto, InspectionPhoto.file_id == File.id)
     return db.session.scalars(
         query.where(InspectionPhoto.inspection_id == inspection_id).order_by(File.id)

@@ -75,7 +75,6 @@ def _iter_all_files(scope: Scope, heads: list[LogHead]) -> Files:
 
 
 def _build_manifest(scope: Scope, heads: list[LogHead], hashes: dict[str, str]) -> canonical.Value:
-    """Return the content of `manifest.json`: file hashes, checkpoints, scope and format version."""
     return {
         "files": {path: hashes[path] for path in sorted(hashes)},
         "logs": {
@@ -88,7 +87,6 @@ def _build_manifest(scope: Scope, heads: list[LogHead], hashes: dict[str, str]) 
 
 
 def _iter_content_files(scope: Scope, heads: list[LogHead]) -> Files:
-    """Yield (path, content) for the bundle's files other than the manifest and verifier, in path order."""
     yield "check.html", browser_verification_assets.page_bytes()
     for name, body in sorted(_build_open_data_files(scope, heads).items()):
         yield f"data/{name}", body
@@ -108,9 +106,6 @@ def _build_open_data_files(scope: Scope, heads: list[LogHead]) -> dict[str, byte
 
 
 def _iter_log_files(scope: Scope, head: LogHead) -> Files:
-    """Yield (path, content) for one log's files in an evidence bundle: checkpoint, entries, keys, attachments,
-    proofs and tiles.
-    """
     code = head.log.code
     in_scope = queries.match_bundle_entries(scope, head)
     if head.checkpoint.size:

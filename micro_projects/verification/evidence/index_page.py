@@ -15,7 +15,6 @@ from micro_projects.verification.verifying.readable.vocabulary import load_revis
 
 
 def page(about: Scope, heads: list[LogHead]) -> bytes:
-    """Render `index.html`, the human-readable page of the evidence bundle for `about` at these log checkpoints."""
     logs = [
         SignedLog(
             head.log.code,
@@ -42,6 +41,5 @@ def _list_signing_keys(head: LogHead) -> list[bytes]:
 
 
 def _read_forms(scope: Scope, head: LogHead) -> Iterator[dict[str, Any]]:
-    """Yield the parsed JSON form of each of a log's entries in the bundle."""
     for entry, parts in entry_json.read(head.log.id, queries.match_bundle_entries(scope, head)):
         yield json.loads(entry_json.serialise_entry(head.log.code, entry, parts))

@@ -89,7 +89,6 @@ class LogHead(NamedTuple):
 
     @property
     def size(self) -> int:
-        """Return how many of the log's entries an evidence bundle can prove: those covered by its checkpoint."""
         return self.checkpoint.size
 
 
@@ -163,7 +162,6 @@ def _has_cycle_entries(bundle_scope: Scope, head: LogCheckpoint) -> bool:
 
 
 def _get_checkpoint_or_empty(log: Log, checkpoint: LogCheckpoint | None) -> LogCheckpoint:
-    """Return the checkpoint `checkpoint`, or an unsaved one of size 0 if it is None."""
     return checkpoint or LogCheckpoint(log_id=log.id, size=0, root=merkle.EMPTY_ROOT)
 
 

@@ -11,7 +11,6 @@ class Tree:
     """A Merkle tree that stores each level's complete nodes in one byte array."""
 
     def __init__(self, leaves: Iterable[bytes]) -> None:
-        """Build an in-memory Merkle tree from the leaf hashes `leaves`."""
         self._levels = [bytearray()]
         for leaf in leaves:
             self._levels[0] += leaf
@@ -33,13 +32,11 @@ class Tree:
         return parents
 
     def node(self, level: int, index: int) -> bytes:
-        """Return the hash of the complete node at this level and index."""
         start = index * merkle.HASH_BYTES
         return bytes(self._levels[level][start : start + merkle.HASH_BYTES])
 
     @property
     def root(self) -> bytes:
-        """Return the Merkle root of all leaves."""
         return merkle.root(self.size, self.node)
 
     def proof(self, index: int) -> list[bytes]:

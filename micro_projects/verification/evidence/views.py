@@ -20,19 +20,16 @@ from micro_projects.web.downloads import save_as
 @bp.get("/evidence/<code>.zip")
 @allow("evidence.read")
 def of_project(code: str) -> ResponseReturnValue:
-    """Stream the evidence bundle of a project or proposal."""
     return _send_bundle(code, code)
 
 
 @bp.get("/evidence/<place>/<cycle:year>.zip")
 @allow("evidence.read")
 def of_cycle(place: str, year: Slug) -> ResponseReturnValue:
-    """Stream the evidence bundle of a community's cycle."""
     return _send_bundle(f"{place}/{year}", f"{place}-{year}")
 
 
 def _send_bundle(code: str, name: str) -> Response:
-    """Return a streamed download of the bundle for `code` at `?size=`, or 304."""
     size = request.args.get("size")
     scope = queries.scope(code)
     heads = queries.heads(scope, None if size is None else parse_integer(size) or -1)

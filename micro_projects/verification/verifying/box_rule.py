@@ -12,7 +12,6 @@ class BoxRules:
     """The rule of each batch and project, collected from notices in log order."""
 
     def __init__(self, case: VerificationRun) -> None:
-        """Start with no rules known."""
         self._is_complete = (
             all(log.whole for log in case.logs.values())
             and not any(case.of("log.begun"))

@@ -28,7 +28,6 @@ class NoZone(LookupError):  # noqa: N818 - reads as what it says
 
 
 def calendar_of(facts: dict[str, Any]) -> Calendar:
-    """Build a `Calendar` from the facts of a `calendar.version` entry. Raises `Malformed` or `NoZone`."""
     zone = strict_json.text(facts, "zone")
     if not _ZONE.fullmatch(zone):
         raise strict_json.Malformed("zone")
@@ -102,7 +101,6 @@ def recompute_period(posted: datetime, days: int, calendar: Calendar) -> Period:
 
 
 def _parse_day_count(facts: dict[str, Any]) -> int:
-    """Return a period's `days`. Raises `Malformed` unless it is between 1 and `MOST_DAYS`."""
     days = strict_json.number(facts, "days", 1)
     if days > MOST_DAYS:
         raise strict_json.Malformed("days")
@@ -110,12 +108,10 @@ def _parse_day_count(facts: dict[str, Any]) -> int:
 
 
 def _parse_optional_instant(facts: dict[str, Any], key: str) -> datetime | None:
-    """Return `facts[key]` as a datetime, or None if it is absent."""
     return strict_json.instant(facts, key) if facts.get(key) is not None else None
 
 
 def _parse_date(iso_date: str) -> date:
-    """Parse an ISO date. Raises `Malformed` if it is invalid."""
     try:
         return date.fromisoformat(iso_date)
     except ValueError:
@@ -123,7 +119,6 @@ def _parse_date(iso_date: str) -> date:
 
 
 def _parse_years(facts: dict[str, Any], key: str) -> list[int]:
-    """Return `facts[key]`. Raises `Malformed` unless it is a list of integers."""
     years = strict_json.get_list(facts, key)
     if not all(isinstance(year, int) and not isinstance(year, bool) for year in years):
         raise strict_json.Malformed(key)

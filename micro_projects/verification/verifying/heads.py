@@ -16,8 +16,6 @@ class BadHead(ValueError):  # noqa: N818 - reads as what it says
 
 
 class Head(NamedTuple):
-    """A checkpoint's origin, size and root."""
-
     origin: str
     size: int
     root: bytes

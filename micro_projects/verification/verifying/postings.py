@@ -54,9 +54,6 @@ class RedactedPostings:
     """An index of the money entries without facts, by subject. Their kinds remain public."""
 
     def __init__(self, case: VerificationRun) -> None:
-        """Index, by subject and posting type, the first ledger entries without facts in the logs being verified
-        (`case`).
-        """
         self._first: dict[str, dict[str, LogPosition]] = {}
         for entry in case.untold(*POSTING):
             acts = self._first.setdefault(entry.subject, {})
@@ -71,9 +68,6 @@ def ledgers(case: VerificationRun, found: dict[str, Ledger]) -> Iterator[ReportL
     """Collect the postings into `found` by cycle, yielding faults for duplicate, mismatched or out-of-order ones."""
 
     def collect_postings(entry: Entry) -> Iterator[ReportLine]:
-        """Add one money log entry's postings or statement to its cycle's ledger, yielding faults for duplicate,
-        mismatched or out-of-order postings.
-        """
         facts = entry.facts
         assert facts is not None
         if entry.kind != YEAR and "postings" not in facts:
@@ -122,7 +116,6 @@ def cycle_of(entry: Entry) -> str:
 
 
 def posting_of(line: Any, subject: str) -> Posting:
-    """Parse one posting from an entry's facts. Raises `Malformed` if it is invalid."""
     return Posting(
         strict_json.number(line, "number", 1),
         strict_json.text(line, "act"),

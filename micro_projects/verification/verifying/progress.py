@@ -17,7 +17,6 @@ class Progress:
     """A progress bar on the stream `to`, shown only if it is a terminal."""
 
     def __init__(self, to: TextIO = sys.stderr) -> None:
-        """Create a progress bar that is drawn on the stream `to` only if it is a terminal."""
         self._to = to
         self._shown = to.isatty()
         self._began = self._drawn = time.monotonic()
@@ -46,6 +45,5 @@ class Progress:
         self._to.flush()
 
     def _clear(self) -> None:
-        """Erase the bar from the terminal line."""
         self._to.write("\r" + " " * 72 + "\r")
         self._to.flush()

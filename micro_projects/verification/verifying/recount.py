@@ -21,8 +21,6 @@ _RECEIPT = "receipt"
 
 @dataclass(frozen=True, slots=True)
 class Result:
-    """The result of a recount."""
-
     ballots: int
     order: list[str]
     votes: dict[str, int]
@@ -65,7 +63,6 @@ def ballots_of(records: bytes, frozen: dict[str, Any]) -> tuple[list[Ballot], st
 
 
 def _parse_terms(frozen: dict[str, Any]) -> Terms:
-    """Parse a round's ballot form, costs and limits from its frozen facts. Raises `Malformed`."""
     costs = {
         strict_json.text(line, "code"): strict_json.number(line, "cost")
         for line in strict_json.get_list(frozen, "projects")
@@ -136,12 +133,10 @@ def least_score(frozen: dict[str, Any], ballots: int) -> int | None:
 
 
 def _get_optional_int(frozen: dict[str, Any], name: str) -> int:
-    """Return the integer `name` from a voting round's frozen rules, or 0 if it is absent."""
     return strict_json.number(frozen, name) if frozen.get(name) is not None else 0
 
 
 def _parse_points(text: str) -> int | Fraction:
-    """Parse a ballot's points as an integer or fraction. Raises `Malformed` if invalid."""
     try:
         points = Fraction(text) if len(text) <= 20 else None
     except (ValueError, ZeroDivisionError):

@@ -39,12 +39,10 @@ ReportLine = Fault | Unchecked | Checked
 
 
 def fault(where: str, code: str, **facts: FactValue) -> Fault:
-    """Return a report line for a fault at `where`, with the message `code` and its arguments."""
     return Fault(where, code, facts)
 
 
 def report_unchecked(where: str, code: str, **facts: FactValue) -> Unchecked:
-    """Return a report line saying that something at `where` could not be checked."""
     return Unchecked(where, code, facts)
 
 
@@ -52,9 +50,6 @@ class Unreadable(Exception):  # noqa: N818 - reads as what it says
     """The input is invalid or malicious and cannot be verified at all. The command exits with status 2."""
 
     def __init__(self, where: str, code: str, **facts: FactValue) -> None:
-        """Record why the input at `where` cannot be verified at all; `code` selects the message and `facts` fill
-        it.
-        """
         super().__init__(code)
         self.where = where
         self.code = code
@@ -65,9 +60,6 @@ class BrokenFile(Exception):  # noqa: N818 - reads as what it says
     """One file is missing or damaged. It is reported as a fault and verification continues."""
 
     def __init__(self, where: str, code: str, **facts: FactValue) -> None:
-        """Record a missing or damaged file at `where` as a verifier fault; `code` selects the message, `facts` fill
-        it.
-        """
         super().__init__(code)
         self.fault = Fault(where, code, facts)
 
@@ -103,7 +95,6 @@ class Report:
         result: list[T] = []
 
         def relay_lines() -> Iterator[ReportLine]:
-            """Pass through a check's report lines and save the generator's return value in `result`."""
             result.append((yield from lines))
 
         self.add(check, relay_lines())
@@ -135,5 +126,4 @@ class Report:
 
     @property
     def ok(self) -> bool:
-        """Return whether no fault was found."""
         return not self.faults

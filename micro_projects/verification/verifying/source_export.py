@@ -74,7 +74,6 @@ def _find_module_file(name: str) -> Path | None:
 
 
 def _iter_parent_packages(name: str) -> Iterator[str]:
-    """Yield the parent packages of a dotted module name, nearest first."""
     while "." in name:
         name = name.rpartition(".")[0]
         yield name

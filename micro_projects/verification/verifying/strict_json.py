@@ -15,7 +15,6 @@ class Malformed(ValueError):  # noqa: N818 - reads as what it says
     """A value is missing or has the wrong type. `key` names it."""
 
     def __init__(self, key: str) -> None:
-        """Record that the JSON value named `key` in the verifier's input is missing or has the wrong type."""
         super().__init__(key)
         self.key = key
 
@@ -48,7 +47,6 @@ def load(data: bytes) -> Any:
 
 
 def _reject_duplicate_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
-    """Build a dict from a JSON object's pairs. Raises `Malformed` for a duplicate key."""
     result = dict(pairs)
     if len(result) != len(pairs):
         raise Malformed("a key given twice")
@@ -56,7 +54,6 @@ def _reject_duplicate_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
 
 
 def _reject_float(_literal: str) -> Any:
-    """Raise `Malformed` for any non-integer JSON number."""
     raise Malformed("a number with a point")
 
 
@@ -68,7 +65,6 @@ def _parse_integer(literal: str) -> int:
 
 
 def mapping(value: Any, key: str = "") -> dict[str, Any]:
-    """Return `value[key]`, or `value` itself if no key is given. Raises `Malformed` unless it is a dict."""
     field = _get_field(value, key)
     if not isinstance(field, dict):
         raise Malformed(key or "object")
@@ -76,7 +72,6 @@ def mapping(value: Any, key: str = "") -> dict[str, Any]:
 
 
 def get_list(value: Any, key: str) -> list[Any]:
-    """Return `value[key]`. Raises `Malformed` unless it is a list."""
     field = _get_field(value, key)
     if not isinstance(field, list):
         raise Malformed(key)
@@ -84,7 +79,6 @@ def get_list(value: Any, key: str) -> list[Any]:
 
 
 def text(value: Any, key: str) -> str:
-    """Return `value[key]`. Raises `Malformed` unless it is a string."""
     field = _get_field(value, key)
     if not isinstance(field, str):
         raise Malformed(key)
@@ -92,7 +86,6 @@ def text(value: Any, key: str) -> str:
 
 
 def number(value: Any, key: str, least: int = 0) -> int:
-    """Return `value[key]`. Raises `Malformed` unless it is an integer of at least `least`."""
     field = _get_field(value, key)
     if not isinstance(field, int) or isinstance(field, bool) or not least <= field <= LARGEST_INT:
         raise Malformed(key)
@@ -100,7 +93,6 @@ def number(value: Any, key: str, least: int = 0) -> int:
 
 
 def flag(value: Any, key: str) -> bool:
-    """Return `value[key]`. Raises `Malformed` unless it is a boolean."""
     field = _get_field(value, key)
     if not isinstance(field, bool):
         raise Malformed(key)
@@ -108,7 +100,6 @@ def flag(value: Any, key: str) -> bool:
 
 
 def texts(value: Any, key: str) -> list[str]:
-    """Return `value[key]`. Raises `Malformed` unless it is a list of strings."""
     field = get_list(value, key)
     if not all(isinstance(item, str) for item in field):
         raise Malformed(key)
@@ -121,7 +112,6 @@ def numbers(value: Any, key: str) -> list[int]:
 
 
 def digest(value: Any, key: str) -> bytes:
-    """Return `value[key]` decoded to 32 bytes. Raises `Malformed` unless it is 64 lower-case hex digits."""
     return hash_of(text(value, key), key)
 
 
@@ -137,7 +127,6 @@ def hash_of(written: str, key: str) -> bytes:
 
 
 def instant(value: Any, key: str) -> datetime:
-    """Return `value[key]` as a datetime. Raises `Malformed` unless it is ISO 8601 with a UTC offset."""
     return time_of(text(value, key), key)
 
 
@@ -153,7 +142,6 @@ def time_of(written: str, key: str) -> datetime:
 
 
 def _get_field(value: Any, key: str) -> Any:
-    """Return `value[key]`, or `value` itself if `key` is empty. Raises `Malformed` if the key is missing."""
     if not key:
         return value
     if not isinstance(value, dict) or key not in value:

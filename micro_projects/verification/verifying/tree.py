@@ -15,22 +15,18 @@ class Tree:
     __slots__ = ("levels", "size")
 
     def __init__(self, leaves: bytes) -> None:
-        """Rebuild a log's Merkle tree from `leaves`, its concatenated 32-byte leaf hashes."""
         self.size = len(leaves) // HASH
         self.levels = [leaves]
         while len(self.levels[-1]) >= 2 * HASH:
             self.levels.append(_hash_parent_level(self.levels[-1]))
 
     def node(self, level: int, index: int) -> bytes:
-        """Return the hash of the complete node at this level and index."""
         return self.levels[level][HASH * index : HASH * index + HASH]
 
     def leaf(self, index: int) -> bytes:
-        """Return the leaf hash of the entry at `index`."""
         return self.node(0, index)
 
     def root(self, size: int) -> bytes:
-        """Return the Merkle root of the first `size` leaves."""
         return merkle.root(size, self.node)
 
     def tile(self, level: int, index: int, width: int) -> bytes:

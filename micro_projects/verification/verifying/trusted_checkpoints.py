@@ -45,7 +45,6 @@ def read(given: str) -> TrustedCheckpoint:
 
 
 def _parse_qr_url(url: str) -> TrustedCheckpoint:
-    """Parse the QR code URL of a printed notice. Raises `Unreadable` if it is invalid."""
     try:
         parts = urlsplit(url)
         params = dict(parse_qsl(parts.fragment, keep_blank_values=True, max_num_fields=8))
@@ -70,7 +69,6 @@ def _parse_qr_url(url: str) -> TrustedCheckpoint:
 
 
 def _read_note_file(path: Path) -> TrustedCheckpoint:
-    """Read a checkpoint from a signed note file. Raises `Unreadable` if it is missing or invalid."""
     try:
         if not path.is_file() or path.stat().st_size > MOST_NOTE:
             raise Unreadable(str(path), "known_unreadable")

@@ -16,9 +16,6 @@ class NotSigned(Exception):  # noqa: N818 - an answer, not an error
     """The witness refused to cosign. `code` is a key of `messages.WHY`; for an alarm, evidence has been saved."""
 
     def __init__(self, code: str, detail: str = "") -> None:
-        """Record a witness's refusal to cosign a log checkpoint: `code` identifies the reason and `detail` adds to
-        it.
-        """
         super().__init__(code, detail)
         self.code = code
         self.detail = detail

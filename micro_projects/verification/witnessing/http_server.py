@@ -22,23 +22,18 @@ STATUS = {"unsigned": 403, "origin": 404, "shrunk": 409, "fork": 422, "inconsist
 
 
 class HttpResponse(NamedTuple):
-    """An HTTP response's status, media type and body."""
-
     status: int
     media: str
     body: str
 
 
 class CosignRequest(NamedTuple):
-    """A parsed request: the old size, the consistency proof and the signed note."""
-
     old: int
     proof: list[bytes]
     raw: str
 
 
 def parse(body: bytes) -> CosignRequest:
-    """Parse an `add-checkpoint` request body. Raises `BadNote` if it is malformed."""
     try:
         text = body.decode()
     except UnicodeDecodeError:
@@ -85,7 +80,6 @@ def server(memory: WitnessState, port: int, seconds: Callable[[], int]) -> Threa
         timeout = 20
 
         def do_POST(self) -> None:
-            """Handle `POST /add-checkpoint`, rejecting other paths and oversized bodies."""
             length = self.headers.get("Content-Length", "")
             if self.path != "/add-checkpoint":
                 self._say(HttpResponse(404, PLAIN, "there is only /add-checkpoint\n"))
@@ -95,7 +89,6 @@ def server(memory: WitnessState, port: int, seconds: Callable[[], int]) -> Threa
                 self._say(handle_add_checkpoint(memory, self.rfile.read(int(length)), seconds))
 
         def _say(self, response: HttpResponse) -> None:
-            """Send `response` as the HTTP response, with its status, content type and body."""
             body = response.body.encode()
             self.send_response(response.status)
             self.send_header("Content-Type", response.media)

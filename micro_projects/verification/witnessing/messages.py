@@ -42,6 +42,5 @@ SERVING = (
 
 
 def format_message(words: tuple[str, str], lang: str, *facts: object) -> str:
-    """Return the (Chinese, English) message pair `words` in `lang`, filled with `facts`."""
     text = words[0] if lang == "zh" else words[1]
     return text % facts if facts else text

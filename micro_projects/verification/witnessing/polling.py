@@ -25,8 +25,6 @@ LONGEST = 60.0
 
 @dataclass(slots=True)
 class WitnessResult:
-    """The result of witnessing a log once."""
-
     log: str
     size: int
     line: str
@@ -39,22 +37,16 @@ class Fetcher:
     """An HTTP client for one host, with size and time limits and no redirects."""
 
     def __init__(self, address: str, client: httpx.Client | None = None) -> None:
-        """Create a log witness's HTTP client for the base URL `address`; `client` replaces the default httpx
-        client.
-        """
         self.address = address.rstrip("/")
         self.client = client or httpx.Client(timeout=20, follow_redirects=False)
 
     def get(self, path: str) -> bytes:
-        """GET `path` and return the body. Raises `NotSigned` if the request fails."""
         return self._read("GET", path, None)
 
     def post(self, path: str, body: bytes) -> bytes:
-        """POST `body` to `path` and return the response body. Raises `NotSigned` if the request fails."""
         return self._read("POST", path, body)
 
     def _read(self, method: str, path: str, body: bytes | None) -> bytes:
-        """Send one bounded request and return the body. Raises `NotSigned` on any failure."""
         url = urljoin(self.address + "/", path)
         try:
             response = bounded_http.send_request(
@@ -156,7 +148,6 @@ def _fetch_current_log(fetcher: Fetcher) -> str:
 
 
 def _load_log_keys(fetcher: Fetcher, code: str, key_line: str) -> list[note.Verifier]:
-    """Parse the key line `key_line`, or else fetch the log's own keys. Raises `NotSigned` if invalid."""
     lines = [key_line] if key_line else _decode_text(fetcher.get(f"/log/{code}/key")).splitlines()
     try:
         return [note.parse_key(line) for line in lines]
@@ -201,7 +192,6 @@ def _fetch_consistency_proof(fetcher: Fetcher, code: str, log: LogState, size: i
 
 
 def _decode_text(data: bytes) -> str:
-    """Decode a response as UTF-8. Raises `NotSigned` if it is invalid."""
     try:
         return data.decode()
     except UnicodeDecodeError:
@@ -209,7 +199,6 @@ def _decode_text(data: bytes) -> str:
 
 
 def _parse_json(data: bytes) -> Any:
-    """Parse a response as JSON. Raises `NotSigned` if it is invalid."""
     try:
         return json.loads(data)
     except (ValueError, RecursionError):

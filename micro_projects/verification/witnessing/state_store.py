@@ -24,8 +24,6 @@ PRIVATE = "witness.key"
 
 @dataclass(slots=True)
 class LogState:
-    """The witness's stored state for one log."""
-
     origin: str
     keys: list[note.Verifier]
     last: Checkpoint | None
@@ -38,9 +36,6 @@ class WitnessState:
     """A witness's state folder, created with a new key if needed. `name` names that key, typically after the host."""
 
     def __init__(self, folder: Path, name: str) -> None:
-        """Open a log witness's state folder and load its private key, first generating one called `name` if it has
-        none.
-        """
         folder.mkdir(parents=True, exist_ok=True, mode=0o700)
         self.folder = folder
         path = folder / PRIVATE
@@ -65,7 +60,6 @@ class WitnessState:
             yield
 
     def log(self, origin: str) -> LogState | None:
-        """Return the stored state for the log with this origin, or None if it is unknown."""
         folder = self._folder(origin)
         if not (folder / "keys").exists():
             return None
@@ -82,7 +76,6 @@ class WitnessState:
         )
 
     def begin(self, keys: Sequence[note.Verifier], origin: str) -> LogState:
-        """Start tracking the log `origin`, trusting `keys`, and return its state."""
         folder = self._folder(origin)
         folder.mkdir(parents=True, exist_ok=True)
         _write_file(folder / "origin", origin + "\n")
@@ -146,16 +139,13 @@ class WitnessState:
         return folder
 
     def _folder(self, origin: str) -> Path:
-        """Return the state folder for the log with this origin."""
         return self.folder / "logs" / sha256(origin.encode()).hexdigest()[:16]
 
 
 def _save_trusted_keys(log: LogState, keys: list[note.Verifier]) -> None:
-    """Replace a log's trusted keys, in memory and on disk."""
     log.keys = keys
     _write_file(log.folder / "keys", "".join(f"{key.line}\n" for key in keys))
 
 
 def _write_file(path: Path, text: str, mode: int = 0o644) -> None:
-    """Write a text file atomically and durably."""
     atomic_file.write_atomically(path, text.encode(), mode)

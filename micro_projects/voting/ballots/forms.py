@@ -81,9 +81,6 @@ class SubmittedBallot:
 
     @classmethod
     def of(cls, sent: MultiDict[str, str]) -> SubmittedBallot:
-        """Parse a request's form data into a submitted ballot: choices, page state, check word and whether to go
-        back.
-        """
         change = sent.get("change", "") not in SubmitField.false_values
         return cls(
             _parse_page_state(sent),
@@ -93,7 +90,6 @@ class SubmittedBallot:
         )
 
     def ballot(self, form: str) -> Ballot:
-        """Return the voter's input as a `Ballot` of the given form. Raises `Refused` for invalid ranks or points."""
         if form == "ranked":
             return ballot_rules.ranked_as_typed(self.page.beside)
         if form == "points":
@@ -111,9 +107,6 @@ class SubmittedBallot:
 
 class _PageField(Field):  # type: ignore[misc]  # the library has no types
     def process(self, formdata: Any, data: Any = None, extra_filters: Any = None) -> None:
-        """Parse the ballot page's ranks or points, list order, filter and comparison fields into this field's
-        `data`.
-        """
         self.data = BallotPageState() if formdata is None else _parse_page_state(formdata)
 
 
@@ -136,7 +129,6 @@ class BallotForm(Form):
     """The review page's button that returns to the ballot with the choices preserved."""
 
     def ballot(self, form: str) -> Ballot:
-        """Return the voter's input as a `Ballot` of the given form. Raises `Refused` for invalid ranks or points."""
         return self._sent().ballot(form)
 
     def own_word(self) -> str:
@@ -147,7 +139,6 @@ class BallotForm(Form):
         return self._sent().own_word()
 
     def _sent(self) -> SubmittedBallot:
-        """Return the submitted page, choices and verification word."""
         return SubmittedBallot(self.page.data, tuple(self.choices.data or ()), str(self.word.data or ""))
 
     def named(self, form: str) -> list[str]:
@@ -172,5 +163,4 @@ class VoidForm(Form):
     submit = SubmitField(_l("提出作废动议"))
 
     def offer(self, grounds: tuple[str, ...]) -> None:
-        """Restrict the `ground` choices to the given codes."""
         self.ground.choices = [SelectChoice(code, _l(GROUNDS[code])) for code in grounds]

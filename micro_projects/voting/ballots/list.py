@@ -67,7 +67,6 @@ class ProjectFilter:
     cost: int = 0
 
     def finds(self, line: BallotLine) -> bool:
-        """Return whether the project matches all search words, the grid, the category and the cost limit."""
         text = f"{line.title} {line.location} {line.code}".lower()
         return (
             all(word in text for word in self.words.lower().split())
@@ -163,7 +162,6 @@ def filter_projects(
 def _build_item(
     line: BallotLine, chosen: bool, ranks_or_points: Mapping[str, str], rivals: Mapping[str, str]
 ) -> BallotItem:
-    """Build the display item for one project on the ballot, naming any projects it excludes."""
     return BallotItem(
         line.code,
         line.title,
@@ -232,6 +230,5 @@ def shorten_texts(texts: Mapping[str, ProjectText]) -> Mapping[str, ProjectText]
 
 
 def _make_excerpt(text: str) -> str:
-    """Collapse whitespace and truncate the text to `_EXCERPT` characters plus an ellipsis."""
     collapsed = " ".join(text.split())
     return collapsed if len(collapsed) <= _EXCERPT else f"{collapsed[:_EXCERPT]}…"

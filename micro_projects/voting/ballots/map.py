@@ -58,5 +58,4 @@ def on_page(projects: Sequence[RoundProject]) -> MapDisplay | None:
 
 
 def _parse_proposal_number(code: str) -> int:
-    """Return a proposal's number within its cycle: the last part of its code."""
     return int(code.rpartition("-")[2])

@@ -67,7 +67,6 @@ class ChannelContext:
 def render_ballot(
     round_: Round, form: BallotForm, way: ChannelContext, refused: Refused | None = None
 ) -> Response:
-    """Render the ballot with the choices so far, projects in this voter's random order, and any `refused` error."""
     in_time = round_.state == "open" and round_.opens_at <= now() < round_.closes_at
     if in_time and (way.mine.channel or (refused and refused.refusal is rules.ALREADY_VOTED)):
         page = _render_page("voting/ballots/voted.html", round_, None, way, refused=refused is not None)
@@ -154,7 +153,6 @@ def render_review(
 
 
 def _list_chosen_projects(lines: Sequence[BallotLine], ballot: Ballot) -> list[tuple[BallotLine, int]]:
-    """Return the chosen projects in ballot order, each with its points (0 unless it is a points ballot)."""
     by_code = {line.code: line for line in lines}
     points = ballot.points or (0,) * len(ballot.projects)
     return [(by_code[code], int(amount)) for code, amount in zip(ballot.projects, points, strict=True)]
@@ -193,7 +191,6 @@ def render_refused_ballot(round_: Round, form: BallotForm, way: ChannelContext, 
 
 
 def cast(round_: Round, way: ChannelContext, receipt: Receipt | None, word: str, at: datetime) -> Response:
-    """Store a cast ballot's receipt in the session and redirect to the confirmation page."""
     receipt_url = receipt_store.store_receipt(way.cast, round_.code, receipt, word, at, voter=way.voter)
     return build_uncached_response(redirect(receipt_url, 303))
 
@@ -205,7 +202,6 @@ def redirect_to_receipt(code: str, to: str, receipt: Receipt | None, word: str, 
 
 
 def render_receipt(round_: Round, way: ChannelContext, ballot: StoredReceipt) -> Response:
-    """Render the confirmation that a ballot was recorded, with its receipt."""
     way = replace(way, voter=way.voter or ballot.voter)
     return build_uncached_response(_render_page("voting/ballots/cast.html", round_, None, way, ballot=ballot))
 
@@ -213,7 +209,6 @@ def render_receipt(round_: Round, way: ChannelContext, ballot: StoredReceipt) ->
 def _render_page(
     template: str, round_: Round, form: BallotForm | None, channel_context: ChannelContext, **context: Any
 ) -> str:
-    """Render a ballot template with the round, form and the voting channel's navigation."""
     return render_template(
         template,
         round=round_,
@@ -226,7 +221,6 @@ def _render_page(
 
 
 def build_uncached_response(page: Any, status: int = 200) -> Response:
-    """Return `page` as a response with ``Cache-Control: no-store``."""
     response = page if isinstance(page, Response) else Response(page, status, mimetype="text/html")
     response.headers["Cache-Control"] = "no-store"
     return response

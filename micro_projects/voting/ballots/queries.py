@@ -34,8 +34,6 @@ class BallotLine(NamedTuple):
 
 
 class ProjectText(NamedTuple):
-    """The parts of a proposal's text shown on the ballot and in the comparison."""
-
     code: str
     problem: str
     wish: str
@@ -64,7 +62,6 @@ def lines(round_id: int) -> Sequence[BallotLine]:
 
 @built_once
 def _select_ballot_lines(round_id: int) -> Executable:
-    """Build the query for a round's non-withdrawn projects in ballot order, with kind, location and first photo."""
     return (
         select(
             RoundProject.place,

@@ -27,7 +27,6 @@ from micro_projects.web.transactions import begin_write
 
 
 def _build_channel_context(round_: Round) -> ChannelContext:
-    """Return the ballot pages' URLs for a signed-in voter, with their voting status and breadcrumbs."""
     voter_status = queries.get_voter_status(round_.id, get_actor().id)
     return replace(
         _build_ballot_urls(round_),
@@ -52,7 +51,6 @@ def _build_ballot_urls(round_: Round) -> ChannelContext:
 @bp.get("/rounds/<code>/vote")
 @allow("ballot.cast")
 def vote(code: str) -> ResponseReturnValue:
-    """Show an empty ballot."""
     round_ = queries.round_or_404(code)
     return ballot_pages.render_ballot(round_, BallotForm(formdata=None), _build_channel_context(round_))
 
@@ -66,7 +64,6 @@ def review(code: str) -> ResponseReturnValue:
 
 
 def _cast_ballot(code: str, submission: SubmittedBallot, by: Actor, token: str = "") -> Response:
-    """Cast the signed-in voter's ballot and redirect to its receipt."""
     word = submission.own_word()
     receipt, at = write_in_group(
         actions.BallotSubmission(by, code, submission.ballot, word, submission.page.sheet, token),
@@ -95,7 +92,6 @@ def _try_fast_cast(code: str) -> Response | None:
 @bp.post("/rounds/<code>/ballot")
 @allow("ballot.cast", first=_try_fast_cast)
 def cast(code: str) -> ResponseReturnValue:
-    """Cast the voter's ballot and redirect to the receipt."""
     submission = SubmittedBallot.of(request.form)
     if submission.change:
         round_ = queries.round_or_404(code)

@@ -75,7 +75,6 @@ def close_shift(by: Actor, round_: Round, shift: BoothShift, now: datetime) -> N
 
 
 def _disclose_shift(kind: str, msgid: str, round_: Round, shift: BoothShift, now: datetime) -> None:
-    """Append an entry with a booth shift's venue and hours to the public log."""
     ends = shift.starts_at if shift.taken_back else shift.until
     disclose_about(
         round_,
@@ -93,7 +92,6 @@ def _disclose_shift(kind: str, msgid: str, round_: Round, shift: BoothShift, now
 
 
 def hours(shift: BoothShift) -> dict[str, datetime]:
-    """Return a booth shift's ``starts`` and ``ends`` as parameters for an error message."""
     return {"starts": shift.starts_at, "ends": shift.until}
 
 

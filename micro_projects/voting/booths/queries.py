@@ -17,19 +17,16 @@ from micro_projects.voting.codes.models import BoothCheckin, BoothShift
 
 
 def shifts(round_id: int) -> Sequence[BoothShift]:
-    """Return a round's booth shifts by start time."""
     query = select(BoothShift).where(BoothShift.round_id == round_id)
     return db.session.scalars(query.order_by(BoothShift.starts_at, BoothShift.number)).all()
 
 
 def shift_or_404(round_id: int, number: int) -> BoothShift:
-    """Return the round's shift with this number. Raises `Refused` (404) if there is none."""
     query = select(BoothShift).where(BoothShift.round_id == round_id, BoothShift.number == number)
     return require_found(db.session.scalar(query), code_rules.NO_SHIFT)
 
 
 def tablet_or_404(token: str) -> BoothShift:
-    """Return the shift with this tablet URL token. Raises `Refused` (404) if there is none."""
     return require_found(
         db.session.scalar(select(BoothShift).where(BoothShift.token == token)), code_rules.NO_SHIFT
     )
@@ -45,7 +42,6 @@ class ShiftCounts(NamedTuple):
 
 
 def count_checkins(shift_id: int, now: datetime) -> ShiftCounts:
-    """Count a shift's check-ins and their used, lapsed and waiting codes, in one query."""
     has_lapsed = or_(BoothCheckin.cancelled_at.is_not(None), BoothCheckin.expires_at <= now)
     query = select(
         func.count(),
@@ -57,7 +53,6 @@ def count_checkins(shift_id: int, now: datetime) -> ShiftCounts:
 
 
 def find_checkin_by_code(shift: BoothShift, code: str) -> BoothCheckin | None:
-    """Return the voter's check-in at this booth shift that a typed one-time code belongs to, or None."""
     mac = code_keys.booth(shift.token, code)
     query = select(BoothCheckin).where(BoothCheckin.mac == mac, BoothCheckin.shift_id == shift.id)
     return None if mac is None else db.session.scalar(query)

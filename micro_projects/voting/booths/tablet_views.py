@@ -64,14 +64,12 @@ def _render_start_page(shift: BoothShift, form: BoothCode, status: int = 200) ->
 
 
 def _build_start_url(shift: BoothShift) -> str:
-    """Return the URL of the booth tablet's start page."""
     return url_for("voting.tablet", token=shift.token)
 
 
 @bp.post("/booth/<token>")
 @allow("ballot.cast_by_code")
 def tablet_typed(token: str) -> ResponseReturnValue:
-    """Check the one-time code typed on the tablet and, if it is valid, redirect to the ballot."""
     shift = booth_queries.tablet_or_404(token)
     form = BoothCode()
     if not form.validate():
@@ -109,7 +107,6 @@ def _load_ballot_context(token: str, *, is_casting: bool = False) -> CodeBallotC
 
 
 def _build_channel_context(shift: BoothShift, voter_status: VoterStatus, voter: str = "") -> ChannelContext:
-    """Return the navigation URLs and base template for voting on the booth tablet."""
     return ChannelContext(
         choose=url_for("voting.tablet_step", token=shift.token),
         cast=_build_cast_url(shift),
@@ -122,7 +119,6 @@ def _build_channel_context(shift: BoothShift, voter_status: VoterStatus, voter: 
 
 
 def _build_cast_url(shift: BoothShift) -> str:
-    """Return the URL at which the booth tablet casts a ballot."""
     return url_for("voting.tablet_cast", token=shift.token)
 
 
@@ -134,7 +130,6 @@ def _redirect_timed_out(token: str) -> Response:
 @bp.get("/booth/<token>/ballot")
 @allow("ballot.cast_by_code")
 def tablet_ballot(token: str) -> ResponseReturnValue:
-    """Show an empty ballot on the tablet."""
     context = _load_ballot_context(token)
     if context is None:
         return _redirect_timed_out(token)

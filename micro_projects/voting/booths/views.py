@@ -40,12 +40,10 @@ from micro_projects.web.transactions import begin_write
 @bp.get("/rounds/<code>/booths")
 @allow("booth.open")
 def booths(code: str) -> ResponseReturnValue:
-    """List a round's booth shifts, with the form to announce another."""
     return _render_shifts(_require_booth_round(code), OpenShift(formdata=None))
 
 
 def _require_booth_round(code: str) -> Round:
-    """Return the round. Raises `Refused` unless it has booths and the current user may run them."""
     round_ = queries.round_or_404(code)
     permit(get_actor(), "booth.check_in", round_.place_id, round_.path)
     require("booth" in round_.channels.split() and not round_.without_vote, code_rules.NO_BOOTHS)
@@ -55,7 +53,6 @@ def _require_booth_round(code: str) -> Round:
 def _render_shifts(
     round_: Round, form: OpenShift, refused: Refused | None = None, status: int = 200
 ) -> ResponseReturnValue:
-    """Render a round's booth shifts and the form for announcing one; return the page and HTTP status."""
     closes = get_closing_time(round_, now())
     page = render_template(
         "voting/booths/booth_list.html",
@@ -77,7 +74,6 @@ def _render_shifts(
 @bp.post("/rounds/<code>/booths")
 @allow("booth.open")
 def open_booth(code: str) -> ResponseReturnValue:
-    """Announce a booth shift from the submitted form."""
     round_ = _require_booth_round(code)
     form = OpenShift()
     by = get_actor()
@@ -93,14 +89,12 @@ def open_booth(code: str) -> ResponseReturnValue:
 
 
 def _to_local_time(naive: datetime) -> datetime:
-    """Interpret a naive date and time as local time."""
     return naive.replace(tzinfo=ZONE)
 
 
 @bp.get("/rounds/<code>/booths/<int:number>")
 @allow("booth.check_in")
 def booth_shift(code: str, number: int) -> ResponseReturnValue:
-    """Show a shift's page: the tablet URL and the forms to find and check in voters."""
     round_ = _require_booth_round(code)
     return _render_shift(
         round_, booth_queries.shift_or_404(round_.id, number), FindVoter(formdata=None), None
@@ -115,7 +109,6 @@ def _render_shift(
     checked_in: CheckedIn | None = None,
     refused: Refused | None = None,
 ) -> Response:
-    """Render a booth shift's check-in page, with voter search, the tablet's QR code and any code just issued."""
     tablet_url = code_printing.build_absolute_url(url_for("voting.tablet", token=shift.token))
     return code_pages.render_voter_search(
         "voting/booths/booth_shift.html",
@@ -147,14 +140,12 @@ def find_at_booth(code: str, number: int) -> ResponseReturnValue:
 @bp.post("/rounds/<code>/booths/<int:number>/check-in")
 @allow("booth.check_in")
 def check_in(code: str, number: int) -> ResponseReturnValue:
-    """Check a voter in and redirect to the page that shows the one-time code."""
     round_ = _require_booth_round(code)
     by = get_actor()
     shift = booth_queries.shift_or_404(round_.id, number)
     code_url = url_for("voting.given_code", code=code, number=number)
 
     def check_in_voter(at: datetime) -> CheckedIn:
-        """Check in the selected voter and return their one-time code."""
         recipient = code_queries.recipient(round_.id, request.form.get("entry", ""))
         return actions.check_in(by, round_, shift, recipient.entry_id, at)
 
@@ -187,7 +178,6 @@ def given_code(code: str, number: int) -> ResponseReturnValue:
 @bp.post("/rounds/<code>/booths/<int:number>/close")
 @allow("booth.close")
 def close_booth(code: str, number: int) -> ResponseReturnValue:
-    """Close a booth shift early."""
     round_ = _require_booth_round(code)
     by = get_actor()
     shift = booth_queries.shift_or_404(round_.id, number)

@@ -94,7 +94,6 @@ def _count_eligible(round_id: int, entries: list[int]) -> int:
 
 
 def _cancel_codes(round_id: int, entries: list[int], now: datetime) -> int:
-    """Cancel these voters' active letter codes and return how many were cancelled."""
     statement = (
         update(VotingCode)
         .where(

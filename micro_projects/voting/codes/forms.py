@@ -11,22 +11,16 @@ _CODE = {"autocomplete": "off", "autocapitalize": "characters", "spellcheck": "f
 
 
 class LetterCode(Form):
-    """Entry of the code from a voting letter."""
-
     code = StringField(_l("投票码"), [required(), at_most(80)], render_kw=_CODE)
     submit = SubmitField(_l("下一步"))
 
 
 class BoothCode(Form):
-    """Entry of a one-time code on a booth tablet."""
-
     code = StringField(_l("现场码"), [required(), at_most(40)], render_kw=_CODE)
     submit = SubmitField(_l("打开我的选票"))
 
 
 class FindVoter(Form):
-    """Search for a voter by ID number or household number."""
-
     national_id = StringField(
         _l("证件号码"), [at_most(40)], render_kw={"autocomplete": "off", "spellcheck": "false"}
     )
@@ -43,8 +37,6 @@ class Letters(Form):
 
 
 class OpenShift(Form):
-    """A booth shift's venue and hours."""
-
     venue = StringField(
         _l("地点"),
         [required(), at_most(60)],

@@ -20,7 +20,6 @@ _KEY_BYTES = 32
 
 
 def _get_key_path() -> Path:
-    """Return the path of the voting codes' HMAC key file."""
     folder: Path = current_app.extensions["settings"].keys
     return folder / "codes-1.key"
 
@@ -55,7 +54,6 @@ def booth(shift: str, code: str) -> bytes | None:
 
 
 def _compute_mac(message: bytes) -> bytes | None:
-    """Return the HMAC-SHA256 of `message` under the voting code key, or None if the key file is missing."""
     try:
         return hmac.digest(_get_key_path().read_bytes(), message, "sha256")
     except FileNotFoundError:

@@ -29,14 +29,10 @@ from micro_projects.web.transactions import begin_write
 @bp.get("/rounds/<code>/letters")
 @allow("code.issue")
 def letters(code: str) -> ResponseReturnValue:
-    """Show how many voting letters are printed and outstanding in each grid."""
     return _render_letters_page(_require_letter_round(code), FindVoter(formdata=None), None)
 
 
 def _require_letter_round(code: str) -> Round:
-    """Return the round. Raises `Refused` unless it allows letters, its roll is complete and the user may print
-    them.
-    """
     round_ = queries.round_or_404(code)
     permit(get_actor(), "code.issue", round_.place_id, round_.path)
     require("letter_code" in round_.channels.split() and not round_.without_vote, rules.NO_LETTERS)
@@ -47,7 +43,6 @@ def _require_letter_round(code: str) -> Round:
 def _render_letters_page(
     round_: Round, form: FindVoter, voters: Sequence[Voter] | None, refused: Refused | None = None
 ) -> Response:
-    """Render the voting letters page: print runs, counts per grid and voter search."""
     runs = code_queries.runs(round_.id)
     return pages.render_voter_search(
         "voting/code_letters.html",

@@ -43,7 +43,6 @@ def render_voter_search(
 
 
 def search_voters(round_id: int, form: FindVoter) -> list[Voter]:
-    """Return the voters matching the form's household or ID number; an empty list if the form is invalid."""
     if not form.validate():
         return []
     number = (form.national_id.data or "").upper()
@@ -51,11 +50,9 @@ def search_voters(round_id: int, form: FindVoter) -> list[Voter]:
 
 
 def set_no_referrer(answer: Response) -> Response:
-    """Set ``Referrer-Policy: no-referrer`` on the response and return it."""
     answer.headers["Referrer-Policy"] = "no-referrer"
     return answer
 
 
 def build_private_response(answer: Any) -> Response:
-    """Return the page as a response with no-store and no-referrer headers."""
     return set_no_referrer(ballot_pages.build_uncached_response(answer))

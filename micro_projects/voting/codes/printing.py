@@ -43,7 +43,6 @@ def letters(round_: Round, to: Sequence[Recipient], codes: Mapping[int, str], no
 
 
 def build_pdf_response(made: bytes, name: str) -> Response:
-    """Return the PDF as an uncached download named `name`."""
     response = Response(made, mimetype="application/pdf")
     save_as(response, f"{name}.pdf")
     response.headers["Cache-Control"] = "no-store"
@@ -51,12 +50,10 @@ def build_pdf_response(made: bytes, name: str) -> Response:
 
 
 def build_absolute_url(path: str) -> str:
-    """Return the absolute URL of `path`, for print or a QR code."""
     return f"{current_app.extensions['settings'].base_url}{path}"
 
 
 def _build_letter_data(recipient: Recipient, name: str, code: str) -> dict[str, Any]:
-    """Return the template data for one voting letter: name, household, voting code and QR code."""
     address = (
         _("%(grid)s，%(household)s", grid=recipient.grid, household=recipient.household)
         if recipient.grid
@@ -73,14 +70,12 @@ def _build_letter_data(recipient: Recipient, name: str, code: str) -> dict[str, 
 
 
 def _describe_one_vote_rule(round_: Round) -> str:
-    """Return the voting letter's sentence on one vote per person or household."""
     if round_.unit == "household":
         return str(_("每户一票，任何家庭成员都可代表全家投票。投出后不能更改，请先与家人商量。"))
     return str(_("一人一票。无论用哪种方式投票，投出后都不能更改。"))
 
 
 def _describe_voting_period(round_: Round, now: datetime) -> dict[str, str]:
-    """Return the voting letter's opening and closing times, or the earliest closing time if opening was delayed."""
     closes = get_closing_time(round_, now)
     if closes > round_.closes_at:
         return {"when": _("开始时间推迟"), "until": _("最早%(closes)s截止", closes=last_minute(closes))}
@@ -91,7 +86,6 @@ def _describe_voting_period(round_: Round, now: datetime) -> dict[str, str]:
 
 
 def _build_common_texts(round_: Round, now: datetime) -> dict[str, Any]:
-    """Return the template texts common to all of the round's letters."""
     place = queries.place_of(round_)
     vote_url = readable(build_absolute_url(ADDRESS)).partition("://")[2]
     secrecy_url = readable(build_absolute_url(secrecy.PATH)).partition("://")[2]

@@ -85,9 +85,6 @@ def count_codes(round_id: int, now: datetime | None = None) -> CodeAccount:
 
 @built_once
 def _select_code_counts(round_id: int, now: datetime | None, *, closed: bool) -> Executable:
-    """Build the query counting a round's letter codes (issued, cancelled, used) and booth codes (given, used,
-    lapsed).
-    """
     letters = (
         select(
             func.count().label("issued"),
@@ -123,13 +120,10 @@ def build_code_count_facts(round_: Round) -> dict[str, dict[str, int]]:
 
 
 def number_of(condition: ColumnExpressionArgument[bool]) -> ColumnElement[int]:
-    """Return a SQL expression counting the rows that meet `condition`; 0 if there are none."""
     return func.coalesce(func.sum(case((condition, 1), else_=0)), 0)
 
 
 class Recipient(NamedTuple):
-    """The addressee of a voting letter, with household and grid from the roll."""
-
     entry_id: int
     person_id: int
     household: str
@@ -157,7 +151,6 @@ def list_run_recipients(run: CodeRun) -> list[Recipient]:
 
 
 def _fetch_in_door_order(query: Select[*tuple[Any, ...]]) -> list[Recipient]:
-    """Run a query for the addressees of voting letters and return them in door-to-door order."""
     addressees = (Recipient(*row) for row in db.session.execute(query))
     return sorted(addressees, key=lambda addressee: (door_order(addressee.household), addressee.entry_id))
 
@@ -222,9 +215,6 @@ def areas(round_id: int) -> list[GridLetterCounts]:
 
 @built_once
 def _select_areas(round_id: int) -> Select[int | None, str, int, int, int, int]:
-    """Build the query counting, per grid, a round's voters and those with an account, a letter or a letter to
-    print.
-    """
     grid = get_alias(Place, "grid")
     return (
         select(
@@ -260,7 +250,6 @@ def runs(round_id: int) -> list[PrintRunSummary]:
 
 @built_once
 def _select_runs(round_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the query for a round's recent print runs and older batches with valid codes, newest first."""
     active_count = (
         select(func.count())
         .where(VotingCode.run_id == CodeRun.id, VotingCode.cancelled_at.is_(None))
@@ -276,13 +265,11 @@ def _select_runs(round_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def run_or_404(round_id: int, number: int) -> CodeRun:
-    """Return the round's print run with this number. Raises `Refused` (404) if there is none."""
     query = select(CodeRun).where(CodeRun.round_id == round_id, CodeRun.number == number)
     return require_found(db.session.scalar(query), rules.NO_RUN)
 
 
 def next_number(table: Any, round_id: int) -> int:
-    """Return the round's next sequence number in `table` (`CodeRun` or `BoothShift`)."""
     return (db.session.scalar(select(func.max(table.number)).where(table.round_id == round_id)) or 0) + 1
 
 
@@ -296,7 +283,6 @@ def find_letter_code(code: str) -> VotingCode | None:
 
 
 def find_named_checkin(checkin_id: int) -> tuple[BoothCheckin | None, str]:
-    """Return a booth check-in, if it exists, with its voter's public name."""
     row = db.session.execute(
         select(BoothCheckin, Person.public_name)
         .join(RollEntry, RollEntry.id == BoothCheckin.entry_id)
@@ -307,7 +293,6 @@ def find_named_checkin(checkin_id: int) -> tuple[BoothCheckin | None, str]:
 
 
 def public_name_of(entry_id: int) -> str:
-    """Return the public name of the person on a roll entry, or an empty string."""
     query = select(Person.public_name).join(RollEntry, RollEntry.person_id == Person.id)
     return db.session.scalar(query.where(RollEntry.id == entry_id)) or ""
 
@@ -316,8 +301,6 @@ def public_name_of(entry_id: int) -> str:
 
 
 class Voter(NamedTuple):
-    """A voter in a worker's search results."""
-
     entry_id: int
     code: str
     name: str

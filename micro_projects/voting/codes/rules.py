@@ -155,7 +155,6 @@ def before_closing(state: str, closes_at: datetime, now: datetime) -> bool:
 
 
 def require_letters(channels: str, state: str, closes_at: datetime, now: datetime) -> None:
-    """Raise `Refused` unless the round allows voting letters and is between freezing and closing."""
     require("letter_code" in channels.split(), NO_LETTERS)
     require(state != "void", ROUND_VOID)
     require(before_closing(state, closes_at, now), LETTERS_OVER, closes=closes_at)
@@ -188,12 +187,10 @@ class Hours(Protocol):
 
 
 def staffed(shift: Hours, now: datetime) -> bool:
-    """Return whether the shift is in progress and has not been closed."""
     return shift.closed_at is None and shift.starts_at <= now < shift.ends_at
 
 
 def accepts_checkins(state: str, shift: Hours, now: datetime) -> bool:
-    """Return whether the booth accepts check-ins now: the round is open and the shift is in progress."""
     return state == "open" and staffed(shift, now)
 
 

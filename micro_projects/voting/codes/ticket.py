@@ -49,7 +49,6 @@ def current(kind: Kind, path: str, now: datetime) -> VerifiedCode | None:
 
 
 def end(answer: Response, path: str) -> None:
-    """Delete the cookie that admits a voting code's holder to the ballot under `path`."""
     answer.delete_cookie(
         COOKIE,
         path=path,

@@ -88,7 +88,4 @@ def _record_failed_attempt(limits: Mapping[str, int]) -> Refused:
 
 
 def _get_wait_minutes(key: bytes, limit: int, at: datetime) -> int:
-    """Return the minutes to wait before another voting code may be tried under the rate limit of `limit` attempts; 0
-    if none.
-    """
     return compute_wait_minutes(people_queries.attempts([key], at - WINDOW), at, limit)

@@ -49,7 +49,6 @@ def code_start() -> ResponseReturnValue:
 @bp.post(PATH)
 @allow("ballot.cast_by_code")
 def code_typed() -> ResponseReturnValue:
-    """Check a typed letter code: redirect to the ballot if it is valid, else redisplay it with the error."""
     forget_letter_holder()
     form = LetterCode()
     if not form.validate():
@@ -81,8 +80,6 @@ def _render_code_form(form: LetterCode, status: int = 200) -> Response:
 
 
 class CodeBallotContext(NamedTuple):
-    """The context of a ballot cast by code: the proof, the round and the page URLs."""
-
     proof: VerifiedCode
     round: Round
     way: ChannelContext
@@ -112,7 +109,6 @@ def get_blind_status(round_: Round, entry_id: int) -> VoterStatus:
 
 
 def _build_channel_context(voter_status: VoterStatus, voter: str = "", voter_key: str = "") -> ChannelContext:
-    """Return the navigation URLs for voting with a letter's code."""
     return ChannelContext(
         choose=url_for("voting.code_step"),
         cast=url_for("voting.code_cast"),
@@ -145,7 +141,6 @@ def _describe_voter(round_: Round, name: str) -> str:
 @bp.get(f"{PATH}/ballot")
 @allow("ballot.cast_by_code")
 def code_ballot() -> ResponseReturnValue:
-    """Show an empty ballot to a voting letter's holder, or redirect to code entry if no code has been verified."""
     if ticket.current("letter_code", PATH, now()) is None:
         return redirect(url_for("voting.code_start"), 303)
     context = _load_ballot_context()
@@ -163,7 +158,6 @@ def code_step() -> ResponseReturnValue:
 @bp.post(f"{PATH}/cast")
 @allow("ballot.cast_by_code")
 def code_cast() -> ResponseReturnValue:
-    """Cast the ballot and redirect to the receipt."""
     return cast(_load_ballot_context(), PATH)
 
 
@@ -212,7 +206,6 @@ def deny(at: CodeBallotContext) -> Response:
 
 
 def was_cast(way: ChannelContext) -> Response:
-    """Show the receipt of the ballot just cast by code, or redirect to the start page if it has expired."""
     receipt = receipt_store.load_receipt(way.cast, now())
     if receipt is None:
         return build_private_response(redirect(way.leave, 303))

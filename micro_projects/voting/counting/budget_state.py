@@ -53,7 +53,6 @@ class AllocationStep:
 
     @property
     def funded(self) -> bool:
-        """Whether the project is among the winners."""
         return self.outcome in FUNDED
 
 

@@ -46,12 +46,10 @@ class Outcome:
 
     @property
     def winners(self) -> frozenset[str]:
-        """The ids of the funded projects."""
         return frozenset(self.counted.winners)
 
     @property
     def spent(self) -> Number:
-        """The total cost of the funded projects."""
         return self.counted.spent
 
     @property
@@ -161,7 +159,6 @@ def _compute_satisfaction(
 
 
 def _to_ratio(funded_cost: Number, total_cost: Number) -> tuple[int, int]:
-    """Return got/whole as (numerator, denominator)."""
     share = Fraction(funded_cost) / total_cost
     return share.numerator, share.denominator
 
@@ -175,7 +172,6 @@ def _sum_fractions(shares: list[tuple[int, int]]) -> tuple[int, int]:
 
 
 def _add_fractions(first: tuple[int, int], second: tuple[int, int]) -> tuple[int, int]:
-    """Add two (numerator, denominator) fractions without reducing the result."""
     if first[1] == second[1]:
         return first[0] + second[0], first[1]
     return first[0] * second[1] + second[0] * first[1], first[1] * second[1]
@@ -193,7 +189,6 @@ def _total_by_category(
 
 
 def find_always_funded(outcomes: Sequence[Outcome]) -> frozenset[str]:
-    """Return the projects funded under every rule."""
     return frozenset.intersection(*(outcome.winners for outcome in outcomes))
 
 

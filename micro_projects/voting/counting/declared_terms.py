@@ -136,7 +136,6 @@ class _TermsReader:
     line: int
 
     def _need(self, condition: object, key: str) -> None:
-        """Raise `Refused`, naming the counting parameter `key` of a round file, unless `condition` holds."""
         require(condition, BAD_TERMS, line=self.line, what=key)
 
     def figure(self, key: str, default: Number | None) -> Number | None:
@@ -148,7 +147,6 @@ class _TermsReader:
         return self._exact(self.value[key], key)
 
     def _exact(self, text: object, key: str) -> Number:
-        """Parse a decimal or fraction string exactly; raises `Refused`, naming `key`, if it is invalid."""
         self._need(isinstance(text, str) and len(text) <= 60 and "e" not in text.lower(), key)
         try:
             value = Fraction(str(text))
@@ -157,25 +155,21 @@ class _TermsReader:
         return value.numerator if value.denominator == 1 else value
 
     def figures(self, key: str) -> dict[str, Number]:
-        """Parse the object under `key` as project id → exact number."""
         mapping = self.value.get(key, {})
         self._need(isinstance(mapping, dict), key)
         return {project: self._exact(text, key) for project, text in mapping.items()}
 
     def count(self, key: str) -> int | None:
-        """Return the positive integer under `key`, or None if it is absent."""
         number = self.value.get(key)
         self._need(number is None or (type(number) is int and 0 < number <= 10**9), key)
         return number
 
     def strings(self, key: str, found: object) -> list[str]:
-        """Return `found` if it is a list of strings; otherwise raise `Refused` naming `key`."""
         self._need(isinstance(found, list) and all(isinstance(item, str) for item in found), key)
         assert isinstance(found, list)
         return found
 
     def lists(self, key: str) -> dict[str, list[str]]:
-        """Parse the object under `key` as name → list of project ids."""
         mapping = self.value.get(key, {})
         self._need(isinstance(mapping, dict), key)
         return {name: self.strings(key, members) for name, members in mapping.items()}

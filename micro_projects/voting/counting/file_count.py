@@ -59,8 +59,6 @@ NO_LOT = Refusal(
 
 @dataclass(frozen=True)
 class FileCount:
-    """A round file with its count and the warnings raised while reading and counting it."""
-
     file: RoundFile
     count: Count
     explained: Mapping[str, Explanation] | None
@@ -74,7 +72,6 @@ class FileCount:
 
 
 def read_file(source: bytes) -> RoundFile:
-    """Parse a Pabulib or JSON round file. Raises `Refused`, naming the line, if it is unreadable."""
     return read_json(source) if is_json(source) else read(source)
 
 
@@ -142,7 +139,6 @@ def _choose_rule(file: RoundFile, requested: str | None, notes: list[Note]) -> R
 
 
 def _parse_min_score(text: str) -> Number | None:
-    """Parse a minimum score; return None if it is empty and raise `Refused` if it is not a number."""
     if not text:
         return None
     try:
@@ -152,7 +148,6 @@ def _parse_min_score(text: str) -> Number | None:
 
 
 def budget_of(asked: str | int | None) -> Number | None:
-    """Parse a budget override; None stays None. Raises `Refused` unless it is a non-negative number."""
     if asked is None:
         return None
     try:
@@ -164,7 +159,6 @@ def budget_of(asked: str | int | None) -> Number | None:
 
 
 def as_json(counted: FileCount) -> dict[str, Any]:
-    """Convert a counted file, with explanations and warnings, to a JSON-serialisable dict."""
     result = counted.count
     return {
         "rule": result.rule.name,
@@ -185,6 +179,5 @@ def as_json(counted: FileCount) -> dict[str, Any]:
 
 
 def to_json_dict(value: Tie | Explanation) -> dict[str, Any]:
-    """Convert a tie or an explanation to a JSON-serialisable dict, recursively."""
     data: dict[str, Any] = as_plain(value, json_number)
     return data

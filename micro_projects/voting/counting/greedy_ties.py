@@ -85,7 +85,6 @@ def _iter_alternative_orders(
 
 
 def _list_funded(budget_state: BudgetState, terms: Terms, order: list[Project]) -> list[Project]:
-    """Return the projects that a greedy pass funds when it takes them in this order."""
     steps, _ = spend(budget_state, terms, order)
     return [project for project, step in zip(order, steps, strict=True) if step.funded]
 

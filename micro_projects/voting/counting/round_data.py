@@ -54,7 +54,6 @@ class RoundData:
     borda_top: int | None = None
 
     def __post_init__(self) -> None:
-        """Raise ValueError if project ids repeat or a ballot does not fit the round's projects and ballot form."""
         ids = {project.id for project in self.projects}
         if len(ids) != len(self.projects):
             raise ValueError("two projects have the same id")
@@ -72,7 +71,6 @@ class RoundData:
 
     @property
     def cast(self) -> int:
-        """The number of ballots counted."""
         return sum(map(itemgetter(1), self.ballots))
 
     @property

@@ -43,7 +43,6 @@ class RoundFile:
     borda_top: int | None = None
 
     def data(self, budget: Number | None = None) -> RoundData:
-        """Return the file's data for counting, optionally with another `budget`."""
         projects = tuple(published.project for published in self.published)
         effective_budget = self.budget if budget is None else budget
         return RoundData(projects, self.ballots, effective_budget, self.form, self.borda_top)

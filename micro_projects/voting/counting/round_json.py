@@ -33,7 +33,6 @@ _NEXT_STEP = N_("请改正该处后重新计票，格式说明见 docs/reference
 
 
 def _define_refusal(code: str, message: str) -> Refusal:
-    """Define a 422 refusal for an error in a JSON round file."""
     return Refusal(f"json_{code}", message, _NEXT_STEP, 422)
 
 
@@ -103,18 +102,15 @@ def write_json(
 
 
 def _dump_json(value: Any) -> str:
-    """Serialise a value as compact JSON without escaping non-ASCII characters."""
     return json.dumps(value, ensure_ascii=False, separators=(",", ":"))
 
 
 def _format_list_member(key: str, rows: Sequence[Mapping[str, Any]]) -> str:
-    """Format a JSON member whose value is a list, one item per line."""
     items = ",\n".join(_dump_json(row) for row in rows)
     return f'"{key}": [\n{items}\n]' if rows else f'"{key}": []'
 
 
 def _serialize_project(result: Count, project: Project, unit: int) -> dict[str, Any]:
-    """Return a project's entry in the round file: cost, votes, score and whether it was funded."""
     entry: dict[str, Any] = {
         "id": project.id,
         "cost": decimal(Fraction(project.cost) / unit),
@@ -129,7 +125,6 @@ def _serialize_project(result: Count, project: Project, unit: int) -> dict[str, 
 
 
 def _serialize_ballot(record: Record) -> dict[str, Any]:
-    """Return a ballot record's entry in the round file: id, choices, and any points and receipt."""
     entry: dict[str, Any] = {"id": record.id, "choices": list(record.ballot.projects)}
     if record.ballot.points:
         entry["points"] = [str(Fraction(points)) for points in record.ballot.points]
@@ -189,9 +184,6 @@ class _JsonValidator:
     """Validates parsed JSON, raising `Refused` with the source line of each error."""
 
     def __init__(self, value: Any, text: str) -> None:
-        """Create a validator for a voting round's parsed JSON `value`; the source `text` gives errors their line
-        numbers.
-        """
         self.value = value
         self._text = text
 
@@ -211,24 +203,20 @@ class _JsonValidator:
         raise Refused(refusal, line=line, where=where)
 
     def keys(self, value: Any, where: str) -> dict[str, Any]:
-        """Return `value` if it is a JSON object; otherwise raise `Refused`."""
         self.need(isinstance(value, dict), where, OBJECT)
         mapping: dict[str, Any] = value
         return mapping
 
     def text(self, value: Any, where: str, mark: str = "") -> str:
-        """Return `value` if it is a string; otherwise raise `Refused`."""
         self.need(isinstance(value, str), where, TEXT, mark)
         return str(value)
 
     def items(self, value: Any, where: str, mark: str = "") -> list[Any]:
-        """Return `value` if it is a list; otherwise raise `Refused`."""
         self.need(isinstance(value, list), where, LIST, mark)
         items: list[Any] = value
         return items
 
     def amount(self, value: Any, where: str, mark: str = "") -> Number:
-        """Parse `value` as an exact non-negative number, or raise `Refused`."""
         figure = self.figure(value, where, mark)
         self.need(figure >= 0, where, FIGURE, mark)
         return figure
@@ -248,7 +236,6 @@ class _JsonValidator:
             raise
 
     def projects(self, value: Any) -> list[PublishedProject]:
-        """Validate the ``projects`` list and return the projects in file order."""
         projects: dict[str, PublishedProject] = {}
         for index, item in enumerate(self.items(value, "projects")):
             json_path = f"projects[{index}]"

@@ -34,9 +34,6 @@ class Rule:
     whole: Number = 1
 
     def __post_init__(self) -> None:
-        """Raise ValueError if the counting rule's overshoot allowance is negative, or its increment or rounding
-        unit is not positive.
-        """
         if self.overshoot < 0:
             raise ValueError("an overshoot allowance cannot be negative")
         if self.step is not None and self.step <= 0:

@@ -65,12 +65,10 @@ class Count:
 
     @property
     def data(self) -> RoundData:
-        """The projects, ballots and budget that were counted."""
         return self.standing.data
 
     @property
     def rule(self) -> Rule:
-        """The counting rule and its parameters."""
         return self.standing.rule
 
     @property
@@ -95,7 +93,6 @@ class Count:
 
     @property
     def spent(self) -> Number:
-        """The total cost of the funded projects."""
         return self.allocation.spent
 
     @property

@@ -58,7 +58,6 @@ def tally_command(
 
 
 def file_bytes(path: Path) -> bytes:
-    """Read a round file's bytes. Raises `Refused` if it cannot be opened."""
     try:
         return path.read_bytes()
     except OSError:

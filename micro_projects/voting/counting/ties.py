@@ -39,7 +39,6 @@ class Ties:
     joint: bool = True
 
     def __post_init__(self) -> None:
-        """Raise ValueError if two projects have the same rank in the tie-breaking draw."""
         if len(set(self.lot.values())) != len(self.lot):
             raise ValueError("two projects have the same rank in the lot")
 

@@ -153,7 +153,6 @@ def keep_records(round_: Round, ballots: Iterable[Content]) -> None:
 
 
 def _insert_records(round_id: int, rows: Sequence[Record]) -> None:
-    """Bulk-insert a round's cast vote records."""
     db.session.flush()
     bulk.insert_rows(CastVoteRecord, "round_id id content", [(round_id, *row) for row in rows])
 
@@ -310,7 +309,6 @@ def resolve(by: Actor, proposal_id: int, funded: bool, round_: Round, now: datet
 def _mark_outcome(
     by: Actor, proposals: Sequence[Proposal], funded: bool, round_: Round, now: datetime, **decider: Any
 ) -> None:
-    """Mark the proposals as selected or as not funded in this round."""
     act = "select" if funded else "not_fund"
     transition_all(proposals, act, by=by, at=now, holder=rules.COUNT, round=round_.code, **decider)
 

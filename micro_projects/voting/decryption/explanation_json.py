@@ -32,7 +32,6 @@ def serialize(explanation: Explanation) -> str:
 
 
 def read(text: str) -> Explanation:
-    """Parse the stored JSON explanation of why a project was or was not funded."""
     value = _restore_types(json.loads(text))
     value["ties"] = tuple(Tie(**_restore_types(tie)) for tie in value.get("ties", ()))
     if value.get("shares") is not None:
@@ -51,7 +50,6 @@ def figure(text: str) -> Number:
 
 
 def _serialize_number(value: Number) -> int | str:
-    """Return an exact number for JSON: an int if it is whole, otherwise a fraction string."""
     return value.numerator if value.denominator == 1 else str(value)
 
 

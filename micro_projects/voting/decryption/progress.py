@@ -44,6 +44,5 @@ def read(code: str) -> tuple[int, int] | None:
 
 
 def _get_progress_path(code: str) -> Path:
-    """Return the path of the file that holds the progress of explaining a round's count."""
     home: Path = current_app.extensions["settings"].common
     return home / "explaining" / code

@@ -139,5 +139,4 @@ def ties_of(round_: Round, lines: Sequence[RoundProject]) -> Ties:
 
 
 def lot_places(lot_id: int) -> Sequence[DrawEntrant]:
-    """Return the entrants of a random draw."""
     return log_queries.draw_entrants(lot_id)

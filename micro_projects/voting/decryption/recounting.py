@@ -30,7 +30,6 @@ class Row:
 
     @property
     def agrees(self) -> bool:
-        """Whether the recount gives the same votes, score and funding."""
         return (self.votes, self.score, self.funded) == (
             self.votes_again,
             self.score_again,
@@ -48,7 +47,6 @@ class Recount:
 
     @property
     def agrees(self) -> bool:
-        """Whether the recount matches the stored result completely."""
         return self.ballots == self.records and all(row.agrees for row in self.rows)
 
 

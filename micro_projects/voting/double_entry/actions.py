@@ -74,7 +74,6 @@ def write_file(by: Actor, round_: Round, lines: Sequence[tuple[str, Marks]], now
 
 
 def _begin_pass(by: Actor, round_: Round, input_method: str, now: datetime) -> PaperPass:
-    """Create and return a worker's data entry pass for paper ballots; `input_method` is the input method."""
     entry_pass = PaperPass(round_id=round_.id, by_id=by.id, way=input_method, began_at=now)
     db.session.add(entry_pass)
     db.session.flush()
@@ -233,7 +232,6 @@ def _require_uninvolved(by: Actor, round_: Round) -> None:
 
 
 def _require_entering(round_: Round) -> None:
-    """Raise `Refused` unless the round is still accepting the entry of paper ballots."""
     require(round_.state != "void", paper_rules.VOID)
     require(round_.state == "entering", paper_rules.NOT_ENTERING)
     require(paper_queries.finish(round_.id) is None, paper_rules.FINISHED_ALREADY)

@@ -53,20 +53,17 @@ def serial(round_id: int, digits: str) -> PaperSerial | None:
 
 
 def open_pass(round_id: int, person_id: int) -> PaperPass | None:
-    """Return the worker's unfinished session of entering the round's paper ballots, or None."""
     return db.session.scalar(*_select_open_pass(round_id, person_id))
 
 
 @built_once
 def _select_open_pass(round_id: int, person_id: int) -> Select[PaperPass]:
-    """Build the query for a worker's unfinished data entry pass in a round."""
     return select(PaperPass).where(
         PaperPass.round_id == round_id, PaperPass.by_id == person_id, PaperPass.finished_at.is_(None)
     )
 
 
 def open_passes(round_id: int) -> int:
-    """Count the workers' unfinished sessions of entering the round's paper ballots."""
     query = select(func.count()).where(PaperPass.round_id == round_id, PaperPass.finished_at.is_(None))
     return db.session.scalar(query) or 0
 
@@ -117,15 +114,11 @@ def sheets(round_id: int, person_id: int, but: PaperPass | None = None) -> Seria
 
 
 def list_latest_entries(pass_id: int, limit: int) -> Sequence[PaperEntry]:
-    """Return the latest `limit` paper ballots entered in a worker's data entry session, newest first, excluding
-    undone ones.
-    """
     query = select(PaperEntry).where(PaperEntry.pass_id == pass_id, PaperEntry.undone_at.is_(None))
     return db.session.scalars(query.order_by(PaperEntry.id.desc()).limit(limit)).all()
 
 
 def count_pass_entries(pass_id: int) -> int:
-    """Count the paper ballots entered in a worker's data entry session, excluding undone ones."""
     query = select(func.count()).where(PaperEntry.pass_id == pass_id, PaperEntry.undone_at.is_(None))
     return db.session.scalar(query) or 0
 
@@ -140,9 +133,6 @@ class Progress(NamedTuple):
 
 
 def progress(round_id: int) -> list[Progress]:
-    """Return, for each worker entering the round's paper ballots, their id, name, ballot count and whether their
-    session is still open.
-    """
     open_ = func.max(PaperPass.finished_at.is_(None).cast(db.Integer))
     query = (
         select(PaperPass.by_id, Person.public_name, func.count(PaperEntry.id), open_)
@@ -156,13 +146,11 @@ def progress(round_id: int) -> list[Progress]:
 
 
 def count_entered_once(round_id: int) -> int:
-    """Count the paper ballots that only one person has entered."""
     return db.session.scalar(*_select_entered_once_count(round_id)) or 0
 
 
 @built_once
 def _select_entered_once_count(round_id: int) -> Select[int]:
-    """Build the query counting the paper ballots that have been entered only once."""
     entered_once = (
         select(PaperEntry.serial)
         .where(PaperEntry.round_id == round_id, PaperEntry.undone_at.is_(None))
@@ -203,13 +191,11 @@ def differences(round_id: int, digits: str = "") -> list[Difference]:
 
 @built_once
 def _select_differences(round_id: int) -> Executable:
-    """Build the query for all of a round's paper ballots whose two readings differ."""
     return _select_differing_entries([round_id], None)
 
 
 @built_once
 def _select_difference(round_id: int, digits: str) -> Executable:
-    """Build the query for the differing readings of the paper ballot with this serial number."""
     return _select_differing_entries([round_id], digits)
 
 

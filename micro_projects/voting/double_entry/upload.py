@@ -37,7 +37,6 @@ class ValidatedUpload:
 
 
 def parse_stored_rows(kept: str) -> list[tuple[str, Marks]]:
-    """Parse the stored JSON of a validated paper ballot upload back into (serial number, marks) rows."""
     return [(serial, Marks(content, reason)) for serial, content, reason in json.loads(kept)]
 
 
@@ -96,5 +95,4 @@ def _filter_valid_serials(
 
 
 def _build_fault(row: Row, refusal: Refusal, facts: dict[str, object]) -> Fault:
-    """Convert a refusal into a translated error for one spreadsheet row."""
     return Fault(row.line, translate_refusal(refusal, facts)[0])

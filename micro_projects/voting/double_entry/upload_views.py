@@ -29,14 +29,12 @@ MOST_FAULTS = 500
 @bp.get("/rounds/<code>/paper/upload")
 @allow("paper.enter")
 def paper_upload_form(code: str) -> ResponseReturnValue:
-    """Show the form for uploading a table of paper ballots."""
     return _render_upload_form(round_for(code, "paper.enter"), UploadForm(formdata=None), None)
 
 
 @bp.get("/rounds/<code>/paper/upload/sample.csv")
 @allow("paper.enter")
 def paper_sample(code: str) -> ResponseReturnValue:
-    """Download a CSV template with the expected headings."""
     round_for(code, "paper.enter")
     response = Response("\ufeff" + table.SAMPLE, mimetype="text/csv")
     save_as(response, "ballots.csv")
@@ -103,7 +101,6 @@ def _render_upload_form(
     questions: import_questions.ColumnQuestions | None = None,
     file: str = "",
 ) -> str:
-    """Render the form for uploading a table of paper ballots, with any error or questions about its columns."""
     return page(
         "paper_upload.html",
         round_,

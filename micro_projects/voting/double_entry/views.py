@@ -36,12 +36,10 @@ SHOWN = 8
 
 
 def _parse_marks(round_: Round, text: str) -> Marks:
-    """Parse a paper ballot's typed marks under the round's ballot rules."""
     return paper_marks.read(text, queries.terms(round_), double_entry_queries.numbers(round_.id))
 
 
 def _format_readings(round_: Round, rows: Sequence[PaperEntry | PaperSettlement]) -> list[str]:
-    """Format stored readings of paper ballots for display, using the projects' ballot numbers."""
     numbers = {code: number for number, code in double_entry_queries.numbers(round_.id).items()}
     return [format_marks(Marks(row.content, row.reason), numbers) for row in rows]
 
@@ -49,7 +47,6 @@ def _format_readings(round_: Round, rows: Sequence[PaperEntry | PaperSettlement]
 @bp.get("/rounds/<code>/paper/entry")
 @allow("paper.enter")
 def paper_entry(code: str) -> ResponseReturnValue:
-    """Show the form for entering the next paper ballot."""
     return _render_entry_form(round_for(code, "paper.enter"), EntryForm(formdata=None), None)
 
 
@@ -62,7 +59,6 @@ def paper_enter(code: str) -> ResponseReturnValue:
     typed_serial = (form.serial.data or "").strip()
 
     def enter_ballot(at: datetime) -> str:
-        """Enter the typed ballot, or undo the last entry if the undo key was typed; return "entered" or "undone"."""
         if typed_serial in (UNDO, "－", "—"):
             _undo_latest_entry(round_, at)
             return "undone"
@@ -83,7 +79,6 @@ def paper_enter(code: str) -> ResponseReturnValue:
 
 
 def _render_entry_form(round_: Round, form: EntryForm, refused: Refused | None) -> ResponseReturnValue:
-    """Render the form for entering paper ballots, with the worker's latest entries and any error."""
     entry_pass = double_entry_queries.open_pass(round_.id, get_actor().id)
     latest_entries = (
         list(double_entry_queries.list_latest_entries(entry_pass.id, SHOWN)) if entry_pass else []
@@ -109,7 +104,6 @@ def _render_entry_form(round_: Round, form: EntryForm, refused: Refused | None) 
 @bp.post("/rounds/<code>/paper/entry/undo")
 @allow("paper.enter")
 def paper_undo(code: str) -> ResponseReturnValue:
-    """Undo the worker's latest paper ballot entry."""
     round_ = round_for(code, "paper.enter")
     return handle_form(
         None,
@@ -120,14 +114,12 @@ def paper_undo(code: str) -> ResponseReturnValue:
 
 
 def _undo_latest_entry(round_: Round, at: datetime) -> None:
-    """Undo the worker's latest ballot entry, as shown on the submitted page."""
     actions.undo(get_actor(), round_, at, shown=request.form.get("newest", ""))
 
 
 @bp.post("/rounds/<code>/paper/entry/finish")
 @allow("paper.enter")
 def paper_finish_pass(code: str) -> ResponseReturnValue:
-    """Finish the current worker's session of entering paper ballots and redirect to the comparison of entries."""
     round_ = round_for(code, "paper.enter")
     with begin_write() as at:
         actions.finish_pass(get_actor(), round_, at)
@@ -151,7 +143,6 @@ def paper_close_pass(code: str) -> ResponseReturnValue:
 @bp.get("/rounds/<code>/paper/differences")
 @allow("paper.settle")
 def paper_differences(code: str) -> ResponseReturnValue:
-    """Show each worker's entry progress and the ballots entered differently."""
     round_ = round_for(code, "paper.settle")
     differences = double_entry_queries.differences(round_.id)
     readings = [[difference.first, difference.second] for difference in differences]
@@ -176,7 +167,6 @@ def paper_differences(code: str) -> ResponseReturnValue:
 @bp.get("/rounds/<code>/paper/differences/<serial>")
 @allow("paper.settle")
 def paper_difference(code: str, serial: str) -> ResponseReturnValue:
-    """Show both entries of a disputed ballot, with the form to settle it."""
     round_ = round_for(code, "paper.settle")
     return _render_difference(round_, serial, SettleForm(formdata=None), None)
 
@@ -184,7 +174,6 @@ def paper_difference(code: str, serial: str) -> ResponseReturnValue:
 @bp.post("/rounds/<code>/paper/differences/<serial>")
 @allow("paper.settle")
 def paper_settle(code: str, serial: str) -> ResponseReturnValue:
-    """Settle a disputed ballot with a third person's reading."""
     round_ = round_for(code, "paper.settle")
     form = SettleForm()
     return handle_form(
@@ -200,9 +189,6 @@ def paper_settle(code: str, serial: str) -> ResponseReturnValue:
 def _render_difference(
     round_: Round, serial: str, form: SettleForm, refused: Refused | None
 ) -> ResponseReturnValue:
-    """Render a ballot's two differing readings with the form to settle them; raises `Refused` if they do not
-    differ.
-    """
     differences = double_entry_queries.differences(round_.id, serial)
     require(differences, paper_rules.NO_DIFFERENCE, serial=serial[:20])
     readings = _format_readings(round_, [differences[0].first, differences[0].second])
@@ -224,14 +210,12 @@ def _render_difference(
 @bp.get("/rounds/<code>/paper/finish")
 @allow("paper.finish")
 def paper_finish(code: str) -> ResponseReturnValue:
-    """Show the form for declaring paper entry complete."""
     return _render_finish_form(round_for(code, "paper.finish"), FinishForm(formdata=None), None)
 
 
 @bp.post("/rounds/<code>/paper/finish")
 @allow("paper.finish")
 def paper_finish_post(code: str) -> ResponseReturnValue:
-    """Declare paper entry complete and publish its figures."""
     round_ = round_for(code, "paper.finish")
     form = FinishForm()
     return handle_form(
@@ -244,7 +228,6 @@ def paper_finish_post(code: str) -> ResponseReturnValue:
 
 
 def _render_finish_form(round_: Round, form: FinishForm, refused: Refused | None) -> ResponseReturnValue:
-    """Render the form for declaring the entry of paper ballots complete."""
     return page(
         "paper_finish.html",
         round_,

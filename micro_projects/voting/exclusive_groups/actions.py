@@ -48,7 +48,6 @@ def make(by: Actor, cycle: Cycle, reason: str, codes: Sequence[str], now: dateti
 
 
 def end(by: Actor, cycle: Cycle, group: ExclusiveGroup, now: datetime) -> None:
-    """Dissolve an exclusive group. Raises `Refused` if the round is frozen or the group has already ended."""
     permit(by, "ballot.ungroup", cycle.place_id, cycle.path)
     require(not queries.is_frozen(cycle.id), rules.FROZEN)
     require(group.ended_at is None, rules.ENDED)

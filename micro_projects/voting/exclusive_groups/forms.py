@@ -14,8 +14,6 @@ from micro_projects.web.forms import Form, at_most, reject_personal_numbers, req
 
 
 class GroupForm(Form):
-    """The proposals of a new exclusive group, and the reason for it."""
-
     proposals = SelectMultipleField(
         _l("选择互斥的提案"),
         widget=ListWidget(prefix_label=False),
@@ -31,7 +29,6 @@ class GroupForm(Form):
     submit = SubmitField(_l("设为互斥"))
 
     def offer(self, proposals: Sequence[Proposal]) -> None:
-        """Set the proposals offered as checkboxes."""
         self.proposals.choices = [
             SelectChoice(
                 proposal.code, _("%(title)s，估价%(cost)s", title=proposal.title, cost=proposal.estimate)

@@ -17,7 +17,6 @@ CHECK = "5 groups"
 
 
 def one_of_each() -> Iterator[Finding]:
-    """Yield a finding for each group of mutually exclusive projects in which more than one is funded."""
     query = (
         select(SubjectRow.code, RoundProject.exclusive_group, func.count())
         .join(SubjectRow, SubjectRow.id == RoundProject.round_id)

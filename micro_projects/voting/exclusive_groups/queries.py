@@ -25,15 +25,12 @@ TAKEN = ("approved", "refused", "reconsidering")
 
 @dataclass(frozen=True, slots=True)
 class Group:
-    """An active exclusive group with its proposals."""
-
     number: int
     reason: str
     members: list[Proposal] = field(default_factory=list)
 
 
 def list_active_groups(cycle_id: int) -> list[Group]:
-    """Return a cycle's active exclusive groups, oldest first. One query."""
     groups: dict[int, Group] = {}
     for group, proposal in db.session.execute(*_select_active_groups(cycle_id)):
         groups.setdefault(group.number, Group(group.number, group.reason)).members.append(proposal)
@@ -42,7 +39,6 @@ def list_active_groups(cycle_id: int) -> list[Group]:
 
 @built_once
 def _select_active_groups(cycle_id: int) -> Select[ExclusiveGroup, Proposal]:
-    """Build the query for a cycle's active groups of mutually exclusive proposals, one row per member."""
     return (
         select(ExclusiveGroup, Proposal)
         .join(ExclusiveMember, ExclusiveMember.group_id == ExclusiveGroup.id)
@@ -88,18 +84,15 @@ def list_ungrouped_proposals(cycle_id: int) -> Sequence[Proposal]:
 
 
 def group_or_404(cycle_id: int, number: int) -> ExclusiveGroup:
-    """Return the cycle's exclusive group with this number, even if ended. Raises `Refused` (404) if there is none."""
     query = select(ExclusiveGroup).where(ExclusiveGroup.cycle_id == cycle_id, ExclusiveGroup.number == number)
     return require_found(db.session.scalar(query), NO_GROUP)
 
 
 def members(group_id: int) -> Sequence[ExclusiveMember]:
-    """Return an exclusive group's membership rows."""
     return db.session.scalars(select(ExclusiveMember).where(ExclusiveMember.group_id == group_id)).all()
 
 
 def next_number(cycle_id: int) -> int:
-    """Return the number for the cycle's next exclusive group."""
     query = select(func.max(ExclusiveGroup.number)).where(ExclusiveGroup.cycle_id == cycle_id)
     return (db.session.scalar(query) or 0) + 1
 

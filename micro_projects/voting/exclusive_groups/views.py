@@ -23,19 +23,16 @@ from micro_projects.web.transactions import begin_write
 @bp.get("/c/<place>/<cycle:year>/groups")
 @allow("ballot.group")
 def groups(place: str, year: Slug) -> ResponseReturnValue:
-    """List a cycle's exclusive groups, with the form to add one."""
     return _render_groups(place, _require_managed_cycle(place, year), GroupForm(formdata=None), None)
 
 
 def _require_managed_cycle(place: str, year: Slug) -> Cycle:
-    """Return the cycle; raises `Refused` unless the user may manage its groups of mutually exclusive proposals."""
     cycle = cycle_queries.cycle(place, year)
     require(may(get_actor(), "ballot.group", cycle.place_id, cycle.path), NOT_ALLOWED)
     return cycle
 
 
 def _render_groups(place: str, cycle: Cycle, form: GroupForm, refused: Refused | None) -> ResponseReturnValue:
-    """Render a cycle's groups of mutually exclusive proposals and the form for adding one."""
     form.offer(queries.list_ungrouped_proposals(cycle.id))
     page = render_template(
         "voting/groups.html",
@@ -52,7 +49,6 @@ def _render_groups(place: str, cycle: Cycle, form: GroupForm, refused: Refused |
 @bp.post("/c/<place>/<cycle:year>/groups")
 @allow("ballot.group")
 def make_group(place: str, year: Slug) -> ResponseReturnValue:
-    """Create an exclusive group from the ticked proposals."""
     cycle = _require_managed_cycle(place, year)
     form = GroupForm()
     return handle_form(
@@ -66,7 +62,6 @@ def make_group(place: str, year: Slug) -> ResponseReturnValue:
 @bp.post("/c/<place>/<cycle:year>/groups/<int:number>/end")
 @allow("ballot.ungroup")
 def end_group(place: str, year: Slug, number: int) -> ResponseReturnValue:
-    """Dissolve an exclusive group."""
     cycle = cycle_queries.cycle(place, year)
     with begin_write() as at:
         actions.end(get_actor(), cycle, queries.group_or_404(cycle.id, number), at)

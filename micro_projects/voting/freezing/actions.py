@@ -443,7 +443,6 @@ def _build_round(
 
 
 def _build_frozen_message(round_: Round, place: Place, year: int, projects: int) -> Sentence:
-    """Build the public log sentence announcing that a round has been frozen."""
     facts = {
         "place": place.name,
         "year": year,
@@ -459,6 +458,5 @@ def _build_frozen_message(round_: Round, place: Place, year: int, projects: int)
 
 
 def _parse_frozen_terms(round_: Round) -> dict[str, Any]:
-    """Return the round's frozen parameters, parsed from their canonical JSON."""
     value: Any = canonical.load(round_.frozen_json.encode())
     return dict(value)

@@ -103,5 +103,4 @@ def _get_urgent_reserve(cycle: Cycle) -> Money:
 
 
 def as_hex(value: bytes | None) -> str | None:
-    """Return a hash as hex, or None for None."""
     return None if value is None else value.hex()

@@ -306,9 +306,6 @@ def _find_unchanged_texts(proposal_ids: Sequence[int]) -> set[int]:
 
 @built_once
 def _select_same_text(proposal_ids: Sequence[int]) -> Select[int]:
-    """Build the query for the ids of proposals whose current text is the one in their latest deliberation notice
-    (D2), with no rewrite outstanding.
-    """
     newest_notice = (
         select(func.max(DisclosedText.notice_id))
         .where(DisclosedText.proposal_id == Proposal.id, DisclosedText.kind == "D2")
@@ -350,14 +347,12 @@ def filter_in_non_void_round(proposal_ids: Sequence[int]) -> set[int | None]:
 
 
 def versions(proposal_ids: Sequence[int]) -> dict[int, ProposalVersion]:
-    """Return each proposal's current version, by proposal id."""
     rows = db.session.scalars(*_select_current_versions(proposal_ids))
     return {row.proposal_id: row for row in rows}
 
 
 @built_once
 def _select_current_versions(proposal_ids: Sequence[int]) -> Select[ProposalVersion]:
-    """Build the query for the current version of each given proposal."""
     query = select(ProposalVersion).join(
         Proposal,
         and_(Proposal.id == ProposalVersion.proposal_id, Proposal.version == ProposalVersion.number),

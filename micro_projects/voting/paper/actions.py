@@ -142,12 +142,10 @@ def take_back(by: Actor, round_: Round, first: int, last: int, now: datetime) ->
 
 
 def _match_stub_range(round_: Round, first: int, last: int) -> ColumnElement[bool]:
-    """Return the SQL condition for a round's stubs numbered `first` to `last` inclusive."""
     return (PaperStub.round_id == round_.id) & PaperStub.number.between(first, last)
 
 
 def _require_stub(round_: Round, number: int) -> PaperStub:
-    """Return the round's ballot stub with this number; raises `Refused` if there is none."""
     formatted_number = numbers.stub(number)
     return require_found(
         db.session.get(PaperStub, (round_.id, number)), paper_rules.NO_STUB, number=formatted_number
@@ -155,7 +153,6 @@ def _require_stub(round_: Round, number: int) -> PaperStub:
 
 
 def _require_outstanding(stub: PaperStub) -> None:
-    """Raise `Refused` unless the stub's ballot paper has been handed out and is still outstanding."""
     formatted_number = numbers.stub(stub.number)
     require(stub.issue_id is not None, paper_rules.NOT_HANDED_OUT, number=formatted_number)
     outcome_label = paper_rules.ENDED.get(stub.ended, "")
@@ -163,7 +160,6 @@ def _require_outstanding(stub: PaperStub) -> None:
 
 
 def _cancel_serial(round_: Round, serial: str) -> None:
-    """Cancel a ballot's serial number; raises `Refused` if it is unknown, already entered or already cancelled."""
     digits = numbers.read_serial(serial)
     entered = double_entry_queries.entries(round_.id, digits)
     require(not entered, paper_rules.ENTERED_ALREADY, serial=numbers.serial(digits))

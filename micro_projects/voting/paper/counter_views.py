@@ -25,7 +25,6 @@ from micro_projects.web.transactions import begin_write
 @bp.get("/rounds/<code>/paper/hand-in")
 @allow("paper.hand_in")
 def paper_counter(code: str) -> ResponseReturnValue:
-    """Show the counter page for finding a voter who hands in a paper ballot."""
     return _render_counter(round_for(code, "paper.hand_in"), FindForm(formdata=None), None, "", None, None)
 
 
@@ -45,7 +44,6 @@ def paper_find(code: str) -> ResponseReturnValue:
 @bp.post("/rounds/<code>/paper/hand-in/voter")
 @allow("paper.hand_in")
 def paper_hand_in(code: str) -> ResponseReturnValue:
-    """Register the voter's stub and mark the roll."""
     round_ = round_for(code, "paper.hand_in")
     form = HandInForm()
     search_form = FindForm()
@@ -57,7 +55,6 @@ def paper_hand_in(code: str) -> ResponseReturnValue:
         actions.hand_in(get_actor(), round_, entry, number, form.press.data or "", at)
 
     def render_page(refused: Refused | None) -> ResponseReturnValue:
-        """Render the counter page with the voter search repeated and any error."""
         voters = sheet_queries.find_voters(round_, search_form.who.data or "")
         return _render_counter(round_, search_form, voters, voter_code, form, refused)
 
@@ -90,9 +87,6 @@ def _render_counter(
     form: HandInForm | None,
     refused: Refused | None,
 ) -> str:
-    """Render the counter page for finding a voter and registering their stub, with a token against double
-    submission.
-    """
     if form is not None and not form.press.data:
         form.press.data = secrets.token_urlsafe(12)
     return page(

@@ -19,15 +19,11 @@ from micro_projects.web.forms import FileOrRows, Form, at_most, pasted_rows, req
 
 
 class OrderForm(Form):
-    """An order for a number of ballot sheets."""
-
     sheets = IntegerField(_l("打印张数"), [required(_l("请填写张数。"))])
     submit = SubmitField(_l("生成选票"))
 
 
 class StackForm(Form):
-    """A stack of sheets to hand out: its first and last stub, its purpose and the accountable worker."""
-
     first = StringField(_l("起始存根号"), [required()], description=_l("请按存根上的数字输入，例如 0001-3。"))
     last = StringField(_l("结束存根号"), [required()])
     purpose = SelectField(
@@ -40,8 +36,6 @@ class StackForm(Form):
 
 
 class ReturnSheetsForm(Form):
-    """A stack of sheets returned unused."""
-
     first_back = StringField(_l("退回选票的起始存根号"), [required()])
     last_back = StringField(_l("退回选票的结束存根号"), [required()])
     submit = SubmitField(_l("登记退回"))
@@ -56,8 +50,6 @@ class SpoiledForm(Form):
 
 
 class FindForm(Form):
-    """Search for a voter by ID number, mobile number or household number."""
-
     who = StringField(
         _l("姓名、证件号码、手机号或户号"),
         [required(), at_most(40)],
@@ -75,16 +67,12 @@ class HandInForm(Form):
 
 
 class EntryForm(Form):
-    """One paper ballot's serial and choices, as entered by a worker."""
-
     serial = StringField(_l("票号"), [at_most(40)])
     marks = StringField(_l("所选项目号码"), [at_most(2000)])
     submit = SubmitField(_l("下一张"))
 
 
 class SettleForm(Form):
-    """A third person's reading of a disputed ballot."""
-
     marks = StringField(_l("该选票所选项目号码"), [required(), at_most(2000)])
     submit = SubmitField(_l("裁定"))
 
@@ -106,15 +94,11 @@ class FinishForm(Form):
 
 
 class UploadForm(Form):
-    """An uploaded or pasted table of paper ballots."""
-
     file = FileField(_l("表格文件（CSV 或 XLSX）"), [FileOrRows(_l("请选择表格文件。"))])
     pasted = pasted_rows()
     submit = SubmitField(_l("核对文件"))
 
 
 class ConfirmForm(Form):
-    """Confirmation to enter the valid rows of a checked upload."""
-
     token = HiddenField()
     submit = SubmitField(_l("录入这些选票"))

@@ -114,7 +114,6 @@ def readings() -> Iterator[Finding]:
 
 
 def _count_rows_by(column: Any, condition: ColumnElement[bool]) -> Counter[int]:
-    """Count the rows matching `condition` per value of `column`."""
     query = select(column, func.count()).where(condition).group_by(column)
     return Counter({row[0]: row[1] for row in db.session.execute(query)})
 
@@ -146,7 +145,6 @@ def _load_published_hashes(round_id: int) -> set[str]:
 
 
 def _get_round_code(round_id: int) -> str:
-    """Return the round's code, or its id as text if it has none."""
     return db.session.scalar(select(SubjectRow.code).where(SubjectRow.id == round_id)) or str(round_id)
 
 

@@ -60,7 +60,6 @@ def tokens(typed: str) -> list[str]:
 
 
 def _split_tokens(normalized: str) -> list[str]:
-    """Split typed marks at separators into non-empty tokens."""
     return [token for token in _SEPARATORS.split(normalized) if token]
 
 

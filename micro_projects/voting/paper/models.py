@@ -50,7 +50,6 @@ class PaperRun(Base):
 
     @property
     def sheets(self) -> int:
-        """The number of sheets in the run."""
         return self.last - self.first + 1
 
 

@@ -38,7 +38,6 @@ def check_digit(digits: str) -> str:
 
 
 def has_valid_check_digit(digits: str) -> bool:
-    """Return whether the last digit is the correct check digit."""
     return check_digit(digits) == "0"
 
 
@@ -104,5 +103,4 @@ def draw_serials(count: int, taken: Collection[str]) -> list[str]:
 
 
 def _to_ascii(text: str) -> str:
-    """Convert full-width digits and slashes to ASCII."""
     return text.translate(str.maketrans("０１２３４５６７８９／", "0123456789/"))

@@ -19,7 +19,6 @@ from micro_projects.web.context import get_actor, now
 
 
 def round_for(code: str, act: str) -> Round:
-    """Return the round. Raises `Refused` unless it has paper ballots and the user has permission `act` there."""
     round_ = queries.round_or_404(code)
     require(may(get_actor(), act, round_.place_id, round_.path), NOT_ALLOWED)
     require("paper" in round_.channels.split() and not round_.imported, rules.NO_PAPER)
@@ -27,12 +26,10 @@ def round_for(code: str, act: str) -> Round:
 
 
 def has_permission(act: str, round_: Round) -> bool:
-    """Return whether the current user has permission `act` in the round's community."""
     return may(get_actor(), act, round_.place_id, round_.path)
 
 
 def page(template: str, round_: Round, **context: Any) -> str:
-    """Render a paper ballot template with the round, breadcrumbs and number formatters."""
     overview_crumb = (_("纸质选票"), url_for("voting.paper", code=round_.code))
     return render_template(
         f"voting/paper/{template}",
@@ -47,7 +44,6 @@ def page(template: str, round_: Round, **context: Any) -> str:
 
 
 def format_marks(marks: Marks, places: dict[str, int]) -> str:
-    """Format an entered ballot for display: its project numbers, or the reason why it is invalid."""
     return _(rules.INVALID[marks.reason]) if marks.reason else format_choices(marks, places)
 
 

@@ -97,5 +97,4 @@ def _build_template_data(
 
 
 def _build_project_row(line: RoundProject) -> list[str]:
-    """Return a project's row on the ballot paper: number, title and cost."""
     return [str(line.place), pages.explain_masked_title(line.title, line.code) or line.title, str(line.cost)]

@@ -44,23 +44,16 @@ class EntryTotals(NamedTuple):
 
 
 def account(round_id: int) -> PaperAccount:
-    """Return how many of the round's paper ballot sheets were printed, handed out, used, spoiled, returned and are
-    missing. One query.
-    """
     return PaperAccount(*map(int, db.session.execute(*_select_sheet_totals(round_id)).one()))
 
 
 @built_once
 def _select_sheet_totals(round_id: int) -> Select[*tuple[int, ...]]:
-    """Build the query counting a round's ballot papers by what became of them."""
     return select(*sums()).where(PaperStub.round_id == round_id)
 
 
 @cache
 def sums() -> tuple[ColumnElement[int], ...]:
-    """Return the SQL aggregates that count paper ballot sheets: printed, handed out, used, spoiled, returned and
-    missing.
-    """
     is_handed_out = PaperStub.issue_id.is_not(None)
     conditions = [PaperStub.ended == outcome for outcome in ("used", "spoiled", "returned")]
     return (
@@ -73,7 +66,6 @@ def sums() -> tuple[ColumnElement[int], ...]:
 
 
 def _count_where(condition: ColumnElement[bool]) -> ColumnElement[int]:
-    """Return a SQL aggregate counting the rows that match `condition`."""
     return func.coalesce(func.sum(case((condition, 1), else_=0)), 0)
 
 
@@ -117,7 +109,6 @@ def ready(round_: Round) -> bool:
 
 
 def finish(round_id: int) -> PaperFinish | None:
-    """Return the declaration that the round's paper entry is complete, or None."""
     return db.session.get(PaperFinish, round_id)
 
 
@@ -138,7 +129,6 @@ def settled(round_id: int) -> list[Reading]:
 
 
 def _select_final_readings(round_id: int) -> Select[str, str, str]:
-    """Build the query for each twice-entered ballot's final reading: the agreed one, or else the ruling."""
     content = func.min(PaperEntry.content)
     reason = func.min(PaperEntry.reason)
     agree = and_(content == func.max(PaperEntry.content), reason == func.max(PaperEntry.reason))

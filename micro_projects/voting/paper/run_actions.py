@@ -68,7 +68,6 @@ def print_run(by: Actor, round_: Round, run: PaperRun, serials: Sequence[str], n
 
 
 def require_printable(round_: Round, run: PaperRun) -> None:
-    """Raise `Refused` if the round has closed or the run was already printed or abandoned."""
     _require_before_closing(round_)
     require(run.printed_at is None and run.given_up_at is None, rules.PRINTED_ALREADY)
 
@@ -124,7 +123,6 @@ def give_up(by: Actor, round_: Round, run: PaperRun, now: datetime) -> None:
 
 
 def _require_before_closing(round_: Round) -> None:
-    """Raise `Refused` unless the round uses paper ballots and is frozen or open."""
     require("paper" in round_.channels.split() and round_.resolve_by == "residents", rules.NO_PAPER)
     require(round_.state != "void", rules.VOID)
     require(round_.state in ("frozen", "open"), rules.TOO_LATE_TO_PRINT)

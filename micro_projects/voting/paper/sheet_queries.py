@@ -31,18 +31,15 @@ MOST_FOUND = 20
 
 
 def runs(round_id: int) -> Sequence[PaperRun]:
-    """Return the round's paper ballot print runs in order."""
     return db.session.scalars(*_select_runs(round_id)).all()
 
 
 @built_once
 def _select_runs(round_id: int) -> Select[PaperRun]:
-    """Build the query for a round's ballot print runs in order."""
     return select(PaperRun).where(PaperRun.round_id == round_id).order_by(PaperRun.number)
 
 
 def run_or_404(round_id: int, number: int) -> PaperRun:
-    """Return the round's paper print run with this number. Raises `Refused` (404) if there is none."""
     query = select(PaperRun).where(PaperRun.round_id == round_id, PaperRun.number == number)
     return require_found(db.session.scalar(query), NO_RUN)
 
@@ -59,7 +56,6 @@ def every_serial(round_id: int) -> list[str]:
 
 
 def is_any_taken(round_id: int, drawn: Sequence[str]) -> bool:
-    """Return whether any of the `drawn` serials already exists in the round."""
     query = select(PaperSerial.serial).where(PaperSerial.round_id == round_id, PaperSerial.serial.in_(drawn))
     return db.session.scalar(query.limit(1)) is not None
 
@@ -80,13 +76,11 @@ class HolderAccount(NamedTuple):
 
 
 def by_run(round_id: int) -> dict[int, PaperAccount]:
-    """Return sheet totals by print run id, in one query."""
     return {row[0]: PaperAccount(*map(int, row[1:])) for row in db.session.execute(*_select_by_run(round_id))}
 
 
 @built_once
 def _select_by_run(round_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the query counting a round's ballot papers per print run, by what became of them."""
     query = select(PaperStub.run_id, *queries.sums()).where(PaperStub.round_id == round_id)
     return query.group_by(PaperStub.run_id)
 
@@ -106,7 +100,6 @@ def by_holder(round_id: int) -> list[HolderAccount]:
 
 @built_once
 def _select_by_holder(round_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the query counting a round's ballot papers per person they were issued to, by what became of them."""
     return (
         select(PaperIssue.to_id, Person.public_name, *queries.sums())
         .select_from(PaperStub)
@@ -128,7 +121,6 @@ def still_out(round_id: int) -> dict[int, tuple[int, ...]]:
 
 @built_once
 def _select_still_out(round_id: int) -> Select[int, int]:
-    """Build the query for (holder id, stub number) of ballot papers that are still outstanding."""
     return (
         select(PaperIssue.to_id, PaperStub.number)
         .join(PaperIssue, PaperIssue.id == PaperStub.issue_id)
@@ -138,7 +130,6 @@ def _select_still_out(round_id: int) -> Select[int, int]:
 
 
 def _load_purposes_by_holder(round_id: int) -> dict[int, tuple[str, ...]]:
-    """Return the purposes for which each person was issued ballot papers, by person id."""
     purposes: dict[int, tuple[str, ...]] = {}
     for holder, purpose in db.session.execute(*_select_purposes(round_id)):
         purposes[holder] = (*purposes.get(holder, ()), purpose)
@@ -147,7 +138,6 @@ def _load_purposes_by_holder(round_id: int) -> dict[int, tuple[str, ...]]:
 
 @built_once
 def _select_purposes(round_id: int) -> Select[int, str]:
-    """Build the query for the distinct (holder id, purpose) pairs of a round's issued ballot papers."""
     query = select(PaperIssue.to_id, PaperIssue.purpose).where(PaperIssue.round_id == round_id).distinct()
     return query.order_by(PaperIssue.purpose)
 
@@ -207,12 +197,10 @@ def find_voters(round_: Round, typed: str) -> list[VoterMatch]:
 
 
 def voter(round_: Round, code: str) -> RollEntry | None:
-    """Return the roll entry with this code in the round's community, or None."""
     query = select(RollEntry).where(RollEntry.code == code, RollEntry.place_id == round_.place_id)
     return db.session.scalar(query)
 
 
 def handed_in(round_id: int) -> int:
-    """Count the round's voters who are recorded as having handed in a paper ballot."""
     query = select(func.count()).where(RollMark.round_id == round_id, RollMark.channel == "paper")
     return db.session.scalar(query) or 0

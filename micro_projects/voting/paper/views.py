@@ -28,12 +28,10 @@ from micro_projects.web.transactions import begin_form_write, begin_write
 @bp.get("/rounds/<code>/paper")
 @allow("paper.read")
 def paper(code: str) -> ResponseReturnValue:
-    """Show the round's sheet totals by print run and by accountable worker."""
     return _render_overview(round_for(code, "paper.read"), OrderForm(formdata=None), None)
 
 
 def _render_overview(round_: Round, form: OrderForm, refused: Refused | None) -> ResponseReturnValue:
-    """Render a round's paper ballot overview: totals, print runs, holders and the print order form."""
     return page(
         "paper.html",
         round_,
@@ -56,7 +54,6 @@ def _render_overview(round_: Round, form: OrderForm, refused: Refused | None) ->
 @bp.post("/rounds/<code>/paper")
 @allow("paper.print")
 def paper_order(code: str) -> ResponseReturnValue:
-    """Order ballot sheets and redirect to the first new print run."""
     round_ = round_for(code, "paper.print")
     form = OrderForm()
     return handle_form(
@@ -68,7 +65,6 @@ def paper_order(code: str) -> ResponseReturnValue:
 
 
 def _load_print_run(code: str, number: int) -> tuple[Round, PaperRun]:
-    """Return (round, print run). Raises `Refused` if either is missing or the user may not print."""
     round_ = round_for(code, "paper.print")
     return round_, sheet_queries.run_or_404(round_.id, number)
 
@@ -76,7 +72,6 @@ def _load_print_run(code: str, number: int) -> tuple[Round, PaperRun]:
 @bp.get("/rounds/<code>/paper/runs/<int:number>")
 @allow("paper.print")
 def paper_run(code: str, number: int) -> ResponseReturnValue:
-    """Show a print run, with its print, count and abandon actions."""
     round_, run = _load_print_run(code, number)
     return page("paper_run.html", round_, run=run)
 
@@ -108,7 +103,6 @@ def paper_count(code: str, number: int) -> ResponseReturnValue:
 @allow("paper.print")
 @ask_first(N_("本批选票将全部作废，且无法恢复。"))
 def paper_give_up(code: str, number: int) -> ResponseReturnValue:
-    """Abandon a print run that went wrong."""
     round_, run = _load_print_run(code, number)
     with begin_form_write() as at:
         run_actions.give_up(get_actor(), round_, run, at)
@@ -121,14 +115,12 @@ def paper_give_up(code: str, number: int) -> ResponseReturnValue:
 @bp.get("/rounds/<code>/paper/stacks")
 @allow("paper.account")
 def paper_stacks(code: str) -> ResponseReturnValue:
-    """Show the forms to hand out sheets, return unused ones and record a spoiled one."""
     return _render_stack_forms(round_for(code, "paper.account"), {}, None)
 
 
 def _render_stack_forms(
     round_: Round, submitted: dict[str, Any], refused: Refused | None
 ) -> ResponseReturnValue:
-    """Render the forms for issuing, taking back and spoiling ballot papers; `submitted` holds the one submitted."""
     form_classes = {"stack": StackForm, "back": ReturnSheetsForm, "spoiled": SpoiledForm}
     page_forms = {
         name: submitted.get(name) or form_class(formdata=None) for name, form_class in form_classes.items()
@@ -153,13 +145,11 @@ def _render_stack_forms(
 @bp.post("/rounds/<code>/paper/stacks/out")
 @allow("paper.hand_out")
 def paper_out(code: str) -> ResponseReturnValue:
-    """Hand out a stack of ballot sheets to a worker."""
     round_ = round_for(code, "paper.hand_out")
     form = StackForm()
     form.to.choices = list(sheet_queries.workers(round_, now()).items())
 
     def read_stack() -> tuple[int, int, str, int]:
-        """Return the submitted first and last stub numbers, purpose and recipient id."""
         first, last = (numbers.read_stub(field.data, round_.code) for field in (form.first, form.last))
         return first, last, form.purpose.data, form.to.data
 
@@ -175,12 +165,10 @@ def paper_out(code: str) -> ResponseReturnValue:
 @bp.post("/rounds/<code>/paper/stacks/back")
 @allow("paper.account")
 def paper_back(code: str) -> ResponseReturnValue:
-    """Record a stack of ballot sheets as returned unused."""
     round_ = round_for(code, "paper.account")
     form = ReturnSheetsForm()
 
     def record_return(at: datetime) -> None:
-        """Take back the submitted range of unused ballot papers."""
         first, last = (
             numbers.read_stub(field.data, round_.code) for field in (form.first_back, form.last_back)
         )
@@ -198,12 +186,10 @@ def paper_back(code: str) -> ResponseReturnValue:
 @bp.post("/rounds/<code>/paper/stacks/spoiled")
 @allow("paper.account")
 def paper_spoiled(code: str) -> ResponseReturnValue:
-    """Record a ballot sheet as spoiled."""
     round_ = round_for(code, "paper.account")
     form = SpoiledForm()
 
     def record_spoiled(at: datetime) -> None:
-        """Record the submitted ballot paper as spoiled."""
         number = numbers.read_stub(form.stub.data, round_.code)
         actions.spoil(get_actor(), round_, number, form.serial.data or "", at)
 

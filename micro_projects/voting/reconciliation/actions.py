@@ -267,7 +267,6 @@ def prove(by: Actor, round_: Round, now: datetime, ahead: Verdict | None = None)
 
 
 def _get_verdict_message(verdict: Verdict) -> str:
-    """Return the message id for whether a discrepancy is harmless, could change the winners or is undetermined."""
     if not verdict.could:
         return HARMLESS
     return COULD if verdict.exact else NOT_EXCLUDED
@@ -312,7 +311,6 @@ def move_void(by: Actor, round_: Round, now: datetime, ground: str = "difference
 
 
 def _build_pile_facts(lines: Sequence[PileCount]) -> dict[str, Any]:
-    """Return the public log facts with the expected and actual count of each pile of ballots."""
     return {"piles": [reconciliation_rules.figures(line) for line in lines]}
 
 

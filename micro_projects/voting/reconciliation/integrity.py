@@ -60,7 +60,6 @@ def reconciled() -> Iterator[Finding]:
 
 
 def _load_pile_counts() -> dict[int, list[PileCount]]:
-    """Return every round's stored expected and actual ballot counts, by round id."""
     by_round: dict[int, list[PileCount]] = {}
     for row in db.session.scalars(select(RoundAccount)):
         by_round.setdefault(row.round_id, []).append(PileCount(row.pile, row.expected, row.actual))
@@ -68,7 +67,6 @@ def _load_pile_counts() -> dict[int, list[PileCount]]:
 
 
 def _count_marks_by_channel() -> defaultdict[int, Counter[str]]:
-    """Count the voters marked as having voted, by round id and channel."""
     query = select(RollMark.round_id, RollMark.channel, func.count())
     counts: defaultdict[int, Counter[str]] = defaultdict(Counter)
     for round_id, channel, marks in db.session.execute(query.group_by(RollMark.round_id, RollMark.channel)):

@@ -71,7 +71,6 @@ def differing(now: datetime) -> Iterator[Due]:
 
 
 def entering_remind(now: datetime) -> Iterator[Due]:
-    """Yield the rounds due a reminder that the paper entry deadline is near."""
     due_soon = [(round_, at) for round_, at, deadline in _list_entry_deadlines() if at <= now < deadline]
     finished_keys = done_keys(ENTERING_REMIND) if due_soon else frozenset()
     for round_, at in due_soon:
@@ -80,7 +79,6 @@ def entering_remind(now: datetime) -> Iterator[Due]:
 
 
 def entering_late(now: datetime) -> Iterator[Due]:
-    """Yield the rounds that have missed the paper entry deadline."""
     late = [(round_, deadline) for round_, _at, deadline in _list_entry_deadlines() if deadline <= now]
     finished_keys = done_keys(ENTERING_LATE) if late else frozenset()
     for round_, deadline in late:
@@ -89,7 +87,6 @@ def entering_late(now: datetime) -> Iterator[Due]:
 
 
 def _list_entry_deadlines() -> list[tuple[Round, datetime, datetime]]:
-    """Return (round, reminder time, deadline) for each round whose paper ballots are still being entered."""
     rounds = [
         pending.round
         for pending in reconciliation_queries.entering()
@@ -106,7 +103,6 @@ def _list_entry_deadlines() -> list[tuple[Round, datetime, datetime]]:
 
 
 def explaining_remind(now: datetime) -> Iterator[Due]:
-    """Yield the rounds due a reminder that the deadline for explaining a difference is near."""
     unexplained = list(_iter_explanation_deadlines())
     if not unexplained:
         return
@@ -119,14 +115,12 @@ def explaining_remind(now: datetime) -> Iterator[Due]:
 
 
 def explaining_late(now: datetime) -> Iterator[Due]:
-    """Yield the rounds that have missed the deadline for explaining a difference."""
     for round_id, deadline in _iter_explanation_deadlines():
         if deadline <= now:
             yield Due(f"{round_id}:{deadline.isoformat()}", deadline)
 
 
 def _iter_explanation_deadlines() -> Iterator[tuple[int, datetime]]:
-    """Iterate over (round id, deadline) for the rounds with an unexplained discrepancy."""
     return iter({row.round_id: row.due_at for row in reconciliation_queries.unexplained()}.items())
 
 
@@ -153,38 +147,30 @@ def to_void(now: datetime) -> Iterator[Due]:
 
 
 def _load_round(due: Due) -> Round:
-    """Load the round named in the job's key."""
     return queries.by_id(int(due.key.split(":")[0]))
 
 
 def reconcile(due: Due, now: datetime) -> None:
-    """Run the scheduled job that checks a closed round's ballots against its voters, marks it reconciled and
-    publishes the totals.
-    """
     actions.reconcile(CLOCK_ACTOR, _load_round(due), now)
 
 
 def note_difference(due: Due, now: datetime) -> None:
-    """Record and publish the due round's count differences."""
     round_ = _load_round(due)
     require_due(paper_queries.ready(round_) and not reconciliation_queries.sheets_awaited(round_, now))
     actions.note_difference(CLOCK_ACTOR, round_, now)
 
 
 def remind_to_enter(due: Due, now: datetime) -> None:
-    """Remind the due round's workers to enter its paper ballots."""
     round_ = _load_round(due)
     notifications.enter(round_, reconciliation_queries.entering_until(round_), now)
 
 
 def remind_to_explain(due: Due, now: datetime) -> None:
-    """Remind the due round's staff to explain its count differences."""
     round_ = _load_round(due)
     notifications.explain(round_, _require_explanation_deadline(round_), now)
 
 
 def note_entering_late(due: Due, now: datetime) -> None:
-    """Publish that the due round's paper entry is overdue."""
     round_ = _load_round(due)
     require_due(round_.state == "entering" and not paper_queries.ready(round_))
     actions.note_overdue(CLOCK_ACTOR, round_, "entering", due.due_at, now)
@@ -200,7 +186,6 @@ def note_explaining_late(due: Due, now: datetime) -> None:
 
 
 def _require_explanation_deadline(round_: Round) -> datetime:
-    """Return the deadline for explaining the round's discrepancies, aborting the job if none is outstanding."""
     differences = reconciliation_queries.in_force(round_.id)
     require_due(round_.state == "entering" and not reconciliation_queries.explained(differences))
     return differences[-1].due_at

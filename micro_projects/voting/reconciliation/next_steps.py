@@ -17,7 +17,6 @@ label_task("round.explain", NC_("task", "说明票数差异"), Button.WRITE, det
 
 
 def list_steps(scope: Scope) -> list[NextStep]:
-    """Return the written explanations that are due."""
     if not involves_viewer(scope, "worker"):
         return []
     rows = [

@@ -18,12 +18,10 @@ WITHDRAWN = N_("%(round)s的开票密钥已齐备，系统已撤回作废动议�
 
 
 def enter(round_: Round, until: datetime, now: datetime) -> None:
-    """Remind the workers to enter the paper ballots by `until`."""
     _notify_roles(round_, ("worker",), build_message(ENTER, round=round_.code, until=until), "", now)
 
 
 def explain(round_: Round, until: datetime, now: datetime) -> None:
-    """Ask the workers and the moderator to explain a count difference by `until`."""
     _notify_roles(
         round_,
         ("worker", "moderator"),
@@ -34,22 +32,18 @@ def explain(round_: Round, until: datetime, now: datetime) -> None:
 
 
 def overdue(round_: Round, step: str, until: datetime, now: datetime) -> None:
-    """Notify the workers, the moderator and the sub-district officer that `step` is overdue."""
     message = build_message(OVERDUE, round=round_.code, step=step, until=until)
     _notify_roles(round_, ("worker", "moderator", "officer"), message, "", now)
 
 
 def void_moved(round_: Round, now: datetime) -> None:
-    """Ask the moderator to convene the council on the system's motion to void the round."""
     _notify_roles(round_, ("moderator",), build_message(VOID, round=round_.code), "", now)
 
 
 def void_withdrawn(round_: Round, now: datetime) -> None:
-    """Notify the moderator that the system withdrew its motion to void the round."""
     _notify_roles(round_, ("moderator",), build_message(WITHDRAWN, round=round_.code), "", now)
 
 
 def _notify_roles(round_: Round, roles: tuple[str, ...], message: Sentence, page: str, now: datetime) -> None:
-    """Immediately notify the holders of `roles` in the round's area, linking to `page` under the round."""
     recipients = {holder.person_id for holder in people_queries.holders(round_.path, now, roles)}
     send_notification(recipients, message, f"/rounds/{round_.code}{page}", now, at_once=True)

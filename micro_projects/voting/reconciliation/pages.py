@@ -47,9 +47,6 @@ class Page:
 
     @property
     def differs(self) -> list[PileCount]:
-        """The reconciliation counts (electronic ballots, paper ballots, blank sheets) whose expected and actual
-        numbers differ.
-        """
         return differing(self.lines)
 
     @property
@@ -60,7 +57,6 @@ class Page:
 
 
 def page(round_: Round) -> Page:
-    """Build the reconciliation page's data for a round in any state."""
     entering = round_.state == "entering"
     finish = paper_queries.finish(round_.id)
     waits_for_paper = entering and finish is None and bool(queries.turnout(round_.id).get("paper"))
@@ -94,9 +90,6 @@ def page(round_: Round) -> Page:
 
 
 def _build_pile_row(line: PileCount) -> dict[str, Any]:
-    """Return the display row comparing the expected and actual number of one kind of ballot (electronic, paper or
-    blank sheets).
-    """
     if not line.differs:
         verdict = _("一致")
     elif line.missing:

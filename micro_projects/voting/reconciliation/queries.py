@@ -115,7 +115,6 @@ def was_overdue(round_id: int) -> bool:
 
 
 def _match_overdue_difference(round_id: object) -> Exists:
-    """Return the SQL condition that the round has a discrepancy whose explanation became overdue."""
     return exists().where(RoundDifference.round_id == round_id, RoundDifference.overdue_at.is_not(None))
 
 
@@ -133,7 +132,6 @@ def explained(rows: Sequence[RoundDifference]) -> bool:
 
 
 def proof(round_id: int) -> RoundProof | None:
-    """Return the stored verdict on whether the round's difference could change a winner, or None."""
     return db.session.get(RoundProof, round_id)
 
 
@@ -157,7 +155,6 @@ def may_be_adopted(round_: Round) -> bool:
 
 
 def entering_until(round_: Round) -> datetime:
-    """Return the deadline for entering the round's paper ballots."""
     return double_entry_queries.deadline(round_)
 
 
@@ -174,7 +171,6 @@ def sheets_awaited(round_: Round, now: datetime) -> bool:
 
 
 def explaining_until(now: datetime) -> datetime:
-    """Return the deadline for explaining a difference found now."""
     return place_queries.due_after(now, EXPLAIN_DAYS)
 
 
@@ -211,7 +207,6 @@ def entering() -> list[Entering]:
 
 
 def load_differences(round_ids: Collection[int]) -> dict[int, list[RoundDifference]]:
-    """Return the recorded ballot count discrepancies that are not superseded, by round id, in at most one query."""
     by_round: dict[int, list[RoundDifference]] = {round_id: [] for round_id in round_ids}
     query = select(RoundDifference).where(
         RoundDifference.round_id.in_(round_ids), RoundDifference.superseded_at.is_(None)
@@ -296,7 +291,6 @@ def to_explain() -> dict[Round, datetime]:
 
 @built_once
 def _select_unexplained() -> Select[Round, datetime]:
-    """Build the query for rounds with unexplained discrepancies, and their deadlines."""
     return (
         select(Round, RoundDifference.due_at)
         .join(RoundDifference, RoundDifference.round_id == Round.id)
@@ -306,5 +300,4 @@ def _select_unexplained() -> Select[Round, datetime]:
 
 
 def _match_differing_counts() -> Exists:
-    """Return the SQL condition that a round's expected and actual ballot counts differ."""
     return exists().where(RoundAccount.round_id == Round.id, RoundAccount.expected != RoundAccount.actual)

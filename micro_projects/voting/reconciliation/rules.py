@@ -64,30 +64,24 @@ NO_PROOF_NEEDED = Refusal(
 
 @dataclass(frozen=True, slots=True)
 class PileCount:
-    """One pile's expected and actual count."""
-
     pile: str
     expected: int
     actual: int
 
     @property
     def missing(self) -> int:
-        """The shortfall against the expected count, or 0."""
         return max(0, self.expected - self.actual)
 
     @property
     def surplus(self) -> int:
-        """The excess over the expected count, or 0."""
         return max(0, self.actual - self.expected)
 
     @property
     def differs(self) -> bool:
-        """Whether the actual count differs from the expected one."""
         return self.expected != self.actual
 
 
 def differing(lines: Collection[PileCount]) -> list[PileCount]:
-    """Return the ballot reconciliation lines whose actual count differs from the expected one."""
     return [line for line in lines if line.differs]
 
 
@@ -100,7 +94,4 @@ def count_missing_and_surplus(lines: Collection[PileCount]) -> tuple[int, int]:
 
 
 def figures(line: PileCount) -> dict[str, str | int]:
-    """Return one ballot reconciliation line as a dict for the public log: what was counted (``pile``), expected and
-    actual.
-    """
     return {"actual": line.actual, "expected": line.expected, "pile": line.pile}

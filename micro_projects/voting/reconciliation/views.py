@@ -30,12 +30,10 @@ from micro_projects.web.preview import publish
 @bp.get("/rounds/<code>/reconciliation")
 @allow("round.read")
 def reconciliation(code: str) -> ResponseReturnValue:
-    """Show the round's compared counts, differences, explanations and proof."""
     return _render_reconciliation(queries.round_or_404(code), None, None)
 
 
 def _render_reconciliation(round_: Round, form: ExplainForm | None, refused: Refused | None) -> str:
-    """Render a round's reconciliation page, with the explanation form if the viewer may use it."""
     page = reconciliation_pages.page(round_)
     record_version(_encode_version(page.known))
     if not page.open:
@@ -64,13 +62,11 @@ def _encode_version(differences: Sequence[RoundDifference]) -> str:
 @bp.post("/rounds/<code>/reconciliation")
 @allow("round.explain")
 def explain(code: str) -> ResponseReturnValue:
-    """Submit the written explanation of every difference."""
     round_ = queries.round_or_404(code)
     by = get_actor()
     form = ExplainForm.asking([row.pile for row in reconciliation_pages.page(round_).known])
 
     def save_explanation(at: datetime) -> None:
-        """Save the explanation, unless the discrepancies changed after the page was loaded."""
         permit(by, "round.explain", round_.place_id, round_.path)
         require_unchanged(_encode_version(reconciliation_queries.in_force(round_.id)))
         actions.explain(by, round_, form.words(), at)
@@ -87,7 +83,6 @@ def explain(code: str) -> ResponseReturnValue:
 @bp.get("/rounds/<code>/recount")
 @allow("round.recount")
 def recount(code: str) -> str:
-    """Show a recount from the stored records beside the published result."""
     round_ = queries.round_or_404(code)
     permit(get_actor(), "round.recount", round_.place_id, round_.path)
     return render_template(

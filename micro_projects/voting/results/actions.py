@@ -111,7 +111,6 @@ def adopt(by: Actor, round_: Round, now: datetime) -> None:
 
 
 def _publish_adoption(by: Actor, round_: Round, msgid: str, now: datetime) -> None:
-    """Publish that the round's result was adopted and emit the `result_adopted` hook."""
     winners, spent = _total_funded_projects(round_)
     message = build_message(msgid, round=round_.code, winners=winners, spent=spent)
     facts = {"round": round_.code, "winners": winners, "spent": spent.fen}
@@ -122,7 +121,6 @@ def _publish_adoption(by: Actor, round_: Round, msgid: str, now: datetime) -> No
 
 
 def _total_funded_projects(round_: Round) -> tuple[int, Money]:
-    """Return the number of funded projects in the round and their total cost."""
     funded = [line for line in queries.result(round_.id) if line.allocation and line.allocation.funded]
     return len(funded), Money.sum(line.cost for line in funded)
 
@@ -375,7 +373,6 @@ def post_result(
 
 
 def _build_result_message(round_: Round) -> Sentence:
-    """Build the sentence summarising a round's result for its public result notice (D3)."""
     winners, spent = _total_funded_projects(round_)
     facts: dict[str, Any] = {
         "round": round_.code,
@@ -395,7 +392,6 @@ def _build_result_message(round_: Round) -> Sentence:
 
 
 def _build_result_facts(round_: Round, lines: Sequence[queries.ResultRow]) -> dict[str, Any]:
-    """Return the public log facts for a round's result: turnout, discrepancies and each project's outcome."""
     discrepancies = reconciliation_rules.differing(reconciliation_queries.account(round_.id))
     rule = {"rule": round_.rule} | ({"rule_by": "points"} if round_.in_points else {})
     if (check := find_check(round_)) and check.outcome:

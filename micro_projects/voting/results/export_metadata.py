@@ -30,12 +30,10 @@ def meta(round_: Round) -> dict[str, str]:
 
 
 def build_metadata(round_: Round) -> dict[str, str]:
-    """Return the round's descriptive metadata, under Pabulib's META keys."""
     return _build_imported_metadata(round_) if round_.imported else _build_local_metadata(round_)
 
 
 def _build_base_metadata(round_: Round) -> dict[str, str]:
-    """Return the Pabulib metadata for a round's place, dates and currency."""
     place = queries.place_of(round_)
     return {
         "description": f"{place.name} {round_.code}" + (f" {round_.title}" if round_.title else ""),
@@ -49,7 +47,6 @@ def _build_base_metadata(round_: Round) -> dict[str, str]:
 
 
 def _build_local_metadata(round_: Round) -> dict[str, str]:
-    """Return the Pabulib metadata for a round held in this system, including its ballot limits."""
     metadata = _build_base_metadata(round_) | {"language": "zh", "min_length": "1"}
     if round_.form in ("approval", "ranked"):
         metadata["max_length"] = str(round_.most)

@@ -42,7 +42,6 @@ def records_public(round_: Round) -> bool:
 
 
 def require_records(round_: Round) -> None:
-    """Raise `Refused` if the round is not counted or has too few ballots for its records to be published."""
     require(round_.state in rules.COUNTED and round_.ballots is not None, rules.NOT_COUNTED)
     require(records_public(round_), rules.TOO_FEW_RECORDS, ballots=round_.ballots, least=round_.records_from)
 
@@ -179,9 +178,6 @@ def build_formatter(
     *,
     format_money: Callable[[Money], str] = str,
 ) -> Formatter:
-    """Build the formatter for a round's result explanations, from a translation function, the money format and the
-    project titles.
-    """
     titles = {line.project.code: line.project.title for line in lines}
     return Formatter(translate, lambda fen: format_money(money(int(fen))), titles)
 

@@ -81,8 +81,6 @@ class Row:
 
 @dataclass(frozen=True, slots=True)
 class ResultPage:
-    """The result page's data."""
-
     rows: list[Row]
     budget: Money
     spent: Money
@@ -100,12 +98,10 @@ class ResultPage:
 
     @property
     def funded(self) -> list[Row]:
-        """The funded projects, in the counting rule's order."""
         return [row for row in self.rows if row.funded]
 
     @property
     def unfunded(self) -> list[Row]:
-        """The unfunded projects, in the counting rule's order."""
         return [row for row in self.rows if not row.funded]
 
 
@@ -116,7 +112,6 @@ def amount(round_: Round) -> Callable[[Number], Money]:
 
 
 def build_result_page(round_: Round) -> ResultPage:
-    """Build the result page's data from the round's stored count."""
     lines = queries.result(round_.id)
     formatter = files.build_formatter(_, lines, amounts(round_.currency), format_money=format_yuan)
     rows = _build_rows(round_, lines, formatter)
@@ -140,7 +135,6 @@ def build_result_page(round_: Round) -> ResultPage:
 
 
 def _build_rows(round_: Round, lines: Sequence[queries.ResultRow], formatter: Formatter) -> list[Row]:
-    """Build the result table's rows: each project's rank, score, cumulative spending and explanation."""
     money_type = amounts(round_.currency)
     rows = []
     spent = 0
@@ -204,7 +198,6 @@ def _read_explanation(line: queries.ResultRow) -> Explanation | None:
 
 
 def _build_proposal_url(line: queries.ResultRow) -> str:
-    """Return the URL of a result row's proposal, or "" if it has none."""
     if line.project.proposal_id is None:
         return ""
     return str(url_for("proposals.proposal", code=line.project.code))
@@ -236,7 +229,6 @@ def _build_bar(
 
 
 def _get_score_suffix(round_: Round) -> str:
-    """Return the translated "points" suffix for scores, or "" if the round counts votes."""
     return _(" 分") if round_.in_points else ""
 
 
@@ -272,8 +264,6 @@ def _describe_method(round_: Round, explanations: Sequence[Explanation], formatt
 
 @dataclass(frozen=True, slots=True)
 class ProjectDetail:
-    """The data for one project's detailed explanation page."""
-
     row: Row
     rounds: list[dict[str, Any]]
     """Under Equal Shares, each purchase with its effective votes and this project's."""
@@ -283,7 +273,6 @@ class ProjectDetail:
 
 
 def build_project_detail(round_: Round, number: int) -> ProjectDetail:
-    """Build the detailed explanation of the project ranked `number`. Raises `Refused` (404) if there is none."""
     page = build_result_page(round_)
     row = require_found(next((row for row in page.rows if row.rank == number), None), rules.NO_PLACE)
     return ProjectDetail(

@@ -30,8 +30,6 @@ from micro_projects.web.forms import Form, at_most, required
 
 
 class FindForm(Form):
-    """A receipt code and the voter's optional check word."""
-
     code = StringField(_l("回执码"), validators=[required(), at_most(80)])
     word = StringField(
         _l("自定义校验词"),
@@ -44,7 +42,6 @@ class FindForm(Form):
 @bp.get("/rounds/<code>/find")
 @allow("round.read")
 def find(code: str) -> ResponseReturnValue:
-    """Show the page for finding a cast-vote record by its receipt. No sign-in is needed."""
     return _render_lookup_page(queries.round_or_404(code), FindForm(formdata=None), None)
 
 
@@ -85,7 +82,6 @@ def _describe_ballot(round_: Round, record: tuple[str, str] | None) -> dict[str,
 def _render_lookup_page(
     round_: Round, form: FindForm, result: dict[str, Any] | None, status: int = 200, *, mistyped: bool = False
 ) -> Response:
-    """Render the page for finding a ballot record by its receipt, as an uncacheable response."""
     page = render_template(
         "voting/results/find.html",
         round=round_,
@@ -122,7 +118,6 @@ def mine() -> ResponseReturnValue:
 
 
 def _describe_participation(participation: receipt_queries.Participation) -> str:
-    """Describe whether a ballot is recorded for the voter or household, and through which channel."""
     if not participation.channel:
         return str(_("没有"))
     channel = _(rules.CHANNELS[participation.channel])
@@ -132,7 +127,6 @@ def _describe_participation(participation: receipt_queries.Participation) -> str
 
 
 def panel(round_: Round, actor: Actor | None, now: datetime) -> Markup | None:
-    """Render the round page's links for checking one's own ballot, or return None if none applies."""
     if round_.imported or round_.resolve_by != "residents" or round_.state == "frozen":
         return None
     void = round_.state == "void"
@@ -153,7 +147,6 @@ def panel(round_: Round, actor: Actor | None, now: datetime) -> Markup | None:
 
 
 def _build_uncached_response(page: str, status: int = 200) -> Response:
-    """Wrap HTML in a response that must not be cached."""
     response = Response(page, status, mimetype="text/html")
     response.headers["Cache-Control"] = "no-store"
     return response

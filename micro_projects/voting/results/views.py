@@ -31,7 +31,6 @@ bp.add_app_template_global(roll_changes.load_roll_changes)
 @bp.get("/rounds/<code>/result")
 @allow("round.read")
 def result(code: str) -> str:
-    """Show the round's result, with an explanation for each project."""
     round_ = queries.round_or_404(code)
     by_channel = queries.turnout(round_.id)
     is_counted = round_.state in rules.COUNTED
@@ -62,7 +61,6 @@ def result(code: str) -> str:
 @bp.get("/rounds/<code>/result/<int:number>")
 @allow("round.read")
 def why(code: str, number: int) -> str:
-    """Show the detailed explanation for the project ranked `number`."""
     round_ = queries.round_or_404(code)
     require(round_.state in rules.COUNTED, rules.NOT_COUNTED)
     notice_queries.require_public(round_, "explanations")
@@ -80,14 +78,12 @@ def why(code: str, number: int) -> str:
 @bp.get("/rounds/<code>/records.csv")
 @allow("round.read")
 def records_csv(code: str) -> ResponseReturnValue:
-    """Download a counted round's cast-vote records as CSV."""
     return _send_file(files.records_csv(_require_public_part(code, "records.csv")), "text/csv", f"{code}.csv")
 
 
 @bp.get("/rounds/<code>/records.pb")
 @allow("round.read")
 def records_pb(code: str) -> ResponseReturnValue:
-    """Download a counted round in Pabulib's format."""
     return _send_recounted_file(
         _require_public_part(code, "records.pb"), files.records_pb, "text/plain", f"{code}.pb"
     )
@@ -96,7 +92,6 @@ def records_pb(code: str) -> ResponseReturnValue:
 @bp.get("/rounds/<code>/round.json")
 @allow("round.read")
 def round_json(code: str) -> ResponseReturnValue:
-    """Download the complete round as JSON, for recounting with ``micro-projects tally``."""
     return _send_recounted_file(
         _require_public_part(code, "round.json"),
         files.round_json,
@@ -108,14 +103,12 @@ def round_json(code: str) -> ResponseReturnValue:
 @bp.get("/rounds/<code>/result.json")
 @allow("round.read")
 def result_json(code: str) -> ResponseReturnValue:
-    """Download the round's result as JSON."""
     return _send_file(
         files.result_json(_require_public_part(code, "result.json")), "application/json", f"{code}.json"
     )
 
 
 def _require_public_part(code: str, part: str) -> Round:
-    """Return the round with this code. Raises `Refused` (410) if the file `part` is redacted in its notice."""
     round_ = queries.round_or_404(code)
     notice_queries.require_public(round_, part)
     return round_
@@ -129,7 +122,6 @@ def _send_recounted_file(round_: Round, render: Callable[[Round], str], media: s
 
 
 def _send_file(body: str, media: str, name: str) -> Response:
-    """Return `body` as a download with this media type and file name."""
     response = Response(body, mimetype=media)
     save_as(response, name)
     return response

@@ -133,7 +133,6 @@ def publish_import(by: Actor, round_: Round, counted: FileCount, now: datetime) 
 
 
 def _build_round(place: Place, file_count: FileCount, now: datetime) -> Round:
-    """Build the `Round` row for an imported file, with the file's digest as its frozen hash."""
     number = queries.next_number(place.id, None)
     subject = audit_trail.new_subject("round", f"{place.code}-I{number}", place.id, place.path)
     meta = dict(file_count.file.meta)
@@ -215,7 +214,6 @@ def _get_add1_step(rule: Rule) -> Money:
 
 
 def _get_project_title(row: PublishedProject) -> str:
-    """Return an imported project's name, or its id if it has none."""
     return row.project.name or row.project.id
 
 
@@ -246,7 +244,6 @@ def _map_exclusive_groups(file_count: FileCount) -> dict[str, str]:
 
 
 def _store_projects(round_: Round, file_count: FileCount) -> None:
-    """Store the imported round's projects with their official outcomes."""
     groups = _map_exclusive_groups(file_count)
     db.session.add_all(
         RoundProject(
@@ -278,12 +275,10 @@ def _to_money(amount: Number) -> Money:
 
 
 def _format_fraction(value: Number | None) -> str | None:
-    """Format an exact number as a fraction string; None stays None."""
     return None if value is None else str(Fraction(value))
 
 
 def _get_max_choices(meta: dict[str, str], projects: int) -> int:
-    """Return the file's limit on projects per ballot, or `projects` if it sets none."""
     return parse_integer(meta.get("max_length", "")) or projects
 
 

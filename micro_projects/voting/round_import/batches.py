@@ -89,6 +89,5 @@ def _list_unstored_ballots(round_id: int, file_count: FileCount) -> Sequence[Con
 
 
 def _has_result(round_id: int) -> bool:
-    """Return whether the round with id `round_id` already has a stored tally."""
     project_ids = [line.id for line in islice(queries.projects(round_id), 1)]
     return db.session.scalar(select(Tally.project_id).where(Tally.project_id.in_(project_ids))) is not None

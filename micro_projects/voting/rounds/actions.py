@@ -74,8 +74,6 @@ def deny_voting(by: Actor, round_: Round, now: datetime) -> None:
 
 
 class BallotSubmission(NamedTuple):
-    """A submitted web ballot awaiting a batch. `read` parses it for the round's ballot form."""
-
     by: Actor
     code: str
     read: Callable[[str], Ballot]
@@ -237,7 +235,6 @@ def disclose_step(
 
 
 def _serialize_fact(value: Any) -> Any:
-    """Convert a fact for the log: a datetime to ISO text and money to fen."""
     if isinstance(value, Money):
         return value.fen
     return value.isoformat() if isinstance(value, datetime) else value

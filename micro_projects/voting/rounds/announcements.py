@@ -45,7 +45,6 @@ RESULT_IS_NEWS = timedelta(days=7)
 
 
 def began(round_: Round, now: datetime) -> None:
-    """Announce to those who can vote that voting has opened."""
     place = db.session.get_one(Place, round_.place_id)
     without_counter = {"web": BEGAN_ON_WEB, "web booth": BEGAN_WITH_BOOTHS}
     text = without_counter.get(round_.channels, BEGAN if round_.on_web else BEGAN_AT_COUNTER)
@@ -82,12 +81,10 @@ def result(round_: Round, winners: int, now: datetime, *, with_office: bool = Fa
 
 
 def voided(round_: Round, again: bool, now: datetime) -> None:
-    """Announce to the whole roll that the round is void and, with `again`, that it will be repeated."""
     _replace_announcements(round_, "void", VOIDED_AGAIN if again else VOIDED, now)
 
 
 def not_repeated(round_: Round, now: datetime) -> None:
-    """Announce to the whole roll that a void round will not be repeated."""
     _replace_announcements(round_, "not-repeated", NOT_REPEATED, now)
 
 
@@ -125,7 +122,6 @@ def ending(now: datetime) -> Iterator[Due]:
 
 
 def send_closing_reminder(due: Due, now: datetime) -> None:
-    """Remind those who have not voted that the due round is about to close."""
     round_ = queries.by_id(int(due.key.partition(":")[0]))
     require_due(round_.state == "open")
     place = db.session.get_one(Place, round_.place_id)

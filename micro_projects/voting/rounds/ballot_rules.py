@@ -78,14 +78,12 @@ def require_ballot(terms: Terms, ballot: Ballot) -> Ballot:
 
 
 def _validate_approval(terms: Terms, ballot: Ballot) -> Ballot:
-    """Return an approval ballot in canonical form; raises `Refused` if it names too many projects."""
     codes = tuple(sorted(set(ballot.projects)))
     require(len(codes) <= terms.most, TOO_MANY, chosen=len(codes), most=terms.most)
     return Ballot(codes)
 
 
 def _validate_budgeted(terms: Terms, ballot: Ballot) -> Ballot:
-    """Return a budgeted ballot in canonical form; raises `Refused` if its projects exceed the budget."""
     codes = tuple(sorted(set(ballot.projects)))
     cost = sum(terms.costs[code] for code in codes)
     require(cost <= terms.budget, OVER_BUDGET, cost=Money(cost), budget=Money(terms.budget))
@@ -93,14 +91,12 @@ def _validate_budgeted(terms: Terms, ballot: Ballot) -> Ballot:
 
 
 def _validate_ranked(terms: Terms, ballot: Ballot) -> Ballot:
-    """Return a ranked ballot in canonical form; raises `Refused` if it repeats a project or ranks too many."""
     require(len(set(ballot.projects)) == len(ballot.projects), RANKED_TWICE)
     require(len(ballot.projects) <= terms.most, TOO_MANY, chosen=len(ballot.projects), most=terms.most)
     return Ballot(ballot.projects)
 
 
 def _validate_points(terms: Terms, ballot: Ballot) -> Ballot:
-    """Return a points ballot in canonical form; raises `Refused` if its points are invalid, all zero or too many."""
     require(len(set(ballot.projects)) == len(ballot.projects) == len(ballot.points), WRONG_POINTS)
     require(all(isinstance(points, int) and points >= 0 for points in ballot.points), WRONG_POINTS)
     points_by_code = {
@@ -133,7 +129,6 @@ def points_as_typed(typed: Mapping[str, str]) -> Ballot:
 
 
 def _parse_integer(text: str) -> int | None:
-    """Parse a typed non-negative integer, including full-width digits; None if it is not one."""
     stripped = text.strip()
     return int(stripped) if stripped.isdecimal() and len(stripped) <= _MAX_DIGITS else None
 

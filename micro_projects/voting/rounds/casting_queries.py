@@ -49,12 +49,10 @@ class CastingRound(NamedTuple):
 
     @property
     def ref(self) -> Subject:
-        """The round as a `Subject` (kind and id), for lower-level packages."""
         return Subject(Round.KIND, self.id)
 
 
 def casting_of(code: str) -> CastingRound | None:
-    """Return the casting data of the round with this code, or None."""
     row = db.session.connection().execute(_CASTING, {"code": code}).first()
     return CastingRound(*row) if row else None
 
@@ -133,7 +131,6 @@ def voter_of(round_id: int, person_id: int) -> int | None:
 
 
 def _fetch_voter_status(query: Executable, params: Mapping[str, int]) -> VoterStatus:
-    """Run a voter lookup query and return the person's voting status, or `NOBODY` if it finds no row."""
     row = db.session.connection().execute(query, params).first()
     return VoterStatus(True, row[1], row[0]) if row else NOBODY
 

@@ -35,8 +35,6 @@ UNDER_WAY = Refusal(
 
 
 class RollSnapshot(NamedTuple):
-    """A snapshot of a community's roll."""
-
     since: int
     """The latest audit entry id before the snapshot was read."""
     parts: dict[int, str]
@@ -68,7 +66,6 @@ def read(unit: str, place_id: int, ahead: RollSnapshot | None = None) -> RollSna
 
 
 def _count_voters(entries: str) -> int:
-    """Count the voters in a serialised part of the roll, excluding members listed under another voter's entry."""
     return sum(len(set(entry.split(":"))) == 1 for entry in entries.split())
 
 
@@ -112,7 +109,6 @@ def finish(round_: Round) -> None:
 
 
 def require_whole(round_: Round) -> None:
-    """Raise `Refused` (409) while the round's voter rows are only partly written."""
     pending_batch = select(RoundEnrolment.part).where(RoundEnrolment.round_id == round_.id).limit(1)
     require(round_.state != "frozen" or db.session.scalar(pending_batch) is None, UNDER_WAY)
 
@@ -134,7 +130,6 @@ def list_voting_units(place_id: int) -> set[str]:
 
 
 def is_vote_under_way(place_id: int) -> bool:
-    """Return whether a community has a round that is frozen or open."""
     return bool(queries.of_place(place_id, "frozen", "open"))
 
 

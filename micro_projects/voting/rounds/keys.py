@@ -14,7 +14,6 @@ from micro_projects.voting.trustees.models import KeySplit
 
 
 def path(code: str, what: str = "key") -> Path:
-    """Return the path of the round's file with the suffix `what` in the key folder."""
     folder: Path = current_app.extensions["settings"].keys / "rounds"
     return folder / f"{code}.{what}"
 
@@ -32,12 +31,10 @@ def make(code: str) -> bytes:
 
 
 def private(code: str) -> PrivateKey:
-    """Load the round's private key. Raises FileNotFoundError if it is missing."""
     return PrivateKey(path(code).read_bytes())
 
 
 def has_private_key(code: str) -> bool:
-    """Return whether the round's private key file exists."""
     return path(code).exists()
 
 
@@ -96,5 +93,4 @@ def _get_end_marker_path(round_: Round) -> Path:
 
 
 def _join_roots(round_: Round) -> bytes:
-    """Return the round's Merkle roots of who voted and of the encrypted ballots, concatenated."""
     return (round_.mark_root or b"") + (round_.sealed_root or b"")

@@ -117,12 +117,10 @@ class Round(IsSubject, HasState, Base):
 
     @property
     def on_web(self) -> bool:
-        """Whether voters can vote online with an account."""
         return "web" in self.channels.split()
 
     @property
     def on_paper(self) -> bool:
-        """Whether voters can hand in a paper ballot."""
         return "paper" in self.channels.split()
 
     @property

@@ -137,7 +137,6 @@ def deferred(proposal: Proposal, standing: BallotReadiness, now: datetime, *, no
 
 
 def on_ballot(proposals: Sequence[Proposal], round_: Round, now: datetime) -> None:
-    """Notify each author that their proposal is in a newly frozen round."""
     url = _build_round_url(round_)
     by_council = round_.resolve_by == "council"
     for proposal in proposals:
@@ -192,10 +191,8 @@ def again(proposal: Proposal, round_: Round, now: datetime, *, in_doubt: bool = 
 
 
 def _choose_message_variant(msgid: str, round_: Round) -> str:
-    """Return the message id, or its council variant if the council decided the round."""
     return BY_COUNCIL[msgid] if round_.resolve_by == "council" else msgid
 
 
 def _build_round_url(round_: Round, page: str = "") -> str:
-    """Return the URL path of the round's page, or of `page` under it."""
     return f"/rounds/{round_.code}{page}"

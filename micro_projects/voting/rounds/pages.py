@@ -25,7 +25,6 @@ def amounts(currency: str) -> type[Money]:
         return Money
 
     def format_amount(self: Money) -> str:
-        """Format the amount with the round's currency code instead of the yuan sign."""
         return f"{Money.__str__(self).replace('¥', '')} {currency}"
 
     return type(f"Money{currency}", (Money,), {"__str__": format_amount, "__slots__": ()})
@@ -39,14 +38,12 @@ def explain_masked_title(title: str, code: str) -> str:
 
 
 def title_of(round_: Round) -> str:
-    """Return the round's translated display title."""
     if round_.without_vote:
         return str(_("第%(number)d轮议事会表决", number=round_.number))
     return round_.title or _("第%(number)d轮居民投票", number=round_.number)
 
 
 def state_of(round_: Round) -> str:
-    """Return a short translated label for the round's state."""
     if round_.imported:
         return str(_("已计票"))
     if round_.resolve_by == "council" and round_.state in RUNNING:
@@ -86,7 +83,6 @@ def percent_of(voted: int, roll: int) -> str:
 
 
 def turnout_words(round_: Round, voted: int) -> str:
-    """Return the sentence giving turnout, in residents or households, and its share of the roll."""
     share = percent_of(voted, round_.roll_size)
     if round_.unit == "household":
         return str(_("投票户数：%(voted)s 户，占名册 %(share)s", voted=voted, share=share))
@@ -94,7 +90,6 @@ def turnout_words(round_: Round, voted: int) -> str:
 
 
 def breadcrumbs(round_: Round) -> list[tuple[str, str]]:
-    """Return the (label, URL) breadcrumbs for the community, cycle and round."""
     place = queries.place_of(round_)
     crumbs = [(get_place_name(place), f"/c/{place.code}")]
     if round_.cycle_id is not None:

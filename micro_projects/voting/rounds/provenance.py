@@ -50,7 +50,6 @@ _ADMISSIONS = (
 
 
 def get_batch_opening(round_: Round) -> datetime:
-    """Return when the round's batch opened."""
     query = select(func.min(AuditEntry.at)).where(
         AuditEntry.subject_id == round_.cycle_id, AuditEntry.act.in_(("cycle.open", "cycle.open_batch"))
     )

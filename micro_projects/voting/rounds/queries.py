@@ -78,7 +78,6 @@ __all__ = [
 
 
 def round_or_404(code: str) -> Round:
-    """Return the round with this code. Raises `Refused` (404) if there is none."""
     return require_found(db.session.scalar(_BY_CODE, {"code": code}), NO_ROUND)
 
 
@@ -90,12 +89,10 @@ _BY_CODE = (
 
 
 def by_id(round_id: int) -> Round:
-    """Return the round with this id, which must exist."""
     return db.session.get_one(Round, round_id)
 
 
 def in_states(*states: str) -> Sequence[Round]:
-    """Return the rounds in these states, excluding imported ones."""
     query = select(Round).where(Round.state.in_(states), Round.imported.is_(False))
     return db.session.scalars(query.order_by(Round.id)).all()
 
@@ -130,12 +127,10 @@ def without_notice(*states: str) -> Sequence[Round]:
 
 
 def of_cycle(cycle_id: int) -> Sequence[Round]:
-    """Return a cycle's rounds, oldest first."""
     return db.session.scalars(*_select_of_cycle(cycle_id)).all()
 
 
 def list_by_procedure(cycle_id: int, simplified: bool) -> list[Round]:
-    """Return a cycle's simplified or standard rounds, oldest first."""
     return [round_ for round_ in of_cycle(cycle_id) if round_.simplified == simplified]
 
 
@@ -155,37 +150,31 @@ def has_council_round(
 
 
 def select_simplified(round_id: SQLColumnExpression[int]) -> SQLColumnExpression[bool]:
-    """Return the SQL expression for whether a round belongs to the simplified procedure."""
     return select(Round.simplified).where(Round.id == round_id).correlate_except(Round).scalar_subquery()
 
 
 @built_once
 def _select_of_cycle(cycle_id: int) -> Select[Round]:
-    """Build the query for a cycle's rounds in order."""
     query = select(Round).join(SubjectRow, SubjectRow.id == Round.id)
     return query.where(SubjectRow.cycle_id == cycle_id).order_by(Round.number)
 
 
 def of_place(place_id: int, *states: str) -> Sequence[Round]:
-    """Return a community's rounds in these states, newest first, excluding imported ones."""
     return db.session.scalars(*_select_for_place(place_id, states)).all()
 
 
 @built_once
 def _select_for_place(place_id: int, states: Sequence[str]) -> Select[Round]:
-    """Build the query for a community's non-imported rounds in the given states, newest first."""
     query = select(Round).join(SubjectRow, SubjectRow.id == Round.id)
     query = query.where(SubjectRow.place_id == place_id, Round.state.in_(states), Round.imported.is_(False))
     return query.order_by(Round.id.desc())
 
 
 def unfinished(cycle_id: int) -> bool:
-    """Return whether the cycle has a round that is neither adopted nor void."""
     return bool(db.session.scalar(select(cycle_waits(literal(cycle_id)))))
 
 
 def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
-    """Return a SQL condition that the cycle has a round that is neither adopted nor void."""
     query = select(Round.id).join(SubjectRow, SubjectRow.id == Round.id).where(SubjectRow.kind == Round.KIND)
     return query.where(SubjectRow.cycle_id == cycle_id, Round.state.in_(RUNNING)).exists()
 
@@ -200,7 +189,6 @@ def next_number(place_id: int, cycle_id: int | None) -> int:
 
 
 def place_of(round_: Round) -> Place:
-    """Return the round's community."""
     return db.session.get_one(Place, round_.place_id)
 
 
@@ -211,7 +199,6 @@ def projects(round_id: int) -> Sequence[RoundProject]:
 
 @built_once
 def _select_projects(round_id: int) -> Select[RoundProject]:
-    """Build the query for a round's projects in ballot order."""
     query = select(RoundProject).where(RoundProject.round_id == round_id)
     return query.order_by(RoundProject.place)
 
@@ -230,7 +217,6 @@ def _select_turnout(round_id: int) -> Executable:
 
 
 def proposals_of(round_id: int) -> Sequence[Proposal]:
-    """Return the proposals on the round's ballot, in frozen order."""
     query = select(Proposal).join(RoundProject, RoundProject.proposal_id == Proposal.id)
     return db.session.scalars(
         query.where(RoundProject.round_id == round_id).order_by(RoundProject.place)
@@ -247,7 +233,6 @@ def marks_for_root(round_id: int) -> Sequence[tuple[str, str, bytes]]:
 
 
 def sealed(round_id: int) -> Sequence[bytes]:
-    """Return the encrypted ballots in the round's box."""
     return box_queries.list_ballots(round_id)
 
 
@@ -297,7 +282,6 @@ def result(round_id: int) -> Sequence[ResultRow]:
 
 @built_once
 def _select_result(round_id: int) -> Executable:
-    """Build the query for a round's projects with their tallies and allocations, in result order."""
     return (
         select(RoundProject, Tally, Allocation)
         .outerjoin(Tally, Tally.project_id == RoundProject.id)
@@ -308,7 +292,6 @@ def _select_result(round_id: int) -> Executable:
 
 
 def listed(place_id: int, year: Slug) -> Sequence[Round]:
-    """Return the rounds of a community's cycle for `year`, newest first."""
     query = select(Round).join(SubjectRow, SubjectRow.id == Round.id)
     query = query.join(Cycle, Cycle.id == SubjectRow.cycle_id)
     query = query.where(SubjectRow.place_id == place_id, Cycle.ordinal == slug_to_ordinal(year))
@@ -316,7 +299,6 @@ def listed(place_id: int, year: Slug) -> Sequence[Round]:
 
 
 def imported(place_id: int) -> Sequence[Round]:
-    """Return a community's latest 100 fully imported rounds, newest first."""
     query = select(Round).join(SubjectRow, SubjectRow.id == Round.id)
     query = query.where(SubjectRow.place_id == place_id, Round.imported, ~HALF_IMPORTED)
     return db.session.scalars(query.order_by(Round.id.desc()).limit(100)).all()
@@ -337,7 +319,6 @@ def resolved(proposal_id: int) -> tuple[RoundProject, Allocation] | None:
 
 @built_once
 def _select_resolved(proposal_id: int) -> Select[RoundProject, Allocation]:
-    """Build the query for a proposal's ballot entry and allocation in its latest counted round."""
     query = (
         select(RoundProject, Allocation)
         .join(Round, Round.id == RoundProject.round_id)
@@ -356,7 +337,6 @@ def on_ballot_of(proposal_id: int) -> tuple[ResultRow, Round] | None:
 
 @built_once
 def _select_latest_ballot_row(proposal_id: int) -> Executable:
-    """Build the query for a proposal's latest round, with its ballot entry, tally and allocation."""
     query = (
         select(RoundProject, Tally, Allocation, Round)
         .join(Round, Round.id == RoundProject.round_id)
@@ -369,13 +349,11 @@ def _select_latest_ballot_row(proposal_id: int) -> Executable:
 
 
 def notice_of(round_id: int) -> Notice | None:
-    """Return the round's latest result notice (D3), or None."""
     return db.session.scalars(*_select_result_notice(round_id)).first()
 
 
 @built_once
 def _select_result_notice(round_id: int) -> Select[Notice]:
-    """Build the query for a round's latest result notice (D3)."""
     query = select(Notice).join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
     query = query.where(NoticeSubject.subject_id == round_id, Notice.kind == "D3")
     return query.order_by(Notice.id.desc()).limit(1)
@@ -390,7 +368,6 @@ def noticed_by(proposal_id: int, notice_id: int) -> int | None:
 
 @built_once
 def _select_noticed_by(proposal_id: int, notice_id: int) -> Select[int]:
-    """Build the query for the id of the proposal's latest round that had a notice by the time of `notice_id`."""
     return (
         select(func.max(RoundProject.round_id))
         .join(NoticeSubject, NoticeSubject.subject_id == RoundProject.round_id)
@@ -399,7 +376,6 @@ def _select_noticed_by(proposal_id: int, notice_id: int) -> Select[int]:
 
 
 def tie_lot(round_id: int) -> RandomDraw | None:
-    """Return the round's tie-breaking draw, or None if none was needed."""
     query = select(RandomDraw).where(
         RandomDraw.subject_id == round_id, RandomDraw.subject_kind == "round", RandomDraw.purpose == "tie"
     )
@@ -429,7 +405,6 @@ def need_not_vote(round_id: int, entries: Sequence[int]) -> set[int]:
 
 @built_once
 def _select_yet_to_vote(round_id: int, entries: Sequence[int]) -> Select[*tuple[Any, ...]]:
-    """Build the query for those of the roll entries that may vote in the round and have no vote recorded yet."""
     voters = select(RoundVoter.entry_id, RoundVoter.entry_id.label("voter")).where(
         RoundVoter.round_id == round_id, RoundVoter.entry_id.in_(entries)
     )

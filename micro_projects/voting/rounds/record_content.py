@@ -48,22 +48,18 @@ def size_for(round_hash: bytes, codes: Sequence[str], points: int) -> int:
 
 
 def record(content: Content) -> str:
-    """Serialise a ballot and its receipt hash as the content of a cast-vote record."""
     return canonical.dump(_serialize_content(content)).decode()
 
 
 def read(text: str) -> Content:
-    """Parse a cast-vote record's content into its ballot and receipt hash."""
     return _parse_content(canonical.load(text.encode()))
 
 
 def ballot(text: str) -> Ballot:
-    """Parse a cast-vote record's content and return only the ballot."""
     return read(text).ballot
 
 
 def _serialize_content(content: Content) -> dict[str, Any]:
-    """Convert a ballot's content to a JSON-ready dict, with points as exact strings."""
     value: dict[str, Any] = {"choices": list(content.ballot.projects)}
     if content.ballot.points:
         value["points"] = [str(Fraction(amount)) for amount in content.ballot.points]
@@ -73,11 +69,9 @@ def _serialize_content(content: Content) -> dict[str, Any]:
 
 
 def _parse_content(value: Any) -> Content:
-    """Rebuild a ballot's content from its parsed JSON."""
     points = tuple(_parse_number(amount) for amount in value.get("points", ()))
     return Content(Ballot(tuple(value["choices"]), points), value.get("receipt", ""))
 
 
 def _parse_number(text: str) -> int | Fraction:
-    """Parse a fraction or decimal string exactly."""
     return Fraction(text) if "/" in text else parse_exact(text)

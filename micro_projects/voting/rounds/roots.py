@@ -22,7 +22,6 @@ class Roots:
 
 
 def compute_roots(round_: Round) -> Roots:
-    """Compute the round's current Merkle roots of who voted and of the encrypted ballots."""
     rows = queries.marks_for_root(round_.id)
     marks = _compute_root(
         hashlib.sha256(salt + canonical.dump({"channel": channel, "entry": code})).digest()

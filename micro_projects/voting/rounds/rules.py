@@ -176,7 +176,6 @@ FRACTION_OF_FEN = Refusal(
 
 
 def require_in_time(state: str, opens_at: datetime, closes_at: datetime, now: datetime) -> None:
-    """Raise `Refused` unless the round's state is open and `opens_at` ≤ `now` < `closes_at`."""
     require(state != "void", ROUND_VOID)
     require(state != "frozen" and now >= opens_at, NOT_OPEN_YET, opens=opens_at)
     require(state == "open" and now < closes_at, ROUND_CLOSED, closes=closes_at)
@@ -266,7 +265,6 @@ class EveryDay(Calendar):
     """A calendar for voting periods, in which weekends and holidays count like other days."""
 
     def is_working_day(self, day: date) -> bool:
-        """Return True for every day: in a voting period, weekends and holidays count too."""
         return True
 
 

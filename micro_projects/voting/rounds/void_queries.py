@@ -20,18 +20,15 @@ from micro_projects.voting.rounds.rules import NO_VOID_REQUEST, RUNNING
 
 
 def open_void_request(round_id: int) -> VoidRequest | None:
-    """Return the round's pending motion to void, or None."""
     query = select(VoidRequest).where(VoidRequest.round_id == round_id, VoidRequest.carried.is_(None))
     return db.session.scalar(query.order_by(VoidRequest.id).limit(1))
 
 
 def request_or_refuse(round_id: int) -> VoidRequest:
-    """Return the round's pending motion to void. Raises `Refused` if there is none."""
     return require_found(open_void_request(round_id), NO_VOID_REQUEST)
 
 
 def voided_before(cycle_id: int | None) -> int:
-    """Count the cycle's void rounds."""
     query = select(func.count()).select_from(Round).join(SubjectRow, SubjectRow.id == Round.id)
     return db.session.scalar(query.where(SubjectRow.cycle_id == cycle_id, Round.state == "void")) or 0
 
@@ -44,7 +41,6 @@ def needs_consent(round_: Round, request: VoidRequest) -> bool:
 
 
 def void_requests(place_id: int) -> Sequence[tuple[VoidRequest, Round]]:
-    """Return (motion, round) for the community's pending motions to void a running round."""
     query = (
         select(VoidRequest, Round)
         .join(Round, Round.id == VoidRequest.round_id)

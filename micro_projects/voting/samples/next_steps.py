@@ -21,7 +21,6 @@ _STEPS = (
 
 
 def list_steps(scope: Scope) -> list[NextStep]:
-    """Return the open calls and denials of each vote check."""
     if not involves_viewer(scope, *rules.CHECKER_ROLES):
         return []
     return [step for row in list_resident_votes(scope, "counted") for step in _iter_steps(scope, row)]

@@ -38,8 +38,6 @@ def fingerprint(entry: str, channel: str, salt: bytes) -> str:
 
 
 class SampleTotals(NamedTuple):
-    """An audit sample with its draw and answer totals."""
-
     sample: MarkSample
     lot: RandomDraw
     answers: dict[str | None, int]
@@ -47,7 +45,6 @@ class SampleTotals(NamedTuple):
 
 
 def samples(round_id: int) -> list[SampleTotals]:
-    """Return a round's audit samples with their answer totals, oldest first. Two queries."""
     query = select(MarkSample, RandomDraw).join(RandomDraw, RandomDraw.id == MarkSample.lot_id)
     rows = db.session.execute(query.where(MarkSample.round_id == round_id).order_by(MarkSample.number)).all()
     counts: dict[int, dict[str | None, int]] = {}
@@ -59,7 +56,6 @@ def samples(round_id: int) -> list[SampleTotals]:
 
 
 def sample(round_id: int, number: int) -> MarkSample:
-    """Return the round's audit sample with this number. Raises `Refused` (404) if there is none."""
     query = select(MarkSample).where(MarkSample.round_id == round_id, MarkSample.number == number)
     return require_found(db.session.scalar(query.where(MarkSample.lot_id.is_not(None))), NO_SAMPLE)
 
@@ -78,12 +74,10 @@ def count_answers(rows: Sequence[MarkAsked]) -> dict[str, int]:
 
 
 def of_lot(lot_id: int) -> MarkSample:
-    """Return the audit sample that belongs to this random draw."""
     return db.session.scalars(select(MarkSample).where(MarkSample.lot_id == lot_id)).one()
 
 
 def asked(sample_id: int) -> Sequence[MarkAsked]:
-    """Return the voters drawn for an audit sample, with their answers to whether they voted, in draw order."""
     query = select(MarkAsked).where(MarkAsked.sample_id == sample_id)
     return db.session.scalars(query.order_by(MarkAsked.rank)).all()
 

@@ -27,15 +27,11 @@ from micro_projects.web.preview import publish
 
 
 class SampleForm(Form):
-    """The size of a new audit sample."""
-
     size = IntegerField(_l("抽查人数"), validators=[required()])
     submit = SubmitField(lazy_pgettext("button", "公开抽签"))
 
 
 class AnswerForm(Form):
-    """A sampled voter's answer to whether they voted."""
-
     answer = RadioField(
         _l("名册显示您已投票，是您本人投的吗？"),
         choices=[SelectChoice(code, _l(sample_rules.ANSWERS[code])) for code in ("yes", "no")],
@@ -47,12 +43,10 @@ class AnswerForm(Form):
 @bp.get("/rounds/<code>/samples")
 @allow("round.read")
 def samples(code: str) -> ResponseReturnValue:
-    """Show the totals of the round's audit samples."""
     return _render_samples(queries.round_or_404(code), SampleForm(formdata=None))
 
 
 def _render_samples(round_: Round, form: SampleForm, refused: Refused | None = None) -> ResponseReturnValue:
-    """Render a round's audit samples and the form for drawing one; return the page and HTTP status."""
     if round_.unit == "household":
         form.size.label.text = _("抽查户数")
     is_auditor = independence.audits(get_actor_or_none(), round_.path)
@@ -95,12 +89,10 @@ def draw(code: str) -> ResponseReturnValue:
 @bp.get("/rounds/<code>/samples/<int:number>")
 @allow("sample.draw")
 def sample(code: str, number: int) -> ResponseReturnValue:
-    """Show the auditor the voters drawn in a sample."""
     return _render_sampled_voters(queries.round_or_404(code), number)
 
 
 def _render_sampled_voters(round_: Round, number: int, refused: Refused | None = None) -> Response:
-    """Render the auditor's list of voters drawn for a sample, as an uncacheable response."""
     by = get_actor()
     sample_ = actions.for_auditor(by, round_, number)
     page = render_template(
@@ -121,7 +113,6 @@ def _render_sampled_voters(round_: Round, number: int, refused: Refused | None =
 @bp.post("/rounds/<code>/samples/<int:number>/<int:rank>/<answer>")
 @allow("sample.draw")
 def record(code: str, number: int, rank: int, answer: str) -> ResponseReturnValue:
-    """Record the answer that a sampled voter gave to the auditor."""
     round_ = queries.round_or_404(code)
     by = get_actor()
     return handle_form(
@@ -135,7 +126,6 @@ def record(code: str, number: int, rank: int, answer: str) -> ResponseReturnValu
 @bp.post("/rounds/<code>/samples/<int:number>/report")
 @allow("sample.draw")
 def report(code: str, number: int) -> ResponseReturnValue:
-    """Publish an audit sample's totals."""
     round_ = queries.round_or_404(code)
     by = get_actor()
     return handle_form(
@@ -150,12 +140,10 @@ def report(code: str, number: int) -> ResponseReturnValue:
 @bp.get("/rounds/<code>/asked")
 @allow("sample.answer")
 def asked(code: str) -> ResponseReturnValue:
-    """Ask a sampled voter whether they voted."""
     return _render_question(queries.round_or_404(code), AnswerForm(formdata=None))
 
 
 def _render_question(round_: Round, form: AnswerForm, refused: Refused | None = None) -> Response:
-    """Render the page asking a sampled voter whether they voted, as an uncacheable response."""
     own_rows = sample_queries.asked_of(round_.id, get_actor().id)
     if round_.unit == "household":
         form.answer.label.text = _("名册显示您家已投票，是您或家人投的吗？")
@@ -179,7 +167,6 @@ def _render_question(round_: Round, form: AnswerForm, refused: Refused | None = 
 @bp.post("/rounds/<code>/asked")
 @allow("sample.answer")
 def answer(code: str) -> ResponseReturnValue:
-    """Record the signed-in voter's answer to the audit question."""
     round_ = queries.round_or_404(code)
     form = AnswerForm()
     by = get_actor()

@@ -34,7 +34,6 @@ class SimulationForm(Form):
     submit = SubmitField(_l("比较"))
 
     def validate_thresholds(self, field: Any) -> None:
-        """Raise a validation error unless the field holds at most three non-negative minimum scores."""
         try:
             thresholds = self.least()
         except ValueError:
@@ -43,6 +42,5 @@ class SimulationForm(Form):
             raise ValidationError(field.gettext("请填写不小于 0 的数字，最多三个。"))
 
     def least(self) -> list[Number]:
-        """Parse the typed score thresholds. Raises ValueError if one is not a number."""
         normalized = (self.thresholds.data or "").replace(",", " ").replace(",", " ").replace("、", " ")
         return [parse_exact(text) for text in normalized.split()]

@@ -22,8 +22,6 @@ ELSEWHERE = ""
 
 @dataclass(frozen=True, slots=True)
 class RuleColumn:
-    """One rule's name, formatted figures and difference from the base rule."""
-
     name: str
     base: bool
     says: str
@@ -61,17 +59,14 @@ class ComparisonPage:
 
     @property
     def every(self) -> list[dict[str, Any]]:
-        """The rows of the projects funded under every rule."""
         return [row for row in self.rows if all(row["marks"])]
 
     @property
     def none(self) -> list[dict[str, Any]]:
-        """The rows of the projects funded under no rule."""
         return [row for row in self.rows if not any(row["marks"])]
 
 
 def build_comparison_page(source: Source, outcomes: Sequence[Outcome]) -> ComparisonPage:
-    """Build the comparison page's data from each rule's outcome."""
     data = outcomes[0].counted.data
     amount_formatter = _AmountFormatter(source)
     names = {project.id: project.name for project in data.projects}
@@ -99,16 +94,12 @@ def build_comparison_page(source: Source, outcomes: Sequence[Outcome]) -> Compar
 
 @dataclass(frozen=True, slots=True)
 class _AmountFormatter:
-    """Converts a source's amounts to money in its currency."""
-
     source: Source
 
     def money(self, value: Number) -> Money:
-        """Convert an amount from the simulated round or file to `Money` in its currency, truncated to hundredths."""
         return amounts(self.source.currency)(int(value * 100 / self.source.unit))
 
     def text(self, value: Number) -> str:
-        """Format an amount from the simulated round or file as money in its currency."""
         return str(self.money(value))
 
 
@@ -120,7 +111,6 @@ def _format_percent(basis_points: int) -> str:
 def _build_rule_column(
     outcomes: Sequence[Outcome], index: int, amount_formatter: _AmountFormatter, formatter: Formatter
 ) -> RuleColumn:
-    """Build the comparison column for the counting rule at index `index`; the first rule is the baseline."""
     outcome = outcomes[index]
     ballot_count = outcome.counted.data.cast
     return RuleColumn(

@@ -158,7 +158,6 @@ def _map_project_grids(round_: Round) -> dict[str, str]:
 
 
 def of_file(source: bytes, cycle: Cycle | None = None) -> Source:
-    """Parse an uploaded round file as simulation input. Raises `Refused` if it is unreadable."""
     require(not _is_table(source), A_TABLE)
     file = read_file(source)
     rule, ties, notes = read_declared_rules(file)

@@ -28,7 +28,6 @@ from micro_projects.web.transactions import begin_write
 @bp.get("/c/<place>/<cycle:year>/simulation")
 @allow("round.simulate")
 def simulation_page(place: str, year: Slug) -> ResponseReturnValue:
-    """Show the form for choosing a round or file to simulate."""
     cycle = cycle_queries.cycle(place, year)
     try:
         runner.require_may_simulate(get_actor(), cycle.place_id, cycle.path)
@@ -59,7 +58,6 @@ def simulate(place: str, year: Slug) -> ResponseReturnValue:
 @bp.get("/c/<place>/<cycle:year>/simulation/sample.pb")
 @allow("round.simulate")
 def simulation_sample(place: str, year: Slug) -> Response:
-    """Download a sample Pabulib file."""
     response = Response(runner.SAMPLE, mimetype="text/plain")
     save_as(response, "round.pb")
     return response
@@ -91,7 +89,6 @@ def _render_simulation(
     comparison: simulation_pages.ComparisonPage | None,
     refused: Refused | None,
 ) -> str:
-    """Render the page for comparing counting rules on a chosen round, with the results if there are any."""
     place = place_queries.place(code)
     if form is not None:
         rounds = runner.choices(cycle.place_id)

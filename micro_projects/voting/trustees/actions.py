@@ -38,7 +38,6 @@ LATE_RETURNING = N_("%(round)s截止后到期仍没有两份开票钥匙交回�
 
 
 def notify_trustees_on_freeze(round_: Round, by: Actor, now: datetime) -> None:
-    """Ask the eligible key trustees of a newly frozen round to take their shares."""
     if queries.has_trustees(round_):
         for seat, person_ids in _find_pending_trustees(round_, "take", now).items():
             notifications.ask(person_ids, round_, seat, step="take", until=return_by(round_), now=now)
@@ -73,7 +72,6 @@ def take(by: Actor, round_: Round, seat: str, now: datetime) -> Share:
 
 
 def _get_valid_shares(round_: Round, now: datetime) -> dict[str, KeyShare]:
-    """Return the round's valid key shares by trustee seat."""
     valid_shares = queries.filter_valid_shares(round_, queries.shares(round_.id), now)
     return {share.seat: share for share in valid_shares}
 
@@ -114,7 +112,6 @@ def confirm(by: Actor, round_: Round, typed: Sequence[str], now: datetime) -> Ke
 
 
 def _require_own_share(by: Actor, shares: Sequence[KeyShare]) -> KeyShare:
-    """Return the key share held by `by`; raises `Refused` if they hold none."""
     for share in shares:
         if share.person_id == by.id:
             return share
@@ -194,7 +191,6 @@ def restore(by: Actor, round_: Round, now: datetime) -> None:
 
 
 def _list_shares_in_seat_order(round_: Round) -> list[KeyShare]:
-    """Return the round's key shares in trustee seat order."""
     return sorted(queries.shares(round_.id), key=lambda share: rules.number_of(share.seat))
 
 

@@ -52,12 +52,10 @@ def give_up(code: str) -> None:
 
 
 def keep_returned(code: str, seat: str, share: Share) -> None:
-    """Write a key share that a trustee has returned to the server's key folder."""
     _write_share(code, seat, RETURNED, share)
 
 
 def is_back(code: str, seat: str) -> bool:
-    """Return whether the key share returned for this trustee seat is in the server's key folder."""
     return round_keys.path(code, f"{seat}.{RETURNED}").exists()
 
 
@@ -78,14 +76,12 @@ def restore(code: str, seats: list[str], public_key: bytes) -> None:
 
 
 def _write_share(code: str, seat: str, suffix: str, share: Share) -> None:
-    """Write a trustee's key share, as words, atomically to the round's file `<seat>.<what>`."""
     atomic_file.write_atomically(
         round_keys.path(code, f"{seat}.{suffix}"), " ".join(mnemonics.words(share)).encode("ascii")
     )
 
 
 def _read_share(code: str, seat: str, suffix: str) -> Share:
-    """Read a trustee's key share from the round's file `<seat>.<what>`; raises `Refused` if it is gone."""
     try:
         return mnemonics.read(round_keys.path(code, f"{seat}.{suffix}").read_text("ascii"))
     except FileNotFoundError:

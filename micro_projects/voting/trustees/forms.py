@@ -18,8 +18,6 @@ class ConfirmForm(Form):
 
 
 class ReturnForm(Form):
-    """All the words of a share being returned."""
-
     words = TextAreaField(
         _l("纸上的33个词"),
         validators=[required(), at_most(600)],

@@ -31,18 +31,15 @@ def list_keys_to_destroy(now: datetime) -> Iterator[Due]:
 
 
 def give_up(due: Due, now: datetime) -> None:
-    """Destroy the server's copy of the due round's key."""
     actions.destroy_server_key(CLOCK_ACTOR, queries.by_id(int(due.key)), now)
 
 
 def list_keys_to_restore(now: datetime) -> Iterator[Due]:
-    """Yield the rounds that have two returned key shares and no restored key yet."""
     for round_ in trustee_queries.to_restore():
         yield Due(str(round_.id), round_.state_since)
 
 
 def restore(due: Due, now: datetime) -> None:
-    """Rebuild the due round's key from its returned shares."""
     actions.restore(CLOCK_ACTOR, queries.by_id(int(due.key)), now)
 
 
@@ -75,21 +72,18 @@ def unreturned(now: datetime) -> Iterator[Due]:
 def _iter_due_steps(
     round_id: int, steps: dict[str, datetime | None], finished_keys: Set[str], now: datetime
 ) -> Iterator[Due]:
-    """Yield a job for each of a round's steps that is due by `now` and not in `finished_keys`."""
     for step, at in steps.items():
         if at is not None and at <= now and f"{round_id}:{step}" not in finished_keys:
             yield Due(f"{round_id}:{step}", at)
 
 
 def ask_to_take(due: Due, now: datetime) -> None:
-    """Send the due reminder or late notice to trustees who have not confirmed their share."""
     round_, split = _load_round_and_split(due)
     require_due(round_.state == "frozen" and not (split and split.given_up_at))
     _remind_trustees(due, round_, "take", now)
 
 
 def ask_back(due: Due, now: datetime) -> None:
-    """Send the due reminder or late notice to trustees who have not returned their share."""
     round_, split = _load_round_and_split(due)
     require_due(round_.state in trustee_queries.AFTER and round_.resolve_by == "residents")
     require_due(split and split.restored_at is None)
@@ -97,7 +91,6 @@ def ask_back(due: Due, now: datetime) -> None:
 
 
 def _load_round_and_split(due: Due) -> tuple[Round, KeySplit | None]:
-    """Return the job's round and the record of its key split, if any."""
     round_id = int(due.key.partition(":")[0])
     return queries.by_id(round_id), trustee_queries.split_of(round_id)
 

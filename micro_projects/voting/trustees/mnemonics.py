@@ -69,7 +69,6 @@ def combine(shares: Sequence[Share]) -> bytes:
 
 
 def words(share: Share) -> list[str]:
-    """Return a share's words in order."""
     return [WORDLIST[index] for index in share]
 
 

@@ -36,7 +36,6 @@ label_task("round.return_share", NC_("task", "交回密钥份额"), Button.SUBMI
 
 
 def list_steps(scope: Scope) -> list[NextStep]:
-    """Return the taking, confirming and returning of key shares."""
     rows = list_resident_votes(scope, "frozen", *queries.AFTER)
     rows = [row for row in rows if queries.has_trustees(row.round) and row.round.opened_at is None]
     if not rows:

@@ -22,8 +22,6 @@ from micro_projects.voting.trustees.queries import Seat
 
 @dataclass(frozen=True, slots=True)
 class Page:
-    """The key page's data: the state of each seat and what the viewer may do."""
-
     title: str
     crumbs: list[tuple[str, str]]
     rows: list[dict[str, Any]]
@@ -40,7 +38,6 @@ class Page:
 
 
 def page(round_: Round, actor: Actor | None, now: datetime) -> Page:
-    """Build the key page's data for the viewer. Raises `Refused` (404) if the round has no key trustees."""
     require(queries.has_trustees(round_), rules.NO_KEEPERS)
     seats = queries.seats(round_, now)
     shares = [seat.share for seat in seats if seat.share]
@@ -62,7 +59,6 @@ def page(round_: Round, actor: Actor | None, now: datetime) -> Page:
 
 
 def _build_seat_row(seat: Seat) -> dict[str, Any]:
-    """Return the display row for a trustee seat: holder and when the share was taken, confirmed and returned."""
     share = seat.share
     placeholder = _("尚无人领取") if seat.holders else _("该角色目前无人担任")
     return {
@@ -76,7 +72,6 @@ def _build_seat_row(seat: Seat) -> dict[str, Any]:
 
 
 def _list_available_seats(round_: Round, actor: Actor | None, seats: list[Seat]) -> list[tuple[str, str]]:
-    """Return (seat, label) for each free trustee seat whose key share the actor may take."""
     if actor is None or round_.state != "frozen":
         return []
     free_seats = [row.seat for row in seats if row.share is None]
@@ -129,7 +124,6 @@ class SharePage:
 
 
 def build_share_page(round_: Round, seat: str, share: mnemonics.Share) -> SharePage:
-    """Build the data for the page that shows a seat's key share."""
     return SharePage(
         title=pages.title_of(round_),
         crumbs=pages.breadcrumbs(round_),
@@ -149,7 +143,6 @@ def number_share_words(share: mnemonics.Share) -> list[tuple[int, str, int]]:
 
 
 def panel(round_: Round, actor: Actor | None, now: datetime) -> Markup | None:
-    """Render the round page's panel on the key's status, or return None if it does not apply."""
     if not queries.has_trustees(round_) or round_.state in ("counted", "adopted", "void"):
         return None
     if round_.resolve_by == "council":

@@ -58,6 +58,5 @@ def sheet(round_: Round, seat: str, share: Share, now: datetime) -> Document:
 
 
 def _format_word_cells(numbered_word: tuple[int, str, int]) -> list[str]:
-    """Format one word of a printed key share as table cells: position, word and word number."""
     position, word, number = numbered_word
     return [f"{position}.", word, str(number)]

@@ -26,12 +26,10 @@ def has_trustees(round_: Round) -> bool:
 
 
 def split_of(round_id: int) -> KeySplit | None:
-    """Return the round's key split, or None until the first trustee has taken a share."""
     return db.session.get(KeySplit, round_id)
 
 
 def shares(round_id: int) -> Sequence[KeyShare]:
-    """Return the round's key shares that have been taken."""
     return db.session.scalars(select(KeyShare).where(KeyShare.round_id == round_id)).all()
 
 
@@ -75,7 +73,6 @@ class Seat(NamedTuple):
 
 
 def seats(round_: Round, now: datetime) -> list[Seat]:
-    """Return the round's three trustee seats in order. Two queries."""
     query = select(KeyShare, Person.public_name).join(Person, Person.id == KeyShare.person_id)
     taken_seats = {
         row[0].seat: (row[0], row[1]) for row in db.session.execute(query.filter_by(round_id=round_.id))
@@ -137,7 +134,6 @@ def get_closing_time(round_: Round, now: datetime) -> datetime:
 
 
 def _match_trustee_rounds(*states: str) -> list[ColumnElement[bool]]:
-    """Return the SQL conditions for rounds in these states whose key is held by trustees."""
     return [Round.keepers.is_(True), Round.public_key.is_not(None), Round.state.in_(states)]
 
 

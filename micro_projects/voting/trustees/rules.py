@@ -90,10 +90,8 @@ def number_of(seat: str) -> int:
 
 
 def are_all_confirmed(confirmed: Collection[object]) -> bool:
-    """Return whether all three shares are confirmed, so that the server can give up the key."""
     return len(confirmed) == SHARES
 
 
 def enough(returned: Collection[object]) -> bool:
-    """Return whether enough shares were returned to rebuild the key."""
     return len(returned) >= NEEDED

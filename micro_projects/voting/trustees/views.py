@@ -37,12 +37,10 @@ def ballot_secrecy() -> str:
 @bp.get("/rounds/<code>/key")
 @allow("round.read")
 def key(code: str) -> ResponseReturnValue:
-    """Show the round's key trustees, the state of their shares, and the viewer's next step."""
     return _render_key_page(queries.round_or_404(code), None)
 
 
 def _render_key_page(round_: Round, refused: Refused | None, **forms: Any) -> ResponseReturnValue:
-    """Render the key trustees' page for a round as an uncacheable response."""
     page = pages.page(round_, get_actor_or_none(), now())
     all_forms = {"confirm_form": ConfirmForm(formdata=None), "return_form": ReturnForm(formdata=None)} | forms
     if page.asked:
@@ -64,7 +62,6 @@ def _render_key_page(round_: Round, refused: Refused | None, **forms: Any) -> Re
 @bp.post("/rounds/<code>/key/<seat>")
 @allow("round.take_share")
 def take(code: str, seat: str) -> ResponseReturnValue:
-    """Take the seat's key share and show its words."""
     round_ = queries.round_or_404(code)
     by = get_actor()
     try:
@@ -81,7 +78,6 @@ def take(code: str, seat: str) -> ResponseReturnValue:
 @bp.post("/rounds/<code>/key/<seat>/sheet")
 @allow("round.take_share")
 def sheet(code: str, seat: str) -> ResponseReturnValue:
-    """Take the seat's key share and return it as a printable PDF."""
     round_ = queries.round_or_404(code)
     by = get_actor()
     with begin_write() as at:
@@ -100,7 +96,6 @@ def confirm(code: str) -> ResponseReturnValue:
     by = get_actor()
 
     def finish_confirmation(seat: str) -> str:
-        """Delete the server's copy of the confirmed key share and return the URL of the trustees' page."""
         actions.delete_confirmed_share(round_, seat)
         return url_for("voting.key", code=code)
 
@@ -116,7 +111,6 @@ def confirm(code: str) -> ResponseReturnValue:
 @bp.post("/rounds/<code>/key/return")
 @allow("round.return_share")
 def give_back(code: str) -> ResponseReturnValue:
-    """Return a key share after closing by typing its words."""
     round_ = queries.round_or_404(code)
     form = ReturnForm()
     by = get_actor()

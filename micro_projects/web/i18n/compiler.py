@@ -10,7 +10,6 @@ from babel.messages.pofile import read_po
 
 
 def compile_po(path: Path) -> bytes:
-    """Return the ``.mo`` form of an English ``.po`` file."""
     with path.open("rb") as po:
         messages = read_po(po, locale="en")
     for message in messages:  # Chinese fonts draw ’ as wide as a character

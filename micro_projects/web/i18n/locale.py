@@ -43,7 +43,6 @@ class PluralMessage(str):
         return _resolve_plurals(self.written, values)
 
     def __mod__(self, values: Any) -> str:
-        """Fill the message's placeholders with `values`, choosing singular or plural wording to match."""
         filled: str = self.agreeing(values) % values
         return filled
 
@@ -67,7 +66,6 @@ def _resolve_plurals(template: str, values: Mapping[str, object]) -> str:
 
 @cache
 def _build_plural_message(template: str) -> PluralMessage:
-    """Return a cached `PluralMessage` message for text with inline plurals."""
     message = PluralMessage(_resolve_plurals(template, {}))
     message.written = template
     return message
@@ -77,7 +75,6 @@ class _EnglishTranslations(Translations):
     """The English catalogue, with inline plurals because one message may count several things."""
 
     def gettext(self, message: str) -> str:
-        """Return the English translation, as `PluralMessage` if it has inline plurals."""
         translated = super().gettext(message)
         return (
             _build_plural_message(translated)
@@ -89,7 +86,6 @@ class _EnglishTranslations(Translations):
 
 
 def _load_catalogue(pattern: str) -> Translations:
-    """Merge the English ``.po`` files that match a glob into one catalogue."""
     catalogue = _EnglishTranslations()
     for path in sorted((_FOLDER / "en").glob(pattern)):
         catalogue.merge(Translations(BytesIO(load_compiled(path))))
@@ -117,7 +113,6 @@ def in_english_for_script(msgid: str, file: str = "") -> str:
 
 @lru_cache(maxsize=8192)
 def _mentions_authority(message: str) -> bool:
-    """Return whether a text mentions the sub-district or the district."""
     return reword_chinese(message) != message
 
 
@@ -137,7 +132,6 @@ class _StandaloneTranslations(NullTranslations):
     """The messages of either language in a standalone council's words."""
 
     def gettext(self, message: str) -> str:
-        """Translate and reword a message."""
         if language() == "zh":
             return adapt_chinese(message)
         translated = in_english(message)
@@ -150,14 +144,12 @@ class _StandaloneTranslations(NullTranslations):
         )
 
     def ngettext(self, msgid1: str, msgid2: str, n: int) -> str:
-        """Translate and reword a message with plural forms."""
         if language() == "zh":
             return reword_chinese(msgid1)
         translated = _get_english_catalogue().ngettext(msgid1, msgid2, n)
         return reword_english(translated) if _mentions_authority(msgid1) else translated
 
     def pgettext(self, context: str, message: str) -> str:
-        """Translate a message within a context."""
         translated = (
             message if language() == "zh" else str(_get_english_catalogue().pgettext(context, message))
         )
@@ -213,20 +205,16 @@ class _RenamedTranslations(NullTranslations):
     """Another catalogue's messages with the operator's name for the programme."""
 
     def __init__(self, source: NullTranslations) -> None:
-        """Wrap `source`."""
         super().__init__()
         self.source = source
 
     def gettext(self, message: str) -> str:
-        """Translate a message and name the programme."""
         return adapt_to_site(message, self.source.gettext(message))
 
     def ngettext(self, msgid1: str, msgid2: str, n: int) -> str:
-        """Translate a message with plural forms."""
         return self.source.ngettext(msgid1, msgid2, n)
 
     def pgettext(self, context: str, message: str) -> str:
-        """Translate a message within a context."""
         return str(self.source.pgettext(context, message))
 
     ugettext = gettext
@@ -244,12 +232,10 @@ class Catalogue(Domain):  # type: ignore[misc]  # the library has no types
     """The Flask-Babel domain: English from the catalogue, Chinese from the message ids."""
 
     def get_translations(self) -> Any:
-        """Return the translations for the request's language."""
         return _wrap_catalogue(catalogue())
 
 
 def catalogue() -> NullTranslations:
-    """Return the translations for the request's language."""
     if sole_community.get().standalone:
         return _STANDALONE
     return _get_english_catalogue() if language() == "en" else _AS_WRITTEN
@@ -293,7 +279,6 @@ def force_chinese() -> Iterator[None]:
 
 
 def init(app: Any) -> None:
-    """Set up Flask-Babel, and mark Chinese text in English HTML responses."""
     babel = Babel(app, locale_selector=lambda: LOCALES[language()])
     babel.domain_instance = Catalogue()
 

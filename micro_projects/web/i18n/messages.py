@@ -61,7 +61,6 @@ def build_message(msgid: str, **facts: Any) -> Sentence:
 
 
 def translate_message(message: Sentence) -> str:
-    """Render a message in the request's language."""
     return format_message(_(message.msgid), message.kept(), language())
 
 
@@ -74,7 +73,6 @@ def format_message(text: str, kept: Mapping[str, Any], lang: str) -> str:
 
 
 def _serialize_value(value: Any) -> Any:
-    """Convert a placeholder value to its stored JSON form."""
     if isinstance(value, Money):
         return {"money": value.fen}
     if isinstance(value, datetime):
@@ -87,7 +85,6 @@ def _serialize_value(value: Any) -> Any:
 
 
 def _format_value(value: Any, lang: str) -> Any:
-    """Format a stored placeholder value for the language `lang`."""
     if not isinstance(value, dict):
         return value
     if "names" in value:

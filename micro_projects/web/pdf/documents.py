@@ -98,12 +98,10 @@ def lead(text: str) -> Data:
 
 
 def prose(text: str) -> Data:
-    """Return a paragraph block."""
     return {"kind": "prose", "text": str(text)}
 
 
 def heading(text: str) -> Data:
-    """Return a section heading block."""
     return {"kind": "heading", "text": str(text)}
 
 
@@ -127,17 +125,14 @@ def table(
 
 
 def blanks(label: str, lines: int) -> Data:
-    """Return a block of blank lines for handwriting, under a label."""
     return {"kind": "blanks", "text": str(label), "lines": lines}
 
 
 def signatures(labels: Sequence[str]) -> Data:
-    """Return a block with a signature line for each label."""
     return {"kind": "signatures", "labels": [str(label) for label in labels]}
 
 
 def issued_by(office: str, day: str) -> Data:
-    """Return the closing block with the issuer, the date and room for the seal."""
     return {"kind": "issuer", "office": str(office), "day": day}
 
 

@@ -124,7 +124,6 @@ def typeset_on_one_page(template: str, data: Mapping[str, Any], *, dated: dateti
 
 
 def pages(pdf: bytes) -> int:
-    """Return the page count of a PDF produced by `typeset`."""
     tree = _PAGES.search(pdf)
     assert tree is not None
     return int(tree.group(1))
@@ -136,12 +135,10 @@ def unprintable(data: Any) -> list[str]:
 
 
 def _format_code_point(char: str) -> str:
-    """Return a character's code point as ``U+XXXX``."""
     return f"U+{ord(char):04X}"
 
 
 def _iter_strings(data: Any) -> Iterator[str]:
-    """Yield every string in nested data."""
     if isinstance(data, str):
         yield data
     elif isinstance(data, Mapping):
@@ -205,13 +202,11 @@ def _format_pinyin(char: str) -> str:
 
 
 def _is_invisible(char: str) -> bool:
-    """Return whether a character is invisible: a control, a format character or a variation selector."""
     is_variation_selector = 0xFE00 <= ord(char) <= 0xFE0F or 0xE0000 <= ord(char) < 0xF0000
     return is_variation_selector or unicodedata.category(char) in ("Cc", "Cf")
 
 
 def _find_printable_equivalent(char: str) -> str:
-    """Return a character's NFKC equivalent if the fonts cover it, else ""."""
     normalized = unicodedata.normalize("NFKC", standardize_characters(char)).replace("\u2044", "/")
     return normalized if all(map(_has_glyph, normalized)) else ""
 
@@ -241,7 +236,6 @@ def draw_secret_qr_code(address: str) -> str:
 
 
 def _render_qr_svg(code: segno.QRCode) -> str:
-    """Return a QR code as inline SVG."""
     svg: str = code.svg_inline(scale=1, border=4, omitsize=True)
     return svg
 
@@ -250,7 +244,6 @@ def _render_qr_svg(code: segno.QRCode) -> str:
 
 
 def _has_glyph(char: str) -> bool:
-    """Return whether both packaged fonts have a glyph for the character."""
     return ord(char) < _CODE_POINT_LIMIT and bool(_load_glyph_coverage()[ord(char)])
 
 
@@ -263,7 +256,6 @@ def _load_glyph_coverage() -> bytes:
 
 
 def _read_cmap(font: Path) -> bytes:
-    """Read the ``cmap`` table of an OpenType font."""
     with font.open("rb") as file:
         (tables,) = struct.unpack_from(">H", file.read(12), 4)
         for _ in range(tables):

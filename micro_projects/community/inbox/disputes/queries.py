@@ -47,7 +47,6 @@ class OwnRecord:
 
     @property
     def examiner(self) -> str:
-        """The public name of whoever answered it."""
         if not (self.dispute and self.dispute.answered_by):
             return ""
         ids = filter(None, (self.dispute.proposed_by, self.dispute.answered_by))
@@ -73,7 +72,6 @@ class OwnRecord:
 
     @property
     def text(self) -> str:
-        """The notification, in the reader's language."""
         return format_message(_(self.letter.msgid), self.facts, language())
 
 

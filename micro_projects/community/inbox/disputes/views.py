@@ -50,14 +50,12 @@ def name_phone_members() -> dict[int, str]:
 @bp.get("/letters/own")
 @allow("letters.dispute")
 def show_own_records() -> str:
-    """List what was recorded in the reader's name, with any dispute and its answer."""
     return render_template("community/own_records.html")
 
 
 @bp.post("/letters/<int:number>/dispute")
 @allow("letters.dispute")
 def dispute_record(number: int) -> ResponseReturnValue:
-    """Dispute one of those records."""
     with begin_write() as at:
         found = (record for record in readers.list_readable_records() if record.letter.id == number)
         actions.dispute_record(actions.DISPUTER, require_found(next(found, None), NO_LETTER), at)
@@ -78,7 +76,6 @@ def dismiss_records() -> ResponseReturnValue:
 @bp.post("/roll/dispute")
 @allow("people.roll_check")
 def dispute_flat() -> ResponseReturnValue:
-    """Say that the wrong number of adults is listed at the user's flat."""
     with begin_write() as at:
         actions.dispute_flat(get_actor(), at)
     return redirect(url_for("letters.show_own_records"), 303)

@@ -33,10 +33,7 @@ COLLEAGUE_STANDS_IN = N_(
 def name_substitute(
     by: Actor, place: Place, purpose: Purpose, person_id: int, until_on: date, now: datetime
 ) -> Substitution:
-    """Lend a role in one area from today until `until_on`, and publish that.
-
-    Raises `Refused` unless a substitute is needed and this person can then really act.
-    """
+    """Lend a role in one area until `until_on` and publish that, if the person can then really act."""
     permit(by, "substitution.appoint", place.id, place.path)
     require(person_id != by.id, leave_rules.NOT_ONESELF)
     opening = require_found(queries.find_opening(by, place, purpose, now), leave_rules.NOT_NEEDED)

@@ -45,10 +45,7 @@ class Opening:
 
 
 def find_opening(by: Actor, place: Place, purpose: Purpose, now: datetime) -> Opening | None:
-    """Return the opening that `by` can fill, or None if no substitute is needed.
-
-    Raises `Refused` (403) if somebody else must name the substitute.
-    """
+    """Return the opening that `by` can fill, or None if no substitute is needed."""
     step = None
     if purpose.step:
         step = _find_stuck_step(by, place, purpose, now)

@@ -54,9 +54,7 @@ def require_help(by: Actor, place: Place, person_ids: Collection[int], now: date
 
 
 def put_in_force(by: Actor, place_id: int, drawn: dict[int, str], now: datetime) -> None:
-    """Activate plaintext codes (by person id) without a permission check, cancelling earlier ones; for initial
-    setup and the CLI.
-    """
+    """Replace earlier codes with these plaintext ones, with no permission check (setup and CLI)."""
     store_codes(
         by, place_id, {person_id: activation_queries.mac(code) for person_id, code in drawn.items()}, now
     )
@@ -71,11 +69,7 @@ def store_codes(
     channels: Mapping[int, str] | None = None,
     life: timedelta = activation_rules.LIFE,
 ) -> list[Activation]:
-    """Store and return activation codes, given as keyed hashes by person id, cancelling earlier ones and writing
-    audit entries.
-
-    `channels` gives the delivery channel of those not printed.
-    """
+    """Replace earlier codes with these keyed hashes and audit it; `channels` is for unprinted ones."""
     revocation.end_codes(list(macs), now)
     activations = [
         Activation(
@@ -156,9 +150,7 @@ def require_enrolment(by: Actor, account: Account, place_id: int, now: datetime)
 def set_credentials(
     person_id: int, login: str, password_hash: str, now: datetime, *, keep_two_step: bool = False
 ) -> Account:
-    """Set the password of a person whose identity was verified, creating the account with `login` if needed, and
-    return it.
-    """
+    """Set the password, creating the account if needed, for a person whose identity was verified."""
     revocation.end_codes([person_id], now)
     account = db.session.get(Account, person_id)
     if account is None:
@@ -176,10 +168,7 @@ def set_credentials(
 
 
 def _choose_login(requested: str, account: Account | None) -> str:
-    """Return the requested login; if it is blank, the existing one or a random number.
-
-    Raises `Refused` if it is invalid or taken.
-    """
+    """A blank login means the existing one, or else a random number."""
     if not requested.strip():
         return account.login if account else generate_numeric_login()
     name = activation_rules.require_login(requested)
@@ -188,7 +177,6 @@ def _choose_login(requested: str, account: Account | None) -> str:
 
 
 def generate_numeric_login() -> str:
-    """Return a random six-digit login that is not taken."""
     while True:
         number = str(secrets.randbelow(900_000) + 100_000)
         if not queries.login_taken(number):

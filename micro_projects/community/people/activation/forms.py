@@ -10,8 +10,6 @@ from micro_projects.web.forms import Form, at_most, required
 
 
 class ActivationCode(Form):
-    """Form for entering an activation code."""
-
     code = StringField(
         _l("激活码"),
         [required(_l("请输入激活单或短信中的激活码。")), at_most(60)],
@@ -21,8 +19,6 @@ class ActivationCode(Form):
 
 
 class ChoosePassword(Form):
-    """Form for choosing a password."""
-
     password = PasswordField(
         _l("新密码（至少 12 个字符）"),
         [required(_l("请填写密码。")), at_most(256)],
@@ -33,8 +29,6 @@ class ChoosePassword(Form):
 
 
 class ChooseAccount(ChoosePassword):
-    """Form for choosing a login and a password."""
-
     login = StringField(
         _l("账号"),
         [at_most(80)],
@@ -43,10 +37,7 @@ class ChooseAccount(ChoosePassword):
 
 
 class PrintSlips(Form):
-    """Form for issuing codes to a group (`who`).
-
-    `seen` is the newest activation id shown, so a double click issues them once.
-    """
+    """`seen` is the newest activation id shown, so a double click issues the codes only once."""
 
     who = HiddenField()
     seen = HiddenField()

@@ -30,16 +30,13 @@ def send(by: Actor, place: Place, person_ids: Collection[int], now: datetime, *,
 
 
 def batch_waiting_residents(place: Place, now: datetime) -> list[list[int]]:
-    """Return the ids of residents who need an activation code and can be reached by message, in batches of one
-    transaction each.
-    """
+    """Return the ids of reachable residents who need a code, in batches of one transaction each."""
     return _split_into_batches(
         [person.person_id for person in queries.residents(place.id, now, None, by_message=True)]
     )
 
 
 def _split_into_batches(person_ids: list[int]) -> list[list[int]]:
-    """Split person ids into batches of one transaction each."""
     return [person_ids[start : start + rules.AT_ONCE] for start in range(0, len(person_ids), rules.AT_ONCE)]
 
 
@@ -53,9 +50,7 @@ def send_to_waiting(by: Actor, place: Place, person_ids: Sequence[int], now: dat
 
 
 def batch_waiting_officials(by: Actor, place: Place, now: datetime) -> list[list[int]]:
-    """Return the ids of role holders who need an activation code, can be reached by message and may be given one by
-    `by`, in batches.
-    """
+    """Return, in batches, the ids of reachable role holders who need a code that `by` may issue."""
     permit(by, "people.print_slips", place.id, place.path)
     return _split_into_batches(
         list(queries.reached_by(_list_ids_needing_code(queries.own_officials(by, place.path, now))))
@@ -69,9 +64,7 @@ def send_to_officials(by: Actor, place: Place, person_ids: Sequence[int], now: d
 
 
 def _list_ids_needing_code(officials: Sequence[queries.PersonWithoutAccount]) -> list[int]:
-    """Return the person ids of the role holders who have neither a valid activation code nor a recent delivery
-    failure.
-    """
+    """Leave out role holders who have a valid code or a recent delivery failure."""
     return [official.person_id for official in officials if not (official.slip_until or official.undelivered)]
 
 
@@ -89,9 +82,7 @@ def _issue_and_send_codes(
     waited_for: bool,
     lifetime: timedelta,
 ) -> int:
-    """Issue activation codes valid for `lifetime`, queue them for the people who can be reached by message, and return
-    the count. Raises `Refused` if nobody can.
-    """
+    """Queue codes for the people who can be reached by message, and return the count."""
     channels = queries.reached_by(list(person_ids))
     require(channels, rules.NOT_REACHED)
     new_codes = actions.generate_codes(channels)

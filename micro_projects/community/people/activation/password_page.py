@@ -22,10 +22,7 @@ NEXT = "after_activation"
 
 
 def handle_password_page(person_id: int, choose: Callable[[str, str], Account]) -> ResponseReturnValue:
-    """Show and process the form for a password, and a login if the account is new; then sign the user in.
-
-    `choose(login, password_hash)` saves them and returns the account.
-    """
+    """`choose(login, password_hash)` saves both and returns the account, which is then signed in."""
     account = db.session.get(Account, person_id)
     has_password = account is not None and bool(account.password_hash)
     form = ChoosePassword() if has_password else ChooseAccount(login=account.login if account else "")

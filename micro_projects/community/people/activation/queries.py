@@ -26,12 +26,10 @@ from micro_projects.web.formatting import ZONE
 
 
 def mac(code: str) -> bytes:
-    """Return the keyed hash under which a plaintext code is stored."""
     return queries.vault().index("activation", code)
 
 
 def find_by_code(code: str) -> Activation | None:
-    """Return the activation for a normalised plaintext code, or None."""
     return db.session.scalar(select(Activation).where(Activation.mac == mac(code)))
 
 
@@ -56,10 +54,7 @@ class PersonWithoutAccount(NamedTuple):
 def officials(
     path: str, now: datetime, limit: int | None = None, *, among: Sequence[int] | None = None
 ) -> list[PersonWithoutAccount]:
-    """Return the role holders without an account in or below the area at `path`, each once with their first role.
-
-    `among` restricts the result to these person ids.
-    """
+    """Return role holders without an account, each once with their first role; `among` limits ids."""
     query = (
         select(
             Person.id,
@@ -88,10 +83,7 @@ def officials(
 
 
 def officials_without_code(path: str, now: datetime, *, on_paper: Select[int] | Sequence[int] = ()) -> int:
-    """Return how many role holders in or below the area have neither an account nor a valid activation code.
-
-    `on_paper` gives the person ids of contractors who need no account.
-    """
+    """Count those with no account or valid code; `on_paper` gives contractors who need no account."""
     query = (
         select(func.count(RoleHolding.person_id.distinct()))
         .join(Place, Place.id == RoleHolding.place_id)
@@ -146,7 +138,6 @@ class ActivationCounts(NamedTuple):
 
 
 def resident_count(place_id: int, now: datetime) -> ActivationCounts:
-    """Count a community's residents without an account, by activation status."""
     has_no_code = Activation.id.is_(None)
     query = _select_residents_without_account(
         now,
@@ -164,10 +155,7 @@ def open_channels() -> list[str]:
 
 
 def reached_by(person_ids: Sequence[int], among: Collection[str] | None = None) -> dict[int, str]:
-    """Return the preferred channel by person id, omitting unreachable people; one query per 500.
-
-    `among` lists the channels to consider, by default those private enough for codes.
-    """
+    """Return each reachable person's channel of those `among`, by default those private enough."""
     channels = [channel for channel in open_channels() if channel in (among or rules.CODES_GO_BY)]
     kinds = [ADDRESSES[channel] for channel in channels]
     kinds_by_person: dict[int, set[str]] = {}
@@ -187,13 +175,11 @@ def reached_by(person_ids: Sequence[int], among: Collection[str] | None = None) 
 
 
 def last_code(person_id: int) -> Activation | None:
-    """Return a person's newest activation, or None."""
     query = select(Activation).where(Activation.person_id == person_id).order_by(Activation.id.desc())
     return db.session.scalar(query.limit(1))
 
 
 def an_address(kinds: Sequence[str]) -> ColumnElement[bool]:
-    """Return the condition that a `PersonSecret` is a stored address of one of these kinds."""
     return and_(PersonSecret.kind.in_(kinds), PersonSecret.ciphertext.is_not(None))
 
 
@@ -205,7 +191,6 @@ def _can_reach(now: datetime) -> ColumnElement[bool]:
 
 
 def _has_recent_delivery_failure(now: datetime) -> ColumnElement[bool]:
-    """Return the condition that a code message to the person recently failed."""
     other = get_alias(Activation, "undelivered")
     query = select(other.id).where(other.person_id == Person.id, other.undelivered_at > now - LIFE)
     return query.exists()
@@ -247,9 +232,7 @@ def ties(person_ids: Sequence[int], now: datetime) -> dict[int, Ties]:
 
 
 def helped_by(by: Actor, path: str, person_ids: Sequence[int], now: datetime) -> set[int]:
-    """Return those of the people whose account access `by` may restore, as a worker or administrator of the area at
-    `path`.
-    """
+    """Return those whose access `by` may restore, as a worker or administrator at `path`."""
     barred_ids = _find_barred(by, path, now) if person_ids else set()
     person_ids = [person_id for person_id in person_ids if person_id not in barred_ids]
     if by.holds(frozenset({"admin"}), queries.list_ancestor_paths(path)[0]):
@@ -277,9 +260,7 @@ def _find_barred(by: Actor, path: str, now: datetime) -> set[int]:
 
 
 def in_office_beyond(by: Actor, path: str, person_ids: Sequence[int], now: datetime) -> set[int]:
-    """Return those of the people, on or joining the roll at `path`, who hold a role that puts their account beyond
-    the authority of `by`.
-    """
+    """Return those who hold a role that puts their account beyond the authority of `by`."""
     all_ties = ties(person_ids, now).items()
     return {
         person_id
@@ -289,9 +270,7 @@ def in_office_beyond(by: Actor, path: str, person_ids: Sequence[int], now: datet
 
 
 def administered(by: Actor, person_id: int) -> bool:
-    """Return whether `by` administers every area where the person was ever on a roll or held a role (if none, the
-    district).
-    """
+    """`by` must administer every area where they ever had an entry or role (if none, the district)."""
     places = list_past_and_present_places(person_id) or db.session.scalars(
         select(Place).where(Place.parent_id.is_(None))
     )
@@ -307,7 +286,6 @@ def list_past_and_present_places(person_id: int) -> Sequence[Place]:
 
 
 def of_tokens(tokens: Sequence[str]) -> dict[int, str]:
-    """Return the known person tokens among `tokens`, keyed by person id."""
     return {
         row[0]: row[1]
         for row in db.session.execute(select(Person.id, Person.token).where(Person.token.in_(tokens)))
@@ -327,7 +305,6 @@ def without_account() -> ColumnElement[bool]:
 
 
 def _has_valid_code(now: datetime, person_id: InstrumentedAttribute[int] = Person.id) -> ColumnElement[bool]:
-    """Return the join condition for a person's currently valid activation code."""
     return and_(
         Activation.person_id == person_id,
         Activation.used_at.is_(None),
@@ -344,9 +321,7 @@ class SlipAddress(NamedTuple):
 
 
 def whereabouts(person_ids: Sequence[int], now: datetime) -> dict[int, SlipAddress]:
-    """Return where to hand each person their activation slip (role and area, else household), by person id; two
-    queries per 500.
-    """
+    """Return where to hand each person their slip: role and area, else household."""
     addresses: dict[int, SlipAddress] = {}
     for start in range(0, len(person_ids), 500):
         batch = person_ids[start : start + 500]
@@ -365,7 +340,6 @@ def whereabouts(person_ids: Sequence[int], now: datetime) -> dict[int, SlipAddre
 
 
 def _is_current_or_future_term(now: datetime) -> ColumnElement[bool]:
-    """Return the condition that a role's term is current or in the future."""
     return or_(RoleHolding.until_on.is_(None), RoleHolding.until_on > now.astimezone(ZONE).date())
 
 

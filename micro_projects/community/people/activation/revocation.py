@@ -36,10 +36,7 @@ _BATCH_SIZE = 500
 
 
 def end_codes(person_ids: Sequence[int], now: datetime, *only: ColumnElement[bool]) -> None:
-    """Cancel these people's unused activation codes that match the conditions `only`.
-
-    The caller writes the audit entry.
-    """
+    """Cancel the unused codes that match `only`. The caller writes the audit entry."""
     for start in range(0, len(person_ids), _BATCH_SIZE):
         db.session.execute(
             update(Activation)
@@ -55,9 +52,7 @@ def end_codes(person_ids: Sequence[int], now: datetime, *only: ColumnElement[boo
 
 
 def end_sent(person_ids: Sequence[int], kinds: Sequence[str], now: datetime) -> None:
-    """Cancel these people's unused activation codes that were sent to an address of one of these `kinds` (phone,
-    mail, wecom); printed slips stay valid.
-    """
+    """Cancel unused codes sent to these `kinds` (phone, mail, wecom); printed slips stay valid."""
     channels = [channel for channel, kind in ADDRESSES.items() if kind in kinds]
     end_codes(person_ids, now, Activation.channel.in_(channels))
 
@@ -88,9 +83,7 @@ def after_new_role(person_id: int, now: datetime) -> None:
 
 
 def _revoke_code_if_unauthorized(person_id: int, now: datetime) -> bool:
-    """Cancel the person's activation code if its issuer has no authority over their account any more; return
-    whether an unexpired code was cancelled.
-    """
+    """Cancel a code whose issuer lost authority over the account; return whether it was unexpired."""
     code = activation_queries.last_code(person_id)
     if code is None or code.used_at or code.ended_at:
         return False
@@ -174,9 +167,7 @@ def _list_covering_admins(person_id: int, now: datetime) -> list[queries.Holder]
 
 
 def _notify_new_code_needed(person_id: int, to_owner: str, to_helpers: str, now: datetime) -> None:
-    """Notify the person that they need a new activation code and, if they cannot sign in, the nearest
-    administrators too. `to_owner` and `to_helpers` are the message ids.
-    """
+    """Tell the person (`to_owner`) and, if they cannot sign in, administrators (`to_helpers`)."""
     people_hookspecs.notify_people.emit([person_id], build_message(to_owner), "/activate", now, at_once=True)
     if activation_queries.logins([person_id]):
         return
@@ -190,9 +181,7 @@ def _notify_new_code_needed(person_id: int, to_owner: str, to_helpers: str, now:
 
 
 def before_new_phones(indexes: Mapping[int, bytes | None], now: datetime) -> list[int]:
-    """Before phone numbers (blind index by person id) are written, cancel codes sent to the old ones; return the
-    ids whose number changes.
-    """
+    """Cancel codes sent to the old numbers, and return the ids of those whose number changes."""
     ids = list(indexes)
     unchanged_ids: set[int] = set()
     for start in range(0, len(ids), _BATCH_SIZE):

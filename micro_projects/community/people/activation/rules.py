@@ -99,8 +99,6 @@ _LOGIN = re.compile(r"[^\W_][\w.@+\-]{1,79}")
 
 
 class Code(Protocol):
-    """The validity fields of a stored activation code."""
-
     @property
     def expires_at(self) -> datetime: ...
     @property
@@ -117,7 +115,6 @@ def require_typed(typed: str) -> str:
 
 
 def require_in_force(code: Code, now: datetime) -> None:
-    """Raise `Refused` if the activation code is used, cancelled or expired."""
     require(code.used_at is None, USED)
     require(code.ended_at is None, ENDED)
     require(now < code.expires_at, EXPIRED)

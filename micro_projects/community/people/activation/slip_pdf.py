@@ -30,10 +30,7 @@ _PEOPLE_PER_SLIP = 3
 
 
 def slips(place: Place, drawn: Mapping[int, str], now: datetime, *, by_household: bool = False) -> bytes:
-    """Render a PDF of activation slips for `drawn` (plaintext codes by person id), in that order. Four queries.
-
-    The audit entry for issuing the codes accounts for decrypting the names.
-    """
+    """`drawn` holds plaintext codes by person id; their issue's audit entry covers decrypting names."""
     names = queries.secrets(list(drawn), "name")
     logins = activation_queries.logins(list(drawn))
     addresses = activation_queries.whereabouts(list(drawn), now)
@@ -68,7 +65,6 @@ def _format_address_line(address: activation_queries.SlipAddress | None) -> str:
 
 
 def _build_slip_data(name: str, login: str, code: str) -> dict[str, Any]:
-    """Return the template data for one activation slip."""
     grouped = base32.grouped(code, GROUP)
     lead = _("请凭本单设置新密码。您的账号是 %(login)s。", login=login) if login else ""
     # A URL fragment is not sent to the server, so the code stays out of logs.
@@ -82,7 +78,6 @@ def _build_slip_data(name: str, login: str, code: str) -> dict[str, Any]:
 
 
 def _build_instructions(now: datetime) -> dict[str, Any]:
-    """Return the instruction texts printed on every account activation slip, as template data."""
     display_url = readable(f"{current_app.extensions['settings'].base_url}{ADDRESS}").partition("://")[2]
     return {
         "purpose": _("民生微实事：社区的事由居民提议、商量、决定，花的每一笔钱都可查。"),

@@ -26,16 +26,13 @@ from micro_projects.web.transactions import begin_form_write, begin_write
 @bp.get("/people/<place>/slips")
 @allow("people.print_slips")
 def slips(place: str) -> ResponseReturnValue:
-    """Show who has no account yet: role holders by name, residents as counts."""
     return _render_slips_page(_get_permitted_place(place))
 
 
 @bp.post("/people/<place>/slips")
 @allow("people.print_slips")
 def print_slips(place: str) -> ResponseReturnValue:
-    """Issue codes for the next batch of role holders or residents, and return their slips as a PDF that is not
-    stored.
-    """
+    """Issue codes for the next batch, and return their slips as a PDF that is not stored."""
     area = _get_permitted_place(place)
     form = PrintSlips()
     try:
@@ -74,9 +71,7 @@ def print_slip(place: str, token: str) -> ResponseReturnValue:
 @bp.post("/people/<place>/codes")
 @allow("people.print_slips")
 def send_codes(place: str) -> ResponseReturnValue:
-    """Send activation codes to all reachable residents or role holders without an account, in several short
-    transactions.
-    """
+    """Send codes to everyone reachable without an account, in several short transactions."""
     area = _get_permitted_place(place)
     form = PrintSlips()
     sent_count = 0
@@ -124,9 +119,7 @@ def sent_code(place: str, token: str) -> str:
 
 
 def issue_slips_pdf(place: Place, person_ids: Sequence[int], *, by_household: bool = False) -> Response:
-    """Issue codes for these people and return their slips as a PDF response, rendered before the write lock is
-    taken.
-    """
+    """The PDF is rendered before the write lock is taken."""
     require(person_ids, activation_rules.NO_SLIPS)
     new_codes = actions.generate_codes(person_ids)
     actions.require_help(get_actor(), place, new_codes, now())
@@ -140,7 +133,6 @@ def issue_slips_pdf(place: Place, person_ids: Sequence[int], *, by_household: bo
 
 
 def _render_slips_page(place: Place, extra: Sequence[str] = ()) -> str:
-    """Render the activation slips page with the error lines `extra`."""
     administers = may(get_actor(), "people.give_role", place.id, place.path)
     officials = activation_queries.own_officials(get_actor(), place.path, now()) if administers else []
     waiting = [
@@ -162,7 +154,6 @@ def _render_slips_page(place: Place, extra: Sequence[str] = ()) -> str:
 
 
 def _get_permitted_place(code: str) -> Place:
-    """Return the area with this code. Raises `Refused` (403) unless the user may issue activation codes there."""
     place = place_queries.place(code)
     require(may(get_actor(), "people.print_slips", place.id, place.path), NOT_ALLOWED)
     return place

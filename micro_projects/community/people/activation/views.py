@@ -70,10 +70,7 @@ def is_anothers_invitation(slip: Activation) -> bool:
 
 
 def _look_up_code(raw_code: str) -> Activation | PersonRequest:
-    """Return the valid activation or the tracked request for a typed code, else raise `Refused`.
-
-    Only wrong codes are rate-limited.
-    """
+    """Return the valid activation or the tracked request. Only wrong codes are rate-limited."""
     code = activation_rules.require_typed(raw_code)
     slip = activation_queries.find_by_code(code)
     if slip is None:
@@ -86,9 +83,6 @@ def _look_up_code(raw_code: str) -> Activation | PersonRequest:
 
 
 def _record_wrong_code(address: str) -> Refused:
-    """Record a wrong activation code from this IP address and return the error to raise: unknown code or rate
-    limit.
-    """
     limits = {f"slip|{address}": activation_rules.TRIES, "slip": activation_rules.ALL_TRIES}
     keys = {queries.vault().index("attempt", key): limit for key, limit in limits.items()}
     at = now()
@@ -106,12 +100,10 @@ def _record_wrong_code(address: str) -> Refused:
 @bp.route("/activate/password", methods=["GET", "POST"])
 @allow("people.activate")
 def choose_password() -> ResponseReturnValue:
-    """Let the holder of a just-entered code choose a password, and a login if the account is new."""
     slip = _get_session_activation()
     origin = queries.vault().index("origin", request.remote_addr or "").hex()[:16]
 
     def redeem_code(login: str, password_hash: str) -> Account:
-        """Redeem the activation code with this login and password hash, and return the account."""
         with begin_write() as at:
             return activation_actions.activate(
                 activation_actions.HOLDER, slip.id, login, password_hash, at, origin=origin
@@ -121,10 +113,7 @@ def choose_password() -> ResponseReturnValue:
 
 
 def _get_session_activation() -> Activation:
-    """Return the activation whose code this session entered.
-
-    Raises `Refused` if that timed out or it is no longer valid.
-    """
+    """Return the activation whose code this session entered, unless it timed out or is invalid."""
     slip_id, since = session.get(TICKET) or (0, "")
     slip = require_found(db.session.get(Activation, slip_id), activation_rules.TICKET_OVER)
     entered_at = datetime.fromisoformat(since)  # a restored database may reuse the id for a later code
@@ -139,6 +128,5 @@ def _get_session_activation() -> Activation:
 @bp.get("/activate/done")
 @allow("people.account")
 def activated() -> str:
-    """Show the newly activated user their login, to write down."""
     login = db.session.get_one(Account, get_actor().id).login
     return render_template("community/people/activation/done.html", login=login)

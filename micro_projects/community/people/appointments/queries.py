@@ -33,8 +33,6 @@ from micro_projects.web.formatting import ZONE
 
 
 class PendingAppointment(NamedTuple):
-    """An undecided appointment with its area and the public names of its two people."""
-
     appointment: Appointment
     place: Place
     name: str
@@ -54,7 +52,6 @@ class PendingAppointment(NamedTuple):
 
 
 def list_pending() -> list[PendingAppointment]:
-    """Return the installation's undecided appointments, by area."""
     return [PendingAppointment(*row) for row in db.session.execute(*_select_pending())]
 
 

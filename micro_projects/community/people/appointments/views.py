@@ -21,7 +21,6 @@ from micro_projects.web.preview import publish
 @bp.route("/appointments", methods=["GET", "POST"])
 @allow("people.confirm_role")
 def review_appointments() -> ResponseReturnValue:
-    """List the appointments around the user's offices, and confirm or decline the ticked ones."""
     ids = request.form.getlist("appointment", int)
     confirm = request.form.get("choice") != "decline"
     return handle_form(

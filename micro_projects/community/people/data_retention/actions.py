@@ -34,10 +34,7 @@ def forget_contacts(by: Actor, now: datetime) -> None:
 
 
 def close_account(by: Actor, now: datetime) -> None:
-    """Close the actor's account and delete their contacts; the roll entry stays.
-
-    Raises `Refused` if they hold a role.
-    """
+    """The actor's contacts are deleted too, but their roll entry stays."""
     permit(by, "people.close_account", 0, "")
     require(not by.bound_by, rules.HOLDS_OFFICE)
     _clear_account_access(by.id, now)
@@ -45,19 +42,13 @@ def close_account(by: Actor, now: datetime) -> None:
 
 
 def close_account_for(by: Actor, place: Place, person_id: int, now: datetime) -> None:
-    """Close the account of someone who died or left.
-
-    Raises `Refused` unless `by` administers all of the person's past areas and the person has no roll entry or
-    role.
-    """
+    """Close the account of someone who died or left, and so has no roll entry or role."""
     require_closable(by, place, person_id, now)
     close_account_unchecked(by, place, person_id, now)
 
 
 def require_closable(by: Actor, place: Place, person_id: int, now: datetime) -> None:
-    """Raise `Refused` unless `by` administers all of the person's past areas and the person has no roll entry or
-    role.
-    """
+    """`by` must administer all past areas of the person, who must have no roll entry or role."""
     permit(by, "people.close_account_for", place.id, place.path)
     require(administered(by, person_id), rules.NOT_OF_HERE)
     require(is_gone(person_id, now), rules.STILL_HERE)

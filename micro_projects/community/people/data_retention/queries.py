@@ -29,9 +29,7 @@ def was_closed(person_id: int) -> bool:
 
 
 def select_forgotten(left: Moment, on: Day) -> Select[int, datetime | None]:
-    """Select (person id, removal time) for those who left their last roll by `left`, had no role after `on` and
-    have no active account.
-    """
+    """Select who left their last roll by `left`, with no role after `on` and no active account."""
     entry = aliased(RollEntry)
     other = aliased(RollEntry)
     later = exists().where(
@@ -54,9 +52,7 @@ def select_forgotten_staff(on: Day) -> Select[int]:
 
 
 def _build_erasable_conditions(on: Day) -> tuple[ColumnElement[bool], ...]:
-    """Return the SQL conditions that a person's data is not yet erased and no longer needed: no active account, and
-    no role after `on` (contractors are kept three years longer).
-    """
+    """Erasing needs no active account and no role after `on`; contractors are kept 3 years longer."""
     is_recent_contractor = (RoleHolding.role == "contractor") & (RoleHolding.until_on > on - FIRMS_LONGER)
     office = exists().where(
         RoleHolding.person_id == PersonKey.person_id,

@@ -40,7 +40,6 @@ NOT_OF_HERE = Refusal(
 
 
 def build_is_erased_sql(person_id: str) -> str:
-    """Return trigger SQL that is true if the person with the id in this expression has been erased."""
     return (
         f"EXISTS (SELECT 1 FROM person_key k WHERE k.person_id = {person_id} AND k.destroyed_at IS NOT NULL)"  # noqa: S608 # nosec B608 - ours
     )

@@ -18,8 +18,6 @@ from micro_projects.web.formatting import ZONE
 
 
 class NamedReport(NamedTuple):
-    """A report with its area and the public name of the person whom it is about."""
-
     row: DeathReport
     place: Place
     name: str
@@ -33,13 +31,11 @@ def is_deceased(person_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
 
 
 def load_deceased(person_ids: Collection[int]) -> dict[int, str]:
-    """Return the public names of those of the people who have died, by id."""
     query = select(Person.id, Person.public_name).where(Person.id.in_(person_ids), is_deceased(Person.id))
     return {row[0]: row[1] for row in db.session.execute(query)}
 
 
 def list_open() -> list[NamedReport]:
-    """Return the installation's undecided reports and confirmed deaths, newest first."""
     return [NamedReport(*row) for row in db.session.execute(*_select_open())]
 
 
@@ -55,12 +51,10 @@ def _select_open() -> Executable:
 
 
 def find_undecided(person_id: int) -> DeathReport | None:
-    """Return the report about a person that awaits a second office holder."""
     return db.session.scalar(select(DeathReport).filter_by(person_id=person_id, decided_at=None))
 
 
 def list_remaining_terms(person_id: int, now: datetime) -> Sequence[RoleHolding]:
-    """Return a person's present and future terms, earliest first."""
     today = now.astimezone(ZONE).date()
     lasts = (RoleHolding.until_on > today) & (RoleHolding.until_on > RoleHolding.from_on)
     query = select(RoleHolding).filter_by(person_id=person_id).where(RoleHolding.until_on.is_(None) | lasts)

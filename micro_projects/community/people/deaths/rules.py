@@ -55,10 +55,7 @@ REPORTER_TOO_NEW = Refusal(
 def find_confirmers(
     staff: Iterable[Actor], path: str, *, person_id: int, reporter_id: int, unproven: Collection[int]
 ) -> frozenset[int]:
-    """Return who of `staff` may confirm a report in the area at `path`.
-
-    A lower level never removes its own supervisors, unless nobody else holds office at theirs.
-    """
+    """A lower level never removes its own supervisors, unless nobody else holds office at theirs."""
     others = [
         colleague
         for colleague in staff

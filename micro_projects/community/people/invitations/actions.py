@@ -51,7 +51,6 @@ def issue_invitations(by: Actor, place: Place, count: int, now: datetime) -> lis
 
 
 def revoke_invitations(by: Actor, place: Place, now: datetime) -> None:
-    """Cancel all of a community's unused codes."""
     permit(by, "people.invite", place.id, place.path)
     unused = queries.list_valid(place.id, now)
     for invitation in unused:
@@ -143,10 +142,7 @@ def redeem_invitation(by: Actor, code: str, details: Details, now: datetime) -> 
 
 
 def reserve_account(by: Actor, place: Place, newcomer: Newcomer, login: str, now: datetime) -> int:
-    """Register a future role holder without an ID number and return their id. A slip activates the account.
-
-    An empty `login` becomes a number, which its holder can replace when activating.
-    """
+    """Register a future role holder, whom a slip activates; an empty `login` becomes a number."""
     permit(by, "people.add_account", place.id, place.path)
     person = db.session.get_one(Person, person_for(by, newcomer, now))
     if db.session.get(Account, person.id) is None:

@@ -19,14 +19,10 @@ _ELSEWHERE = "elsewhere"
 
 
 class InviteForm(Form):
-    """The number of codes to issue."""
-
     count = IntegerField(_l("邀请码数量"), [required(), NumberRange(1, MOST_AT_ONCE)], default=10)
 
 
 class JoinForm(Form):
-    """A resident's details, with or without an invitation code."""
-
     code = StringField(
         _l("邀请码"),
         [at_most(60)],
@@ -55,7 +51,6 @@ class JoinForm(Form):
         return combine_flat(building, self.household.data)
 
     def offer_buildings(self, buildings: Sequence[str]) -> None:
-        """Ask for one of these buildings and a door, if there are any."""
         if buildings:
             self.household.label.text = _("房号")
             self.building.choices = [

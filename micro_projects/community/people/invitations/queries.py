@@ -20,13 +20,11 @@ from micro_projects.kernel import base32
 
 
 def _select_valid(now: datetime) -> Select[ResidentInvitation]:
-    """Select the invitations that can still be used."""
     row = ResidentInvitation
     return select(row).where(row.used_at.is_(None), row.revoked_at.is_(None), row.expires_at > now)
 
 
 def find_valid(code: str, now: datetime) -> ResidentInvitation | None:
-    """Return the usable invitation with this code."""
     mac = activation_queries.mac(base32.normalize_code(code))
     return db.session.scalar(_select_valid(now).where(ResidentInvitation.mac == mac))
 
@@ -37,25 +35,21 @@ def is_invitation(mac: bytes) -> bool:
 
 
 def is_listed_as(person_id: int, name: str, household: str) -> bool:
-    """Return whether a person is on a roll with this name and flat."""
     entry = people_queries.entry_of(person_id)
     has_name = fold_name(people_queries.secret(person_id, "name") or "") == fold_name(name)
     return has_name and entry is not None and compare_flats(household, entry.household) is FlatMatch.SAME
 
 
 def list_valid(place_id: int, now: datetime) -> Sequence[ResidentInvitation]:
-    """Return a community's usable invitations."""
     return db.session.scalars(_select_valid(now).where(ResidentInvitation.place_id == place_id)).all()
 
 
 def count_used(place_id: int) -> int:
-    """Return how many of a community's codes admitted a resident or became an application."""
     query = select(func.count(ResidentInvitation.used_at)).where(ResidentInvitation.place_id == place_id)
     return (db.session.scalar(query) or 0) + _count_audit_entries(place_id, "people.spend_invitation")
 
 
 def has_imported_list(place_id: int) -> bool:
-    """Return whether a community has ever imported a list of its residents."""
     return _count_audit_entries(place_id, "people.import_roll") > 0
 
 

@@ -66,7 +66,6 @@ def show_invitations(place: str) -> ResponseReturnValue:
 @allow("people.invite")
 @ask_first(N_("已发放但尚未使用的邀请码将全部作废，无法恢复。"))
 def revoke_invitations(place: str) -> ResponseReturnValue:
-    """Cancel the codes that have not been used."""
     community = place_queries.community(place)
     return_url = url_for("people.show_invitations", place=place)
     clear_secret(return_url, now())
@@ -79,7 +78,6 @@ def revoke_invitations(place: str) -> ResponseReturnValue:
 
 
 def _render_invitations(place: Place, form: InviteForm, refused: Refused | None) -> ResponseReturnValue:
-    """Render the invitations page, with the codes that this session has just issued."""
     from micro_projects.web.pdf.render import draw_secret_qr_code
 
     permit(get_actor(), "people.invite", place.id, place.path)

@@ -13,7 +13,6 @@ from micro_projects.kernel.actor import Actor
 
 
 def format_holder(holder: Actor) -> str:
-    """Return a person's name with their roles."""
     return " · ".join([holder.name, *(_(label) for role, label in ROLES.items() if role in holder.roles)])
 
 

@@ -9,8 +9,6 @@ from micro_projects.web.forms import Form, required
 
 
 class LeaveForm(Form):
-    """Who is away from today, and when they return."""
-
     person = SelectField(_l("请假人员"), [required()], choices=[], validate_choice=False)
     until_on = DateField(_l("返岗日期"), [required()])
 

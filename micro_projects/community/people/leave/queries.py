@@ -41,7 +41,6 @@ def is_available(person_id: SQLColumnExpression[Any], today: date) -> ColumnElem
 
 
 def find_available(person_ids: Iterable[int | None], now: datetime) -> set[int]:
-    """Return those of the people who can act today, in at most one query."""
     ids = [person_id for person_id in person_ids if person_id is not None]
     return set(db.session.scalars(*_select_available(ids, now.astimezone(ZONE).date()))) if ids else set()
 
@@ -140,14 +139,11 @@ def find_former_holders(path: str, role: str, now: datetime) -> set[int]:
 
 
 def list_leaves(person_ids: Collection[int], now: datetime) -> Sequence[Leave]:
-    """Return these people's current periods of leave, the first to end first."""
     query = select(Leave).where(Leave.person_id.in_(person_ids), Leave.until_on > now.astimezone(ZONE).date())
     return db.session.scalars(query.order_by(Leave.until_on, Leave.id)).all()
 
 
 class ActingTerm(NamedTuple):
-    """A substitution with its role holding, area and substitute's name."""
-
     substitution: Substitution
     holding: RoleHolding
     place: Place
@@ -155,7 +151,6 @@ class ActingTerm(NamedTuple):
 
 
 def list_acting_terms(*conditions: ColumnElement[bool]) -> list[ActingTerm]:
-    """Return the substitutions that have not been ended and meet the conditions."""
     query = (
         select(Substitution, RoleHolding, Place, Person.public_name)
         .join(RoleHolding, RoleHolding.id == Substitution.holding_id)
@@ -167,7 +162,6 @@ def list_acting_terms(*conditions: ColumnElement[bool]) -> list[ActingTerm]:
 
 
 def list_acting_below(place: Place, now: datetime) -> list[ActingTerm]:
-    """Return today's substitutions in and below an area."""
     return list_acting_terms(
         in_or_below(Place.path, [place.path]), people_queries.in_force(now.astimezone(ZONE).date())
     )
@@ -188,6 +182,5 @@ def list_expired_terms(now: datetime) -> list[ActingTerm]:
 
 
 def get_acting_term(substitution_id: int) -> ActingTerm:
-    """Return a substitution that has not been ended. Raises `Refused` (404) if there is none."""
     terms = list_acting_terms(Substitution.id == substitution_id)
     return require_found(terms[0] if terms else None, rules.NO_SUBSTITUTION)

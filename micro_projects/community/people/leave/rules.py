@@ -95,10 +95,7 @@ def may_record_leave(by: Actor, holder: Actor) -> bool:
 
 
 def list_appointing_roles(role: str, path: str) -> tuple[str, ...]:
-    """Return the roles that may name a substitute for `role`, in the order in which they are asked.
-
-    In a district, a community does not choose who approves, pays or audits it.
-    """
+    """The order is that of asking. In a district, no community picks who approves, pays or audits it."""
     if _is_top_area(path):
         return APPOINTERS
     if role in _ABOVE_COMMUNITY:

@@ -16,7 +16,6 @@ label_task(ON_LEAVE, NC_("task", "返岗销假"), Button.RECORD)
 
 
 def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
-    """Return a link for reporting back if the actor is on leave."""
     paths = actor.paths(*rules.OFFICES)
     if not paths or not queries.list_leaves([actor.id], now):
         return []

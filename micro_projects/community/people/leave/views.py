@@ -23,7 +23,6 @@ from micro_projects.web.formatting import ZONE
 @bp.route("/people/<place>/leave", methods=["GET", "POST"])
 @allow("people.record_leave")
 def show_leave(place: str) -> ResponseReturnValue:
-    """Show who is away and who stands in, and record leave."""
     area = place_queries.place(place)
     form = LeaveForm()
     return handle_form(
@@ -39,7 +38,6 @@ def show_leave(place: str) -> ResponseReturnValue:
 @bp.post("/people/<place>/leave/end")
 @allow("people.end_leave")
 def end_leave(place: str) -> ResponseReturnValue:
-    """Record an office holder's return."""
     area = place_queries.place(place)
     token = request.form.get("person", "")
     return handle_form(
@@ -53,7 +51,6 @@ def end_leave(place: str) -> ResponseReturnValue:
 @bp.post("/people/<place>/substitutes/<int:number>/end")
 @allow("substitution.end")
 def end_substitution(place: str, number: int) -> ResponseReturnValue:
-    """End a substitute's term early."""
     area = place_queries.place(place)
     by = get_actor()
     keeps_access = by.holds_own(frozenset(rules.OFFICES), area.path)

@@ -25,10 +25,7 @@ NOT_THE_OWNER = N_("未能核实是本人申请。")
 
 
 def vouch_for_request(by: Actor, token: str, check_number: str, now: datetime) -> bool:
-    """Vouch for a request. The second colleague turns its tracking code, which neither sees, into an activation code.
-
-    Returns whether that happened.
-    """
+    """Return whether this second voucher made the tracking code (unseen by both) an activation code."""
     recovery = _get_recovery(by, token, now)
     request = recovery.request
     assert request.mac is not None and request.administrator_id is not None
@@ -56,7 +53,6 @@ def vouch_for_request(by: Actor, token: str, check_number: str, now: datetime) -
 
 
 def reject_request(by: Actor, token: str, now: datetime) -> None:
-    """Reject a request as the administrator or as a colleague."""
     recovery = _get_recovery(by, token, now)
     request = recovery.request
     require(by.id in {*recovery.vouchers, request.vouched_by, request.administrator_id}, rules.NOT_VOUCHER)

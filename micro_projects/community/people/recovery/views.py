@@ -20,7 +20,6 @@ from micro_projects.web.form_handling import handle_form
 @bp.route("/recoveries", methods=["GET", "POST"])
 @allow("people.vouch")
 def review_recoveries() -> ResponseReturnValue:
-    """List the requests for an administrator's account, and vouch for or reject one."""
     return handle_form(
         None, _decide_request, _render_page, lambda outcome: url_for("people.review_recoveries", done=outcome)
     )

@@ -46,10 +46,7 @@ LAPSED = N_("您申请的“%(what)s”因六十天内无人核对，未能办�
 
 
 def send_code(by: Actor, person_id: int, said: Newcomer, now: datetime) -> None:
-    """Send an activation code to the registered address of a resident whose details match the roll.
-
-    Raises `Refused` if they no longer match.
-    """
+    """Send the code to the registered address, if the resident's details still match the roll."""
     permit(by, "people.register", 0, "")
     entry = queries.entry_of(person_id)
     require(entry and request_queries.confirmed_by_roll(said, now) == person_id, activation_rules.TICKET_OVER)
@@ -96,10 +93,7 @@ def file_request(
 
 
 def require_confirmable(by: Actor, place: Place, request: PersonRequest, now: datetime) -> None:
-    """Raise `Refused` if `by` cannot confirm a resident's registration or correction request.
-
-    The page also uses this to decide whether to offer the button.
-    """
+    """The page also uses this to decide whether to offer the button."""
     permit(by, "people.decide_request", place.id, place.path)
     require(request.place_id == place.id, request_rules.NO_REQUEST)
     require(request.decided_at is None, request_rules.DECIDED)
@@ -137,7 +131,6 @@ def confirm(by: Actor, place: Place, request: PersonRequest, now: datetime) -> N
 
 
 def _to_resident_details(form_data: Mapping[str, str]) -> Details:
-    """Convert a request's form data to resident details."""
     return Details(
         form_data.get("name", ""),
         form_data.get("national_id", ""),

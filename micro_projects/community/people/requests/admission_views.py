@@ -55,7 +55,6 @@ def match_applicants(place: str) -> ResponseReturnValue:
 @bp.post("/c/<place>/admissions/confirm")
 @allow("people.decide_request")
 def confirm_applicants(place: str) -> ResponseReturnValue:
-    """Confirm the ticked applicants."""
     community = place_queries.community(place)
     form = PastedChat()
     chat = KeptChat(form.lines.data or "", is_reviewed=True)

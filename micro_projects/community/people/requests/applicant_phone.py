@@ -37,7 +37,6 @@ class HeldApplication(NamedTuple):
 
     @property
     def waits(self) -> bool:
-        """Whether it is still undecided."""
         return self.application.request.decided_at is None
 
     @property
@@ -63,7 +62,6 @@ def _is_of_use(held: HeldApplication) -> bool:
 
 
 def drop_application(dropped: HeldApplication) -> None:
-    """Remove an application from the cookie."""
     others = [held.code for held in list_held() if held.code != dropped.code and _is_of_use(held)]
     _store_codes(others, dropped.next_page, dropped.policy)
 

@@ -153,7 +153,6 @@ def start_activation(activation: Activation, next_page: str) -> str:
 @bp.post("/join/withdraw")
 @allow("people.register")
 def withdraw_application() -> ResponseReturnValue:
-    """Withdraw this phone's application, so that a mistyped one can be made again."""
     held = applicant_phone.find_held()
     if held is not None and held.waits:
         with begin_write() as at:

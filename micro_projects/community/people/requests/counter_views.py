@@ -47,7 +47,6 @@ def person_requests(place: str) -> str:
 
 
 def render_waiting_page(community: Place, form: PastedChat, refused: Refused | None) -> str:
-    """Render a community's waiting requests, with the form for check numbers."""
     _get_permitted_community(community.code)
     waiting = [
         (pending, request_queries.decrypt_form_data(pending))
@@ -73,7 +72,6 @@ def render_waiting_page(community: Place, form: PastedChat, refused: Refused | N
 @bp.get("/c/<place>/requests/<token>")
 @allow("people.decide_request")
 def person_request(place: str, token: str) -> ResponseReturnValue:
-    """Show one request beside the person's current roll entry."""
     community = _get_permitted_community(place)
     return _render_request_page(community, request_queries.request_(token, community.id), RefuseRequest())
 
@@ -81,7 +79,6 @@ def person_request(place: str, token: str) -> ResponseReturnValue:
 def _render_request_page(
     place: Place, pending_request: PersonRequest, form: RefuseRequest, extra: list[str] | None = None
 ) -> str:
-    """Render the page for deciding a request, with the error lines `extra`."""
     if match := _find_match(place, pending_request):
         return _render_applicant_page(place, match, _build_applicant_form(match), form, extra)
     form_data = request_queries.decrypt_form_data(pending_request)
@@ -200,7 +197,6 @@ def _list_confirmation_obstacles(place: Place, pending_request: PersonRequest) -
 @bp.post("/c/<place>/requests/<token>/confirm")
 @allow("people.decide_request")
 def confirm_request(place: str, token: str) -> ResponseReturnValue:
-    """Confirm a resident's request and return to the list."""
     community = _get_permitted_community(place)
     if match := _find_match(community, request_queries.request_(token, community.id)):
         form = _build_applicant_form(match)
@@ -232,7 +228,6 @@ def confirm_request(place: str, token: str) -> ResponseReturnValue:
 @bp.post("/c/<place>/requests/<token>/refuse")
 @allow("people.decide_request")
 def refuse_request(place: str, token: str) -> ResponseReturnValue:
-    """Reject a resident's request with a reason and return to the list."""
     community = _get_permitted_community(place)
     form = RefuseRequest()
     return handle_form(
@@ -248,10 +243,7 @@ def refuse_request(place: str, token: str) -> ResponseReturnValue:
 
 
 def _get_permitted_community(code: str) -> Place:
-    """Return the community with this code.
-
-    Raises `Refused` (403) unless the user may decide its residents' account and correction requests.
-    """
+    """The user must be allowed to decide its residents' account and correction requests."""
     community = place_queries.community(code)
     require(may(get_actor(), "people.decide_request", community.id, community.path), NOT_ALLOWED)
     return community

@@ -14,8 +14,6 @@ _TEL = {"autocomplete": "tel", "inputmode": "tel"}
 
 
 class IdentityForm(Form):
-    """Form for the name, ID number and phone of someone registering or recovering an account."""
-
     name = StringField(
         _l("姓名"),
         [required(), at_most(40), CellValidator(cell_types.NAME)],
@@ -33,8 +31,6 @@ class IdentityForm(Form):
 
 
 class AddressForm(Form):
-    """Form for the community and household, for staff to confirm."""
-
     place = SelectField(_l("所在社区"), [required(_l("请选择社区。"))], choices=[])
     household = StringField(
         _l("楼栋和房号"),
@@ -45,8 +41,6 @@ class AddressForm(Form):
 
 
 class NewPhone(Form):
-    """Form for changing one's phone number, confirmed by the ID number."""
-
     phone = StringField(
         _l("新手机号"), [required(), at_most(40), CellValidator(cell_types.PHONE)], render_kw=_TEL
     )
@@ -69,8 +63,6 @@ class NewPhoneByPassword(Form):
 
 
 class PhoneCode(Form):
-    """Form for the verification code sent to the new phone."""
-
     code = StringField(
         _l("6 位短信验证码"),
         [required(), at_most(20)],
@@ -81,8 +73,6 @@ class PhoneCode(Form):
 
 
 class NewName(Form):
-    """Form for requesting a name correction."""
-
     name = StringField(
         _l("正确的姓名"),
         [required(), at_most(40), CellValidator(cell_types.NAME)],
@@ -92,8 +82,6 @@ class NewName(Form):
 
 
 class NewHousehold(Form):
-    """Form for requesting a change of household."""
-
     household = StringField(
         _l("现住楼栋和房号"),
         [required(), at_most(30), CellValidator(cell_types.HOUSEHOLD)],
@@ -120,8 +108,6 @@ class PastedChat(Form):
 
 
 class ConfirmApplicant(Form):
-    """Form for confirming one applicant as somebody on record, or as a new resident."""
-
     person = RadioField(_l("申请人是谁"), [required(_l("请选择一项。"))], choices=[])
     number = StringField(
         _l("六位核对号"),
@@ -133,7 +119,5 @@ class ConfirmApplicant(Form):
 
 
 class RefuseRequest(Form):
-    """Form for the reason for rejecting a request."""
-
     reason = StringField(_l("不予办理的原因（本人可见）"), [required(), at_most(200)])
     submit = SubmitField(_l("不予办理"))

@@ -78,10 +78,7 @@ def keep_action(
     words: Mapping[str, str],
     now: datetime,
 ) -> None:
-    """Keep a support, comment or proposal until the application is decided. A repeated one is kept once.
-
-    It has no audit entry yet, because staff must not learn what an applicant wants.
-    """
+    """Keep it once, until the decision, and unaudited: staff must not learn what an applicant wants."""
     permit(by, "people.ask_counter", 0, "")
     wrapped = require_found(application.request.wrapped, rules.DECIDED)
     kept = join_queries.list_pending_actions(application.id)
@@ -275,5 +272,4 @@ def claim_account(by: Actor, application: JoinApplication, token: str, now: date
 
 
 def forget_phones(person_id: int) -> None:
-    """Forget from which phones a person applied."""
     db.session.execute(update(JoinApplication).filter_by(person_id=person_id).values(phone_mac=None))

@@ -189,12 +189,10 @@ def _select_applications() -> Select[JoinApplication]:
 
 
 def find_by_code(code: str) -> JoinApplication | None:
-    """Return the application whose tracking code a phone holds."""
     return db.session.scalar(_select_applications().where(PersonRequest.mac == activation_queries.mac(code)))
 
 
 def list_waiting(place_id: int) -> Sequence[JoinApplication]:
-    """Return a community's undecided applications, oldest first."""
     query = _select_applications().where(
         PersonRequest.place_id == place_id, PersonRequest.decided_at.is_(None)
     )
@@ -211,7 +209,6 @@ def list_decided(place_id: int, before_id: int, limit: int) -> Sequence[JoinAppl
 
 
 def find_last_recovery(person_id: int) -> datetime | None:
-    """Return when a person's account was last recovered by the link."""
     query = select(func.max(PersonRequest.decided_at)).join(
         JoinApplication, JoinApplication.id == PersonRequest.id
     )
@@ -227,7 +224,6 @@ def list_last_actions(person_id: int) -> Sequence[PendingAction]:
 
 
 def list_pending_actions(application_id: int) -> Sequence[PendingAction]:
-    """Return what an applicant came to do, in order."""
     query = select(PendingAction).where(PendingAction.application_id == application_id)
     return db.session.scalars(query.order_by(PendingAction.id)).all()
 
@@ -244,7 +240,6 @@ def find_next_deadlines(now: datetime) -> dict[int, datetime]:
 
 
 def list_buildings(place_id: int) -> set[str]:
-    """Return the buildings in which somebody on a community's roll lives."""
     query = select(RollEntry.household).where(RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
     return {read_building(flat) for flat in db.session.scalars(query.distinct())} - {""}
 
@@ -341,7 +336,6 @@ def _list_flats_by_phone(
 
 
 def _load_homes(place_id: int) -> dict[int, str]:
-    """Return the flat of everybody on a roll, by person id."""
     query = select(RollEntry.person_id, RollEntry.household).where(
         RollEntry.place_id == place_id, RollEntry.removed_at.is_(None)
     )

@@ -114,10 +114,7 @@ class ChatLine(NamedTuple):
 
 
 def read_chat(pasted: str) -> list[ChatLine]:
-    """Return every check number of a chat's distinct lines, and the lines without one, but for a 接龙's heading.
-
-    Raises `Refused` if there are too many, or no number.
-    """
+    """Return the check numbers of the distinct lines, and the lines with none, bar a 接龙's heading."""
     texts = [
         text
         for row in _LOST_BREAK.sub("\n", normalize("NFKC", pasted)).splitlines()

@@ -22,8 +22,6 @@ from micro_projects.web.errors import format_refusal_lines
 
 @dataclass(frozen=True, slots=True)
 class KeptChat:
-    """What staff pasted."""
-
     lines: str
     is_reviewed: bool = False
     """Whether they have submitted their ticks. Whoever they left out is then never ticked for them again."""
@@ -47,7 +45,6 @@ def find_chat(place: Place) -> KeptChat | None:
 
 
 def render_chat(place: Place, chat: KeptChat, refused: Refused | None = None) -> str:
-    """Render the applicants of a chat beside the roll."""
     permit(get_actor(), "people.decide_request", place.id, place.path)
     is_voting = people_hookspecs.check_vote_under_way(place.id)
     return render_template(

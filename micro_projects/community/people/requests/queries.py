@@ -68,7 +68,6 @@ def is_known(person_id: int, said: IdentityDetails) -> bool:
 
 
 def has_id_number(person_id: int) -> bool:
-    """Return whether an ID number is registered for the person."""
     query = select(PersonSecret.id).where(
         PersonSecret.person_id == person_id, PersonSecret.kind == "national_id"
     )
@@ -76,14 +75,10 @@ def has_id_number(person_id: int) -> bool:
 
 
 def by_mac(mac: bytes) -> PersonRequest | None:
-    """Return the request with this tracking code hash, or None."""
     return db.session.scalar(select(PersonRequest).where(PersonRequest.mac == mac))
 
 
 def waiting(place_id: int, limit: int = rules.MOST_WAITING) -> Sequence[PersonRequest]:
-    """Return the residents' registration and correction requests that await a decision in a community, oldest
-    first.
-    """
     query = select(PersonRequest).where(
         PersonRequest.place_id == place_id, PersonRequest.decided_at.is_(None)
     )
@@ -91,14 +86,11 @@ def waiting(place_id: int, limit: int = rules.MOST_WAITING) -> Sequence[PersonRe
 
 
 def count(place_id: int) -> int:
-    """Return how many residents' registration and correction requests await a decision in a community."""
     query = select(func.count()).where(PersonRequest.place_id == place_id, PersonRequest.decided_at.is_(None))
     return db.session.scalar(query) or 0
 
 
 class RequestBacklog(NamedTuple):
-    """A community with the number of its pending requests and the time of the oldest."""
-
     code: str
     name: str
     number: int
@@ -106,17 +98,12 @@ class RequestBacklog(NamedTuple):
 
 
 def list_backlogs(paths: Sequence[str]) -> list[RequestBacklog]:
-    """Return each community in or below these area paths where residents' requests await a decision, with their
-    count and the oldest one's time; one query.
-    """
+    """Return each community with undecided requests, their count and the oldest one's time."""
     return [RequestBacklog(*row) for row in db.session.execute(*_select_backlogs(paths))] if paths else []
 
 
 @built_once
 def _select_backlogs(below: Sequence[str]) -> Select[str, str, int, datetime]:
-    """Select (code, name, count, oldest time) for each community in or below these area paths where residents'
-    requests await a decision.
-    """
     return (
         select(Place.code, Place.name, func.count(), func.min(PersonRequest.asked_at))
         .join(Place, Place.id == PersonRequest.place_id)
@@ -128,7 +115,6 @@ def _select_backlogs(below: Sequence[str]) -> Select[str, str, int, datetime]:
 
 
 def request_(token: str, place_id: int) -> PersonRequest:
-    """Return a community's request by token. Raises `Refused` (404) if there is none."""
     query = select(PersonRequest).where(PersonRequest.token == token, PersonRequest.place_id == place_id)
     return require_found(db.session.scalar(query), rules.NO_REQUEST)
 
@@ -155,8 +141,6 @@ def find_requester(request: PersonRequest) -> int | None:
 
 
 class RequesterDetails(NamedTuple):
-    """A requester's current details, shown to the staff who decide."""
-
     name: str
     phone: str
     household: str

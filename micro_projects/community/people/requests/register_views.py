@@ -89,10 +89,7 @@ def _send_code(person_id: int, identity: Newcomer) -> ResponseReturnValue:
 
 
 def count_attempt(identity: str, address: str) -> None:
-    """Record a registration attempt, right or wrong, to prevent enumeration.
-
-    Raises `Refused` (429) over the rate limit.
-    """
+    """Every attempt counts, right or wrong, to prevent enumeration."""
     limits = {
         f"register|{address}": rules.TRIES,
         f"register-number|{identity}": rules.PER_NUMBER,
@@ -109,17 +106,13 @@ def count_attempt(identity: str, address: str) -> None:
 
 
 def _load_submitted_identity() -> Newcomer:
-    """Return the identity details submitted earlier in this session. Raises `Refused` if they expired."""
     return Newcomer(*json.loads(pending_files.load_pending_file(session.get(SAID, ""), "register")))
 
 
 @bp.route("/register/address", methods=["GET", "POST"])
 @allow("people.register")
 def register_address() -> ResponseReturnValue:
-    """Ask for the user's address and file a request for that community's staff.
-
-    The tracking code is derived from the session's token, so a duplicate submission shows the same code.
-    """
+    """The tracking code derives from the session's token, so a duplicate submission shows the same."""
     secret = queries.vault().index("request-code", session.get(SAID, ""))
     code = base32.of_secret(secret, LENGTH)
     try:
@@ -132,7 +125,6 @@ def register_address() -> ResponseReturnValue:
 
 
 def _handle_address_form(identity: Newcomer, code: str) -> ResponseReturnValue:
-    """Handle the address form, filing a registration request under the tracking `code`."""
     form = AddressForm()
     communities = place_queries.communities()
     form.place.choices = [
@@ -144,7 +136,6 @@ def _handle_address_form(identity: Newcomer, code: str) -> ResponseReturnValue:
     ]
 
     def file_registration(at: datetime) -> str:
-        """File the registration request with the chosen community, and return its tracking code."""
         community = place_queries.community(form.place.data)
         form_data = {**identity._asdict(), "household": form.household.data}
         return request_actions.file_request(
@@ -152,7 +143,6 @@ def _handle_address_form(identity: Newcomer, code: str) -> ResponseReturnValue:
         )
 
     def render_page(refused: Refused | None) -> str:
-        """Render the registration's address form, with the error if it was refused."""
         sole_community = communities[0] if len(communities) == 1 else None
         return render_template(
             "community/people/requests/address.html",
@@ -165,15 +155,12 @@ def _handle_address_form(identity: Newcomer, code: str) -> ResponseReturnValue:
 
 
 def _finish_registration_request(code: str) -> str:
-    """After a registration request is filed, discard the submitted identity details, store its tracking code for
-    display, and return that page's URL.
-    """
+    """Discard the identity details, keep the tracking code for display, and return its page's URL."""
     pending_files.drop(session.pop(SAID))
     return store_tracking_code(code)
 
 
 def store_tracking_code(code: str) -> str:
-    """Store a request's tracking code for display and return that page's URL."""
     person_request = require_found(request_queries.by_mac(activation_queries.mac(code)), rules.NO_REQUEST)
     place_and_code = [
         db.session.get_one(Place, person_request.place_id).name,

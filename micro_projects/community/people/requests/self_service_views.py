@@ -53,9 +53,7 @@ def change_phone() -> ResponseReturnValue:
             require(actions.password_fits(account, form.password.data), rules.WRONG_PASSWORD)
 
     def start_phone_change(at: datetime, _counted: None) -> str:
-        """Check the ID number, then change the phone number or, if SMS is configured, send a verification code to
-        it; return the next page's URL.
-        """
+        """Change the number at once or, if SMS is configured, send it a code; return the next URL."""
         number = form.data.get("national_id", "")
         phone = form.phone.data
         submission, first_sent_at = record_submission(at)
@@ -95,7 +93,6 @@ def confirm_phone() -> ResponseReturnValue:
         return redirect(url_for("people.change_phone"), 303)
 
     def save_phone(at: datetime, _counted: None) -> str:
-        """Check the typed SMS code and store the new phone number; return the account page's URL."""
         digits = "".join(char for char in form.code.data or "" if char.isdecimal())
         require(compare_digest(digits.encode(), phone_and_code[1].encode()), rules.WRONG_PHONE_CODE)
         request_actions.take_phone(get_actor(), phone_and_code[0], at)
@@ -124,23 +121,19 @@ def _count_attempt(purpose: str) -> None:
 @bp.route("/account/name", methods=["GET", "POST"])
 @allow("people.correct_own")
 def correct_name() -> ResponseReturnValue:
-    """Show and process the form for requesting a name correction."""
     return _handle_correction_request(NewName(), "name")
 
 
 @bp.route("/account/household", methods=["GET", "POST"])
 @allow("people.correct_own")
 def correct_household() -> ResponseReturnValue:
-    """Show and process the form for requesting a change of household within the community."""
     return _handle_correction_request(NewHousehold(), "household")
 
 
 def _handle_correction_request(form: Form, kind: str) -> ResponseReturnValue:
-    """Handle a form that requests a change of the user's name or household (`kind`)."""
     entry = require_found(queries.entry_of(get_actor().id), NO_ENTRY)
 
     def file_correction(at: datetime) -> None:
-        """File the request to change the name or household. Raises `Refused` if the value is unchanged."""
         new_value = form[kind].data
         current_value = entry.household if kind == "household" else queries.secret(get_actor().id, "name")
         require(new_value != current_value, rules.SAME_AS_BEFORE)
@@ -158,7 +151,6 @@ def _handle_correction_request(form: Form, kind: str) -> ResponseReturnValue:
 
 
 def _render_details_form(form: Form, refused: Refused | None) -> str:
-    """Render a form for changing one's own details, with its error if any."""
     return render_template(
         "community/people/requests/own.html", form=form, extra=format_refusal_lines(refused)
     )

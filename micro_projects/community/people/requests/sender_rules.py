@@ -39,7 +39,6 @@ class Directory:
     """A roll's names and flats, to be looked for in chat lines."""
 
     def __init__(self, residents: Collection[tuple[str, str]]) -> None:
-        """Index (name, flat) pairs."""
         self._homes: defaultdict[str, list[str]] = defaultdict(list)
         for name, flat in residents:
             self._homes[_fold_name(name)].append(flat)

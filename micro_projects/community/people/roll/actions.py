@@ -32,10 +32,7 @@ _UNDONE = N_("对您的名册登记所作的变更未获确认，已恢复原状
 
 
 def remove_from_roll(by: Actor, place: Place, entry: RollEntry, reason: str, now: datetime) -> None:
-    """Mark a roll entry as removed, with a reason.
-
-    If the reason is death, also close their account, once any second person that is needed has confirmed it.
-    """
+    """A death also closes the account, once any second person that is needed has confirmed it."""
     permit(by, "people.remove_from_roll", place.id, place.path)
     if reason == rules.VOTE_JOINED:  # this reason cancels a vote, which only merging duplicates may do
         reason = REASONS[-1]
@@ -102,10 +99,6 @@ def _undo_removal(removal: PendingRemoval, entry: RollEntry, now: datetime) -> N
 def open_resident_account(
     by: Actor, place: Place, entry: RollEntry, login: str, password_hash: str, now: datetime
 ) -> Account:
-    """Create an account for a resident at the service counter.
-
-    Raises `Refused` if they have one or the login is taken.
-    """
     permit(by, "people.open_resident_account", place.id, place.path)
     require(entry.place_id == place.id and entry.removed_at is None, rules.NO_ENTRY)
     require(helped_by(by, place.path, [entry.person_id], now), rules.NOT_THEIR_ACCOUNT)

@@ -29,8 +29,5 @@ def helped(code: str | None) -> Hit | None:
 
 
 def require_assisted_resident(code: str | None) -> Hit | None:
-    """Return the assisted resident of a submitted form, or None without a code.
-
-    Raises `Refused` (404) if they left the roll, so that the worker does not act as themselves.
-    """
+    """Return None without a code; refuse if they left the roll, lest the worker act as themselves."""
     return require_found(helped(code), NO_ENTRY) if code else None

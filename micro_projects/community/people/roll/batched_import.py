@@ -60,10 +60,7 @@ def is_large(found: Renewal) -> bool:
 
 
 def begin(by: Actor, place: Place, now: datetime, **agreed: object) -> RollImport:
-    """Create and return the progress record of a large roll import; `agreed` holds its further columns.
-
-    Raises `Refused` if the community already has one running.
-    """
+    """Create the import's progress record; `agreed` holds its further columns."""
     require(under_way(place.id) is None, UNDER_WAY)
     roll_import = RollImport(
         code=secrets.token_urlsafe(9),
@@ -79,13 +76,11 @@ def begin(by: Actor, place: Place, now: datetime, **agreed: object) -> RollImpor
 
 
 def under_way(place_id: int) -> RollImport | None:
-    """Return a community's running roll import, or None."""
     query = select(RollImport).where(RollImport.place_id == place_id, RollImport.ended_at.is_(None))
     return db.session.scalars(query).first()
 
 
 def find_import(place_id: int, code: str) -> RollImport | None:
-    """Return a community's background roll import by code, or None."""
     return db.session.scalar(
         select(RollImport).where(RollImport.place_id == place_id, RollImport.code == code)
     )
@@ -139,9 +134,7 @@ class BatchedImport:
         return is_claimable
 
     def write_ahead(self, found: Renewal, *, leave: bool, arrivals: bool) -> PreparedImport:
-        """Insert a large roll import's new residents as inactive entries, in many short transactions, skipping
-        those already inserted; return the data for activating them.
-        """
+        """Insert missing new residents as inactive, in short transactions; return what activates them."""
         incoming = import_encryption.list_incoming(found, arrivals)
         with self._act() as (roll_import, _now):
             if roll_import.first_entry is None:
@@ -187,9 +180,7 @@ class BatchedImport:
         return {row.person_id: row.household for row in db.session.execute(query.order_by(RollEntry.id))}
 
     def _leave_out(self, persons: set[int], ahead: StagedEntries) -> None:
-        """Abandon the inactive entries that this roll import inserted for `persons`, who were added to a roll in
-        the meantime.
-        """
+        """Abandon the inactive entries of `persons`, who were added to a roll in the meantime."""
         for batch in _split_into_batches([*persons]):
             with self._act():
                 waiting = RollEntry.person_id.in_(batch) & (RollEntry.removed_reason == ahead.mark)
@@ -197,19 +188,14 @@ class BatchedImport:
                     entry.removed_reason = LEFT
 
     def switched(self) -> None:
-        """Record that a large roll import's new entries are now active.
-
-        Call inside the transaction that activates them; raises `Refused` if another process took over.
-        """
+        """Call this in the transaction that activates the entries; it refuses if another process took over."""
         roll_import = db.session.get_one(RollImport, self.key)
         require(roll_import.worker == self.worker and roll_import.ended_at is None, TAKEN_OVER)
         db.session.flush()
         roll_import.in_force = change_detection.get_last_audit_id()
 
     def follow(self, found: Renewal) -> None:
-        """Finish a large roll import: apply its changes to existing residents in batches, skipping those edited by
-        hand since, and mark it as ended.
-        """
+        """Apply the changes to existing residents in batches, skipping those edited by hand since."""
         bulk.refresh_statistics(RollEntry)
         for batch in _split_into_batches(blind_index.left_behind()):
             with self._act():
@@ -256,5 +242,4 @@ def _recognise_staged(
 
 
 def _split_into_batches(items: Sequence[T]) -> Iterator[Sequence[T]]:
-    """Split a sequence into batches of `LOT` items."""
     return (items[start : start + LOT] for start in range(0, len(items), LOT))

@@ -21,22 +21,16 @@ OPENED = ("name", "phone", "national_id")
 
 
 def mark(place_id: int, clue: str) -> int:
-    """Return the 64-bit keyed hash (blind index) of a roll search key such as ``tail:7224``; it differs between
-    communities.
-    """
+    """Return the 64-bit keyed hash of a search key such as `tail:7224`; it differs by community."""
     return int.from_bytes(queries.vault().index(f"clue:{place_id}", clue)[:8], "big", signed=True)
 
 
 def marks(place_id: int, known: SearchableDetails) -> list[int]:
-    """Return the keyed hashes (blind indexes) of all of a resident's partial-search keys."""
     return [mark(place_id, clue) for clue in blind_index_rules.clues(known)]
 
 
 def decrypt_search_fields(person_ids: Sequence[int]) -> dict[int, dict[str, str]]:
-    """Return the decrypted name, phone and partial ID number by person id, in one query.
-
-    Display only their last digits.
-    """
+    """Return name, phone and partial ID number by person id. Display only their last digits."""
     opener = cache(queries.vault().opener)
     by_person = {person: dict.fromkeys(OPENED, "") for person in person_ids}
     for person, kind, sealed, wrapped in sealed_fields(person_ids, OPENED):
@@ -45,7 +39,6 @@ def decrypt_search_fields(person_ids: Sequence[int]) -> dict[int, dict[str, str]
 
 
 def build_searchable_details(entry: RollEntry, secrets: Mapping[str, str]) -> SearchableDetails:
-    """Combine a roll entry's household with its person's decrypted fields."""
     return SearchableDetails(secrets["name"], secrets["phone"], entry.household, secrets["national_id"])
 
 
@@ -58,9 +51,7 @@ class PreparedIndex(NamedTuple):
 
 
 def prepare(entries: Sequence[RollEntry]) -> PreparedIndex:
-    """Compute the blind index rows for partial search from these roll entries' current details, without storing
-    them; two queries.
-    """
+    """Compute the blind index rows from the entries' current details, without storing them."""
     since = change_detection.get_last_audit_id()
     secrets = decrypt_search_fields([entry.person_id for entry in entries])
     rows = [
@@ -80,15 +71,12 @@ def put(ready: PreparedIndex) -> None:
 
 
 def forget(entry_ids: Sequence[int]) -> None:
-    """Delete these roll entries' blind indexes, removing them from partial search."""
     for start in range(0, len(entry_ids), 500):
         db.session.execute(delete(RollClue).where(RollClue.entry_id.in_(entry_ids[start : start + 500])))
 
 
 def find_entries_by_key(place_id: int, clues: Iterable[str], most: int) -> dict[str, set[int]]:
-    """Return the ids of a community's roll entries that match each partial-search key, reading at most `most` rows
-    in one query.
-    """
+    """Return the entry ids for each partial-search key, reading at most `most` rows in one query."""
     by_mark = {mark(place_id, clue): clue for clue in clues}
     query = select(RollClue.mark, RollClue.entry_id).where(
         RollClue.place_id == place_id, RollClue.mark.in_(by_mark)
@@ -100,8 +88,6 @@ def find_entries_by_key(place_id: int, clues: Iterable[str], most: int) -> dict[
 
 
 def left_behind() -> Sequence[int]:
-    """Return the ids of removed roll entries that still have search indexes, as they briefly do during a large
-    import.
-    """
+    """Return the removed entries that still have indexes, as they briefly do in a large import."""
     removed = select(RollEntry.id).where(RollEntry.removed_at.is_not(None), RollEntry.has_clues.is_(True))
     return db.session.scalars(removed.where(exists().where(RollClue.entry_id == RollEntry.id))).all()

@@ -31,7 +31,6 @@ class SearchableDetails:
 
     @property
     def born(self) -> str:
-        """Return the year of birth, or "" if unknown."""
         return self.part[:4] if len(self.part) == PART else ""
 
     @property
@@ -49,9 +48,7 @@ def part_of(national_id: str) -> str:
 
 
 def plain(typed: str) -> str:
-    """Return only the letters and digits, as upper-case half-width, so that ``138-0000 0051`` equals
-    ``１３８００００００５１``.
-    """
+    """Keep only letters and digits, upper-case and half-width, so `138-00` equals `１３８００`."""
     return "".join(
         char for char in normalize("NFKC", standardize_characters(typed)).upper() if is_letter(char)
     )
@@ -66,9 +63,7 @@ def field_of(typed: str) -> tuple[str, str]:
 
 
 def clues(known: SearchableDetails) -> set[str]:
-    """Return a resident's partial-search keys, from their name, initials, birth date, number fragments and
-    household.
-    """
+    """Return the search keys from name, initials, birth date, number fragments and household."""
     name = plain(known.name)
     phone = plain(known.phone)
     keys = {f"name:{name}", f"name:{name[:2]}"} if name else set()
@@ -83,9 +78,7 @@ def clues(known: SearchableDetails) -> set[str]:
 
 
 def initials(name: str) -> set[str]:
-    """Return a Chinese name's pinyin initials (``杨军`` gives ``YJ``), one per reading of the surname; empty for
-    other names.
-    """
+    """Return pinyin initials (杨军 gives YJ), one per reading of the surname; none if not Chinese."""
     if not 1 < len(name) <= 6 or not all(_HAN.match(char) for char in name):
         return set()
     rest = "".join(_get_pinyin_initials(char)[0] for char in name[1:])
@@ -129,9 +122,7 @@ class Interpretation:
 
 
 def interpret_word(word: str) -> list[Interpretation]:
-    """Return the ways to read one word of a roll search (name, initials, digits of a number, household), each with
-    its search keys; empty if it is too short.
-    """
+    """Return each reading of a search word with its keys, or none if the word is too short."""
     normalized = plain(word)
     interpretations = (
         list(_interpret_as_digits(normalized))

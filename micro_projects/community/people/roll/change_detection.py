@@ -28,10 +28,7 @@ def get_last_audit_id() -> int:
 
 
 def is_unchanged(since: int) -> bool:
-    """Return whether no roll has changed after the audit entry `since`.
-
-    Conclusive only inside a write transaction.
-    """
+    """`since` is an audit entry. The answer is conclusive only inside a write transaction."""
     query = select(AuditEntry.id).where(AuditEntry.id > since, AuditEntry.act.in_(ACTS))
     return db.session.scalar(query.limit(1)) is None
 
@@ -42,6 +39,5 @@ def require_same(since: int) -> None:
 
 
 def find_corrected_entries(since: int) -> set[int]:
-    """Return the ids of the roll entries corrected after the audit entry `since`."""
     query = select(AuditEntry.facts).where(AuditEntry.id > since, AuditEntry.act == "people.mend_resident")
     return {json.loads(facts)["entry"] for facts in db.session.scalars(query)}

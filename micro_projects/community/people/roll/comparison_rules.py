@@ -70,8 +70,6 @@ class ResidentChange:
 
 @dataclass(frozen=True, slots=True)
 class Comparison:
-    """The differences between a file and a roll."""
-
     new: list[ImportedLine]
     gone: list[CurrentResident]
     changed: list[ResidentChange]
@@ -82,15 +80,11 @@ class Comparison:
 
     @property
     def corrected(self) -> list[ResidentChange]:
-        """Return the residents whose name, ID number or phone differs in the imported roll, leaving out those who
-        only moved.
-        """
+        """Return those whose name, ID number or phone differs, leaving out those who only moved."""
         return [change for change in self.changed if change.what != {MOVED}]
 
     def of(self, what: str) -> list[ResidentChange]:
-        """Return the residents whose change in the imported roll includes `what` (`NAME`, `NUMBER`, `PHONE` or
-        `MOVED`).
-        """
+        """Return the residents whose change includes `what` (`NAME`, `NUMBER`, `PHONE` or `MOVED`)."""
         return [change for change in self.changed if what in change.what]
 
 
@@ -146,9 +140,7 @@ def _pair_by_name(
     residents: Sequence[CurrentResident],
     fits: Callable[[CurrentResident, ImportedLine], bool],
 ) -> tuple[_Pairs, list[ImportedLine], list[CurrentResident]]:
-    """Pair imported lines with residents of the same name where `fits` gives a unique match; return (pairs,
-    unmatched lines, unmatched residents).
-    """
+    """Return (pairs, unmatched lines, unmatched residents); a pair needs a unique match by `fits`."""
     if not residents:
         return [], [*imported_lines], []
     by_name = defaultdict(list)
@@ -175,9 +167,7 @@ def _pair_by_name(
 
 
 def _is_same_person(resident: CurrentResident, now: ImportedLine) -> bool:
-    """Return whether a resident and a line with the same name are one person whose ID number was missing or
-    miscopied.
-    """
+    """Return whether two namesakes are one person whose ID number was missing or miscopied."""
     part = part_of(now.line.national_id) if now.number else ""
     dated = len(resident.part) == PART == len(part)
     same_phone = bool(resident.phone) and resident.phone == now.phone
@@ -205,16 +195,13 @@ def may_be_one(part: str, other: str) -> bool:
 
 
 def _may_be_same_person(resident: CurrentResident, now: ImportedLine) -> bool:
-    """Return whether a resident without an ID number matches the line, also by phone alone; tried last, as families
-    share one.
-    """
+    """Match a resident with no ID number, even by phone alone; it comes last, as families share one."""
     return resident.number is None and (
         _is_same_person(resident, now) or (bool(resident.phone) and resident.phone == now.phone)
     )
 
 
 def _find_changed_fields(resident: CurrentResident, imported: ImportedLine) -> frozenset[str]:
-    """Return which of `NAME`, `NUMBER`, `PHONE` and `MOVED` differ between a resident and their line."""
     line = imported.line
     return frozenset(
         _filter_true_labels(
@@ -227,14 +214,11 @@ def _find_changed_fields(resident: CurrentResident, imported: ImportedLine) -> f
 
 
 def _filter_true_labels(*pairs: tuple[str, bool]) -> Iterable[str]:
-    """Yield the labels whose condition is true."""
     return (label for label, condition in pairs if condition)
 
 
 def _has_new_demographics(resident: CurrentResident, imported: ImportedLine) -> bool:
-    """Return whether an imported line gives a resident another age band, sex or partial ID number than the stored
-    one.
-    """
+    """Return whether the line changes the age band, sex or partial ID number."""
     line = imported.line
     partial_id = part_of(line.national_id) if imported.number else ""
     return (

@@ -50,16 +50,12 @@ class ParsedRoll:
     """The rows that have a fault or an open question."""
 
     def summary(self) -> dict[str, int]:
-        """Return the counts of people, households and skipped children."""
         households = len({line.household for line in self.lines})
         return {"people": len(self.lines), "households": households, "children": len(self.children)}
 
 
 def read(place: Place, data: bytes, now: datetime, told: Mapping[str, str] | None = None) -> ParsedRoll:
-    """Parse a roll file without comparing it to the roll; `told` is the user's column mapping.
-
-    Raises `Refused` if it is unreadable.
-    """
+    """Parse the file without comparing it to the roll; `told` is the user's column mapping."""
     table = read_table(tables.read_workbook(data), told) if place.needs_id_number else read_list(data, told)
     community_grids = place_queries.grids(place.id)
     grids, notes = _match_grids(place, community_grids, [row.cells.get("grid", "") for row in table.rows])
@@ -107,7 +103,6 @@ def read_list(data: bytes, told: Mapping[str, str] | None) -> ParsedList:
 
 
 def get_table(place: Place) -> tables.Table:
-    """Return the columns of a community's roll file."""
     return WITH_HOME if place.needs_id_number else WITHOUT_IDS
 
 

@@ -20,8 +20,6 @@ from micro_projects.kernel.chinese import list_traditional_spellings
 
 
 class Namesake(NamedTuple):
-    """A current resident with the name that was looked for."""
-
     entry: RollEntry
     person_id: int
     name: str
@@ -30,10 +28,7 @@ class Namesake(NamedTuple):
 
 
 def find_namesakes(community_id: int, names: Collection[str]) -> dict[str, list[Namesake]]:
-    """Return the community's current residents of each name, oldest entry first, in two queries.
-
-    Every given name is a key. Spaces, case, width and traditional characters are ignored.
-    """
+    """Every name is a key. Spaces, case, width and traditional characters are ignored."""
     simplified = {simplify_name(name) for name in names}
     spellings = {*map(plain, names), *simplified, *chain(*map(list_traditional_spellings, simplified))}
     marks = {blind_index.mark(community_id, f"name:{spelling}") for spelling in spellings}

@@ -161,7 +161,6 @@ class FlatIndex:
     """
 
     def __init__(self, flats: Iterable[str]) -> None:
-        """Index these flats; repeats are ignored."""
         self._order = {flat: position for position, flat in enumerate(dict.fromkeys(flats))}
         self._by_part: defaultdict[str, set[str]] = defaultdict(set)
         self._by_whole: defaultdict[str, set[str]] = defaultdict(set)
@@ -184,10 +183,7 @@ class FlatIndex:
         return near
 
     def find_alike(self, flat: str, most: int | None = None) -> list[str]:
-        """Return the flats that are the same as this one, then those that possibly are, each in the given order.
-
-        Only the first `most` are compared: a vague flat shares its number with much of a roll.
-        """
+        """List equal flats, then possible ones; only `most` are compared, as a vague flat matches many."""
         same = self._by_spelling.get(folded(flat), set())
         near = self.find_near(flat)
         ordered = [

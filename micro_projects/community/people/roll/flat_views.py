@@ -25,7 +25,6 @@ _MOST_PAIRS = 100
 @bp.get("/c/<place>/roll/flats")
 @allow("people.roll")
 def show_alike_flats(place: str) -> str:
-    """List the pairs of flats that may be the same, with who is listed at each."""
     return _render_flats(get_managed_community(place))
 
 

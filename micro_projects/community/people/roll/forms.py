@@ -20,17 +20,13 @@ _NO_AUTOCOMPLETE = {"autocomplete": "off", "spellcheck": "false"}
 
 
 class _Resident(Form):
-    """Base class of the resident forms."""
-
     def choose(self, grids: Any, none: Any) -> None:
-        """Set the grid choices, preceded by an empty choice labelled `none`."""
         self.grid.choices = [
             SelectChoice("", none),
             *(SelectChoice(str(grid.id), get_place_name(grid)) for grid in grids),
         ]
 
     def details(self) -> Details:
-        """Return the submitted resident details."""
         return Details(
             self.name.data or "",
             self.national_id.data or "",
@@ -41,8 +37,6 @@ class _Resident(Form):
 
 
 class AddResident(_Resident):
-    """Form for adding a resident to the roll."""
-
     national_id = StringField(
         _l("证件号码"),
         [required(), at_most(40), CellValidator(cell_types.IDENTITY)],
@@ -64,8 +58,6 @@ class AddResident(_Resident):
 
 
 class AddResidentWithoutId(AddResident):
-    """Form for adding a resident in a community that does not require ID numbers."""
-
     national_id = StringField(
         _l("证件号码"), [at_most(40), CellValidator(cell_types.IDENTITY)], render_kw=_NO_AUTOCOMPLETE
     )

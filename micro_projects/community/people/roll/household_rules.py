@@ -108,7 +108,6 @@ class Spellings:
     """An index of a roll's household spellings and locations."""
 
     def __init__(self, there: Iterable[tuple[str, int | None]]) -> None:
-        """Index how a resident roll spells its household numbers; `there` holds (household number, grid id) pairs."""
         self._ways: defaultdict[str, list[str]] = defaultdict(list)
         self._marks: dict[str, _Location] = {}
         for household, grid_id in there:
@@ -132,7 +131,6 @@ class Spellings:
         return household
 
     def _note(self, household: str, marks: _Location) -> None:
-        """Remember a household's spelling and location details."""
         if household not in self._marks:
             self._ways[folded(household)].append(household)
         self._marks.setdefault(household, set()).update(marks)
@@ -145,9 +143,7 @@ def _build_location(grid_id: int | None, home: Sequence[str] = ()) -> _Location:
 
 
 def _are_locations_compatible(location: _Location, other: _Location) -> bool:
-    """Return whether two households' location details (grid, estate, building, ...) are compatible: `location` has no
-    value that contradicts `other`.
-    """
+    """Return whether `location` has no value (grid, estate, building) that contradicts `other`."""
     return not {position for position, _ in location - other} & {position for position, _ in other}
 
 
@@ -164,9 +160,7 @@ def as_on_roll(
         partial_ids[plain(resident.name), resident.household].add(resident.part)
 
     def is_in_household(line: RollLine, household: str) -> bool:
-        """Return whether the roll already has the imported line's resident (by name and partial ID number) in this
-        household.
-        """
+        """The resident is recognized by name and partial ID number."""
         parts = partial_ids.get((plain(line.name), household), ())
         return any(may_be_one(part, part_of(line.national_id)) for part in parts)
 
@@ -198,10 +192,7 @@ def as_on_roll(
 def list_household_warnings(
     lines: Sequence[RollLine], others: Sequence[CurrentResident], respelt: dict[str, str]
 ) -> list[Note]:
-    """Return warnings about households that look merged, split or respelled.
-
-    `others` are the residents not in `lines`.
-    """
+    """Warn of merged, split or respelled households; `others` are the residents not in `lines`."""
     marks: defaultdict[str, _Location] = defaultdict(set)
     for line in lines:
         marks[line.household] |= _build_location(line.grid_id, line.home)
@@ -250,6 +241,5 @@ def list_household_warnings(
 
 
 def _truncate_notes(notes: list[Note]) -> list[Note]:
-    """Truncate warnings to `MOST_NAMED`, adding a count of the rest."""
     omitted = len(notes) - MOST_NAMED
     return notes[:MOST_NAMED] + ([Note(FURTHER, {"count": omitted})] if omitted > 0 else [])

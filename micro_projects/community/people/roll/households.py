@@ -70,7 +70,6 @@ def _pair_flats(flats: tuple[str, ...]) -> Sequence[tuple[str, str]]:
 
 
 def list_members(place_id: int, flats: Collection[str]) -> Sequence[RollEntry]:
-    """Return the current entries of these flats, oldest first."""
     query = (
         select(RollEntry).filter_by(place_id=place_id, removed_at=None).where(RollEntry.household.in_(flats))
     )
@@ -78,9 +77,7 @@ def list_members(place_id: int, flats: Collection[str]) -> Sequence[RollEntry]:
 
 
 def other_grids(entry: RollEntry, household: str = "") -> list[str]:
-    """Return the names of the grids, other than the entry's own, in which its household (or `household`) has
-    members.
-    """
+    """Return the names of the other grids in which the entry's household (or `household`) has members."""
     household = household or entry.household
     if not household or entry.grid_id is None:
         return []
@@ -92,10 +89,7 @@ def other_grids(entry: RollEntry, household: str = "") -> list[str]:
 
 
 def _may_be_spelling_of(household: str) -> ColumnElement[bool]:
-    """Return the SQL condition that a household is `household` or contains its last number.
-
-    The earlier numbers may be stored in Chinese numerals, so `folded` must compare them.
-    """
+    """Match on the last number only: earlier ones may be Chinese numerals, which `folded` compares."""
     numbers = re.findall("[0-9]+", folded(household))
     is_identical = RollEntry.household == household
     return is_identical | RollEntry.household.contains(numbers[-1]) if numbers else is_identical

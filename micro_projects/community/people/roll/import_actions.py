@@ -56,10 +56,7 @@ _BATCH_SIZE = 500
 
 
 def renew_roll(by: Actor, ready: PreparedImport, now: datetime) -> None:
-    """Check the actor's permission and apply a prepared import atomically.
-
-    Raises `Refused` if the roll changed since the comparison.
-    """
+    """Check permission and apply the import atomically, unless the roll changed since the comparison."""
     place = ready.renewal.place
     permit(by, "people.import_roll", place.id, place.path)
     renew(by, ready, now)
@@ -94,7 +91,6 @@ def renew(by: Actor, ready: PreparedImport, now: datetime) -> None:
 
 
 def _remove_entries(by: Actor, entries: Sequence[int], reason: str, now: datetime) -> None:
-    """Mark these roll entries as removed for `reason`, audit each and tell the residents."""
     for ids in _split_into_batches(entries):
         removal = update(RollEntry).where(RollEntry.id.in_(ids), RollEntry.removed_at.is_(None))
         removal = removal.values(removed_at=now, removed_reason=reason)
@@ -196,7 +192,6 @@ def _insert_persons(by: Actor, newcomers: Sequence[Newcomer], now: datetime) -> 
 
 
 def _insert_secrets(records: Iterable[tuple[int, Newcomer | EncryptedCorrection]]) -> None:
-    """Bulk-insert the encrypted fields of (person id, record) pairs."""
     bulk.insert_rows(
         PersonSecret,
         "person_id kind ciphertext blind_index",
@@ -211,9 +206,7 @@ def _insert_secrets(records: Iterable[tuple[int, Newcomer | EncryptedCorrection]
 def _replace_secrets(
     records: Sequence[tuple[int, Newcomer | EncryptedCorrection]], now: datetime
 ) -> list[int]:
-    """Replace people's encrypted fields of the same kinds, cancelling activation codes sent to replaced phone
-    numbers; return the ids of those whose number changed.
-    """
+    """Also cancel codes sent to replaced phone numbers; return the ids whose number changed."""
     phones = {
         id_: secret.index for id_, record in records for secret in record.secrets if secret.kind == "phone"
     }
@@ -229,7 +222,6 @@ def _replace_secrets(
 
 
 def _notify_of_correction(person_ids: Sequence[int], now: datetime) -> None:
-    """Notify these people that an import changed their details."""
     if person_ids:
         people_hookspecs.notify_people.emit(person_ids, build_message(CORRECTED), "/account/data", now)
 
@@ -272,11 +264,7 @@ def apply_corrections(by: Actor, place_id: int, mended: Sequence[EncryptedCorrec
 
 
 def _build_update_parameters(correction: EncryptedCorrection, names: Sequence[str]) -> dict[str, Any]:
-    """Return the UPDATE parameters for a changed roll entry: the imported values of the columns `names`, or the
-    existing ones where the file is blank.
-
-    A blank household is stored as such.
-    """
+    """A blank in the file keeps the existing value, except that a blank household is stored."""
     resident = correction.changed.was
     line = correction.changed.now.line
     values = {f"new_{name}": getattr(line, name) or getattr(resident, name) for name in names}
@@ -293,11 +281,9 @@ def _insert_audit_entries(
 
 
 def _execute_many(statement: Any, rows: Sequence[dict[str, Any]]) -> None:
-    """Execute the statement for each parameter row, if there are any."""
     if rows:
         db.session.execute(statement, rows)
 
 
 def _split_into_batches(ids: Sequence[int]) -> Iterable[Sequence[int]]:
-    """Split ids into batches of `_BATCH_SIZE`."""
     return (ids[start : start + _BATCH_SIZE] for start in range(0, len(ids), _BATCH_SIZE))

@@ -52,8 +52,6 @@ class Key(NamedTuple):
 
 
 class OtherRollEntry(NamedTuple):
-    """A person's entry on another community's roll."""
-
     entry_id: int
     place: Place
 
@@ -93,14 +91,11 @@ class Renewal:
     """The labels of the lines that are not imported."""
 
     def list_restored(self) -> list[RemovedResident]:
-        """Return the removed residents whom the import restores."""
         restored = self.returning.restored
         return [restored[imported.key] for imported in self.comparison.new if imported.key in restored]
 
     def guesses(self) -> list[Note]:
-        """Return a warning for each new line of the imported roll that was matched to an existing person only by
-        name and phone.
-        """
+        """Warn of each new line that was matched to an existing person only by name and phone."""
         lines = (imported.line for imported in self.comparison.new if imported.key in self.numberless)
         return [Note(BY_PHONE, {"line": line.line, "name": line.name}) for line in lines]
 
@@ -260,9 +255,7 @@ def _load_unlisted_officials(place: Place, matched_ids: Container[int]) -> dict[
 def _match_by_name_and_phone(
     comparison: Comparison, persons: Mapping[bytes, int], on_roll: Sequence[CurrentResident]
 ) -> dict[bytes, int]:
-    """Return person ids, by line key, for new lines of an imported roll that uniquely match
-    someone by name and phone.
-    """
+    """Return person ids, by line key, for the new lines that match exactly one person."""
     matches = by_phone([None if imported.key in persons else imported.line for imported in comparison.new])
     match_counts = Counter([*matches, *(resident.person_id for resident in on_roll)])
     return {
@@ -281,16 +274,13 @@ def _find_id_number_clashes(comparison: Comparison) -> list[Fault]:
 
 
 def _strip_phone(imported: ImportedLine) -> ImportedLine:
-    """Return a copy of the line without its phone number."""
     return ImportedLine(replace(imported.line, phone=""), imported.number, None)
 
 
 def _protect_role_holders(
     by: Actor, place: Place, comparison: Comparison, persons: Mapping[bytes, int]
 ) -> dict[ImportedLine, ImportedLine]:
-    """Map each line of an imported roll that would change the ID or phone number of a role holder beyond the
-    authority of `by` to a version without that change.
-    """
+    """Map lines to versions that keep the ID and phone of role holders beyond the authority of `by`."""
     changes = {change.was.person_id: change for change in comparison.changed if change.what & {NUMBER, PHONE}}
     arrivals = {
         persons[imported.key]: imported
@@ -330,7 +320,6 @@ def _find_outdated_phones(comparison: Comparison, persons: Mapping[bytes, int]) 
 
 
 def load_current_residents(place_id: int) -> list[CurrentResident]:
-    """Return everyone on a community's roll in the form used for comparison, in two queries."""
     decrypted, hashed = _load_roll_secrets(place_id)
     query = select(
         RollEntry.id,
@@ -362,9 +351,7 @@ def load_current_residents(place_id: int) -> list[CurrentResident]:
 
 
 def _load_roll_secrets(place_id: int) -> tuple[dict[int, dict[str, str]], dict[int, dict[str, bytes]]]:
-    """Return two maps by person id for a roll: the decrypted name and partial ID number, and the ID and phone
-    hashes.
-    """
+    """Return two maps by person id: decrypted name and partial ID number, and ID and phone hashes."""
     query = (
         select(
             PersonSecret.person_id,
@@ -398,7 +385,6 @@ def _load_roll_secrets(place_id: int) -> tuple[dict[int, dict[str, str]], dict[i
 
 
 def find_by_number_hashes(numbers: Sequence[bytes]) -> dict[bytes, int]:
-    """Return person ids by ID number hash, omitting unknown numbers."""
     person_ids: dict[bytes, int] = {}
     for start in range(0, len(numbers), 500):
         query = select(PersonSecret.blind_index, PersonSecret.person_id).where(
@@ -409,7 +395,6 @@ def find_by_number_hashes(numbers: Sequence[bytes]) -> dict[bytes, int]:
 
 
 def _load_current_entries(persons: Sequence[int]) -> dict[int, OtherRollEntry]:
-    """Return the current roll entry and community of each of these people, by person id."""
     entries: dict[int, OtherRollEntry] = {}
     for start in range(0, len(persons), 500):
         query = (

@@ -16,8 +16,6 @@ from micro_projects.kernel.text import public_name
 
 @dataclass(frozen=True, slots=True)
 class Secret:
-    """A personal field as stored in `person_secret`."""
-
     kind: str
     ciphertext: bytes | None
     index: bytes | None
@@ -63,9 +61,7 @@ class IncomingResident:
 
 
 def list_incoming(renewal: Renewal, arrivals: bool) -> list[IncomingResident]:
-    """Return the residents that a roll import adds; those on another community's roll are included only with
-    `arrivals`.
-    """
+    """Residents on another community's roll are included only with `arrivals`."""
     incoming = []
     for imported in renewal.comparison.new:
         number = imported.number or b""
@@ -81,9 +77,7 @@ def list_incoming(renewal: Renewal, arrivals: bool) -> list[IncomingResident]:
 
 
 def newcomers(renewal: Renewal, arrivals: bool) -> list[Newcomer]:
-    """Return the residents that a roll import adds, encrypted and ready to insert; those on another community's
-    roll only with `arrivals`.
-    """
+    """Return them encrypted for insertion; those on another roll are included only with `arrivals`."""
     return [
         newcomer(resident, renewal.keys.get(resident.person_id or 0))
         for resident in list_incoming(renewal, arrivals)
@@ -91,10 +85,7 @@ def newcomers(renewal: Renewal, arrivals: bool) -> list[Newcomer]:
 
 
 def newcomer(one: IncomingResident, key: Key | None = None) -> Newcomer:
-    """Encrypt a resident's fields for insertion.
-
-    An existing person's ID and phone numbers are rewritten only if `key` is given.
-    """
+    """An existing person's ID and phone numbers are rewritten only if `key` is given."""
     line = one.line
     person = one.person_id
     leaves = one.leaves
@@ -141,10 +132,7 @@ def encrypt_corrections(
 
 
 def sealed(wrapped: bytes, *, name: str = "", national_id: str = "", phone: str = "") -> list[Secret]:
-    """Encrypt and index the non-empty fields under a wrapped key.
-
-    An ID number is indexed in full but encrypted only in part.
-    """
+    """Encrypt and index non-empty fields. An ID number is indexed in full but encrypted only in part."""
     vault = queries.vault()
     encrypted = []
     seal = vault.sealer(wrapped)
@@ -182,8 +170,5 @@ class PreparedImport:
 
 
 def prepare_import(renewal: Renewal, *, leave: bool, arrivals: bool) -> PreparedImport:
-    """Encrypt everything that a roll import will write, and return it ready to apply.
-
-    `leave` removes residents who are not in the file; `arrivals` transfers people from other rolls.
-    """
+    """`leave` removes residents who are not in the file; `arrivals` transfers them from other rolls."""
     return PreparedImport(renewal, newcomers(renewal, arrivals), encrypt_corrections(renewal), leave)

@@ -61,7 +61,6 @@ _REFUSALS_BY_CODE = {refusal.code: refusal for refusal in (ROLL_MOVED, PENDING_G
 @bp.get("/c/<place>/roll/import")
 @allow("people.import_roll")
 def import_roll(place: str) -> ResponseReturnValue:
-    """Show the roll upload form."""
     return _render_upload_page(get_managed_community(place), ImportRoll(), 200)
 
 
@@ -73,7 +72,6 @@ def _render_upload_page(
     questions: ColumnQuestions | None = None,
     token: str = "",
 ) -> ResponseReturnValue:
-    """Render the upload page with any row errors and column questions; return it with `status`."""
     lines = format_faults(faults, questions.sheet if questions else "")
     if questions:
         questions = replace(questions, blocked=True)
@@ -166,7 +164,6 @@ def _list_answer_fields(parsed: ParsedRoll) -> list[tuple[str, str]]:
 def _render_preview(
     parsed: ParsedRoll, renewal: Renewal, token: str, refused: Refused | None = None
 ) -> ResponseReturnValue:
-    """Render the preview of an import's changes, and return it with its status code."""
     comparison = renewal.comparison
     may_transfer = may_transfer_residents(get_actor(), renewal)
     roll_size = len(comparison.gone) + len(comparison.changed) + len(comparison.older) + comparison.same
@@ -209,10 +206,7 @@ def _render_preview(
 @bp.post("/c/<place>/roll/confirm")
 @allow("people.import_roll")
 def confirm_roll(place: str) -> ResponseReturnValue:
-    """Apply the previewed import, or preview it again if the roll has changed.
-
-    A large file is imported in the background, with a progress page.
-    """
+    """Preview again if the roll has changed. A large file is imported in the background."""
     community = get_managed_community(place)
     form = ConfirmRoll()
     token = form.token.data or ""
@@ -242,7 +236,6 @@ def confirm_roll(place: str) -> ResponseReturnValue:
 
 
 def _queue_background_import(community: Place, form: ConfirmRoll, token: str) -> ResponseReturnValue:
-    """Queue a large roll import for the background thread and redirect to its progress page."""
     choices = read_column_choices(WITH_HOME)
     leave = bool(form.leave.data)
     preview_digest = form.shown.data or "-"

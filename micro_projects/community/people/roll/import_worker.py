@@ -32,7 +32,6 @@ SECONDS = 2
 
 
 def run(app: Flask, stop: Event) -> None:
-    """Poll for pending roll imports until `stop` is set."""
     while not stop.wait(SECONDS):
         try:
             run_pending_imports(app)
@@ -46,9 +45,7 @@ def purpose(place: Place) -> str:
 
 
 def may_transfer_residents(by: Actor, renewal: Renewal) -> bool:
-    """Return whether `by` may remove residents from the rolls of all other communities that a roll import would
-    transfer people from.
-    """
+    """`by` must be allowed to remove residents from every roll that they would come from."""
     places = {other_entry.place.id: other_entry.place for _line, other_entry in renewal.arrivals}
     return all(may(by, "people.remove_from_roll", place.id, place.path) for place in places.values())
 
@@ -78,10 +75,7 @@ def run_pending_imports(app: Flask) -> int:
 
 
 def _run_import(roll_import: RollImport, place: Place, by: Actor | None, chain: BatchedImport) -> None:
-    """Run or resume one background roll import.
-
-    If its file or confirming user is missing, or it is refused, end it as failed.
-    """
+    """Run or resume an import; it fails if refused, or if its file or confirming user is missing."""
     if not roll_import.file or by is None:
         return chain.end(ROLL_BROKEN_OFF.code)
     file = roll_import.file

@@ -63,9 +63,7 @@ def run_import(
 
 
 def _may_need_corrections(prepared: PreparedImport) -> bool:
-    """Return whether a large roll import may still have to update existing or previously known people after its new
-    entries are activated.
-    """
+    """Return whether known people may still need updating after the new entries are activated."""
     renewal = prepared.renewal
     return bool(renewal.comparison.changed or renewal.comparison.older or renewal.persons)
 
@@ -79,9 +77,7 @@ def _import_with_retries(
     preview_digest: str,
     chain: BatchedImport,
 ) -> PreparedImport:
-    """Compare, encrypt and write a roll import and return what was applied, retrying up to `TRIES` times if the
-    roll changes meanwhile.
-    """
+    """Retry up to `TRIES` times if the roll changes meanwhile, and return what was applied."""
     attempts = 0
     while True:
         renewal = compare()

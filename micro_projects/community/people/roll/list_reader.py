@@ -117,7 +117,6 @@ class ListReader:
     """Collects what the parts of one list say."""
 
     def __init__(self, choices: Choices) -> None:
-        """Prepare to read a list with the answers that staff have given so far."""
         self.households: list[Household] = []
         self.notes: list[Note] = []
         self._answers = choices.meanings.get(ANSWERS, {})

@@ -37,7 +37,6 @@ class PendingRemoval(Base):
 
     @property
     def token(self) -> str:
-        """Its value in a form."""
         return f"{self.entry_id}-{self.is_move:d}"
 
 

@@ -100,7 +100,6 @@ class NameCell:
 
     @property
     def has_name(self) -> bool:
-        """Whether it certainly names somebody."""
         return any(not mention.readings for mention in self.mentions)
 
 
@@ -207,7 +206,6 @@ def _divide_names(word: str) -> list[tuple[str, ...]]:
 
 
 def is_tenant(word: str) -> bool:
-    """Return whether a word calls somebody a tenant."""
     return re.fullmatch(_TENANT, word) is not None
 
 

@@ -78,7 +78,6 @@ def find_removed(
 
 
 def find_removed_people(community_id: int, person_ids: Collection[int]) -> dict[int, RemovedResident]:
-    """Return by id those of these people who were removed from the community's roll."""
     wanted = set(person_ids)
     entries = (
         [entry for entry in _load_last_entries(community_id) if entry.person_id in wanted] if wanted else []

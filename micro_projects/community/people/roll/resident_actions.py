@@ -146,7 +146,6 @@ def _find_changed_details(person_id: int, details: Details) -> Details:
 
 
 def require_on_none(person_id: int, place: Place) -> None:
-    """Raise `Refused` if the person is already on this or another community's roll."""
     entry = queries.entry_of(person_id)
     if entry is None:
         return
@@ -158,10 +157,7 @@ def require_on_none(person_id: int, place: Place) -> None:
 def correct_resident(
     by: Actor, place: Place, entry: RollEntry, said: Details, now: datetime, *, why: str = ""
 ) -> None:
-    """Apply the non-empty details in `said` to a resident, and notify them.
-
-    Changing the ID number needs `why`, a key of `resident_rules.WHY_NUMBER`.
-    """
+    """Apply what is filled in `said` and notify; a new ID number needs `why`, a `WHY_NUMBER` key."""
     permit(by, "people.mend_resident", place.id, place.path)
     require(entry.place_id == place.id and entry.removed_at is None, rules.NO_ENTRY)
     changed_fields = [
@@ -269,5 +265,4 @@ def _build_former_phone_record(person_id: int) -> list[import_encryption.Secret]
 
 
 def _format_former_phone_kind(index: bytes) -> str:
-    """Return the `PersonSecret` kind for a former phone number with this blind index."""
     return FORMER_PHONE + index.hex()[:8]

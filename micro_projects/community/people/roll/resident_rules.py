@@ -84,10 +84,7 @@ NOTHING_TO_MEND = Refusal(
 
 
 def derive_age_band_and_sex(national_id: str, today: date) -> tuple[str | None, str | None]:
-    """Return the age band and sex from a national ID number, or (None, None) for other documents.
-
-    Raises `Refused` for an invalid birth date or a minor.
-    """
+    """Return (None, None) for a document other than a national ID."""
     part = part_of(national_id)
     if len(part) != PART:
         return None, None

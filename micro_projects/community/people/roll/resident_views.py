@@ -41,10 +41,7 @@ _REMOVAL = N_("%(name)s（%(household)s）将被移出名册，此后无法以�
 @bp.post("/c/<place>/roll/find")
 @allow("people.roll")
 def find_on_roll(place: str) -> ResponseReturnValue:
-    """Search the roll and redirect if there is one match.
-
-    It is a POST, so that the query stays out of URLs and logs.
-    """
+    """This is a POST, so that the query stays out of URLs and logs."""
     community = get_managed_community(place)
     search_text = text.clean_line(request.form.get("q", ""))[:80]
     result = search.search(community.id, search_text)
@@ -59,13 +56,11 @@ def find_on_roll(place: str) -> ResponseReturnValue:
 @bp.get("/c/<place>/roll/new")
 @allow("people.add_resident")
 def add_resident(place: str) -> ResponseReturnValue:
-    """Show the form for adding a resident."""
     community = get_managed_community(place)
     return _render_add_page(community, _get_add_form(community)())
 
 
 def _get_add_form(community: Place) -> type[AddResident]:
-    """Return the community's form class for adding a resident."""
     return AddResident if community.needs_id_number else AddResidentWithoutId
 
 
@@ -106,14 +101,12 @@ def add_resident_post(place: str) -> ResponseReturnValue:
 
 
 def _set_grid_choices(form: AddResident | CorrectResidentForm, community: Place) -> None:
-    """Set the form's grid choices for the community."""
     form.choose(
         place_queries.grids(community.id), _("不变") if isinstance(form, CorrectResidentForm) else _("不详")
     )
 
 
 def _render_add_page(community: Place, form: AddResident, extra: Any = ()) -> str:
-    """Render the page for adding a resident, with the error lines `extra`."""
     _set_grid_choices(form, community)
     removed = resident_actions.list_removed_namesakes(community, form.details()) if extra else []
     return render_template(
@@ -130,12 +123,10 @@ def _render_add_page(community: Place, form: AddResident, extra: Any = ()) -> st
 @bp.get("/c/<place>/roll/<code>")
 @allow("people.roll")
 def roll_entry(place: str, code: str) -> ResponseReturnValue:
-    """Show a roll entry with the actions that staff can take."""
     return _render_entry_page(get_managed_community(place), code)
 
 
 def _render_entry_page(community: Place, code: str, **overrides: Any) -> str:
-    """Render the roll entry page; `more` passes a submitted form and its errors."""
     listing = queries.get_roll_listing(code, community.id)
     correction_form = overrides.pop("mending", None) or CorrectResidentForm(formdata=None)
     _set_grid_choices(correction_form, community)
@@ -163,14 +154,12 @@ def _render_entry_page(community: Place, code: str, **overrides: Any) -> str:
 @bp.post("/c/<place>/roll/<code>/mend")
 @allow("people.mend_resident")
 def mend_resident(place: str, code: str) -> ResponseReturnValue:
-    """Process the form for correcting a resident's details."""
     community = get_managed_community(place)
     form = CorrectResidentForm()
     entry = queries.get_roll_listing(code, community.id).entry
     _set_grid_choices(form, community)
 
     def apply_correction(at: datetime) -> None:
-        """Apply the form's corrections to the resident's roll entry."""
         details = form.details()
         reason = form.why.data or ""
         resident_actions.correct_resident(get_actor(), community, entry, details, at, why=reason)
@@ -188,7 +177,6 @@ def mend_resident(place: str, code: str) -> ResponseReturnValue:
 @bp.post("/c/<place>/roll/<code>/remove")
 @allow("people.remove_from_roll")
 def remove_from_roll(place: str, code: str) -> ResponseReturnValue:
-    """Process the form for removing a resident from the roll."""
     community = get_managed_community(place)
     form = RemoveFromRoll()
     listing = queries.get_roll_listing(code, community.id)
@@ -213,7 +201,6 @@ def remove_from_roll(place: str, code: str) -> ResponseReturnValue:
 @bp.post("/c/<place>/roll/<code>/account")
 @allow("people.open_resident_account")
 def open_resident_account(place: str, code: str) -> ResponseReturnValue:
-    """Process the form for creating a resident's account at the service counter."""
     community = get_managed_community(place)
     form = OpenResidentAccount()
     entry = queries.get_roll_listing(code, community.id).entry
@@ -234,13 +221,11 @@ def open_resident_account(place: str, code: str) -> ResponseReturnValue:
 @bp.post("/c/<place>/roll/<code>/password")
 @allow("people.reset_password")
 def reset_resident_password(place: str, code: str) -> ResponseReturnValue:
-    """Process the form for resetting a resident's password at the service counter."""
     community = get_managed_community(place)
     form = ResetPassword()
     listing = queries.get_roll_listing(code, community.id)
 
     def set_password(at: datetime, hashed: str) -> None:
-        """Set the resident's new password hash. Raises `Refused` if they have no account."""
         account = require_found(queries.account(listing.login or ""), rules.NO_ACCOUNT)
         actions.reset_password(get_actor(), community, account, hashed, at)
 

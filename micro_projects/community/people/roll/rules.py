@@ -86,7 +86,6 @@ class RollLine:
         return f"{row}.{self.position}" if self.position else row
 
     def build_fault(self, why: str, **facts: object) -> Fault:
-        """Return a fault of this person's row."""
         return Fault(self.line, why, facts, sheet=self.sheet)
 
 
@@ -177,9 +176,7 @@ def _parse_address_parts(cells: Mapping[str, str]) -> tuple[str, ...]:
 
 
 def is_none(household: str) -> bool:
-    """Return whether a household value is a placeholder or a collective registration (集体户) rather than a shared
-    home.
-    """
+    """Return whether a household is a placeholder or a collective registration (集体户), not a home."""
     return says_none(household) or household in _COLLECTIVE
 
 
@@ -198,7 +195,6 @@ def _derive_age_band_and_sex(number: str, today: date) -> tuple[str | None, str 
 
 
 def _compute_age(number: str, today: date) -> int | None:
-    """Return the age from a national ID number, or None if its birth date is invalid."""
     try:
         born = date(int(number[6:10]), int(number[10:12]), int(number[12:14]))
     except ValueError:
@@ -207,9 +203,7 @@ def _compute_age(number: str, today: date) -> int | None:
 
 
 def _validate_id_number(number: str, today: date) -> list[str]:
-    """Return the errors of an 18-digit national ID number (GB 11643): a wrong check digit or birth date, or under
-    18.
-    """
+    """Return the errors of an 18-digit number (GB 11643): check digit, birth date, or under 18."""
     if compute_check_character(number) != number[17]:
         return [_CHECK]
     age = _compute_age(number, today)
@@ -219,5 +213,4 @@ def _validate_id_number(number: str, today: date) -> list[str]:
 
 
 def without_number(lines: Sequence[RollLine]) -> list[Fault]:
-    """Return a fault for each line without an ID number."""
     return [line.build_fault(_NO_NUMBER) for line in lines if not line.national_id]

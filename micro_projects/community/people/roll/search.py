@@ -67,9 +67,7 @@ def search(place_id: int, typed: str) -> SearchResult:
 
 
 def search_many(place_id: int, typed: Sequence[str]) -> list[SearchResult]:
-    """Search a community's roll for each text in `typed` (full or partial ID number, phone, name or household);
-    return the results in order. Four indexed queries in total.
-    """
+    """Search for each full or partial ID number, phone, name or household, in four queries in all."""
     exact_matches = _find_by_full_number(place_id, typed)
     partial_searches = {
         line: [blind_index_rules.interpret_word(word) for word in _split_search_words(line)]
@@ -112,10 +110,7 @@ def search_many(place_id: int, typed: Sequence[str]) -> list[SearchResult]:
 
 
 def by_number(place_id: int, typed: str) -> RollEntry | None:
-    """Return the roll entry with this full ID or phone number, or None.
-
-    Raises `Refused` (422) if several residents match.
-    """
+    """Return the one roll entry with this full ID or phone number, or None."""
     ids = _find_by_full_number(place_id, [typed]).get(typed, set())
     require(len(ids) < 2, SHARED_PHONE)
     return db.session.get_one(RollEntry, ids.pop()) if ids else None
@@ -131,9 +126,7 @@ def _split_search_words(search_text: str) -> list[str]:
 def _find_ids_matching_all(
     interpretations: Sequence[Sequence[Interpretation]], ids_by_key: Mapping[str, set[int]]
 ) -> set[int]:
-    """Return the ids of the roll entries that match every search word in at least one interpretation; `ids_by_key` maps
-    search keys to entry ids.
-    """
+    """An entry must match every word in at least one of its interpretations."""
     ids_per_word = [
         {
             entry_id
@@ -148,9 +141,7 @@ def _find_ids_matching_all(
 def _rank_candidates(
     ids: set[int], interpretations: Sequence[Sequence[Interpretation]], ids_by_key: Mapping[str, set[int]]
 ) -> list[int]:
-    """Return up to `LOOKED_AT` of the candidate roll entry ids, those matching the most search keys first; `ids_by_key`
-    maps keys to entry ids.
-    """
+    """Return up to `LOOKED_AT` entry ids, those matching the most search keys first."""
     id_sets = [
         ids_by_key[clue]
         for word in interpretations
@@ -165,9 +156,7 @@ def _rank_candidates(
 def _find_ids_for_interpretation(
     interpretation: Interpretation, ids_by_key: Mapping[str, set[int]]
 ) -> set[int]:
-    """Return the ids of the roll entries that match all search keys of one interpretation of a word; `ids_by_key` maps
-    keys to entry ids.
-    """
+    """An entry must match all search keys of the interpretation."""
     return set.intersection(*(ids_by_key[clue] for clue in interpretation.clues))
 
 
@@ -177,9 +166,7 @@ def _matches_word(
     interpretations: Sequence[Interpretation],
     ids_by_key: Mapping[str, set[int]],
 ) -> bool:
-    """Return whether a roll entry matches any interpretation of a search word, both by its search keys and by its
-    decrypted details.
-    """
+    """An interpretation must match both the entry's search keys and its decrypted details."""
     return any(
         all(entry_id in ids_by_key[clue] for clue in interpretation.clues) and interpretation.fits(details)
         for interpretation in interpretations
@@ -211,14 +198,12 @@ def _find_by_full_number(place_id: int, search_texts: Iterable[str]) -> dict[str
 
 
 def get_by_code(place_id: int, code: str) -> Hit:
-    """Return a current roll entry, by code, as a search result. Raises `Refused` (404) if there is none."""
     hits = of_codes(place_id, [code])
     require(hits, NO_ENTRY)
     return hits[0]
 
 
 def of_codes(place_id: int, codes: Collection[str]) -> list[Hit]:
-    """Return the current roll entries with these codes as search results, in two queries."""
     rows = _load_entries(RollEntry.code.in_(codes) & (RollEntry.place_id == place_id))
     secrets = blind_index.decrypt_search_fields([row[0].person_id for row in rows.values()])
     return [
@@ -231,9 +216,7 @@ _Row = tuple[RollEntry, Person, str | None, str | None]
 
 
 def _load_entries(condition: ColumnElement[bool]) -> dict[int, _Row]:
-    """Return (entry, person, login, grid name) by id for the current roll entries that match `condition`, in
-    door-to-door order.
-    """
+    """Return (entry, person, login, grid name) by id for current entries, in door-to-door order."""
     query = (
         select(RollEntry, Person, Account.login, Place.name)
         .join(Person, Person.id == RollEntry.person_id)
@@ -246,7 +229,6 @@ def _load_entries(condition: ColumnElement[bool]) -> dict[int, _Row]:
 
 
 def _build_hit(row: _Row, details: SearchableDetails) -> Hit:
-    """Build a masked search result from a row and its decrypted details."""
     entry, person, login, grid = row
     phone = blind_index_rules.plain(details.phone)[-4:]
     return Hit(entry, person.public_name, person.token, login, grid, details.born, details.tail, phone)

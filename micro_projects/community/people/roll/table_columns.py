@@ -169,10 +169,7 @@ def _are_short(cells: Sequence[Value]) -> bool:
 def _add_name_columns(
     columns: ListColumns, keys: Mapping[int, str], samples: Mapping[int, Sequence[Value]]
 ) -> None:
-    """Add the further columns of names, and put first the one that a row is about.
-
-    Family and co-owners are certain. Tenants are not, nor are the owners in a list of residents.
-    """
+    """Put first the name a row is about. Tenants, and owners in a list of residents, are uncertain."""
     chosen = [at for at, key in keys.items() if key in (OTHER_NAMES, "name")]
     found = [at for at in columns.unknown if _is_name_column(columns.headings[at], samples.get(at, ()))]
     columns.unknown = [at for at in columns.unknown if at not in found]

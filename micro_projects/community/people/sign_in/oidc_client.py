@@ -34,10 +34,7 @@ def redirect_to_provider(address: str) -> ResponseReturnValue:
 
 
 def national_id() -> str:
-    """Complete the OIDC callback and return the user's national ID number. Raises `Refused` (502) on failure.
-
-    Authlib verifies the signature, nonce and audience.
-    """
+    """Complete the OIDC callback; Authlib verifies the signature, nonce and audience."""
     client = _get_client()
     settings = current_app.extensions["settings"]
     claims = _call_provider(lambda: _fetch_claims(client, settings))
@@ -105,9 +102,7 @@ def _get_client() -> Any:
 
 
 def _call_provider(call: Callable[[], T]) -> T:
-    """Call the single sign-on provider through `call` and return the result, turning provider and protocol errors
-    into `Refused` (502).
-    """
+    """Turn provider and protocol errors into `Refused` (502)."""
     from authlib.common.errors import AuthlibBaseError
     from joserfc.errors import JoseError
     from requests import RequestException
@@ -120,17 +115,13 @@ def _call_provider(call: Callable[[], T]) -> T:
 
 
 def _require_valid_response(condition: object, cause: str) -> None:
-    """Log the cause and raise `Refused` (502) unless the provider's response meets the condition."""
     if not condition:
         current_app.logger.warning("single sign-on failed: %s", cause)
         raise Refused(NOT_DONE)
 
 
 def _describe_error(error: Exception) -> str:
-    """Return an error's type with its OAuth code, claim, missing field or HTTP status.
-
-    Free text is left out: it can quote tokens and personal data, or come from the callback's query string.
-    """
+    """Omit free text: it can quote tokens and personal data, or come from the callback's query."""
     details = (
         getattr(error, "error", None),
         getattr(error, "claim", None),

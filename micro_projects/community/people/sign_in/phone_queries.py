@@ -14,7 +14,6 @@ MAX_SHARING = 5
 
 
 def list_accounts_by_phone(phone: str) -> list[Account]:
-    """Return the open, activated accounts of the people with this phone number."""
     indexes = [queries.vault().index("phone", form) for form in phone_forms(phone)]
     query = (
         select(Account)

@@ -195,7 +195,6 @@ def add_member(person_id: int, epoch: int, claimed: str = "") -> str:
 
 
 def make_current(member: Member) -> None:
-    """Make a member the person whom this phone signs in."""
     others = [other.token for other in load_phone().members if other.token and other != member]
     remembered_phone.store_tokens([member.token, *others], now())
 

@@ -34,10 +34,7 @@ def open_without_password(person_id: int, now: datetime) -> Account:
 
 
 def end_sign_ins(account: Account) -> None:
-    """End all of an account's sessions, remembered phones, app tokens and its WeChat link.
-
-    The caller writes the audit entry.
-    """
+    """End all sessions, remembered phones, app tokens and the WeChat link. The caller audits."""
     account.epoch += 1
     revocation.end_wechat_link(account.person_id)
 
@@ -52,10 +49,7 @@ def end_own_sign_ins(by: Actor, epoch: int, now: datetime) -> Account:
 
 
 def set_first_password(by: Actor, epoch: int, login: str, password_hash: str, now: datetime) -> Account:
-    """Set the login and password of the actor's account, ending its sign-ins.
-
-    Raises `Refused` if it has a password already, or the login is invalid or taken.
-    """
+    """This also ends the account's sign-ins."""
     permit(by, "people.change_password", 0, "")
     account = _load_own_account(by, epoch)
     require(account.password_hash == resident_rules.NO_PASSWORD, resident_rules.HAS_PASSWORD)
@@ -68,9 +62,7 @@ def set_first_password(by: Actor, epoch: int, login: str, password_hash: str, no
 
 
 def _load_own_account(by: Actor, epoch: int) -> Account:
-    """Return the actor's account. Raises `Refused` if their sign-in (`epoch`) was ended while the request waited for
-    the lock; otherwise whoever took an account could outlast its recovery.
-    """
+    """Refuse if the sign-in ended while waiting for the lock, or a thief could outlast a recovery."""
     account = db.session.get_one(Account, by.id)
     require(account.epoch == epoch, NOT_ALLOWED)
     return account

@@ -58,10 +58,7 @@ def sign_in_resident(account: Account, now: datetime, *, shown_policy: str = "",
 
 
 def remember_resident(account: Account, now: datetime, *, shown_policy: str = "", claimed: str = "") -> bool:
-    """Add a confirmed resident to this phone, and sign them in if nobody is; return whether there was room.
-
-    Call it outside a transaction, and redirect afterwards.
-    """
+    """Return whether the phone had room. Call this outside a transaction, and redirect afterwards."""
     if not current_user.is_authenticated:
         with suppress(Refused):
             sign_in_resident(account, now, shown_policy=shown_policy, claimed=claimed)
@@ -98,7 +95,6 @@ def switch_person() -> ResponseReturnValue:
 
 @bp.app_template_global()
 def get_phone_limit() -> str:
-    """Return the refusal code of the signed-in phone's limit, or ""."""
     return current_user.limit.refusal.code if current_user.is_authenticated and current_user.limit else ""
 
 
@@ -148,7 +144,6 @@ def set_password() -> ResponseReturnValue:
     form = FirstPassword(login=_suggest_login(account))
 
     def render_page(refused: Refused | None) -> str:
-        """Render the form with its error, if any."""
         return render_template(
             "community/people/first_password.html",
             form=form,
@@ -187,7 +182,6 @@ def _suggest_login(account: Account) -> str:
 @bp.post("/account/sign-ins/end")
 @allow("people.account")
 def end_other_sign_ins() -> ResponseReturnValue:
-    """Sign the user out everywhere but here."""
     with begin_write() as at:
         account = resident_actions.end_own_sign_ins(get_actor(), current_user.epoch, at)
     sessions.renew_session(account.epoch, current_user.two_steps)

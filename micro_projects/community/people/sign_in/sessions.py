@@ -66,7 +66,6 @@ class SignedIn(UserMixin):  # type: ignore[misc]
 
 
 def _needs_two_step(actor: Actor) -> bool:
-    """Return whether the actor's roles require two-step verification on this installation."""
     return current_app.extensions["settings"].two_step and bool(actor.roles & STAFF_ROLES)
 
 
@@ -114,7 +113,6 @@ def _split_id(session_id: str) -> list[str]:
 
 
 def _has_expired(until: str) -> bool:
-    """Return whether a remembered sign-in has run out."""
     return bool(until) and now().timestamp() >= int(until)
 
 
@@ -167,10 +165,7 @@ def enter_phone_session(member: phones.Member) -> SignedIn | None:
 
 
 def explain_lost_sign_in() -> str:
-    """Return why this phone's last user is not signed in: "expired", "role", "recovered", "moved", "ended" or "".
-
-    Without the phone's cookie it costs no query.
-    """
+    """Return `expired`, `role`, `recovered`, `moved`, `ended` or nothing; no cookie means no query."""
     cookie = remembered_phone.read_tokens()
     if cookie is None:
         return ""

@@ -92,10 +92,7 @@ def redeem_code(
 
 
 def _find_access(person_id: int, now: datetime) -> Account | Activation | None:
-    """Return what holding the person's phone gives access to.
-
-    As in account recovery, a phone alone never opens a role holder's account, nor does a newly changed number.
-    """
+    """A phone alone never opens a role holder's account, nor does a newly changed number."""
     account = db.session.get(Account, person_id)
     if account is not None and account.closed_at:
         return None
@@ -140,7 +137,6 @@ def _count_request(sent_times: Sequence[datetime], address: str, now: datetime) 
 
 
 def _list_codes(phone: str) -> Sequence[SmsCode]:
-    """Return a number's recent codes, newest first."""
     query = select(SmsCode).where(SmsCode.phone_index == _hash_phone_code(phone)).order_by(SmsCode.id.desc())
     return db.session.scalars(query).all()
 

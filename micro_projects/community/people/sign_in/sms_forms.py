@@ -11,8 +11,6 @@ from micro_projects.web.forms import Form, at_most, to_half_width
 
 
 class RequestCodeForm(Form):
-    """The phone number to send a code to."""
-
     phone = IdentityForm.phone
 
 

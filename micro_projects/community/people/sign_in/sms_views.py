@@ -30,7 +30,6 @@ _PENDING = "sms-sign-in"
 @bp.route("/sign-in/sms", methods=["GET", "POST"])
 @allow("people.sign_in")
 def request_sms_code() -> ResponseReturnValue:
-    """Ask for a phone number and send it a code."""
     require("sms" in open_channels(), sms_rules.NOT_OFFERED)
     form = RequestCodeForm()
     return handle_form(
@@ -53,7 +52,6 @@ def redirect_to_code(phone: str, person_id: int | None = None) -> ResponseReturn
 @bp.route("/sign-in/sms/code", methods=["GET", "POST"])
 @allow("people.sign_in")
 def enter_sms_code() -> ResponseReturnValue:
-    """Check the code and sign in."""
     require("sms" in open_channels(), sms_rules.NOT_OFFERED)
     pending = read_secret(_PENDING, now())
     if pending is None:

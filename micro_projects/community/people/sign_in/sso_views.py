@@ -21,7 +21,6 @@ VOUCHED = Actor(None, "统一身份认证的人")  # zh only
 @bp.get("/sign-in/city")
 @allow("people.sign_in")
 def sign_in_by_city() -> ResponseReturnValue:
-    """Redirect to the identity provider's sign-in page."""
     session[NEXT] = request.args.get("next", "")
     base: str = current_app.extensions["settings"].base_url
     return oidc_client.redirect_to_provider(base + url_for("people.back_from_city"))

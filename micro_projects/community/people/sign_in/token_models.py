@@ -7,10 +7,7 @@ from micro_projects.extensions import Base
 
 
 class SignInToken(Base):
-    """One person's sign-in in one browser, however they proved who they are. Deleting the row ends it.
-
-    It has no times, so it says nothing about when anybody used the site.
-    """
+    """One person's sign-in in one browser; deleting it ends it. It has no times, so it tracks no use."""
 
     __tablename__ = "sign_in"
 

@@ -45,7 +45,6 @@ def _select_live(hashes: Collection[bytes]) -> Select[bytes]:
 
 
 def end_tokens(*conditions: ColumnElement[bool]) -> None:
-    """End the sign-ins that meet all the conditions."""
     db.session.execute(delete(SignInToken).where(*conditions))
 
 

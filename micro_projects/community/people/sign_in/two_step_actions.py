@@ -60,10 +60,7 @@ def stop(by: Actor, now: datetime) -> None:
 
 
 def consume_code(person_id: int, typed: str, now: datetime) -> bool:
-    """Return whether `typed` is a valid TOTP or recovery code, and consume it.
-
-    Call inside a write transaction, with the real time.
-    """
+    """Accept a TOTP or recovery code. Call this inside a write transaction, with the real time."""
     secret = _read_secret(person_id)
     step = two_step_rules.step_of(secret, typed, now) if secret else None
     if step is not None:
@@ -109,12 +106,10 @@ def seal_secrets() -> None:
 
 
 def forget(person_id: int) -> None:
-    """Delete a person's TOTP secret and recovery codes."""
     db.session.execute(_build_secret_deletion(person_id, PersonSecret.kind.startswith(SECRET)))
 
 
 def _build_secret_deletion(person_id: int, condition: ColumnElement[bool]) -> Delete:
-    """Return a DELETE of the person's secrets that match `condition`."""
     return delete(PersonSecret).where(PersonSecret.person_id == person_id, condition)
 
 
@@ -125,7 +120,6 @@ def _seal_for(person_id: int, kind: str, value: str) -> bytes:
 
 
 def _store_step(person_id: int, step: int) -> None:
-    """Record the last time step whose code was used."""
     db.session.add(
         PersonSecret(person_id=person_id, kind=LAST, ciphertext=_seal_for(person_id, LAST, str(step)))
     )
@@ -133,5 +127,4 @@ def _store_step(person_id: int, step: int) -> None:
 
 
 def _hash_recovery_code(code: str) -> bytes:
-    """Return the keyed hash of a recovery code."""
     return queries.vault().index(SPARE, base32.normalize_code(code))

@@ -75,5 +75,4 @@ def spare_codes() -> list[str]:
 
 
 def _build_totp(secret: str) -> TOTP:
-    """Return the TOTP generator (SHA-1, six digits, 30 seconds) for a base32 secret."""
     return TOTP(base64.b32decode(secret), 6, SHA1(), SECONDS)  # nosec B303 - what the apps reckon with

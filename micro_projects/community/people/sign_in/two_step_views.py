@@ -57,10 +57,7 @@ def check_password(login: str, account: Account | None, password: str) -> bool:
 
 
 def match_password(login: str, accounts: Sequence[Account], password: str) -> list[Account]:
-    """Return the accounts that have this password, recording a failure under `login` if none does.
-
-    Raises `Refused` (429) over the rate limit.
-    """
+    """Return the accounts that have this password, recording a failure under `login` if none does."""
     get_security_notes().tried_accounts = [account.person_id for account in accounts]
     address = request.remote_addr or ""
     minutes = compute_wait_minutes(
@@ -94,9 +91,7 @@ def continue_sign_in(account: Account, next_page: str) -> ResponseReturnValue:
 
 
 def complete_sign_in(account: Account, next_page: str, two_steps: int | None = None) -> ResponseReturnValue:
-    """Sign the user in and redirect to `next_page` or their start page, or to two-step setup if their role requires
-    it.
-    """
+    """Redirect to `next_page` or the start page, or to two-step setup if the role requires it."""
     signed_in = start_session(account, two_steps)
     if signed_in.held_back:
         return redirect(url_for("people.two_step"), 303)
@@ -212,7 +207,6 @@ def ask_code(account: Account, next_page: str) -> ResponseReturnValue:
 @bp.route("/sign-in/code", methods=["GET", "POST"])
 @allow("people.sign_in")
 def sign_in_code() -> ResponseReturnValue:
-    """Ask for the two-step verification code and complete the sign-in."""
     account = _get_pending_account()
     if account is None:
         return redirect(url_for("people.sign_in", next=request.args.get("next")), 303)
@@ -242,10 +236,7 @@ def _get_pending_account() -> Account | None:
 
 
 def _verify_code(person_id: int, code: str) -> int:
-    """Verify a two-step code and return the Unix time.
-
-    Raises `Refused` if it is wrong, which is recorded, or rate-limited.
-    """
+    """Return the Unix time. A wrong code is recorded and rate-limited."""
     get_security_notes().tried_accounts = [person_id]
     key = queries.vault().index("attempt", f"code|{person_id}")
     with begin_attempt() as at:
@@ -305,7 +296,6 @@ def spare_codes() -> ResponseReturnValue:
 @bp.post("/account/two-step/stop")
 @allow("people.two_step")
 def stop_two_step() -> ResponseReturnValue:
-    """Disable the user's two-step verification after checking a code."""
     _verify_code(get_actor().id, StopTwoStep().code.data or "")
     with begin_write() as at:
         two_step_actions.stop(get_actor(), at)

@@ -26,7 +26,6 @@ TAKEN = Refusal(
 
 
 def find_account(openid: str) -> Account | None:
-    """Return the open account that is linked to this WeChat user."""
     query = (
         select(Account)
         .join(PersonSecret, PersonSecret.person_id == Account.person_id)
@@ -53,7 +52,6 @@ def link_wechat(by: Actor, openid: str, now: datetime) -> None:
 
 
 def unlink_wechat(by: Actor, now: datetime) -> None:
-    """Remove the link of the actor's account."""
     permit(by, "people.link_wechat", 0, "")
     revocation.end_wechat_link(by.id)
     audit_trail.write_audit_entry(by, "people.unlink_wechat", None, now)

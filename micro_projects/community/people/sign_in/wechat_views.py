@@ -32,7 +32,6 @@ _PENDING = "wechat"
 @bp.get("/sign-in/wechat")
 @allow("people.sign_in")
 def sign_in_by_wechat() -> ResponseReturnValue:
-    """Redirect to WeChat."""
     _require_configured()
     return redirect(_start_authorisation(linking=False))
 
@@ -60,7 +59,6 @@ def finish_wechat_authorisation() -> ResponseReturnValue:
 @bp.get("/account/wechat")
 @allow("people.link_wechat")
 def show_wechat_link() -> str:
-    """Show whether WeChat is linked, and offer to change that."""
     _require_configured()
     linked = bool(queries.secret(get_actor().id, "wechat"))
     settings = current_app.extensions["settings"]
@@ -80,7 +78,6 @@ def show_wechat_link() -> str:
 @bp.post("/account/wechat/unlink")
 @allow("people.link_wechat")
 def unlink_wechat() -> ResponseReturnValue:
-    """Remove the link."""
     with begin_write() as at:
         wechat_actions.unlink_wechat(get_actor(), at)
     return redirect(url_for("people.show_wechat_link"), 303)
@@ -94,11 +91,9 @@ def _start_authorisation(*, linking: bool) -> str:
 
 
 def _is_recently_signed_in() -> bool:
-    """Return whether this session is new enough to link WeChat."""
     age = now().timestamp() - session.get(two_step_views.SIGNED_IN_AT, 0)
     return bool(current_user.is_authenticated and age < LINK_WITHIN.total_seconds())
 
 
 def _require_configured() -> None:
-    """Raise `Refused` (404) unless an official account is configured."""
     require(current_app.extensions["settings"].wechat_app, NOT_OFFERED)

@@ -9,10 +9,7 @@ from micro_projects.extensions import Base
 
 
 class Apology(Base):
-    """A member's apology for absence (请假) from one session.
-
-    Deleted if withdrawn; ignored if the member checks in.
-    """
+    """An apology for absence (请假) is deleted if withdrawn, and ignored if the member checks in."""
 
     __tablename__ = "apology"
 

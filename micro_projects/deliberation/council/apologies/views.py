@@ -17,7 +17,6 @@ from micro_projects.web.transactions import begin_write
 @bp.post("/sessions/<code>/apologies")
 @allow("session.excuse")
 def excuse(code: str) -> ResponseReturnValue:
-    """Record or withdraw an apology for absence, for the current member or the members the chair selected."""
     session = queries.session(code)
     people, for_self = ticked_or_me(session)
     action = actions.come_after_all if "after_all" in request.form else actions.excuse

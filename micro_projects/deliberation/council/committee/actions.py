@@ -94,14 +94,12 @@ def draft(
 
 
 def withdraw(by: Actor, place: Place, now: datetime) -> None:
-    """Withdraw the community's pending committee draft. Raises `Refused` (404) if there is none."""
     permit(by, "committee.draft", place.id, place.path)
     drafted = require_found(committee_queries.drafted(place.id), committee_rules.NO_DRAFT)
     audit_trail.apply_transition(drafted.row, COMMITTEE, "drop", by=by, at=now)
 
 
 def list_due_establishment(place_id: int, now: datetime) -> list[AgendaDue]:
-    """Return the agenda entry for the community's pending committee draft, or an empty list."""
     drafted = committee_queries.drafted(place_id)
     if drafted is None:
         return []
@@ -123,9 +121,7 @@ def _list_member_names(committee: Committee, now: datetime) -> list[str]:
 
 
 def apply_establishment_vote(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
-    """Apply the council's vote on a committee draft: if carried it replaces the current committee, else it is
-    dropped.
-    """
+    """If the vote carried, the draft replaces the current committee; otherwise it is dropped."""
     drafted = committee_queries.get_committee(subject_id)
     row = drafted.row
     if choice != "carry":
@@ -148,7 +144,6 @@ def dissolve_committee(by: Actor, place_id: int, reason: str, now: datetime) -> 
 
 
 def _disclose_committee(committee: Committee, now: datetime) -> None:
-    """Publish the standing committee's members, mandate and term in the public log."""
     row = committee.row
     disclose_about(
         row,

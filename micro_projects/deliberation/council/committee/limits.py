@@ -23,9 +23,7 @@ def require_committee(place: Place, on: date) -> Committee:
 
 
 def within(committee: Committee, asked: Sequence[tuple[str, int | None]]) -> list[bool]:
-    """Return, for each (purpose, subject id) in `asked`, whether it is within the committee's purposes and amount
-    limit.
-    """
+    """Return whether each (purpose, subject id) is within the committee's purposes and amount limit."""
     amounts: dict[tuple[str, int | None], Money] = {}
     for purpose in sorted(
         {purpose for purpose, _ in asked if council_hookspecs.get_motion_amounts.is_implemented(purpose)}
@@ -58,7 +56,6 @@ def takes_topics(session: CouncilSession) -> bool:
 
 
 def was_replaced(session: CouncilSession) -> bool:
-    """Return whether the session belongs to a standing committee that is no longer in force."""
     committee_id = session.committee_id
     return (
         committee_id is not None and db.session.get_one(StandingCommittee, committee_id).state != "in_force"

@@ -27,8 +27,6 @@ class StandingCommittee(IsSubject, HasState, Base):
 
 
 class CommitteeMember(Base):
-    """A council member's membership of a standing committee."""
-
     __tablename__ = "committee_member"
 
     committee_id: Mapped[int] = mapped_column(ForeignKey("committee.id"), primary_key=True)

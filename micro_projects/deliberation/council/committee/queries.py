@@ -28,8 +28,6 @@ MOST_SESSIONS = 50
 
 
 class Committee(NamedTuple):
-    """A committee with its members and purposes."""
-
     row: StandingCommittee
     members: dict[int, str]
     """Public names keyed by person id."""
@@ -71,7 +69,6 @@ def all_of(place_id: int) -> list[Committee]:
 
 
 def _find_in_state(place_id: int, state: str) -> Committee | None:
-    """Return a community's standing committee in the given state, or None."""
     return next(iter(_load_committees(db.session.scalars(*_select_in_state(place_id, state)).all())), None)
 
 
@@ -96,16 +93,12 @@ def drafted(place_id: int) -> Committee | None:
 
 
 def find_established(place_id: int) -> StandingCommittee | None:
-    """Return the committee in state ``in_force``, even if its term has ended, or None.
-
-    A new committee replaces it.
-    """
+    """Return the committee in state `in_force`, even if its term has ended."""
     committee = _find_in_state(place_id, "in_force")
     return committee.row if committee else None
 
 
 def get_committee(committee_id: int) -> Committee:
-    """Return the committee with this id, with its members and purposes."""
     return require_found(
         next(iter(_load_committees([db.session.get_one(StandingCommittee, committee_id)])), None),
         NO_COMMITTEE,
@@ -113,13 +106,11 @@ def get_committee(committee_id: int) -> Committee:
 
 
 def member_ids(committee_id: int) -> set[int]:
-    """Return the person ids of a committee's members."""
     query = select(CommitteeMember.person_id).where(CommitteeMember.committee_id == committee_id)
     return set(db.session.scalars(query))
 
 
 def purposes(committee_id: int) -> set[str]:
-    """Return the kinds of motion that the council's standing committee with this id may decide."""
     query = select(CommitteePurpose.purpose).where(CommitteePurpose.committee_id == committee_id)
     return set(db.session.scalars(query))
 
@@ -138,16 +129,13 @@ def unreported(place_id: int) -> Sequence[CouncilSession]:
 
 
 def _is_deciding_motion() -> ColumnElement[bool]:
-    """Build the SQL condition that a motion disposed of its agenda item, or part of it: a main, defer or refer
-    motion that ended in a decision, a referral or being voided.
-    """
+    """Match a main, defer or refer motion that was decided, referred or voided."""
     ended = Motion.state.in_(("carried", "lost", "to_office", "granted", "denied", "voided"))
     return Motion.kind.in_(("main", "defer", "refer")) & ended
 
 
 @built_once
 def _select_unreported(place_id: int) -> Executable:
-    """Build the query for ended committee sessions whose decisions have not been reported to the council."""
     query = select(CouncilSession).join(SubjectRow, SubjectRow.id == CouncilSession.id)
     return query.where(SubjectRow.place_id == place_id, is_unreported()).order_by(CouncilSession.id)
 
@@ -165,9 +153,7 @@ def is_unreported() -> ColumnElement[bool]:
 
 
 def sessions(place_id: int) -> list[tuple[CouncilSession, bool]]:
-    """Return a community's latest committee sessions, newest first, each with whether it was reported to the
-    council.
-    """
+    """Return the latest sessions, newest first, each with whether it was reported to the council."""
     query = (
         select(CouncilSession, CommitteeReport.session_id)
         .join(SubjectRow, SubjectRow.id == CouncilSession.id)

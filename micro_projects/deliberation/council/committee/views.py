@@ -30,7 +30,6 @@ from micro_projects.web.transactions import begin_write
 @bp.get("/c/<place>/council/committee")
 @allow("council.read")
 def committee(place: str) -> str:
-    """Show a community's standing committee: members, mandate, sessions and any pending draft."""
     community = place_queries.community(place)
     members = queries.members(community.id, today())
     committees = [
@@ -64,7 +63,6 @@ def committee(place: str) -> str:
 @bp.route("/c/<place>/council/committee/draft", methods=["GET", "POST"])
 @allow("committee.draft")
 def draft_committee(place: str) -> ResponseReturnValue:
-    """Show or submit the form for drafting a standing committee."""
     community = place_queries.community(place)
     form = DraftCommittee()
     require(may(get_actor(), "committee.draft", community.id, community.path), NOT_ALLOWED)

@@ -72,10 +72,7 @@ class DueMotion(NamedTuple):
 
 
 def undecided(place_id: int, now: datetime) -> list[DueMotion]:
-    """Return everything in a community that awaits a council decision, collected from all packages by hook.
-
-    Includes the motions of the simplified procedure that only wait for a notice.
-    """
+    """Collect what awaits the council by hook, including simplified motions that only await a notice."""
     due_now = [
         DueMotion(purpose, due)
         for purpose in cycle_hookspecs.list_due_motions.kinds()
@@ -226,11 +223,7 @@ def may_convene(by: Actor, place: Place, form: str) -> bool:
 
 
 def _require_may_convene(by: Actor, place: Place, form: str, *, third: bool, overdue: bool) -> None:
-    """Raise `Refused` unless `by` may convene this session.
-
-    Only an officer may call a third session after failed quorums; others are called by the moderator, or by an
-    officer when overdue.
-    """
+    """The moderator convenes, or an officer when overdue; only an officer may call a third session."""
     moderator = by.holds(frozenset({"moderator"}), place.path)
     officer = by.holds(frozenset({"officer"}), place.path)
     if third:
@@ -264,10 +257,7 @@ def _split_agenda(
 def add_items(
     session: CouncilSession, due: Sequence[DueMotion], topics: Sequence[str], now: datetime, after: int = 0
 ) -> list[AgendaItem]:
-    """Append agenda items for due motions and free topics, numbered from `after` + 1, and return them.
-
-    Records the hash of each item's papers and notifies the proposals' authors.
-    """
+    """Number the items from `after` + 1, record their papers' hashes and notify the authors."""
     purposes = [(motion.purpose, motion.due.subject.id) for motion in due] + [
         (rules.FREE, None) for _ in topics
     ]
@@ -328,7 +318,6 @@ def pass_on_to_appellants(
 
 
 def _load_subject_urls(due: Sequence[DueMotion]) -> dict[Subject, str]:
-    """Return the page URL of each due motion's subject, where it has one."""
     urls: dict[Subject, str] = {}
     for kind in sorted({motion.due.subject.kind for motion in due}):
         if inbox_hookspecs.describe_subjects.is_implemented(kind):
@@ -341,7 +330,6 @@ def _load_subject_urls(due: Sequence[DueMotion]) -> dict[Subject, str]:
 
 
 def agenda_facts(items: Sequence[AgendaItem]) -> list[dict[str, object]]:
-    """Return the agenda items as facts for a public log entry."""
     return [
         {
             "code": item.subject_code,
@@ -360,7 +348,6 @@ def _announce_session(
     omitted: Sequence[tuple[DueMotion, str]],
     now: datetime,
 ) -> None:
-    """Notify members that the session has been convened, and announce it in the public log."""
     members = member_queries.members_of(session)
     starts = {"moment": session.starts_at.isoformat()}
     inbox.send_notification(
@@ -420,10 +407,7 @@ def list_people_to_notify(session: CouncilSession) -> list[int]:
 
 
 def cancel(by: Actor, session: CouncilSession, reason: str, now: datetime) -> None:
-    """Cancel a session, publish the reason and notify those concerned.
-
-    Raises `Refused` once its start time has come.
-    """
+    """Cancel a session before its start time, publish the reason and notify those concerned."""
     permit(by, "session.cancel", session.place_id, session.path)
     require(reason, refusals.EMPTY_REASON)
     require(now < session.starts_at, refusals.ALREADY_STARTED)

@@ -86,16 +86,12 @@ def supplement(
 
 
 def items_of(session: CouncilSession) -> Sequence[AgendaItem]:
-    """Return a session's agenda items in order."""
     query = select(AgendaItem).where(AgendaItem.session_id == session.id)
     return db.session.scalars(query.order_by(AgendaItem.number)).all()
 
 
 class Paper(NamedTuple):
-    """An agenda item's papers as circulated.
-
-    `changed` means that its subject has since changed or is no longer due.
-    """
+    """An item's papers as circulated; `changed` means its subject has changed or is no longer due."""
 
     item: AgendaItem
     version: ProposalVersion | None
@@ -143,7 +139,6 @@ def papers(session: CouncilSession, now: datetime) -> list[Paper]:
 
 
 def _load_due_motions(purposes: set[str], place_id: int, now: datetime) -> dict[str, list[AgendaDue]]:
-    """Return the motions that are due or upcoming in a community, by purpose."""
     upcoming_motions = convening_upcoming_motions.list_upcoming_motions(place_id)
     return {
         purpose: cycle_hookspecs.list_due_motions(purpose, place_id, now)

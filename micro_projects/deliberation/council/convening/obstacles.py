@@ -53,10 +53,7 @@ def find_item_obstacles(
     *,
     agenda: Mapping[AgendaItem, Readiness] | None = None,
 ) -> dict[int, str]:
-    """Return, by item number, why an item cannot be voted on or will not return, as message ids.
-
-    `agenda` is the items' readiness, if it is already loaded.
-    """
+    """Return by item number why it cannot be voted on or will not return; `agenda` may be preloaded."""
     undecided = [item for item in items if item.subject_id and item.state in ("waiting", "put_off")]
     waiting = [item for item in undecided if item.state == "waiting" and session.state in LIVE]
     reasons = _explain_proposals([item.subject_id for item in undecided if item.subject_kind == "proposal"])

@@ -30,26 +30,22 @@ from micro_projects.web.pdf.documents import Data, Document
 @bp.get("/sessions/<code>/agenda.pdf")
 @allow("session.read")
 def agenda_pdf(code: str) -> ResponseReturnValue:
-    """Return a session's agenda as a PDF."""
     return documents.send_pdf(lambda: _build_agenda(code), f"{code}-agenda")
 
 
 @bp.get("/sessions/<code>/sign-in-sheet.pdf")
 @allow("session.read")
 def sign_in_sheet(code: str) -> ResponseReturnValue:
-    """Return the PDF sign-in sheet that members sign on arrival."""
     return documents.send_pdf(lambda: _build_sign_in_sheet(code), f"{code}-sign-in")
 
 
 @bp.get("/sessions/<code>/minutes.pdf")
 @allow("session.read")
 def minutes_sheet(code: str) -> ResponseReturnValue:
-    """Return a session's minutes as a PDF."""
     return documents.send_pdf(lambda: build_minutes(code), f"{code}-minutes")
 
 
 def _build_session_facts(session: CouncilSession, members: int = 0) -> Data:
-    """Build the printed block with the session's code, time, venue and, if given, number of members."""
     return documents.facts(
         [
             (_("会议"), session.code),
@@ -135,7 +131,6 @@ def _build_sign_in_sheet(code: str) -> Document:
 
 
 def build_minutes(code: str) -> Document:
-    """Build the printable minutes of a session, with corrections and signatures."""
     session, place = queries.session_and_place(code)
     minutes = minutes_actions.minutes_of(session)
     version = current_text.read_minutes(minutes)
@@ -213,14 +208,12 @@ def _build_decisions(session: CouncilSession) -> list[Data]:
 
 
 def _format_signer_role(line: queries.SignLine, minutes: Minutes) -> str:
-    """Return the translated label of a signer's role: chair, confirming attendee or member in turn or drawn."""
     chosen = _("轮值成员") if minutes.by_rotation else _("抽签成员")
     member = _("到会成员") if minutes.on_paper else chosen
     return str(_("召集人") if line.part == "chair" else member)
 
 
 def _format_correction(correction: queries.Correction) -> str:
-    """Format a suggested correction to the minutes, with its author and outcome."""
     outcomes = {
         "accepted": _("（召集人已采纳）"),
         "rejected": _("（召集人未采纳：%(note)s）", note=correction.row.note_told),

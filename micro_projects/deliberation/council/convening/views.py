@@ -64,7 +64,6 @@ class AgendaFormRow(NamedTuple):
 @bp.get("/c/<place>/sessions/new")
 @allow("session.convene")
 def convene(place: str) -> ResponseReturnValue:
-    """Show the form for convening a session, with its proposed agenda."""
     community = _get_permitted_community(place)
     return _render_convene_page(
         community, Convene(request.args if {"committee", "topics", "third"} & set(request.args) else None)
@@ -72,14 +71,12 @@ def convene(place: str) -> ResponseReturnValue:
 
 
 def _get_permitted_community(place: str) -> Place:
-    """Return the community with this code; raises `Refused` unless the user may convene its sessions."""
     community = place_queries.community(place)
     require(may(get_actor(), "session.convene", community.id, community.path), NOT_ALLOWED)
     return community
 
 
 def _render_convene_page(community: Place, form: Convene, extra: list[str] | None = None) -> str:
-    """Render the form for convening a session, with the motions and topics waiting for the agenda."""
     ruleset = cycle_queries.ruleset_of(community.id)
     board = committee_queries.in_force(community.id, now().astimezone(ZONE).date())
     for_committee = board is not None and bool(form.committee.data)
@@ -132,7 +129,6 @@ def _render_convene_page(community: Place, form: Convene, extra: list[str] | Non
 
 
 def _build_agenda_row(due: DueMotion, position: int) -> AgendaFormRow:
-    """Build the form row for a due motion, keeping any submitted position, omission and reason."""
     submitted = request.form
     return AgendaFormRow(
         due,
@@ -146,7 +142,6 @@ def _build_agenda_row(due: DueMotion, position: int) -> AgendaFormRow:
 @bp.post("/c/<place>/sessions/new")
 @allow("session.convene")
 def convene_post(place: str) -> ResponseReturnValue:
-    """Convene a session from the submitted form and redirect to it."""
     community = _get_permitted_community(place)
     form = Convene()
     return handle_form(
@@ -173,9 +168,7 @@ def convene_post(place: str) -> ResponseReturnValue:
 
 
 def _read_agenda_order() -> dict[str, int]:
-    """Return the agenda position submitted for each motion, keyed by ``purpose:code``; raises `Refused` if one is
-    not a number.
-    """
+    """Return each motion's submitted position, keyed by `purpose:code`."""
     return {
         name.removeprefix(NUMBER): require_found(
             parse_typed_integer(value), refusals.ORDER_UNREAD, typed=value[:20]
@@ -186,10 +179,7 @@ def _read_agenda_order() -> dict[str, int]:
 
 
 def _read_omission_reasons() -> dict[str, str]:
-    """Return the submitted reason for each motion left off the agenda, by key.
-
-    Raises `Refused` if a reason is too long, or given for a motion that is not left out.
-    """
+    """Return the reason for each motion left off the agenda, by key."""
     keys = [field_name.removeprefix(OUT) for field_name in request.form if field_name.startswith(OUT)]
     for name, reason in request.form.items():
         if name.startswith(WHY) and name.removeprefix(WHY) not in keys:
@@ -205,12 +195,10 @@ def _read_omission_reasons() -> dict[str, str]:
 @bp.get("/sessions/<code>/supplement")
 @allow("session.supplement")
 def supplement(code: str) -> ResponseReturnValue:
-    """Show the form for adding items to a session's agenda."""
     return _render_supplement_page(code, Supplement())
 
 
 def _render_supplement_page(code: str, form: Supplement, extra: list[str] | None = None) -> str:
-    """Render the form for adding items to a session's agenda; raises `Refused` without permission."""
     session, place = queries.session_and_place(code)
     require(may(get_actor(), "session.supplement", place.id, place.path), NOT_ALLOWED)
     ruleset = cycle_queries.ruleset_of(place.id)
@@ -233,7 +221,6 @@ def _render_supplement_page(code: str, form: Supplement, extra: list[str] | None
 @bp.post("/sessions/<code>/supplement")
 @allow("session.supplement")
 def supplement_post(code: str) -> ResponseReturnValue:
-    """Add the selected motions and topics to a session's agenda."""
     form = Supplement()
     return handle_form(
         form,

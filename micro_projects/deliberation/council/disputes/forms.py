@@ -22,8 +22,6 @@ class DisputeForm(ReturnForm):
 
 
 class DisputeDecisionForm(Form):
-    """What the examination of a record found."""
-
     outcome = RadioField(
         _l("核查结果"),
         [require_choice()],
@@ -32,5 +30,4 @@ class DisputeDecisionForm(Form):
     answer = TextAreaField(_l("询问对象和查阅的材料"), [required(), at_most(500), reject_personal_numbers])
 
     def offer(self, outcomes: Sequence[str]) -> None:
-        """Show only these outcomes."""
         self.outcome.choices = [SelectChoice(key, _l(OUTCOMES[key])) for key in outcomes]

@@ -25,7 +25,6 @@ from micro_projects.extensions import db
 
 
 def list_disputes(session_id: int) -> Sequence[RecordDispute]:
-    """Return a session's disputes, oldest first."""
     return db.session.scalars(
         select(RecordDispute).filter_by(session_id=session_id).order_by(RecordDispute.id)
     ).all()

@@ -29,14 +29,12 @@ from micro_projects.web.preview import publish
 @bp.get("/sessions/<code>/disputes")
 @allow("session.read")
 def show_disputes(code: str) -> str:
-    """Show where a record's disputes stand."""
     return _render_page(session_queries.session(code))
 
 
 @bp.post("/sessions/<code>/disputes/new")
 @allow("session.dispute_record")
 def dispute_record(code: str) -> ResponseReturnValue:
-    """Dispute the record as a member."""
     session = session_queries.session(code)
     form = DisputeForm()
     return handle_form(

@@ -27,10 +27,7 @@ _PENDING = "sessions_changed"
 
 
 class ChangeSignals:
-    """One process's mapping of the shared change markers.
-
-    If the file is unusable, callers fall back to the database.
-    """
+    """One process's mapping of the shared markers; if it is unusable, callers use the database."""
 
     def __init__(self, path: Path) -> None:
         """Map the file at `path`, through which web workers signal council session changes to each other.
@@ -71,14 +68,11 @@ class ChangeSignals:
 
 
 def _get_marker_offset(code: str) -> int:
-    """Return the byte offset of a session's change marker in shared memory."""
     return crc32(code.encode()) % SLOTS * WIDTH
 
 
 def get_signals() -> ChangeSignals:
-    """Return this process's handle on the shared memory that signals council session changes between web workers,
-    opening it on first use.
-    """
+    """Open on first use the shared memory that signals session changes between web workers."""
     cached = current_app.extensions.get("session_bells")
     if cached is None:
         cached = ChangeSignals(current_app.extensions["settings"].home / FILE)
@@ -88,18 +82,15 @@ def get_signals() -> ChangeSignals:
 
 
 def signal_after_commit(code: str) -> None:
-    """Signal a change to the session with this code once the current transaction commits."""
     db.session().info.setdefault(_PENDING, set()).add(code)
 
 
 @event.listens_for(db.session, "after_commit")
 def _send_pending_signals(session: Session) -> None:
-    """Signal every council session that the committed transaction changed."""
     for code in session.info.pop(_PENDING, ()):
         get_signals().ring(code)
 
 
 @event.listens_for(db.session, "after_rollback")
 def _discard_pending_signals(session: Session) -> None:
-    """Discard the pending "council session changed" signals after a database rollback."""
     session.info.pop(_PENDING, None)

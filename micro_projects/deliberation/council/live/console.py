@@ -47,8 +47,6 @@ class RunningVote:
 
 @dataclass(frozen=True, slots=True)
 class OpenItem:
-    """The agenda item before the meeting."""
-
     summary: Outcome
     photo: str | None
     """The file token of its proposal's first photo."""

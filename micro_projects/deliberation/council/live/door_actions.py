@@ -18,10 +18,7 @@ from micro_projects.web.access import permit
 
 @in_session
 def check_in_at_door(by: Actor, session: CouncilSession, scan: str, now: datetime) -> None:
-    """Check the member `by` in as present in person.
-
-    Raises `Refused` unless `scan` is their own recent scan token.
-    """
+    """`scan` must be the member's own recent scan token."""
     permit(by, "session.check_in_at_door", session.place_id, session.path)
     require(session.state in ("checking_in", "open"), refusals.NOT_CHECKING_IN)
     require(
@@ -32,10 +29,7 @@ def check_in_at_door(by: Actor, session: CouncilSession, scan: str, now: datetim
 
 
 def scan_of(by: Actor, session: CouncilSession, code: str, now: datetime) -> str:
-    """Exchange a scanned door code for the member's check-in token.
-
-    Raises `Refused` if the code is wrong or expired.
-    """
+    """Exchange a scanned door code for the member's check-in token."""
     permit(by, "session.check_in_at_door", session.place_id, session.path)
     require(door_rules.is_valid_code(secret(), session.code, code, now), refusals.DOOR_CODE_OLD)
     return door_rules.scan(secret(), session.code, by.id, now)

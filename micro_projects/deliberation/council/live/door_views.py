@@ -18,7 +18,6 @@ from micro_projects.web.transactions import begin_write
 
 
 def _get_permitted_session(code: str) -> tuple[CouncilSession, Place]:
-    """Return the session and its community; raises `Refused` unless the user may show the door code."""
     session, place = queries.session_and_place(code)
     require(may(get_actor(), "session.door", place.id, place.path), NOT_ALLOWED)
     return session, place
@@ -27,7 +26,6 @@ def _get_permitted_session(code: str) -> tuple[CouncilSession, Place]:
 @bp.get("/sessions/<code>/door")
 @allow("session.door")
 def door(code: str) -> str:
-    """Show the check-in QR code, for a tablet at the door of the meeting room."""
     session, place = _get_permitted_session(code)
     return render_template(
         "deliberation/council/live/door.html",
@@ -45,7 +43,6 @@ def _get_current_slot() -> int:
 @bp.get("/sessions/<code>/door.svg")
 @allow("session.door")
 def door_code(code: str) -> ResponseReturnValue:
-    """Return the session's current check-in QR code as an uncached SVG."""
     session, _ = _get_permitted_session(code)
     text = door_rules.code(door_actions.secret(), session.code, _get_current_slot())
     base: str = current_app.extensions["settings"].base_url
@@ -69,7 +66,6 @@ def scanned(code: str, given: str) -> str:
 @bp.post("/sessions/<code>/door")
 @allow("session.check_in_at_door")
 def check_in_at_door(code: str) -> ResponseReturnValue:
-    """Check the current member in with their scan token and redirect to their seat page."""
     session = queries.session(code)
     with begin_write() as at:
         door_actions.check_in_at_door(get_actor(), session, request.form.get("scan", "")[:80], at)

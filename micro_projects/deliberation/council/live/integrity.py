@@ -20,9 +20,7 @@ CHECK = "sessions as seen"
 
 
 def check_live_state() -> Iterator[Finding]:
-    """Yield an integrity finding for each council session whose stored live-view JSON is missing or, while it runs,
-    differs from a fresh computation.
-    """
+    """Report stored live-view JSON that is missing or, while the session runs, out of date."""
     for session in queries.list_without_live_state():
         yield Finding(CHECK, f"session {session.code}: the data for its live view is missing")
     running = select(CouncilSession).where(CouncilSession.state.in_(("checking_in", "open")))

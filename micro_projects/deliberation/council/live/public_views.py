@@ -24,7 +24,6 @@ def projector(code: str) -> ResponseReturnValue:
 @bp.get("/sessions/<code>/live")
 @allow("session.read")
 def live_page(code: str) -> ResponseReturnValue:
-    """Show the read-only live view of a session for mobile phones."""
     return _render_live_page("deliberation/council/live/live.html", code)
 
 

@@ -14,7 +14,6 @@ from micro_projects.extensions import db
 
 
 def without_quorum() -> Sequence[CouncilSession]:
-    """Return all open sessions that have lost their quorum."""
     query = select(CouncilSession).where(
         CouncilSession.state == "open", CouncilSession.quorum_lost_at.is_not(None)
     )
@@ -22,20 +21,17 @@ def without_quorum() -> Sequence[CouncilSession]:
 
 
 def running_in(place_id: int) -> Sequence[CouncilSession]:
-    """Return a community's sessions that are checking members in or are open."""
     return db.session.scalars(*_select_running(place_id)).all()
 
 
 @built_once
 def _select_running(place_id: int) -> Select[CouncilSession]:
-    """Build the query for a community's sessions that are checking in or open."""
     query = select(CouncilSession).join(SubjectRow, SubjectRow.id == CouncilSession.id)
     query = query.where(SubjectRow.place_id == place_id, CouncilSession.state.in_(("checking_in", "open")))
     return query.order_by(CouncilSession.id)
 
 
 def list_without_live_state() -> Sequence[CouncilSession]:
-    """Return the council sessions that have no stored JSON snapshot for their live view."""
     with_state = select(SessionLive.session_id)
     query = select(CouncilSession).where(CouncilSession.id.not_in(with_state))
     return db.session.scalars(query.order_by(CouncilSession.id)).all()

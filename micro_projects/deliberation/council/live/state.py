@@ -19,10 +19,7 @@ RUNNING = ("convened", "checking_in", "open")
 
 
 def state(hall: SessionState, floor: Floor) -> dict[str, Any]:
-    """Return a session's public state as a JSON-ready dict.
-
-    Items, speakers and attendance are empty once it has ended.
-    """
+    """Return the public state as JSON data; items, speakers and attendance are empty after the end."""
     session = hall.session
     running = session.state in RUNNING
     joined = [item.number for item in hall.joined_items]
@@ -55,26 +52,20 @@ def recall_until(hall: SessionState) -> datetime | None:
 
 
 def _find_last_decided_number(session_state: SessionState) -> int | None:
-    """Return the number of the council session's most recently decided agenda item, or None.
-
-    Its result is displayed until the next item opens.
-    """
+    """That item's result is displayed until the next item opens."""
     decided = [item for item in session_state.items if item.state == "decided"]
     return max(decided, key=lambda item: (item.state_since, item.number)).number if decided else None
 
 
 def _format_instant(instant: datetime | None) -> str | None:
-    """Format a time as ISO 8601; None stays None."""
     return instant.isoformat() if instant is not None else None
 
 
 def _serialize_count(count: rules.Count) -> dict[str, Any]:
-    """Serialise a quorum count."""
     return {"present": count.present, "base": count.base, "needed": count.needed, "met": count.met}
 
 
 def _serialize_item(session_state: SessionState, item: AgendaItem) -> dict[str, Any]:
-    """Serialise an agenda item with its recusals, quorum count and motions."""
     recused = [
         {"name": recusal.name, "source": recusal.source, "reason": recusal.reason}
         for recusal in session_state.recusals.get(item.id, [])
@@ -92,7 +83,6 @@ def _serialize_item(session_state: SessionState, item: AgendaItem) -> dict[str, 
 
 
 def _serialize_motion(session_state: SessionState, motion: Motion) -> dict[str, Any]:
-    """Serialise a motion with its result or voting progress. Voters in a secret vote are not named."""
     names = session_state.names
     data: dict[str, Any] = {
         "number": motion.number,
@@ -123,7 +113,6 @@ def _serialize_motion(session_state: SessionState, motion: Motion) -> dict[str, 
 
 
 def _serialize_floor(session_state: SessionState, floor: Floor) -> dict[str, Any]:
-    """Serialise the current speech, the paused speech and the speaking queue."""
     current = floor.now
     return {
         "now": _serialize_speech(session_state, current) if current is not None else None,
@@ -133,7 +122,6 @@ def _serialize_floor(session_state: SessionState, floor: Floor) -> dict[str, Any
 
 
 def _serialize_speech(session_state: SessionState, speech: Speech) -> dict[str, Any]:
-    """Serialise a speech with its speaker and time limit."""
     until = None
     if speech.given_at is not None:
         until = speech.given_at + timedelta(

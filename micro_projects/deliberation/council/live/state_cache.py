@@ -54,7 +54,6 @@ class LiveSnapshot:
     """Rendered HTML, cached by view and language."""
 
     def __post_init__(self) -> None:
-        """Parse a council session's live-state JSON and derive its ETag from the version and a hash of the text."""
         self.state = json.loads(self.text)
         # Include a hash of the state: version numbers can repeat after a backup is restored.
         self.tag = f"{self.version}-{hashlib.sha256(self.text.encode()).hexdigest()[:8]}"
@@ -65,10 +64,7 @@ class LiveSnapshot:
         return f"{self.tag}-{language()}"
 
     def html(self, view: str) -> Markup:
-        """Render a council session's live state for `view` (``wall`` or ``phone``).
-
-        The HTML is cached per language and shared by all viewers.
-        """
+        """`view` is `wall` or `phone`. The HTML is cached per language and shared by all viewers."""
         key = (view, language())
         if key not in self.drawn:
             template = current_app.jinja_env.get_template(VIEWS[view])
@@ -101,17 +97,13 @@ class LiveStateCache:
     """Thread-safe cache of the live state of recently polled sessions, one per worker."""
 
     def __init__(self, rung: ChangeSignals) -> None:
-        """Create a worker's cache of council sessions' live state; `rung` signals which sessions have changed."""
         self._bells = rung
         self._known: OrderedDict[str, LiveSnapshot] = OrderedDict()
         self._lock = threading.Lock()
         self._asking: dict[str, threading.Lock] = {}
 
     def newest(self, code: str) -> LiveSnapshot:
-        """Return a session's live state from the cache, letting a single thread reload it if stale.
-
-        Raises `Refused` (404) if there is no such session.
-        """
+        """Return the cached live state, letting a single thread reload it if it is stale."""
         cached = self._fresh(code)
         if cached is not None:
             return cached
@@ -133,9 +125,7 @@ class LiveStateCache:
         return cached if cached.mark == self._bells.mark(code) else None
 
     def _ask(self, code: str) -> LiveSnapshot:
-        """Load a council session's live state from the database, cache it and return it, evicting the oldest
-        entries.
-        """
+        """Load and cache the live state, evicting the oldest entries."""
         # read the marker first, so that a concurrent change triggers another reload
         mark = self._bells.mark(code)
         at = time.monotonic()

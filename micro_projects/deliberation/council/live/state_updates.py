@@ -30,17 +30,12 @@ _is_batching: ContextVar[bool] = ContextVar("several acts of one press", default
 
 
 def in_session(action: Callable[P, T]) -> Callable[P, T]:
-    """Decorate a command that changes a session, so that `settle` runs after it in the same transaction.
-
-    The command must have parameters named `by`, `session` and `now`.
-    """
+    """Run `settle` after a command, which must have parameters named `by`, `session` and `now`."""
     signature = inspect.signature(action)
 
     @wraps(action)
     def run_and_settle(*args: P.args, **kwargs: P.kwargs) -> T:
-        """Run the wrapped council command, then update the session's quorum, speeches and live view, unless a batch
-        of commands defers that to its end.
-        """
+        """A batch of commands defers the settling to its end."""
         result = action(*args, **kwargs)
         if not _is_batching.get():
             bound = signature.bind(*args, **kwargs).arguments
@@ -52,9 +47,7 @@ def in_session(action: Callable[P, T]) -> Callable[P, T]:
 
 @contextmanager
 def batch_commands(by: Actor, session: CouncilSession, now: datetime) -> Iterator[None]:
-    """Group several commands on a council session, such as four members leaving, so that its quorum, speeches and
-    live view are updated only once, at the end.
-    """
+    """Update the quorum, speeches and live view only once, after all the commands in the block."""
     token = _is_batching.set(True)
     try:
         yield
@@ -64,11 +57,7 @@ def batch_commands(by: Actor, session: CouncilSession, now: datetime) -> Iterato
 
 
 def settle(by: Actor, session: CouncilSession, now: datetime) -> None:
-    """Apply the consequences of any change to a session.
-
-    Records a lost or regained quorum, ends the speeches of members who may no longer speak, and rewrites the live
-    state.
-    """
+    """After any change, record the quorum, end speeches no longer allowed and rewrite the live state."""
     db.session.flush()
     current = session_state.load_session_state(session)
     _record_quorum_change(by, current, now)

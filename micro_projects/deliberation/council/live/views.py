@@ -61,12 +61,10 @@ from micro_projects.web.transactions import begin_write
 @bp.get("/sessions/<code>/chair")
 @allow("session.chair")
 def chair(code: str) -> ResponseReturnValue:
-    """Show the moderator's page for running a session: attendance, quorum and the current vote."""
     return chair_page(code)
 
 
 def chair_page(code: str, move: Move | None = None, extra: list[str] | None = None) -> str:
-    """Render the chair's control page for a session; raises `Refused` unless the user may chair it."""
     session, place = queries.session_and_place(code)
     require(may(get_actor(), "session.chair", place.id, place.path), NOT_ALLOWED)
     session_state = state.load_session_state(session)
@@ -118,12 +116,10 @@ def chair_page(code: str, move: Move | None = None, extra: list[str] | None = No
 @bp.get("/sessions/<code>/seat")
 @allow("session.seat")
 def seat(code: str) -> ResponseReturnValue:
-    """Show a member's page for a session: their recusals, the current item and their vote."""
     return seat_page(code)
 
 
 def seat_page(code: str, move: Move | None = None, extra: list[str] | None = None) -> str:
-    """Render a member's own page for a session; raises `Refused` if the user is not one of its members."""
     session, place = queries.session_and_place(code)
     session_state = state.load_session_state(session)
     require(get_actor().id in session_state.names, refusals.NO_SUCH_MEMBER)
@@ -146,20 +142,16 @@ def seat_page(code: str, move: Move | None = None, extra: list[str] | None = Non
 
 
 def build_error_renderer(code: str, own: bool, form: Form) -> Page:
-    """Return a callback that redisplays a council session's page with a form's errors at the top: the member's own
-    page if `own`, otherwise the chair's.
-    """
+    """The callback shows the errors on the member's own page if `own`, otherwise on the chair's."""
     page = seat_page if own else chair_page
     return lambda refused: page(code, extra=format_refusal_lines(refused) or format_errors(form))
 
 
 def redirect_to_session(code: str, own: bool) -> ResponseReturnValue:
-    """Redirect to the member's seat page if `own` is true, otherwise to the chair's page."""
     return redirect(url_for("council.seat" if own else "council.chair", code=code), 303)
 
 
 def read_choice(name: str, among: Collection[str]) -> str:
-    """Return the submitted form value `name`; raises `Refused` unless it is in `among`."""
     value = request.form.get(name, "")
     require(value in among, refusals.WRONG_CHOICE)
     return value
@@ -215,7 +207,6 @@ def ticked_or_me(session: CouncilSession) -> tuple[list[int], bool]:
 @bp.post("/sessions/<code>/begin")
 @allow("session.begin")
 def begin(code: str) -> ResponseReturnValue:
-    """Start check-in for a session."""
     session = queries.session(code)
     with begin_write() as at:
         actions.begin(get_actor(), session, at)
@@ -241,7 +232,6 @@ def check_in(code: str) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/leave")
 @allow("session.leave")
 def leave(code: str) -> ResponseReturnValue:
-    """Record that the members the chair selected, or the current member, have left the session."""
     session = queries.session(code)
     people, for_self = ticked_or_me(session)
     with begin_write() as at, state_updates.batch_commands(get_actor(), session, at):
@@ -253,7 +243,6 @@ def leave(code: str) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/recusals")
 @allow("session.recuse")
 def recuse(code: str) -> ResponseReturnValue:
-    """Recuse the current member, or the members the chair selected, from an agenda item."""
     session = queries.session(code)
     form = Recuse()
     people, for_self = ticked_or_me(session)
@@ -275,7 +264,6 @@ def recuse(code: str) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/open")
 @allow("session.open")
 def open_session(code: str) -> ResponseReturnValue:
-    """Open a session, provided that it has a quorum."""
     session = queries.session(code)
     if "reason" not in request.form:  # the plain button, whose refusal the console shows in place
         with begin_write() as at:
@@ -314,7 +302,6 @@ def reduce_funding(code: str, number: int) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/items/<int:number>/open")
 @allow("item.open")
 def open_item(code: str, number: int) -> ResponseReturnValue:
-    """Open an agenda item for discussion."""
     session = queries.session(code)
     item = queries.item(session.id, number)
     with begin_write() as at:
@@ -325,7 +312,6 @@ def open_item(code: str, number: int) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/items/<int:number>/put-off")
 @allow("item.put_off")
 def put_off(code: str, number: int) -> ResponseReturnValue:
-    """Postpone an agenda item to the next session."""
     session = queries.session(code)
     item = queries.item(session.id, number)
     with begin_write() as at:
@@ -336,7 +322,6 @@ def put_off(code: str, number: int) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/close")
 @allow("session.close")
 def close(code: str) -> ResponseReturnValue:
-    """Close a session, which drafts its minutes, and redirect to them."""
     session = queries.session(code)
     with begin_write() as at:
         actions.close(get_actor(), session, at)
@@ -346,7 +331,6 @@ def close(code: str) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/adjourn")
 @allow("session.adjourn")
 def adjourn(code: str) -> ResponseReturnValue:
-    """Adjourn a session for lack of quorum."""
     session = queries.session(code)
     with begin_write() as at:
         actions.adjourn(get_actor(), session, at)
@@ -378,7 +362,6 @@ def move_session(code: str) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/cancel")
 @allow("session.cancel")
 def cancel(code: str) -> ResponseReturnValue:
-    """Cancel a session before its start time."""
     session = queries.session(code)
     form = Reason()
     return handle_form(

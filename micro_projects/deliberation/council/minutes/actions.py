@@ -91,10 +91,7 @@ def draft(by: Actor, session: CouncilSession, now: datetime) -> Minutes:
 
 
 def publish_paper_minutes(by: Actor, chair: Actor, session: CouncilSession, now: datetime) -> None:
-    """Draft and finalise the minutes of a paper record that `chair` entered and `by` has just confirmed.
-
-    The paper is already signed, so these two stand in for the drawn signers.
-    """
+    """The paper is already signed, so `chair` and its confirmer `by` stand in for the drawn signers."""
     minutes = _store_draft(chair, state.load_session_state(session), now)
     _add_signer(minutes, by.id, "member")
     text_hash = hash_minutes(minutes, [])
@@ -124,15 +121,11 @@ def _store_draft(by: Actor, session_state: state.SessionState, now: datetime) ->
 
 
 def _compute_signing_deadline(session: CouncilSession, now: datetime) -> datetime:
-    """Return the deadline for signing the session's minutes, counted from `now`."""
     return place_queries.due_after(now, session.minutes_days)
 
 
 def _list_eligible_signers(session_state: state.SessionState, minutes: Minutes) -> list[int]:
-    """Return the person ids eligible to be drawn as signers: attendees other than the chair.
-
-    A second round excludes the first round's signers if enough others remain.
-    """
+    """Any attendee but the chair is eligible; a redraw skips earlier signers if enough others remain."""
     attendee_ids = session_state.there - {session_state.session.chair_id}
     attendees = [person_id for person_id in session_state.came if person_id in attendee_ids]
     earlier = {
@@ -185,11 +178,7 @@ def _prepare_signer_draw(
 
 
 def enter_number(by: Actor, session: CouncilSession, number: str, now: datetime) -> bool:
-    """Enter the public number that seeds the random draw of the minutes' signers; return True if this entry
-    completed the draw.
-
-    The draw runs once a second person enters the same number.
-    """
+    """Return whether the signers were drawn, which happens once a second person enters the same seed."""
     permit(by, "minutes.enter_number", session.place_id, session.path)
     minutes = minutes_of(session)
     draw = require_found(
@@ -224,16 +213,11 @@ def _add_signer(minutes: Minutes, person_id: int, part: str) -> None:
 
 
 def minutes_of(session: CouncilSession) -> Minutes:
-    """Return a session's minutes. Raises `Refused` (404) if they have not been drafted."""
     return require_found(queries.minutes(session.id), refusals.NO_SESSION)
 
 
 def suggest(by: Actor, session: CouncilSession, paragraph: int, text: str, now: datetime) -> Suggestion:
-    """Propose a correction to draft minutes and return it. `text` is the entire paragraph as it should read, in
-    Chinese.
-
-    Open to the moderator and to any member, whether or not they attended.
-    """
+    """`text` is the whole corrected paragraph, in Chinese. Members need not have attended."""
     permit(by, "minutes.suggest", session.place_id, session.path)
     minutes = minutes_of(session)
     require(session.state == "minutes_drafted", refusals.ALREADY_DECIDED)
@@ -273,10 +257,7 @@ def may_suggest(who: Actor, session: CouncilSession) -> bool:
 def decide_suggestion(
     by: Actor, session: CouncilSession, number: int, accept: bool, note: str, now: datetime
 ) -> None:
-    """Accept or reject a proposed correction to the minutes.
-
-    Rejection requires a note; the draft is never altered.
-    """
+    """A rejection requires a note; the draft is never altered."""
     permit(by, "minutes.decide_suggestion", session.place_id, session.path)
     require(session.state == "minutes_drafted", refusals.ALREADY_DECIDED)
     row = next(
@@ -302,9 +283,7 @@ def drafts_of(minutes: Minutes) -> list[str]:
 
 
 def text_of(minutes: Minutes, corrections: Sequence[queries.Correction]) -> str:
-    """Return the binding text of the minutes: the numbered draft paragraphs, each followed by its accepted
-    corrections.
-    """
+    """Return the binding text: the numbered paragraphs, each followed by its accepted corrections."""
     return _compose_text(minutes, corrections, getattr)
 
 
@@ -328,15 +307,11 @@ def _compose_text(
 
 
 def hash_of(text: str) -> bytes:
-    """Return the SHA-256 digest of the minutes' text, which signatures refer to."""
     return hashlib.sha256(text.encode()).digest()
 
 
 def sign(by: Actor, session: CouncilSession, now: datetime) -> bool:
-    """Sign the minutes as currently corrected; return True if this signature made them final.
-
-    Raises `Refused` if corrections are pending, or `by` is not a signer or has already signed this text.
-    """
+    """Sign the minutes as currently corrected; return whether this signature made them final."""
     permit(by, "minutes.sign", session.place_id, session.path)
     require(session.state == "minutes_drafted", refusals.MINUTES_STAND)
     minutes = minutes_of(session)
@@ -422,9 +397,7 @@ def handle_missed_deadline(by: Actor, session: CouncilSession, now: datetime) ->
 
 
 def _finalize_minutes(by: Actor, session: CouncilSession, minutes: Minutes, act: str, now: datetime) -> None:
-    """Finalise a session's minutes with the state transition `act`: publish them in full, notify members and emit
-    `minutes_finalized`, which the public notice of the deliberation waits for.
-    """
+    """Publish the minutes and emit `minutes_finalized`, which the deliberation's notice waits for."""
     minutes.stood_at = now
     session_state = state.load_session_state(session)
     decided = [describe_decision(*decision) for decision in session_state.decisive()]
@@ -479,7 +452,6 @@ def _build_rotation_facts(
 
 
 def _build_correction_facts(correction: queries.Correction) -> dict[str, Any]:
-    """Return the public log facts for a correction to the minutes."""
     row = correction.row
     return {
         "note": mark_user_text(row.note),
@@ -492,7 +464,6 @@ def _build_correction_facts(correction: queries.Correction) -> dict[str, Any]:
 def _build_motion_facts(
     session_state: state.SessionState, item: Any, motion: Any, choice: str
 ) -> dict[str, Any]:
-    """Return the public log facts for a motion that decided an agenda item."""
     return {
         "abstain": motion.abstentions,
         "base": motion.base,

@@ -297,7 +297,6 @@ class _Proceedings(_SessionRecord):
     announcement = N_("%(code)s的%(record)s已按更正后的记录重新生成，原来的和更正后的内容附后。%(effects)s")
 
     def list_fields(self) -> Sequence[Field]:
-        """Return nothing to type."""
         return ()
 
     def rebuild(self) -> Sequence[Difference]:
@@ -315,7 +314,6 @@ class _Proceedings(_SessionRecord):
         return any(motion.reduced_to for motion in self._state.motions_on(item))
 
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
-        """Store the counts."""
         self._store_counts(edit)
 
 
@@ -376,7 +374,6 @@ class _TimeAndVenue(_SessionRecord):
         return Assessment(derived={"starts_at": start.isoformat()}, confirmers=_CONFIRMERS)
 
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
-        """Store the values, and tell the members."""
         session = self.session
         session.venue = edit.values.get("venue", session.venue)
         if "starts_at" in edit.values:
@@ -421,7 +418,6 @@ class _NamedVotes(_SessionRecord):
         return self._assess_counts(edit, _CONFIRMERS)
 
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
-        """Count again, and tell the members."""
         self._store_counts(edit)
         self._tell_members(edit, now)
 
@@ -437,7 +433,6 @@ class SignedScan(_SessionRecord):
     paper: PaperRecord
 
     def list_fields(self) -> Sequence[Field]:
-        """Return the scan."""
         return [Field("scan", N_("签字记录扫描件"), "file", self.paper.scan_id)]
 
     def list_interested(self) -> Collection[int]:
@@ -445,19 +440,16 @@ class SignedScan(_SessionRecord):
         return self._state.named.keys() - self._state.there
 
     def assess(self, edit: Edit, now: datetime) -> Assessment:
-        """Say what stays."""
         require_unused_scan(self.session.id, edit.values["scan"])
         return Assessment([build_message(SCAN_KEPT)], confirmers=frozenset({"council_member", "officer"}))
 
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
-        """Replace the scan and tell the members."""
         self.paper.scan_id = edit.values["scan"]
         self._tell_members(edit, now)
 
 
 class _SessionNote(Note):
     def list_witnesses(self) -> Collection[int]:
-        """Return the members."""
         return state.load_session_state(db.session.get_one(CouncilSession, self.record_id)).named
 
 

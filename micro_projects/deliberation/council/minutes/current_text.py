@@ -55,7 +55,6 @@ class CurrentParagraph(NamedTuple):
 
 
 def show_paragraphs(minutes: Minutes) -> list[str]:
-    """Return the current minutes in the reader's language."""
     return [paragraph.shown for paragraph in read_minutes(minutes)]
 
 

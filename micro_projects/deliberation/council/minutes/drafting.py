@@ -22,14 +22,11 @@ Paragraph: TypeAlias = list[dict[str, Any]]
 
 
 def correction(text: str, name: str) -> Sentence:
-    """Build the sentence that shows an accepted correction, proposed by `name`, below its paragraph."""
     return build_message(sentence_templates.CORRECTION, text=text, name=name)
 
 
 def draft(record: Record) -> list[Paragraph]:
-    """Return the paragraphs of the minutes: time and venue, attendance, arrivals and departures, items, and
-    closing.
-    """
+    """The paragraphs cover time and venue, attendance, arrivals and departures, items, and closing."""
     return [paragraph for paragraph in draft_with_gaps(record) if paragraph]
 
 
@@ -47,7 +44,6 @@ def draft_with_gaps(record: Record) -> list[Paragraph]:
 
 
 def _describe_opening(record: Record) -> list[Sentence]:
-    """Draft the sentences stating when, where and under which chair the session was held."""
     session = record.hall.session
     assert session.opened_at is not None
     assert session.ended_at is not None
@@ -76,7 +72,6 @@ def _describe_entry(record: Record, paper: PaperRecord) -> list[Sentence]:
 
 
 def _describe_attendance(record: Record) -> list[Sentence]:
-    """Draft the sentences on the opening quorum, attendance, absences and observers."""
     session_state = record.hall
     opening = next(check for check in record.checks if check.occasion == "opening")
     quorum = sentence_templates.PAPER_QUORUM if record.paper else sentence_templates.QUORUM
@@ -109,7 +104,6 @@ def _describe_attendance(record: Record) -> list[Sentence]:
 
 
 def _list_present_at_opening(record: Record) -> list[Attendance]:
-    """Return the attendance rows of the members present when the session opened, in seat order."""
     session_state = record.hall
     opened = record.hall.session.opened_at
     assert opened is not None
@@ -165,7 +159,6 @@ def _format_end_time(start: datetime, end: datetime) -> Any:
 
 
 def _format_time(at: datetime) -> str:
-    """Format a time as local HH:MM."""
     return f"{at.astimezone(ZONE):%H:%M}"
 
 
@@ -180,7 +173,6 @@ def as_name_list(names: Iterable[str]) -> dict[str, list[str]]:
 
 
 def _describe_closing(record: Record) -> list[Sentence]:
-    """Draft the closing sentences: decisions taken, items postponed and the final quorum count."""
     session_state = record.hall
     session = record.hall.session
     decided = session_state.decisive()

@@ -34,10 +34,7 @@ def items(record: Record) -> Iterator[list[Sentence]]:
 def _choose_postponement_message(
     record: Record, item: AgendaItem, motions: list[Motion], discussion: list[Sentence]
 ) -> str:
-    """Return the message id of the sentence in the minutes that explains why an agenda item was postponed.
-
-    `discussion` holds the sentences on its discussion.
-    """
+    """`discussion` holds the sentences on the item's discussion."""
     session_state = record.hall
     if session_state.overtaken(item):
         return sentence_templates.OVERTAKEN
@@ -62,7 +59,6 @@ def _quote_message(msgid: str, facts: str) -> dict[str, Any]:
 
 
 def _describe_item_opening(record: Record, item: AgendaItem) -> list[Sentence]:
-    """Draft an agenda item's opening sentences: title, papers, recusals and challenges."""
     sentences = [
         build_message(
             sentence_templates.ITEM, number=item.number, title=_quote_message(item.title, item.title_facts)
@@ -98,15 +94,11 @@ def _describe_item_opening(record: Record, item: AgendaItem) -> list[Sentence]:
 
 
 def _strip_final_punctuation(text: str) -> str:
-    """Strip trailing full stops, semicolons and spaces."""
     return text.rstrip("。.;； ")
 
 
 def _describe_discussion(record: Record, item: AgendaItem) -> list[Sentence]:
-    """Return sentences naming an item's speakers in order; consecutive ordinary speakers share one sentence.
-
-    A paper record has the main reasons instead.
-    """
+    """Consecutive ordinary speakers share one sentence. A paper record has the main reasons instead."""
     if record.paper and (grounds := record.paper.proceedings.get_grounds(item.number)):
         return [build_message(sentence_templates.MAIN_REASONS, said=_strip_final_punctuation(grounds))]
     ordered = sorted(
@@ -132,16 +124,12 @@ def _describe_discussion(record: Record, item: AgendaItem) -> list[Sentence]:
 
 
 def _is_ordinary_speech(speech: Speech) -> bool:
-    """Return whether this is an ordinary speech: no point of order, not given the floor out of turn, and without a
-    summary for the minutes.
-    """
+    """An ordinary speech is not a point of order, out of turn, or summarised for the minutes."""
     return speech.kind == "speech" and not speech.out_of_order_reason and not speech.said
 
 
 def _describe_special_speech(session_state: SessionState, speech: Speech) -> Iterator[Sentence]:
-    """Yield the minutes' sentences for a speech that was given the floor out of turn, was summarised or raised a
-    point of order.
-    """
+    """Describe a speech that was out of turn, was summarised or raised a point of order."""
     name = _get_speaker_name(session_state, speech)
     if speech.out_of_order_reason:
         yield build_message(
@@ -163,12 +151,10 @@ def _describe_special_speech(session_state: SessionState, speech: Speech) -> Ite
 
 
 def _get_speaker_name(session_state: SessionState, speech: Speech) -> str:
-    """Return the speaker's name, or "" if it is unknown."""
     return session_state.named.get(speech.person_id, "")
 
 
 def _describe_motion(record: Record, item: AgendaItem, motion: Motion) -> list[Sentence]:
-    """Draft the sentences on one motion: how it was moved, who seconded it and its outcome."""
     session_state = record.hall
     sentences = [_introduce_motion(session_state, item, motion)]
     if (
@@ -215,7 +201,6 @@ def _is_amended_text(session_state: SessionState, item: AgendaItem, motion: Moti
 
 
 def _describe_vote(record: Record, item: AgendaItem, motion: Motion) -> list[Sentence]:
-    """Draft the sentences on a motion's vote: method, quorum, counts and result."""
     session_state = record.hall
     counts: Mapping[str, Any] = {
         "base": motion.base,
@@ -251,7 +236,6 @@ def _describe_vote(record: Record, item: AgendaItem, motion: Motion) -> list[Sen
 
 
 def _describe_named_votes(record: Record, item: AgendaItem, motion: Motion) -> list[Sentence]:
-    """Draft the sentences naming how each member voted and who was present but did not vote."""
     session_state = record.hall
     votes = session_state.votes.get(motion.id, [])
     sentences = []

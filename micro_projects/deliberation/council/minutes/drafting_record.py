@@ -41,8 +41,6 @@ class QuorumChange(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Record:
-    """All the data needed to draft one session's minutes."""
-
     hall: SessionState
     place: str
     chair: str
@@ -124,7 +122,6 @@ def _load_audit_entries(
 
 
 def _load_quorum_changes(session: CouncilSession) -> list[QuorumChange]:
-    """Return the moments at which the session lost or regained its quorum, from the audit trail."""
     return [
         QuorumChange(entry.at, QUORUM[entry.act], facts["present"], facts["needed"])
         for entry, facts in _load_audit_entries(session, QUORUM)

@@ -35,9 +35,7 @@ class TrackedCorrection(NamedTuple):
 
 
 def paragraph_text_at(draft: str, suggested: Iterable[StoredCorrection], at: datetime | None = None) -> str:
-    """Return a paragraph's text at the time `at` (default: now): the last correction accepted by then, or the
-    draft.
-    """
+    """Return the last correction accepted by `at` (by default now), or else the draft."""
     accepted = [
         correction
         for correction in suggested

@@ -43,14 +43,12 @@ bp.add_app_template_filter(correct_quotations, "corrected")
 @bp.get("/sessions/<code>/minutes")
 @allow("session.read")
 def minutes(code: str) -> ResponseReturnValue:
-    """Show a session's minutes, with the correction and signing forms that the user may use."""
     return _render_minutes_page(code)
 
 
 @bp.get("/c/<place>/council/signers")
 @allow("council.read")
 def show_rotation(place: str) -> ResponseReturnValue:
-    """Show whose turn it is to sign the minutes."""
     community = place_queries.community(place)
     cycle = cycle_queries.current(community.id)
     members = queries.members(community.id, now().astimezone(ZONE).date())
@@ -63,7 +61,6 @@ def show_rotation(place: str) -> ResponseReturnValue:
 
 
 def _render_minutes_page(code: str, extra: list[str] | None = None, **forms: Any) -> str:
-    """Render a session's minutes with their corrections, signatures and the forms the viewer may use."""
     session, place = queries.session_and_place(code)
     minutes_row = actions.minutes_of(session)
     actor = get_actor_or_none()
@@ -130,24 +127,18 @@ def _render_minutes_page(code: str, extra: list[str] | None = None, **forms: Any
 
 
 def _count_accepted(corrections: list[queries.Correction]) -> int:
-    """Count the accepted corrections to the minutes.
-
-    This serves as the signed text's version, since nothing else changes it.
-    """
+    """The count serves as the signed text's version, since nothing else changes it."""
     return sum(correction.row.state == "accepted" for correction in corrections)
 
 
 def _read_edited_paragraph(paragraphs: int, form: Suggest) -> int:
-    """Return the number of the minutes' paragraph being corrected, from the submitted form or the query string; 0
-    if none or out of range.
-    """
+    """Return the paragraph number from the form or the query string; 0 if none or out of range."""
     raw = request.args.get("paragraph", "")
     number = form.paragraph.data or (int(raw) if raw.isascii() and raw.isdigit() and len(raw) < 4 else 0)
     return number if 1 <= number <= paragraphs else 0
 
 
 def _redirect_to_minutes(code: str) -> ResponseReturnValue:
-    """Redirect to the session's minutes."""
     return redirect(url_for("council.minutes", code=code), 303)
 
 
@@ -170,10 +161,7 @@ def name_lot(code: str) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/lot-number")
 @allow("minutes.enter_number")
 def enter_number(code: str) -> ResponseReturnValue:
-    """Enter the public number that seeds the random draw of the minutes' signers.
-
-    A second person's matching entry runs the draw.
-    """
+    """Enter the public seed for drawing the signers; a second person's matching entry runs the draw."""
     session = queries.session(code)
     form = DrawNumberForm()
     return handle_form(
@@ -187,7 +175,6 @@ def enter_number(code: str) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/suggestions")
 @allow("minutes.suggest")
 def suggest(code: str) -> ResponseReturnValue:
-    """Submit a proposed correction to the minutes."""
     session = queries.session(code)
     form = Suggest()
     return handle_form(
@@ -202,7 +189,6 @@ def suggest(code: str) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/suggestions/<int:number>")
 @allow("minutes.decide_suggestion")
 def decide_suggestion(code: str, number: int) -> ResponseReturnValue:
-    """Accept or reject a proposed correction to the minutes."""
     session = queries.session(code)
     form = DecideSuggestion()
     choice = request.form.get("choice", "")
@@ -222,7 +208,6 @@ def decide_suggestion(code: str, number: int) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/sign")
 @allow("minutes.sign")
 def sign(code: str) -> ResponseReturnValue:
-    """Sign the minutes, provided that they have not changed since the page was shown."""
     session = queries.session(code)
 
     def sign_minutes(at: datetime) -> None:

@@ -81,10 +81,7 @@ def put_recusal(
     challenge: OpenChallenge,
     now: datetime,
 ) -> None:
-    """Create the motion on whether a challenged member must be recused.
-
-    It is voted on before the item's other motions.
-    """
+    """The motion on a challenged member's recusal is voted on before the item's other motions."""
     text = build_message(RECUSE, name=hall.names.get(challenge.person_id, challenge.name), item=item.number)
     motion = new_motion(
         session,
@@ -287,10 +284,7 @@ def _require_participant(
 
 
 def _get_acting_member_id(by: Actor, session_state: SessionState, on_behalf_of: int | None) -> int:
-    """Return the acting member's id: `by`, or the member for whom the chair acts.
-
-    Raises `Refused` if that member is absent. The chair cannot act for a member who attends online.
-    """
+    """The chair may act for a member who is present, but not for one who attends online."""
     person = by.id if on_behalf_of is None else on_behalf_of
     require(person in session_state.here, refusals.NOT_HERE)
     if person != by.id:
@@ -343,10 +337,7 @@ def second(
 def withdraw(
     by: Actor, session: CouncilSession, motion: Motion, now: datetime, *, mover_id: int | None = None
 ) -> None:
-    """Withdraw a motion for its mover before it is voted on; its pending amendments lapse.
-
-    The chair cannot use this to stop a visible vote in progress on one of those amendments.
-    """
+    """Pending amendments lapse, but the chair cannot use this to stop a visible vote on one of them."""
     permit(by, "motion.withdraw", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
     session_state = state.load_session_state(session)
@@ -418,10 +409,7 @@ def divide(
 
 @in_session
 def ask_secret(by: Actor, session: CouncilSession, motion: Motion, now: datetime) -> None:
-    """Record a member's request for a secret vote, before the vote is called.
-
-    The chair sees who asked and decides.
-    """
+    """Ask before the vote is called; the chair sees who asked and decides."""
     permit(by, "motion.ask_secret", session.place_id, session.path)
     item = db.session.get_one(AgendaItem, motion.item_id)
     _require_participant(by, session, item, None)

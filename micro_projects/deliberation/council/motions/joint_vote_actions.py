@@ -110,6 +110,5 @@ def _find_uncontested(session: CouncilSession, items: list[AgendaItem], now: dat
 
 
 def _open_main_motion(by: Actor, session: CouncilSession, item: AgendaItem, now: datetime) -> Motion:
-    """Open an item and return its prescribed motion."""
     actions.open_item(by, session, item, now)
     return require_found(load_session_state(session).main_motion(item), refusals.NO_MAIN)

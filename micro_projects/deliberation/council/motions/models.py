@@ -16,9 +16,7 @@ from micro_projects.kernel.money import Money
 
 
 class Motion(HasState, Base):
-    """A motion (动议). Its text is fixed once seconded, and its vote counts are computed when the result is
-    declared.
-    """
+    """A motion (动议) has its text fixed once seconded, and its votes counted at the declaration."""
 
     __tablename__ = "motion"
     __table_args__ = (

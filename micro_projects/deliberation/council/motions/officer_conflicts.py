@@ -26,9 +26,7 @@ Waiting = tuple[CouncilSession, AgendaItem, Motion, bool]
 
 
 def select_reviewed_officer() -> ScalarSelect[int | None]:
-    """Build a subquery for the id of the officer whose decision, such as screening out a proposal, is under review
-    in the enclosing query's agenda item.
-    """
+    """Select the officer whose decision the enclosing query's agenda item reviews."""
     act = case({purpose: act for purpose, (act, _) in REVIEWS.items()}, value=AgendaItem.purpose)
     query = select(AuditEntry.person_id).where(
         AuditEntry.subject_id == AgendaItem.subject_id,

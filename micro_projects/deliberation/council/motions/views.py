@@ -35,7 +35,6 @@ from micro_projects.web.transactions import begin_write
 @bp.post("/sessions/<code>/items/<int:number>/motions")
 @allow("motion.move")
 def move(code: str, number: int) -> ResponseReturnValue:
-    """Submit a motion on an agenda item: a main motion, an amendment or a procedural motion."""
     session = queries.session(code)
     people = read_selected_members()
     item = queries.item(session.id, number)
@@ -81,7 +80,6 @@ def move_new(code: str) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/motions/<int:number>/second")
 @allow("motion.second")
 def second(code: str, number: int) -> ResponseReturnValue:
-    """Second a motion, as the current member or as the chair on a member's behalf."""
     session = queries.session(code)
     people = read_selected_members()
     motion = queries.motion(session.id, number)
@@ -94,7 +92,6 @@ def second(code: str, number: int) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/motions/<int:number>/reword")
 @allow("motion.reword")
 def reword(code: str, number: int) -> ResponseReturnValue:
-    """Correct the text of a motion that has not been seconded yet."""
     session = queries.session(code)
     form = Move()
     for_self = "own" in request.form
@@ -115,7 +112,6 @@ def reword(code: str, number: int) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/motions/<int:number>/withdraw")
 @allow("motion.withdraw")
 def withdraw(code: str, number: int) -> ResponseReturnValue:
-    """Withdraw a motion, as its mover or as the chair on the mover's behalf."""
     session = queries.session(code)
     people = read_selected_members()
     motion = queries.motion(session.id, number)
@@ -127,7 +123,6 @@ def withdraw(code: str, number: int) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/motions/<int:number>/fall")
 @allow("motion.let_fall")
 def let_fall(code: str, number: int) -> ResponseReturnValue:
-    """Record that a motion fails because nobody seconded it."""
     session = queries.session(code)
     motion = queries.motion(session.id, number)
     with begin_write() as at:
@@ -168,7 +163,6 @@ def ask_secret(code: str, number: int) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/motions/<int:number>/office")
 @allow("motion.decide_in_office")
 def decide_in_office(code: str, number: int) -> ResponseReturnValue:
-    """Submit the sub-district's decision on a motion that the council referred to it."""
     session = queries.session(code)
     form = OfficeDecision()
     motion = queries.motion(session.id, number)

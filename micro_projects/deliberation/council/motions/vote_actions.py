@@ -86,7 +86,6 @@ def call_vote(
 
 @in_session
 def vote(by: Actor, session: CouncilSession, motion: Motion, choice: str, now: datetime) -> None:
-    """Cast the member's own vote on a motion, or change it in an open vote."""
     permit(by, "motion.vote", session.place_id, session.path)
     _cast_vote(by, state.load_session_state(session), motion, by.id, choice, now)
 
@@ -147,10 +146,6 @@ def take_recorded_vote(
 def _cast_vote(
     by: Actor, session_state: SessionState, motion: Motion, person_id: int, choice: str, now: datetime
 ) -> None:
-    """Record a member's vote.
-
-    Raises `Refused` if voting is not open or the member is absent, recused or out of turn in a roll call.
-    """
     session = session_state.session
     require(motion.state == "voting" and session.state == "open", refusals.NOT_VOTING)
     require(choice in rules.VOTES, refusals.WRONG_CHOICE)
@@ -166,7 +161,6 @@ def _cast_vote(
 
 
 def _require_turn(session_state: SessionState, motion: Motion, person_id: int) -> None:
-    """Raise `Refused` unless it is this member's turn in the roll call and they have not answered yet."""
     require(person_id not in session_state.voted(motion), vote_refusals.ROLL_FINAL)
     called_member = require_found(session_state.turn(motion), vote_refusals.ROLL_ENDED)
     require(called_member.person_id == person_id, vote_refusals.NOT_YOUR_TURN, name=called_member.name)
@@ -279,11 +273,7 @@ def get_required_majority(session: CouncilSession, item: AgendaItem) -> Fraction
 def _require_voting_complete(
     session_state: SessionState, motion: Motion, majority: Fraction, now: datetime
 ) -> None:
-    """Raise `Refused` if members have yet to vote, unless the waiting time is over or they cannot change the
-    result.
-
-    Does not apply to a roll call, in which every member is called.
-    """
+    """Missing votes block until the wait is over or they cannot matter; a roll call is exempt."""
     if motion.form == "roll_call":
         return
     voters = {member.person_id for member in session_state.voters(motion)}
@@ -300,10 +290,7 @@ def _require_voting_complete(
 
 
 def _count_votes(session_state: SessionState, motion: Motion) -> Counter[str]:
-    """Return the number of votes per choice on a motion.
-
-    For a secret vote this irreversibly opens the ballots; an unfinished roll call raises `Refused`.
-    """
+    """For a secret vote, this irreversibly opens the ballots."""
     if motion.form == "secret":
         return secret_vote_actions.open_ballots(session_state, motion)
     if motion.form == "roll_call":

@@ -218,7 +218,6 @@ def void_about_each(by: Actor, subject_ids: Sequence[int], now: datetime) -> Non
 def _disclose_motion(
     session: CouncilSession, item: AgendaItem, motion: Motion, kind: str, sentence: Sentence, now: datetime
 ) -> None:
-    """Append an entry about a motion and its agenda item to the public log."""
     disclose_about(
         session,
         kind,

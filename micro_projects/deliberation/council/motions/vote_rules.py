@@ -61,10 +61,7 @@ def rank(kind: str, part: str) -> tuple[int, tuple[int, ...], int]:
 def next_in_roll_call(
     order: Sequence[int], answered: Collection[int], passes: Mapping[int, int]
 ) -> int | None:
-    """Return the person id to call next in a roll call, or None if it is over.
-
-    `passes` counts each member's unanswered calls; those members are called once more at the end.
-    """
+    """`passes` counts unanswered calls; those members are called once more at the end."""
     silent = [
         person_id for person_id in order if person_id not in answered and passes.get(person_id, 0) < CALLS
     ]

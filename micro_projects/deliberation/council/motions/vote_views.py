@@ -27,7 +27,6 @@ from micro_projects.web.transactions import begin_write
 @bp.post("/sessions/<code>/motions/<int:number>/call")
 @allow("motion.call")
 def call_vote(code: str, number: int) -> ResponseReturnValue:
-    """Start the vote on a motion, as an open, roll-call or secret vote."""
     session = queries.session(code)
     form = read_choice("form", vote_rules.FORMS)
     motion = queries.motion(session.id, number)
@@ -39,7 +38,6 @@ def call_vote(code: str, number: int) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/motions/<int:number>/vote")
 @allow("motion.vote")
 def vote(code: str, number: int) -> ResponseReturnValue:
-    """Cast or change the current member's vote on a motion."""
     session = queries.session(code)
     choice = read_choice("choice", rules.VOTES)
     motion = queries.motion(session.id, number)
@@ -70,7 +68,6 @@ def record_votes(code: str, number: int) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/motions/<int:number>/pass-over")
 @allow("motion.pass_over")
 def pass_over(code: str, number: int) -> ResponseReturnValue:
-    """Skip the member who does not answer in a roll call."""
     session = queries.session(code)
     people = read_selected_members()
     require(people, refusals.NOBODY_CHOSEN)
@@ -94,7 +91,6 @@ def call_off(code: str, number: int) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/motions/<int:number>/declare")
 @allow("motion.declare")
 def declare(code: str, number: int) -> ResponseReturnValue:
-    """Declare the computed result of the vote on a motion."""
     session = queries.session(code)
     motion = queries.motion(session.id, number)
     with begin_write() as at:
@@ -105,7 +101,6 @@ def declare(code: str, number: int) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/joint-vote")
 @allow("motion.call")
 def call_joint_vote(code: str) -> ResponseReturnValue:
-    """Call one vote on the ticked agenda items."""
     session = queries.session(code)
     numbers = set(request.form.getlist("item", type=int))
     return handle_form(
@@ -120,7 +115,6 @@ def call_joint_vote(code: str) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/items/<int:number>/separate")
 @allow("session.separate_item")
 def request_separate_vote(code: str, number: int) -> ResponseReturnValue:
-    """Keep an agenda item out of any joint vote."""
     session = queries.session(code)
     item = queries.item(session.id, number)
     with begin_write() as at:

@@ -49,10 +49,7 @@ def sign_up(by: Actor, session: CouncilSession, now: datetime, *, entry_code: st
 
 
 def cancel(by: Actor, session: CouncilSession, now: datetime, *, entry_code: str = "") -> None:
-    """Cancel an observer's sign-up.
-
-    If that frees a seat, notify the first person on the waiting list, who gets it.
-    """
+    """A freed seat goes to the first person on the waiting list, who is notified."""
     permit(by, "observer.cancel", session.place_id, session.path)
     require(session.state in OPEN, refusals.OBSERVERS_CLOSED)
     person = _get_observer_id(by, session, entry_code)
@@ -72,9 +69,7 @@ def cancel(by: Actor, session: CouncilSession, now: datetime, *, entry_code: str
 
 
 def _get_observer_id(by: Actor, session: CouncilSession, entry_code: str) -> int:
-    """Return the observer's person id: `by`, who must be on the roll, or the resident a worker names by
-    `entry_code`.
-    """
+    """Return `by`, who must be on the roll, or the resident whom a worker names by `entry_code`."""
     if entry_code:
         require(by.holds(frozenset({"worker"}), session.path), refusals.COUNTER_ONLY)
         code = directory.resolve_roll_code(by, session.place_id, entry_code)

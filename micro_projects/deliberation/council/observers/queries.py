@@ -22,10 +22,7 @@ class Observer(NamedTuple):
 
 
 def observers(session: CouncilSession) -> list[Observer]:
-    """Return a session's observers and waiting list in sign-up order.
-
-    The names are for door staff and are not public.
-    """
+    """Return observers and the waiting list in sign-up order; the names are for door staff only."""
     query = (
         select(SessionObserver, Person.public_name, RollEntry.code)
         .join(Person, Person.id == SessionObserver.person_id)

@@ -28,7 +28,6 @@ from micro_projects.web.transactions import begin_write
 @bp.post("/sessions/<code>/observe")
 @allow("observer.sign_up")
 def observe(code: str) -> ResponseReturnValue:
-    """Sign up the current user, or a resident assisted by a community worker, to observe a session."""
     form = AssistedResidentForm()
     return handle_form(
         None,
@@ -41,7 +40,6 @@ def observe(code: str) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/observe/cancel")
 @allow("observer.cancel")
 def observe_no_more(code: str) -> ResponseReturnValue:
-    """Cancel a sign-up to observe a session."""
     form = AssistedResidentForm()
     with begin_write() as at:
         actions.cancel(get_actor(), queries.session(code), at, entry_code=form.entry.data or "")
@@ -49,7 +47,6 @@ def observe_no_more(code: str) -> ResponseReturnValue:
 
 
 def _redirect_after_sign_up(code: str, form: AssistedResidentForm) -> ResponseReturnValue:
-    """Redirect a resident to the session page, or an assisting community worker to the observer list."""
     endpoint = "council.observers" if form.entry.data else "council.session"
     return redirect(url_for(endpoint, code=code), 303)
 
@@ -57,7 +54,6 @@ def _redirect_after_sign_up(code: str, form: AssistedResidentForm) -> ResponseRe
 @bp.get("/sessions/<code>/observers")
 @allow("observer.see")
 def observers(code: str) -> str:
-    """Show a session's observer list to staff."""
     session, place = _get_permitted_session(code)
     return render_template(
         "deliberation/council/observers.html",
@@ -72,13 +68,11 @@ def observers(code: str) -> str:
 @bp.get("/sessions/<code>/observers.pdf")
 @allow("observer.see")
 def observers_sheet(code: str) -> ResponseReturnValue:
-    """Return the observer list as a PDF, for signing at the door."""
     _get_permitted_session(code)
     return documents.send_pdf(lambda: _build_sign_in_sheet(code), f"{code}-observers")
 
 
 def _get_permitted_session(code: str) -> tuple[CouncilSession, Place]:
-    """Return the session and its community; raises `Refused` unless the user may see its observers."""
     session, place = queries.session_and_place(code)
     require(may(get_actor(), "observer.see", place.id, place.path), NOT_ALLOWED)
     return session, place

@@ -38,10 +38,7 @@ def enter_record(
     scan_id: int,
     now: datetime,
 ) -> PaperRecord:
-    """Store a session's paper record with its computed results, and ask the members to check it.
-
-    It supersedes any earlier record and has no effect until it is confirmed.
-    """
+    """The record supersedes any earlier one, and has no effect until it is confirmed."""
     permit(by, "session.enter_record", session.place_id, session.path)
     if late_entry.has_lapsed(session):
         late_entry.resume(by, session, now)

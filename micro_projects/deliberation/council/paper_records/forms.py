@@ -39,18 +39,14 @@ EXCEPTIONS = ("no", "abstain", "recused", "away")
 
 
 class MembersField(SelectMultipleField):  # type: ignore[misc]  # the library has no types
-    """One checkbox per council member."""
-
     widget = ListWidget(prefix_label=False)
     option_widget = CheckboxInput()
 
     def offer(self, members: Sequence[Member]) -> None:
-        """Set the members to choose from."""
         self.members = members
         self.choices = [SelectChoice(member.token, member.name) for member in members]
 
     def tick(self, person_ids: Iterable[int]) -> None:
-        """Prefill the checkboxes."""
         ticked = set(person_ids)
         self.data = [member.token for member in self.members if member.person_id in ticked]
 
@@ -109,7 +105,6 @@ class VoteForm(ReductionForm):
             raise ValidationError(_l("已填写表决内容，但选择了“未进行表决”。请修改选项或清空本项。"))
 
     def fill(self, vote: PaperVote | None) -> None:
-        """Prefill from an earlier record."""
         self.motion.data = vote.kind if vote else NO_VOTE
         if vote:
             self.text.data = vote.text
@@ -123,7 +118,6 @@ class VoteForm(ReductionForm):
             self.reduced_reason.data = vote.reduction.reason
 
     def build_vote(self) -> PaperVote:
-        """Return the vote as entered."""
         return PaperVote(
             self.item.number,
             self.motion.data,
@@ -191,7 +185,6 @@ class RecordForm(Form):
                     form.fill(None)
 
     def _prefill(self, session_state: SessionState) -> None:
-        """Fill in what the application already knows."""
         self.started_at.data = session_state.session.starts_at.astimezone(ZONE)
         attendance = {person_id: row.channel for person_id, row in session_state.here.items()}
         if self.earlier:
@@ -217,11 +210,9 @@ class RecordForm(Form):
             raise ValidationError(_l("请上传已签字的会议记录。"))
 
     def validate(self, extra_validators: Any = None) -> bool:
-        """Validate this form and every vote."""
         return all([super().validate(extra_validators), *(form.validate() for form in self.votes)])
 
     def build_proceedings(self) -> Proceedings:
-        """Return the attendance and votes as entered."""
         fields = {"in_person": self.present, "online": self.online, "phone": self.phone}
         return Proceedings(
             {person_id: channel for channel, field in fields.items() for person_id in field.person_ids},
@@ -234,6 +225,4 @@ class RecordForm(Form):
 
 
 class ReturnForm(Form):
-    """Why an attendee sends the record back."""
-
     reason = StringField(_l("与会议情况不符之处"), [required(), at_most(200), reject_personal_numbers])

@@ -42,7 +42,6 @@ class PaperRecord(Base):
 
     @property
     def proceedings(self) -> Proceedings:
-        """The attendance and votes."""
         return Proceedings.from_json(self.proceedings_json)
 
     @property

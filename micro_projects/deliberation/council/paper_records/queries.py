@@ -24,7 +24,6 @@ NOTICE_BEFORE = {"proposal.advance": "D1", "proposal.resolve": "D2"}
 
 
 def find_record(session_id: int) -> PaperRecord | None:
-    """Return a session's newest paper record, or None."""
     query = select(PaperRecord).where(PaperRecord.session_id == session_id)
     return db.session.scalar(query.order_by(PaperRecord.id.desc()).limit(1))
 

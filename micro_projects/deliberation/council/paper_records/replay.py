@@ -38,10 +38,7 @@ RESULT_COLUMNS = "item_id kind target_id state base quorum entitled needed ayes 
 
 
 def compute_results(chair: Actor, session: CouncilSession, record: PaperRecord, now: datetime) -> str:
-    """Return what `replay_record` would return, without changing anything.
-
-    Raises `ItemsRefused` with every item that it would refuse: each is dropped in turn and the rest tried again.
-    """
+    """Do a dry run of `replay_record`; `ItemsRefused` lists every item that it would refuse."""
     trial = PaperRecord(
         started_at=record.started_at, ended_at=record.ended_at, proceedings_json=record.proceedings_json
     )

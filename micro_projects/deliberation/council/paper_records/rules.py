@@ -142,7 +142,6 @@ class ItemsRefused(Refused):
     """The refusals of several agenda items. It reads as the first of them."""
 
     def __init__(self, refusals: Sequence[Refused]) -> None:
-        """Keep the refusals, in agenda order."""
         super().__init__(refusals[0].refusal, **refusals[0].facts)
         self.refusals = refusals
 
@@ -190,12 +189,10 @@ class Proceedings:
     """Why the record is entered after its deadline; empty if it is not."""
 
     def to_json(self) -> str:
-        """Serialise for storage."""
         return json.dumps(asdict(self), ensure_ascii=False)
 
     @classmethod
     def from_json(cls, stored: str) -> Proceedings:
-        """Read what `to_json` wrote."""
         data = json.loads(stored)
         attendance = {int(person_id): channel for person_id, channel in data["attendance"].items()}
         return cls(
@@ -220,7 +217,6 @@ class Proceedings:
         return 2 * len(voters - {*vote.no, *vote.abstain}) <= len(voters)
 
     def get_grounds(self, item: int) -> str:
-        """Return the reasons recorded for an item's decision, if any."""
         vote = self.find_vote(item)
         return vote.grounds if vote else ""
 

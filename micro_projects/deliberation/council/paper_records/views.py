@@ -59,7 +59,6 @@ from micro_projects.web.preview import publish
 @bp.route("/sessions/<code>/paper", methods=["GET", "POST"])
 @allow("session.enter_record")
 def enter_record(code: str) -> ResponseReturnValue:
-    """Enter or correct a session's paper record."""
     session, place = session_queries.session_and_place(code)
     permit(get_actor(), "session.enter_record", place.id, place.path)
     session_state = load_session_state(session)
@@ -71,7 +70,6 @@ def enter_record(code: str) -> ResponseReturnValue:
 
     @guard_edit(form, lambda: _read_entry(queries.find_record(session.id)))
     def save(now: datetime) -> None:
-        """Store the scan and the record."""
         started_at, ended_at = (field.data.replace(tzinfo=ZONE) for field in (form.started_at, form.ended_at))
         scan_id = _attach_scan(form, session, now)
         actions.enter_record(
@@ -79,7 +77,6 @@ def enter_record(code: str) -> ResponseReturnValue:
         )
 
     def render(refused: Refused | None) -> str:
-        """Render the form, naming the item of each error."""
         record_values(_read_entry(form.earlier))
         errors = _format_refusals(refused, obstacles)
         for vote in form.votes:
@@ -135,7 +132,6 @@ def _attach_scan(form: RecordForm, session: CouncilSession, now: datetime) -> in
 @bp.get("/sessions/<code>/paper/review")
 @allow("session.read_record")
 def review_record(code: str) -> str:
-    """Show the paper record with its scan and computed results."""
     return _render_review(code, ReturnForm())
 
 
@@ -191,7 +187,6 @@ def confirm_record(code: str) -> ResponseReturnValue:
     session = session_queries.session(code)
 
     def confirm(now: datetime) -> None:
-        """Confirm the record that was shown."""
         _require_same_record(session)
         actions.confirm_record(get_actor(), session, now)
 
@@ -207,12 +202,10 @@ def confirm_record(code: str) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/paper/return")
 @allow("session.review_record")
 def return_record(code: str) -> ResponseReturnValue:
-    """Send the paper record back to the moderator."""
     session = session_queries.session(code)
     form = ReturnForm()
 
     def send_back(now: datetime) -> None:
-        """Return the record that was shown."""
         _require_same_record(session)
         actions.return_record(get_actor(), session, form.reason.data, now)
 
@@ -227,7 +220,6 @@ def return_record(code: str) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/not-held")
 @allow("session.enter_record")
 def report_not_held(code: str) -> ResponseReturnValue:
-    """Publish that a session did not take place."""
     session = session_queries.session(code)
     form = Reason()
     return handle_form(

@@ -45,10 +45,7 @@ _NAME_THE_RESIDENT = Refusal("name_the_resident", N_("代办时须写明居民�
 def start(
     by: Actor, place: Place, topic: str, now: datetime, *, who: str = MEMBERS, entry_code: str = ""
 ) -> Petition:
-    """Start and return a petition to convene a session on `topic`, adding the first signature.
-
-    `who` is ``members`` or ``residents``. Raises `Refused` if that group already has an open petition.
-    """
+    """Start a petition with its first signature; `who` is `members` or `residents`."""
     permit(by, "requirement.start", place.id, place.path)
     require(who in petition_rules.BY, refusals.WRONG_CHOICE)
     require(topic, refusals.EMPTY_TEXT)
@@ -102,10 +99,7 @@ def sign(by: Actor, requirement: Petition, now: datetime, *, entry_code: str = "
 
 
 def _get_signer_id(by: Actor, petition: Petition, entry_code: str) -> int:
-    """Return the signer's person id: `by`, or the resident whom a community worker names by roll code.
-
-    Raises `Refused` if that person is not entitled to sign this kind of petition.
-    """
+    """Return `by`, or the resident whom a worker names by roll code, if they are entitled to sign."""
     if petition.by == MEMBERS:
         require(by.holds(frozenset({"council_member"}), petition.path), refusals.MEMBERS_SIGN)
         return by.id
@@ -144,9 +138,7 @@ def _mark_threshold_reached(by: Actor, petition: Petition, signed: int, now: dat
 
 
 def overdue(by: Actor, requirement: Petition, now: datetime) -> None:
-    """Publish that a petitioned session was not convened in time, which lets an officer convene it; run by the
-    scheduler.
-    """
+    """Publish that a petitioned session was not convened in time, which lets an officer convene it."""
     permit(by, "requirement.overdue", requirement.place_id, requirement.path)
     assert requirement.due_at is not None
     requirement.overdue_at = now
@@ -170,7 +162,6 @@ def lapse(by: Actor, requirement: Petition, now: datetime) -> None:
 
 
 def _disclose_petition(petition: Petition, kind: str, sentence: Sentence, now: datetime, signed: int) -> None:
-    """Append an entry about a session petition to the public log."""
     disclose(
         kind,
         sentence,

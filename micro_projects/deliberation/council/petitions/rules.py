@@ -12,7 +12,5 @@ SHARE_OF_MEMBERS = 5
 
 
 def needed(by: str, members: int, residents_require: int) -> int:
-    """Return how many signatures a petition for a council session needs, at least one: a fifth of the `members`,
-    rounded up, if `by` is ``members``, otherwise `residents_require`.
-    """
+    """Members need a fifth, rounded up, and residents `residents_require`; the minimum is one."""
     return max(1, -(-members // SHARE_OF_MEMBERS) if by == MEMBERS else residents_require)

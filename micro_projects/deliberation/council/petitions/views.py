@@ -26,7 +26,6 @@ from micro_projects.web.preview import publish
 @bp.post("/c/<place>/sessions/requirement")
 @allow("requirement.start")
 def start_requirement(place: str) -> ResponseReturnValue:
-    """Start a petition to convene a session, adding the first signature."""
     community = place_queries.community(place)
     form = PetitionForm()
     petitioners = form.by.data or rules.MEMBERS

@@ -72,10 +72,7 @@ def find_recusals(session: CouncilSession, item: AgendaItem, now: datetime) -> N
 
 
 def find_all_recusals(session: CouncilSession, items: Sequence[AgendaItem], now: datetime) -> None:
-    """Recuse the members with a detectable conflict of interest in any of `items`.
-
-    Also recuses members whom the sub-district earlier ordered to be recused from the same subject.
-    """
+    """Recuse members with a detectable conflict, or an earlier sub-district order on the subject."""
     subjects = _build_conflict_subjects(session, items)
     members = {member.person_id for member in member_queries.members_of(session)} if subjects else set()
     grounds_per_item = conflict_detection.grounds_of(
@@ -160,9 +157,7 @@ def _build_conflict_subjects(
 
 
 def distances(session: CouncilSession, subject_ids: Sequence[int]) -> dict[int, int]:
-    """Return, by subject id, the distance in metres within which a member's home or property is a conflict of
-    interest. It comes from the subject's cycle rules, or else the community's.
-    """
+    """Return, by subject id, the metres within which a member's home or property is a conflict."""
     metres = {
         subject_id: cycle.pack.recusal_metres
         for subject_id, cycle in cycle_queries.of_subjects(subject_ids).items()
@@ -184,10 +179,7 @@ def record_recusal(
     *,
     ground: str = "",
 ) -> None:
-    """Store a member's recusal from an item and remove their vote if one is in progress on it.
-
-    Open challenges to the member become moot, unless the recusal results from a challenge.
-    """
+    """Also remove a vote in progress, and moot open challenges unless the recusal results from one."""
     if hall.voting is not None and hall.voting.item_id == item.id:
         take_back_vote(hall, person_id, now)
     db.session.add(
@@ -239,11 +231,7 @@ def challenge(
 
 
 def challenge_decided(challenge: Challenge, carried: bool, by: Actor, now: datetime) -> None:
-    """Apply the vote on a recusal motion: recuse the member if it carried, and close their open challenges on the
-    item.
-
-    The caller checks the permission and updates the live state.
-    """
+    """Apply a recusal vote. The caller checks the permission and updates the live state."""
     item = db.session.get_one(AgendaItem, challenge.item_id)
     open_challenges = recusal_queries.still_open(challenge.item_id, challenge.person_id)
     if carried and not recusal_queries.is_recused(item.id, challenge.person_id):
@@ -262,18 +250,14 @@ def challenge_decided(challenge: Challenge, carried: bool, by: Actor, now: datet
 
 
 def settle(by: Actor, challenge: Challenge, now: datetime) -> None:
-    """Mark a request for a member's recusal as moot because its agenda item ended without a vote on it; run by the
-    scheduler.
-    """
+    """Mark a recusal request as moot because its agenda item ended without a vote on it."""
     session = db.session.get_one(CouncilSession, db.session.get_one(AgendaItem, challenge.item_id).session_id)
     permit(by, "session.settle_challenge", session.place_id, session.path)
     _close_challenge(challenge, "settle", by, now)
 
 
 def _close_challenge(challenge: Challenge, act: str, by: Actor | None, now: datetime) -> None:
-    """Close a request for a member's recusal with the transition `act` (``carry``, ``lose`` or ``settle``) and
-    notify the person who filed it.
-    """
+    """`act` is `carry`, `lose` or `settle`; the person who filed the request is notified."""
     item = db.session.get_one(AgendaItem, challenge.item_id)
     session = db.session.get_one(CouncilSession, item.session_id)
     audit_trail.apply_transition(

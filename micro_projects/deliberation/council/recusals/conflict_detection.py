@@ -40,10 +40,7 @@ class ConflictSubject(NamedTuple):
 
 
 def grounds_of(every: Sequence[ConflictSubject], members: Collection[int], on: date) -> list[dict[int, str]]:
-    """Return, for each subject in `every`, the conflicted `members` as {person id: first ground that applies}.
-
-    The data that the subjects share is loaded once, for all their communities.
-    """
+    """Return {person id: first ground that applies} per subject, loading shared data only once."""
     if not every:
         return []
     place_ids = list({subject.place_id for subject in every})
@@ -81,16 +78,12 @@ def close_to(place_id: int, people_: Collection[int], on: date) -> set[int]:
 
 
 def _find_related_people(parties: Collection[int], pairs: Iterable[Pair]) -> set[int]:
-    """Return the ids of people tied to one of `parties` by one of the (person, relative or housemate) `pairs`,
-    excluding the parties themselves.
-    """
+    """`pairs` are (person, relative or housemate); the parties themselves are left out."""
     return {other for person_id, other in pairs if person_id in parties and other not in parties}
 
 
 def _list_contractors(subject: ConflictSubject) -> set[str]:
-    """Return the credit codes of the companies involved in an agenda item's subject; empty if its kind involves
-    none.
-    """
+    """Return the credit codes of the companies involved in an agenda item's subject."""
     return (
         set(council_hookspecs.list_involved_firms(subject.kind, subject.id))
         if council_hookspecs.list_involved_firms.is_implemented(subject.kind)
@@ -109,7 +102,6 @@ def site(kind: str, subject_id: int) -> Location | None:
 
 
 def _group_by_place(rows: Iterable[Sequence[Any]]) -> dict[int, list[tuple[int, Any]]]:
-    """Group rows of (community id, person id, value) by their community."""
     pairs = defaultdict(list)
     for place_id, person_id, value in rows:
         pairs[place_id].append((person_id, value))
@@ -117,18 +109,13 @@ def _group_by_place(rows: Iterable[Sequence[Any]]) -> dict[int, list[tuple[int, 
 
 
 def _load_housemates(place_ids: Sequence[int], parties: Collection[int]) -> dict[int, list[Pair]]:
-    """Return (person id, housemate id) pairs for everyone on the community's roll who shares a household with one
-    of the people `parties`. Each is also paired with themselves.
-    """
+    """Return (person id, housemate id) pairs; each of `parties` is also paired with themselves."""
     rows = db.session.execute(*_select_housemates(place_ids, [*parties])).all() if parties else []
     return _group_by_place(rows)
 
 
 @built_once
 def _select_housemates(place_ids: Sequence[int], parties: Sequence[int]) -> Executable:
-    """Build the query for (person id, housemate id) pairs: each of the people `parties` with everyone on the roll
-    in the same household, themselves included.
-    """
     party = aliased(RollEntry)
     query = select(party.place_id, party.person_id, RollEntry.person_id).join(
         party, and_(party.place_id == RollEntry.place_id, party.household == RollEntry.household)
@@ -143,7 +130,6 @@ def _select_housemates(place_ids: Sequence[int], parties: Sequence[int]) -> Exec
 
 
 def _build_in_force_conditions(place_ids: Sequence[int], on: date) -> tuple[ColumnElement[bool], ...]:
-    """Return the SQL conditions for a community's declared interests that are in force on a date."""
     return (
         Interest.place_id.in_(place_ids),
         Interest.since_on <= on,
@@ -161,7 +147,6 @@ def _load_kin(place_ids: Sequence[int], parties: Collection[int], on: date) -> d
 
 @built_once
 def _select_declared_kin(place_ids: Sequence[int], parties: Sequence[int], on: date) -> Executable:
-    """Build the query for declared family ties in force that involve any of `parties`."""
     return select(Interest.place_id, Interest.person_id, Interest.kin_id).where(
         *_build_in_force_conditions(place_ids, on),
         Interest.kin_id.is_not(None),
@@ -180,10 +165,7 @@ def _find_members_tied_to(place_id: int, codes: Collection[Any], on: date) -> se
 
 
 def _load_home_locations(place_ids: Sequence[int], on: date) -> dict[int, list[tuple[int, Location]]]:
-    """Return (person id, location) for members' declared homes and properties.
-
-    The decrypted points are never shown.
-    """
+    """Return (person id, location) for homes and properties. The decrypted points are never shown."""
     return _group_by_place(
         (place_id, owner_id, home)
         for place_id, owner_id, ciphertext, wrapped in db.session.execute(
@@ -208,9 +190,7 @@ def _select_home_locations(place_ids: Sequence[int], on: date) -> Executable:
 
 
 def _find_members_living_near(subject: ConflictSubject, homes: Sequence[tuple[int, Location]]) -> set[int]:
-    """Return the ids of council members whose home or property is close enough to an agenda item's site to require
-    recusal.
-    """
+    """Return the members whose home or property is close enough to the site to require recusal."""
     location = site(subject.kind, subject.id) if homes else None
     return {
         owner_id

@@ -91,9 +91,7 @@ def end(by: Actor, place: Place, interest_id: int, now: datetime) -> None:
 
 
 def put_on_map(by: Actor, place: Place, interest_id: int, at: Location, now: datetime) -> None:
-    """Store the location of a member's declared property, encrypted with their key and used only to measure
-    distances.
-    """
+    """The property's location is encrypted with the member's key and used only to measure distances."""
     permit(by, "council.declare_interests", place.id, place.path)
     row = interest_queries.get_own_interest(place.id, by.id, interest_id)
     require(row.kind == "property", interest_rules.NO_INTEREST)

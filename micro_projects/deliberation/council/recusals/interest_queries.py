@@ -65,7 +65,6 @@ def register(place_id: int, on: date, *, ended: bool = False) -> dict[int, list[
 
 
 def get_own_interest(place_id: int, person_id: int, interest_id: int) -> Interest:
-    """Return a member's own declaration that has not been ended. Raises `Refused` (404) if there is none."""
     row = db.session.get(Interest, interest_id)
     own_row = (
         row if row and (row.place_id, row.person_id, row.until_on) == (place_id, person_id, None) else None
@@ -74,7 +73,6 @@ def get_own_interest(place_id: int, person_id: int, interest_id: int) -> Interes
 
 
 def running(place_id: int, person_id: int) -> Sequence[Interest]:
-    """Return a member's declarations of interest that have not been ended."""
     query = select(Interest).where(
         Interest.place_id == place_id, Interest.person_id == person_id, Interest.until_on.is_(None)
     )
@@ -88,7 +86,6 @@ def undeclared(person_id: int, place_ids: Sequence[int]) -> list[str]:
 
 @built_once
 def _select_undeclared(person_id: int, place_ids: Sequence[int]) -> Executable:
-    """Build the query for the codes of the given communities in which the person has no current declaration."""
     declarations = select(Interest.id).where(
         Interest.place_id == Place.id, Interest.person_id == person_id, Interest.until_on.is_(None)
     )

@@ -33,7 +33,6 @@ SIZES = (288, 640)
 @bp.get("/c/<place>/council/register")
 @allow("council.read")
 def interest_register(place: str) -> str:
-    """Show every council member's declared interests, including ended ones and who has declared nothing."""
     community = place_queries.community(place)
     return render_template(
         "deliberation/council/recusals/register.html",
@@ -48,15 +47,12 @@ def interest_register(place: str) -> str:
 @bp.route("/c/<place>/council/interests", methods=["GET", "POST"])
 @allow("council.declare_interests")
 def interests(place: str) -> ResponseReturnValue:
-    """Show the current member's declarations of interest, or submit a new one."""
     community = place_queries.community(place)
     form = DeclareInterest()
     require(may(get_actor(), "council.declare_interests", community.id, community.path), NOT_ALLOWED)
 
     def build_next_url(row: Interest) -> str:
-        """Return the next URL: the map page for a property if the community has a map, otherwise the interests
-        page.
-        """
+        """A property leads to the map page if there is a map; anything else leads to the interests page."""
         if row.kind == "property" and map_queries.in_force(community.id) is not None:
             return url_for("council.interest_point", place=place, interest=row.id)
         return url_for("council.interests", place=place)
@@ -95,7 +91,6 @@ def _render_own_interests(place: Place, form: DeclareInterest, extra: Any = None
 @bp.post("/c/<place>/council/interests/<int:interest>/end")
 @allow("council.declare_interests")
 def end_interest(place: str, interest: int) -> ResponseReturnValue:
-    """End one of the current member's declarations of interest."""
     community = place_queries.community(place)
     with publish() as at:
         interest_actions.end(get_actor(), community, interest, at)

@@ -38,7 +38,6 @@ class OpenChallenge(NamedTuple):
 
 @cache
 def _select_challenges() -> Select[*tuple[Any, ...]]:
-    """Build the base query for recusal challenges, with the item number and both people's names."""
     target = aliased(Person)
     challenger = aliased(Person)
     return (
@@ -62,10 +61,7 @@ def _select_challenges() -> Select[*tuple[Any, ...]]:
 
 
 def open_challenges(item_id: int) -> list[OpenChallenge]:
-    """Return the earliest open recusal request against each council member on an agenda item.
-
-    These are voted on when the item opens.
-    """
+    """Return the earliest open request against each member; these are voted on when the item opens."""
     first_by_member: dict[int, OpenChallenge] = {}
     for row in db.session.execute(*_select_open_challenges(item_id)):
         first_by_member.setdefault(row[3], OpenChallenge(*row))
@@ -78,14 +74,11 @@ def _select_open_challenges(item_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def challenges_in(session_id: int) -> list[OpenChallenge]:
-    """Return all recusal challenges in a session, in agenda order."""
     rows = db.session.execute(_select_challenges().where(AgendaItem.session_id == session_id))
     return [OpenChallenge(*row) for row in rows]
 
 
 class RecusedMember(NamedTuple):
-    """Display data for one recused member."""
-
     name: str
     source: str
     reason: str
@@ -93,7 +86,6 @@ class RecusedMember(NamedTuple):
 
 
 def list_recused_by_item(session_id: int) -> dict[int, list[RecusedMember]]:
-    """Return a session's recused members, keyed by agenda item id."""
     query = (
         select(Recusal.item_id, Person.public_name, Recusal.source, Recusal.reason, Person.id)
         .join(AgendaItem, AgendaItem.id == Recusal.item_id)
@@ -107,18 +99,15 @@ def list_recused_by_item(session_id: int) -> dict[int, list[RecusedMember]]:
 
 
 def items(session_id: int) -> Sequence[AgendaItem]:
-    """Return a session's agenda items in order."""
     query = select(AgendaItem).where(AgendaItem.session_id == session_id)
     return db.session.scalars(query.order_by(AgendaItem.number)).all()
 
 
 def challenge(challenge_id: int) -> Challenge:
-    """Return the recusal challenge with this id. Raises `Refused` (404) if there is none."""
     return require_found(db.session.get(Challenge, challenge_id), NO_CHALLENGE)
 
 
 def still_open(item_id: int, person_id: int) -> list[Challenge]:
-    """Return the open requests that a council member be recused from an agenda item, oldest first."""
     query = select(Challenge).where(
         Challenge.item_id == item_id, Challenge.person_id == person_id, Challenge.state == "open"
     )
@@ -126,9 +115,7 @@ def still_open(item_id: int, person_id: int) -> list[Challenge]:
 
 
 def has_challenged(item_id: int, person_id: int, by_id: int) -> bool:
-    """Return whether `by_id` has already requested that the council member `person_id` be recused from this agenda
-    item.
-    """
+    """Return whether `by_id` has already requested the recusal of `person_id` from this item."""
     query = select(Challenge.id).where(
         Challenge.item_id == item_id, Challenge.person_id == person_id, Challenge.by_id == by_id
     )
@@ -136,15 +123,12 @@ def has_challenged(item_id: int, person_id: int, by_id: int) -> bool:
 
 
 def is_recused(item_id: int, person_id: int) -> bool:
-    """Return whether a member is recused from an agenda item."""
     query = select(Recusal.id).where(Recusal.item_id == item_id, Recusal.person_id == person_id)
     return db.session.scalar(query) is not None
 
 
 def left_open() -> list[tuple[int, datetime]]:
-    """Return (request id, time of the item's last state change) for recusal requests still open after their agenda
-    item or session has ended.
-    """
+    """Return (id, item's last change) for requests still open after their item or session ended."""
     query = (
         select(Challenge.id, AgendaItem.state_since)
         .join(AgendaItem, AgendaItem.id == Challenge.item_id)
@@ -161,17 +145,12 @@ def left_open() -> list[tuple[int, datetime]]:
 
 
 def list_ordered_recusals(item_ids: Sequence[int]) -> list[tuple[int, int]]:
-    """Return (agenda item id, person id) for members whom the sub-district ordered to be recused when the same
-    matter was on an earlier agenda.
-    """
+    """Return (item id, person id) for the sub-district's orders from earlier agendas on the matter."""
     return [(row[0], row[1]) for row in db.session.execute(*_select_ordered_recusals(item_ids))]
 
 
 @built_once
 def _select_ordered_recusals(item_ids: Sequence[int]) -> Select[int, int]:
-    """Build the query for (agenda item id, person id) of members whom the sub-district ordered to be recused when
-    the same matter was on an earlier agenda.
-    """
     earlier_item = aliased(AgendaItem)
     return (
         select(AgendaItem.id, NotNullable(Motion.target_id))

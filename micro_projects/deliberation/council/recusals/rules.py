@@ -91,9 +91,7 @@ def is_near(a: Location | None, b: Location | None, within: int) -> bool:
 
 
 def ground_of(kind: str, ground: str) -> str:
-    """Return the code of a recusal ground adapted to the subject's `kind`: for a project, ``author`` becomes
-    ``party_or_tied`` and ``kin`` becomes ``kin_party``, because contractors count too.
-    """
+    """Contractors count for a project, so `author` becomes `party_or_tied` and `kin` `kin_party`."""
     if ground == "author":
         return {"proposal": "author", "project": "party_or_tied"}.get(kind, "interested")
     variant = f"{ground}_party"

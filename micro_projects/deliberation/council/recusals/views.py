@@ -30,7 +30,6 @@ from micro_projects.web.form_handling import handle_form
 @bp.get("/sessions/<code>/recusals")
 @allow("session.read")
 def recusals(code: str) -> ResponseReturnValue:
-    """Show each agenda item's recusals, their reasons and any challenges."""
     session, place = queries.session_and_place(code)
     return _render_recusals_page(session, place, ChallengeForm(None))
 
@@ -101,7 +100,6 @@ def _render_recusals_page(
 @bp.post("/sessions/<code>/challenges")
 @allow("session.challenge")
 def challenge(code: str) -> ResponseReturnValue:
-    """Submit a written challenge that a member has a conflict of interest in an item."""
     session, place = queries.session_and_place(code)
     form = ChallengeForm()
     blank = SelectChoice("", "")

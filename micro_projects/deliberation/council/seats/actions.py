@@ -42,7 +42,6 @@ def add_seat(
     from_on: date,
     now: datetime,
 ) -> CouncilSeat:
-    """Create, publish and return a council seat for a grid, a building or a group."""
     permit(by, "council.add_seat", place.id, place.path)
     return make_seat(by, place, number, kind, name, grid, from_on, now)
 
@@ -84,9 +83,7 @@ def make_seat(
 
 
 def vacant(by: Actor, seat_id: int, since: date, now: datetime) -> None:
-    """Record a vacancy for a seat whose term ran out or that was never filled, unless one is open; run by the
-    scheduler.
-    """
+    """Record a vacancy for a seat whose term ran out or that was never filled, unless one is open."""
     seat = db.session.get_one(CouncilSeat, seat_id)
     place = db.session.get_one(Place, seat.place_id)
     permit(by, "seat.vacant", place.id, place.path)
@@ -95,10 +92,7 @@ def vacant(by: Actor, seat_id: int, since: date, now: datetime) -> None:
 
 
 def overdue(by: Actor, vacancy: Vacancy, now: datetime) -> None:
-    """Publish that a vacancy's by-election was not held or certified in time; run by the scheduler.
-
-    The people responsible are named in the log and notified.
-    """
+    """Publish that a by-election is late, naming and notifying the people responsible."""
     seat = db.session.get_one(CouncilSeat, vacancy.seat_id)
     place = db.session.get_one(Place, seat.place_id)
     permit(by, "seat.overdue", place.id, place.path)

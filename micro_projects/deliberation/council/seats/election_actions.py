@@ -120,10 +120,7 @@ def announce(
 
 
 def _validate_candidates(place: Place, seat: CouncilSeat, logins: Sequence[str], on: date) -> list[int]:
-    """Return the candidates' person ids in order.
-
-    Raises `Refused` if one is outside the seat's constituency, listed twice, or a current or incoming member.
-    """
+    """Return the candidates' person ids in order."""
     require(logins, seat_rules.NO_CANDIDATES)
     sitting = queries.in_office(place.id, on, None)
     person_ids: list[int] = []
@@ -152,10 +149,7 @@ def count(
     number: str,
     now: datetime,
 ) -> bool:
-    """Enter a by-election's result and determine the winner; return False if there is none and it is voided.
-
-    `votes` is keyed by candidate number. A random draw uses the public `number` instead.
-    """
+    """Return False if nobody wins, voiding it. `votes` is by candidate number; a draw uses `number`."""
     permit(by, "seat.count", place.id, place.path)
     require(now.astimezone(ZONE).date() >= row.held_on, seat_rules.NOT_HELD_YET)
     require(row.state == "announced", seat_rules.NOT_ITS_TURN)
@@ -187,10 +181,7 @@ def count(
 
 
 def certify(by: Actor, place: Place, row: ByElection, now: datetime) -> None:
-    """Certify a counted by-election, publish its result and seat the winner.
-
-    Raises `Refused` (403) if `by` entered the count or is the winner.
-    """
+    """Publish the result and seat the winner; neither the winner nor whoever counted may certify."""
     permit(by, "seat.certify", place.id, place.path)
     require(row.state == "counted", seat_rules.NOT_ITS_TURN)
     if refusal := seat_rules.bar_certifiers(row.counted_by, row.winner_id).get(by.id):
@@ -281,7 +272,6 @@ def _record_void(
 
 
 def _build_result_facts(row: ByElection, nominees: Sequence[NamedCandidate]) -> dict[str, object]:
-    """Return the public log facts for a by-election: method, turnout and votes per candidate."""
     return {
         "chosen": row.how,
         "counts": [

@@ -31,15 +31,11 @@ def _blank_if_placeholder(typed: str | None) -> str | None:
 
 
 class CheckboxListField(SelectMultipleField):  # type: ignore[misc]
-    """Multiple-choice field rendered as a list of checkboxes."""
-
     widget = ListWidget(prefix_label=False)
     option_widget = CheckboxInput()
 
 
 class AddSeat(Form):
-    """Form for creating a council seat."""
-
     number = IntegerField(_l("席位号"), [InputRequired(_l("请填写席位号。")), NumberRange(1, 999)])
     kind = SelectField(
         _l("席位类别"),
@@ -69,8 +65,6 @@ class AddMember(Form):
 
 
 class EndMember(Form):
-    """Form for ending a member's term early."""
-
     why = SelectField(
         _l("离任原因"), choices=[SelectChoice(code, _l(label)) for code, label in rules.LEFT.items()]
     )
@@ -83,15 +77,11 @@ class EndMember(Form):
 
 
 class Resign(Form):
-    """Form for a member's resignation."""
-
     on = DateField(_l("不再任职的起始日期"), [required()])
     submit = SubmitField(_l("辞去席位"))
 
 
 class Announce(Form):
-    """Form for announcing a by-election and its candidates."""
-
     how = SelectField(
         _l("产生办法"), choices=[SelectChoice(code, _l(label)) for code, label in CHOSEN.items()]
     )
@@ -108,7 +98,6 @@ class Announce(Form):
     submit = SubmitField(_l("公告补选"))
 
     def logins(self) -> list[str]:
-        """Return the candidates' account names, one per non-empty line entered."""
         return [line.strip() for line in (self.candidates.data or "").splitlines() if line.strip()]
 
 
@@ -127,8 +116,6 @@ class Count(Form):
 
 
 class Void(Form):
-    """Form for the reason a by-election is void."""
-
     reason = StringField(_l("无效原因（将公开）"), [required(), at_most(200)])
 
 
@@ -184,8 +171,6 @@ class DeclareInterest(Form):
 
 
 class ChallengeForm(Form):
-    """Form for challenging a member over a conflict of interest in an agenda item."""
-
     item = SelectField(_l("议题"), [required()])
     member = SelectField(_l("被申请回避的成员"), [required()])
     reason = TextAreaField(
@@ -198,8 +183,6 @@ class ChallengeForm(Form):
 
 
 class DraftCommittee(Form):
-    """Form for drafting a standing committee: members, purposes, amount limit and end date."""
-
     members = CheckboxListField(_l("成员（五至九位）"))
     purposes = CheckboxListField(
         _l("授权事项"),

@@ -27,13 +27,11 @@ def _to_local_midnight(on: date) -> datetime:
 
 
 def empty(now: datetime) -> Iterator[Due]:
-    """Yield a job for each empty council seat that has no vacancy record."""
     for seat in queries.list_unrecorded_vacancies(_to_local_date(now)):
         yield Due(f"{seat.seat_id}:{seat.since_on}", _to_local_midnight(seat.since_on))
 
 
 def record_vacancy(due: Due, now: datetime) -> None:
-    """Record the vacancy of the council seat named by `due`, with its by-election deadline."""
     seat_id, since = due.key.split(":")
     unnoted = queries.select_unnoted(_to_local_date(now)).where(CouncilSeat.id == int(seat_id))
     require_due(db.session.execute(unnoted).first())
@@ -41,13 +39,11 @@ def record_vacancy(due: Due, now: datetime) -> None:
 
 
 def late(now: datetime) -> Iterator[Due]:
-    """Yield a job for each vacant council seat that was not filled by its deadline."""
     for vacancy in queries.overdue(_to_local_date(now)):
         yield Due(str(vacancy.id), _to_local_midnight(vacancy.due_on + timedelta(days=1)))
 
 
 def disclose_late(due: Due, now: datetime) -> None:
-    """Publish that the vacant council seat named by `due` was not filled in time."""
     vacancy = db.session.get_one(Vacancy, int(due.key))
     require_due(vacancy.filled_at is None)
     actions.overdue(CLOCK_ACTOR, vacancy, now)
@@ -61,7 +57,6 @@ def ending(now: datetime) -> Iterator[Due]:
 
 
 def remind(due: Due, now: datetime) -> None:
-    """Notify the member named by `due` that their term is ending."""
     _, person_id, until, place = due.key.split(":")
     actions.remind(CLOCK_ACTOR, int(person_id), date.fromisoformat(until), place, now)
 
@@ -73,7 +68,6 @@ def unanswered(now: datetime) -> Iterator[Due]:
 
 
 def settle(due: Due, now: datetime) -> None:
-    """Mark the recusal challenge named by `due` as moot."""
     recusal_actions.settle(CLOCK_ACTOR, recusal_queries.challenge(int(due.key)), now)
 
 

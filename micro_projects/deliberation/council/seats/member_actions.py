@@ -54,10 +54,7 @@ def add_member(
     until_on: date | None,
     now: datetime,
 ) -> CouncilMember:
-    """Seat the winner of a regular election and return the membership.
-
-    Raises `Refused` if the seat was vacated mid-term, which requires a by-election, or one is running.
-    """
+    """Seat the winner of a regular election; a seat vacated mid-term requires a by-election."""
     permit(by, "council.add_member", place.id, place.path)
     require(seat.place_id == place.id, rules.NO_SEAT)
     vacancy = seat_queries.open_vacancy(seat.id)

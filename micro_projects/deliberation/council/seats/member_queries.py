@@ -32,7 +32,6 @@ def members_of(session: CouncilSession) -> list[Member]:
 
 
 def names_in(session: CouncilSession) -> dict[int, str]:
-    """Return the display names of a session's members, keyed by person id."""
     return {member.person_id: member.name for member in members_of(session)}
 
 
@@ -53,8 +52,6 @@ def last_attended(place_id: int, person_id: int) -> CouncilSession | None:
 
 
 class UpcomingRecusal(NamedTuple):
-    """A member's recusal from one item of an upcoming session."""
-
     session: str
     starts_at: datetime
     number: int
@@ -65,7 +62,6 @@ class UpcomingRecusal(NamedTuple):
 
 
 def list_upcoming_recusals(place_id: int, person_id: int) -> list[UpcomingRecusal]:
-    """Return a person's recusals in a community's upcoming and running sessions, in chronological order."""
     return [
         UpcomingRecusal(*row) for row in db.session.execute(*_select_upcoming_recusals(place_id, person_id))
     ]
@@ -75,7 +71,6 @@ def list_upcoming_recusals(place_id: int, person_id: int) -> list[UpcomingRecusa
 def _select_upcoming_recusals(
     place_id: int, person_id: int
 ) -> Select[str, datetime, int, str, str, str, str]:
-    """Build the query for a person's recusals in a community's upcoming or running sessions."""
     return (
         select(
             SubjectRow.code,
@@ -105,9 +100,6 @@ def challenged(person_id: int) -> list[tuple[str, int, datetime]]:
 
 @built_once
 def _select_open_challenges(person_id: int) -> Executable:
-    """Build the query for (session code, item number, start time) of agenda items in upcoming or running sessions
-    where the person's recusal has been requested and not decided.
-    """
     query = (
         select(SubjectRow.code, AgendaItem.number, CouncilSession.starts_at)
         .join(CouncilSession, CouncilSession.id == SubjectRow.id)

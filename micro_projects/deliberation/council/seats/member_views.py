@@ -31,7 +31,6 @@ from micro_projects.web.preview import publish
 
 
 def today() -> date:
-    """Return the current local date."""
     return now().astimezone(ZONE).date()
 
 
@@ -69,7 +68,6 @@ def members(place: str) -> str:
 
 
 def _require_permission(act_name: str, place: Place) -> None:
-    """Raise `Refused` unless the user has the permission `act_name` in this area."""
     require(may(get_actor(), act_name, place.id, place.path), NOT_ALLOWED)
 
 
@@ -93,7 +91,6 @@ def _build_add_form(place: Place) -> AddMember:
 @bp.get("/c/<place>/council/new")
 @allow("council.add_member")
 def add_member(place: str) -> ResponseReturnValue:
-    """Show the form for registering a member chosen in a regular election."""
     community = place_queries.community(place)
     _require_permission("council.add_member", community)
     return _render_form_page("add_member", community, _build_add_form(community))
@@ -102,7 +99,6 @@ def add_member(place: str) -> ResponseReturnValue:
 @bp.post("/c/<place>/council/new")
 @allow("council.add_member")
 def add_member_post(place: str) -> ResponseReturnValue:
-    """Register a member chosen in a regular election."""
     community = place_queries.community(place)
     _require_permission("council.add_member", community)
     form = _build_add_form(community)
@@ -133,7 +129,6 @@ def add_member_post(place: str) -> ResponseReturnValue:
 def _render_form_page(
     template: str, place: Place, form: Any, refused: Refused | None = None, **context: Any
 ) -> str:
-    """Render the named form page about council membership, with the error message if there is one."""
     extra = format_refusal_lines(refused) if refused else None
     return render_template(
         f"deliberation/council/seats/{template}.html", place=place, form=form, extra=extra, **context
@@ -143,7 +138,6 @@ def _render_form_page(
 @bp.route("/c/<place>/council/<token>/end", methods=["GET", "POST"])
 @allow("council.end_member")
 def end_member(place: str, token: str) -> ResponseReturnValue:
-    """Show or submit the form that ends a member's term early."""
     community = place_queries.community(place)
     form = EndMember()
     _require_permission("council.end_member", community)
@@ -174,7 +168,6 @@ def end_member(place: str, token: str) -> ResponseReturnValue:
 @bp.route("/c/<place>/council/resign", methods=["GET", "POST"])
 @allow("council.resign")
 def resign(place: str) -> ResponseReturnValue:
-    """Show or submit the form with which the current member resigns."""
     community = place_queries.community(place)
     form = Resign()
     _require_permission("council.resign", community)

@@ -28,13 +28,11 @@ from micro_projects.kernel.refusal import require_found
 
 
 def seats(place_id: int, on: date) -> Sequence[CouncilSeat]:
-    """Return a community's council seats that exist on a date, ordered by number."""
     return db.session.scalars(*_select_seats(place_id, on)).all()
 
 
 @built_once
 def _select_seats(place_id: int, on: date) -> Select[CouncilSeat]:
-    """Build the query for a community's council seats that exist on a date, by number."""
     query = select(CouncilSeat).where(
         CouncilSeat.place_id == place_id,
         CouncilSeat.from_on <= on,
@@ -44,7 +42,6 @@ def _select_seats(place_id: int, on: date) -> Select[CouncilSeat]:
 
 
 def seat(place_id: int, number: int) -> CouncilSeat:
-    """Return a community's council seat with this number. Raises `Refused` (404) if there is none."""
     query = select(CouncilSeat).where(CouncilSeat.place_id == place_id, CouncilSeat.number == number)
     return require_found(db.session.scalar(query), NO_SEAT)
 
@@ -93,8 +90,6 @@ def _overlaps_period(from_on: date, until_on: date | None) -> ColumnElement[bool
 
 
 class Term(NamedTuple):
-    """One member's term on a seat."""
-
     seat_id: int
     person_id: int
     name: str
@@ -105,7 +100,6 @@ class Term(NamedTuple):
 
 
 def terms(seat_id: int) -> list[Term]:
-    """Return all terms ever held on a seat, newest first."""
     query = (
         select(
             CouncilMember.seat_id,
@@ -124,7 +118,6 @@ def terms(seat_id: int) -> list[Term]:
 
 
 def open_vacancy(seat_id: int) -> Vacancy | None:
-    """Return the seat's unfilled vacancy, or None."""
     return db.session.scalars(*_select_open_vacancy(seat_id)).first()
 
 
@@ -134,15 +127,12 @@ def _select_open_vacancy(seat_id: int) -> Select[Vacancy]:
 
 
 def vacancies(place_id: int) -> dict[int, Vacancy]:
-    """Return a community's unfilled council vacancies, keyed by seat id."""
     query = select(Vacancy).join(CouncilSeat, CouncilSeat.id == Vacancy.seat_id)
     query = query.where(CouncilSeat.place_id == place_id, Vacancy.filled_at.is_(None))
     return {row.seat_id: row for row in db.session.scalars(query)}
 
 
 class EmptySeat(NamedTuple):
-    """An empty seat and the date since which it has been empty."""
-
     seat_id: int
     since_on: date
 
@@ -154,7 +144,6 @@ def list_unrecorded_vacancies(on: date) -> list[EmptySeat]:
 
 @built_once
 def _select_unrecorded_vacancies(on: date) -> Select[int, date]:
-    """Build the query for seats that are vacant on a date but have no vacancy recorded."""
     return select_unnoted(on)
 
 
@@ -206,7 +195,6 @@ def terms_ending(on: date, until: date) -> list[tuple[int, int, date, str]]:
 
 
 def select_terms_ending(on: Day, until: Day) -> Select[int, int, date | None, str]:
-    """Build the query for current council terms that expire after `on` and by `until`."""
     return (
         select(RoleHolding.id, RoleHolding.person_id, RoleHolding.until_on, Place.code)
         .join(CouncilMember, CouncilMember.holding_id == RoleHolding.id)
@@ -218,9 +206,7 @@ def select_terms_ending(on: Day, until: Day) -> Select[int, int, date | None, st
 
 
 def off_roll(paths: Sequence[str], on: date) -> list[tuple[str, str, str]]:
-    """Return (community code, person token, name) of council members in the areas under `paths` who represent a
-    grid or a building but are no longer on the resident roll.
-    """
+    """Return the members who represent a grid or a building but are no longer on the roll."""
     entry = (
         select(RollEntry.id)
         .where(
@@ -251,7 +237,6 @@ def off_roll(paths: Sequence[str], on: date) -> list[tuple[str, str, str]]:
 
 
 def by_election(place_id: int, by_election_id: int) -> ByElection:
-    """Return a community's by-election with this id. Raises `Refused` (404) if there is none."""
     row = db.session.get(ByElection, by_election_id)
     return require_found(row if row and row.place_id == place_id else None, NO_BY_ELECTION)
 
@@ -264,7 +249,6 @@ def running(vacancy_id: int) -> ByElection | None:
 
 
 def by_elections(place_id: int, seat_id: int | None = None) -> Sequence[ByElection]:
-    """Return the latest 50 by-elections of a community, or of one of its seats, newest first."""
     query = select(ByElection).where(ByElection.place_id == place_id)
     if seat_id is not None:
         query = query.where(ByElection.seat_id == seat_id)
@@ -272,17 +256,13 @@ def by_elections(place_id: int, seat_id: int | None = None) -> Sequence[ByElecti
 
 
 class NamedCandidate(NamedTuple):
-    """A by-election candidate with their name and person token."""
-
     row: Candidate
     name: str
     token: str
 
 
 def candidates(by_election_id: int) -> list[NamedCandidate]:
-    """Return a by-election's candidates in announced order, with full, unmasked names so that voters can identify
-    them.
-    """  # zh only
+    """Return them in announced order, with unmasked names so that voters can identify them."""
     query = (
         select(Candidate, Person.public_name, Person.token)
         .join(Person, Person.id == Candidate.person_id)
@@ -296,9 +276,7 @@ def candidates(by_election_id: int) -> list[NamedCandidate]:
 
 
 def waiting_in(paths: Sequence[str]) -> list[tuple[Place, ByElection, int]]:
-    """Return (community, by-election, seat number) for by-elections under `paths` awaiting a count or
-    certification.
-    """
+    """Return (community, by-election, seat number) for those awaiting a count or certification."""
     return (
         [(row[0], row[1], row[2]) for row in db.session.execute(*_select_pending_by_elections(paths))]
         if paths
@@ -308,7 +286,6 @@ def waiting_in(paths: Sequence[str]) -> list[tuple[Place, ByElection, int]]:
 
 @built_once
 def _select_pending_by_elections(below: Sequence[str]) -> Executable:
-    """Build the query for announced or counted by-elections in or below the given area paths."""
     return (
         select(Place, ByElection, CouncilSeat.number)
         .join(Place, Place.id == ByElection.place_id)
@@ -326,7 +303,6 @@ def vacancies_in(paths: Sequence[str]) -> list[tuple[Place, CouncilSeat, Vacancy
 
 @built_once
 def _select_vacancies(below: Sequence[str]) -> Executable:
-    """Build the query for unfilled vacancies with no by-election under way, in or below the given area paths."""
     started = select(ByElection.id).where(
         ByElection.seat_id == Vacancy.seat_id, ByElection.state.in_(("announced", "counted"))
     )

@@ -70,10 +70,7 @@ def replace_members(
 def reinstate_member(
     by: Actor, former: RoleHolding, from_on: date, until_on: date | None, now: datetime
 ) -> bool:
-    """Resume a term that was ended in error, unless the seat has been filled, re-elected or abolished since.
-
-    The caller has checked that `by` is a second person.
-    """
+    """Resume a term ended in error. The caller has checked that `by` is a second person."""
     member = db.session.get(CouncilMember, former.id)
     if member is None:  # the role predates seats
         people_actions.add_role_holding(

@@ -121,9 +121,7 @@ def due(since: date, days: int) -> date:
 
 
 def winner(votes: Mapping[int, int]) -> int | None:
-    """Return the key of the candidate with the most votes, or None on a tie for first place or if nobody has a
-    vote.
-    """
+    """Return None on a tie for first place, or if nobody has a vote."""
     best = max(votes.values(), default=0)
     leaders = [candidate for candidate, count in votes.items() if count == best]
     return leaders[0] if best > 0 and len(leaders) == 1 else None

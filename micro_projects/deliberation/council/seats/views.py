@@ -33,7 +33,6 @@ from micro_projects.web.preview import publish
 @bp.get("/c/<place>/council/seats/<int:number>")
 @allow("council.read")
 def council_seat(place: str, number: int) -> ResponseReturnValue:
-    """Show one council seat with its past and present members, vacancy and by-elections."""
     return _render_seat_page(place_queries.community(place), number)
 
 
@@ -68,7 +67,6 @@ def _render_seat_page(place: Place, number: int, **overrides: Any) -> str:
 @bp.route("/c/<place>/council/seats/new", methods=["GET", "POST"])
 @allow("council.add_seat")
 def add_seat(place: str) -> ResponseReturnValue:
-    """Show or submit the form for creating a council seat."""
     community = place_queries.community(place)
     form = AddSeat()
     require(may(get_actor(), "council.add_seat", community.id, community.path), NOT_ALLOWED)
@@ -96,7 +94,6 @@ def add_seat(place: str) -> ResponseReturnValue:
 @bp.route("/c/<place>/council/seats/<int:number>/by-election", methods=["GET", "POST"])
 @allow("seat.announce")
 def announce(place: str, number: int) -> ResponseReturnValue:
-    """Show or submit the form for announcing a by-election for a seat."""
     community = place_queries.community(place)
     form = Announce()
     require(may(get_actor(), "seat.announce", community.id, community.path), NOT_ALLOWED)
@@ -143,10 +140,7 @@ def _redirect_to_seat(place: str, number: int) -> ResponseReturnValue:
 
 
 def _get_latest_by_election(place: Place, number: int) -> ByElection:
-    """Return the seat's latest by-election.
-
-    Raises `Refused` if there is none or it is not the one the page showed.
-    """
+    """The by-election must be the one that the page showed."""
     seat = queries.seat(place.id, number)
     elections = queries.by_elections(place.id, seat.id)
     row = queries.by_election(place.id, elections[0].id if elections else 0)
@@ -155,10 +149,7 @@ def _get_latest_by_election(place: Place, number: int) -> ByElection:
 
 
 def _read_votes() -> dict[int, int]:
-    """Parse the submitted votes, keyed by candidate number.
-
-    An unreadable value raises `Refused` (422): treating it as zero could elect the wrong candidate.
-    """
+    """Refuse an unreadable value: treating it as zero could elect the wrong candidate."""
     return {
         candidate: require_found(parse_typed_integer(value), seat_rules.VOTES_UNREAD, number=candidate)
         for name, value in request.form.items()
@@ -221,12 +212,10 @@ def not_certified(place: str, number: int) -> ResponseReturnValue:
 
 
 def _handle_void_form(place: str, number: int) -> ResponseReturnValue:
-    """Handle the form that voids a seat's latest by-election."""
     community = place_queries.community(place)
     form = Void()
 
     def void_election(at: datetime) -> Any:
-        """Void the seat's latest by-election with the submitted reason."""
         row = _get_latest_by_election(community, number)
         election_actions.void(get_actor(), community, row, form.reason.data, at)
 

@@ -124,10 +124,7 @@ def give_slip(by: Actor, session: CouncilSession, motion: Motion, person_id: int
 def vote_by_slip(
     by: Actor, session: CouncilSession, motion: Motion, code: str, choice: str, now: datetime
 ) -> None:
-    """Cast the secret ballot of the member who holds the one-time `code`, and mark the code used.
-
-    `by` is always an anonymous actor, regardless of who is signed in on the shared tablet.
-    """
+    """`by` is always anonymous, whoever is signed in on the shared tablet; `code` works only once."""
     permit(by, "motion.vote_by_slip", session.place_id, session.path)
     session_state = state.load_session_state(session)
     _require_secret(session_state, motion)

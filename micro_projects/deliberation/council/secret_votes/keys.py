@@ -27,10 +27,7 @@ def pairs() -> KeyPairs:
 
 
 def slip_mac(key: PrivateKey, code: str) -> bytes:
-    """Return the HMAC stored for a one-time voting code.
-
-    It is keyed by the private key, to prevent offline guessing.
-    """
+    """The voting code's HMAC is keyed by the private key, to prevent offline guessing."""
     return hmac.digest(sha256(b"slip\x00" + key.encode()).digest(), code.encode(), "sha256")
 
 

@@ -29,13 +29,11 @@ def slip(motion_id: int, code: str) -> SecretSlip | None:
 
 
 def key(motion_id: int) -> PrivateKey | None:
-    """Return the private key of a motion's running secret vote, or None if there is none."""
     vote = db.session.get(SecretVote, motion_id)
     return keys.pairs().private(vote.public_key) if vote is not None else None
 
 
 def running(session_id: int) -> Motion | None:
-    """Return the session's motion whose secret vote is in progress, or None."""
     query = select(Motion).where(
         Motion.session_id == session_id, Motion.state == "voting", Motion.form == "secret"
     )
@@ -43,14 +41,12 @@ def running(session_id: int) -> Motion | None:
 
 
 def list_sessions_voting() -> set[int]:
-    """Return the ids of the sessions in which a secret vote is in progress."""
     return set(
         db.session.scalars(select(Motion.session_id).join(SecretVote, SecretVote.motion_id == Motion.id))
     )
 
 
 def public_keys() -> set[bytes]:
-    """Return the public keys of all secret votes in progress, across sessions."""
     return set(db.session.scalars(select(SecretVote.public_key)))
 
 

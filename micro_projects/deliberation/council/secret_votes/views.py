@@ -46,10 +46,7 @@ def give_slip(code: str, number: int) -> ResponseReturnValue:
 @bp.get("/sessions/<code>/motions/<int:number>/slips")
 @allow("motion.give_slip")
 def slips(code: str, number: int) -> ResponseReturnValue:
-    """Display the voting codes just issued.
-
-    They can be reloaded for 15 minutes; after that, redirect to the chair's page.
-    """
+    """Display the voting codes just issued, which can be reloaded for 15 minutes."""
     issued = read_secret(url_for("council.slips", code=code, number=number), now())
     if issued is None:
         return redirect(url_for("council.chair", code=code), 303)
@@ -68,12 +65,10 @@ def slips(code: str, number: int) -> ResponseReturnValue:
 @bp.get("/sessions/<code>/secret")
 @allow("motion.vote_by_slip")
 def tablet(code: str) -> ResponseReturnValue:
-    """Show the shared tablet's secret voting form, which retains nothing from the previous voter."""
     return _render_tablet_page(code)
 
 
 def _render_tablet_page(code: str, errors: list[str] | None = None, status: int = 200) -> Response:
-    """Render the shared tablet's secret voting page as an uncacheable response."""
     session, place = queries.session_and_place(code)
     page = render_template(
         "deliberation/council/vote_tablet.html",
@@ -120,7 +115,6 @@ def _record_wrong_code(code: str) -> Refused:
 
 
 def _prevent_caching(result: Any) -> Response:
-    """Add headers that prevent caching and referrer leakage to a response, and return it."""
     response: Response = result
     response.headers["Cache-Control"] = "no-store"
     response.headers["Referrer-Policy"] = "no-referrer"

@@ -49,7 +49,6 @@ AS_TYPED = "%(text)s"
 
 
 def url(session: CouncilSession) -> str:
-    """Return the session's permanent URL path."""
     return f"/sessions/{session.code}"
 
 
@@ -85,10 +84,6 @@ def new_item(
 
 
 def add_free_item(session: CouncilSession, topic: str, now: datetime) -> AgendaItem:
-    """Append a free topic to a session's agenda and return the item.
-
-    Raises `Refused` beyond a committee's mandate.
-    """
     committee_limits.require_within(session, [(rules.FREE, None)])
     number = 1 + max((existing.number for existing in state.load_session_state(session).items), default=0)
     item = new_item(
@@ -149,10 +144,7 @@ def record_presence(
     *,
     came_at: datetime | None = None,
 ) -> None:
-    """Record a member's arrival by `channel`, at `came_at` if it is entered afterwards.
-
-    Raises `Refused` if they are not a member or are already present.
-    """
+    """Record a member's arrival by `channel`, at `came_at` if it is entered afterwards."""
     require(person_id in hall.names, refusals.NO_SUCH_MEMBER)
     require(person_id not in hall.here, refusals.ALREADY_HERE)
     db.session.add(
@@ -172,10 +164,7 @@ def record_presence(
 
 @in_session
 def leave(by: Actor, session: CouncilSession, person_id: int, now: datetime) -> None:
-    """Record that a member has left the session, removing their vote from any vote in progress.
-
-    The chair cannot do this for a member who has already cast that vote.
-    """
+    """Leaving removes a vote in progress, so the chair cannot do it for a member who has cast one."""
     permit(by, "session.leave", session.place_id, session.path)
     require(session.state in ("checking_in", "open"), refusals.NOT_OPEN)
     require(queries.chairs(by, session) or by.id == person_id, refusals.FOR_ANOTHER)
@@ -263,10 +252,7 @@ def mark_opened(by: Actor, hall: SessionState, opened_at: datetime, now: datetim
 def note_count(
     session: CouncilSession, occasion: str, count: rules.Count, now: datetime, motion_id: int | None = None
 ) -> None:
-    """Record a council session's head count against its quorum.
-
-    `occasion` is ``opening``, ``call`` or ``declaration`` (of a vote), or ``closing``.
-    """
+    """`occasion` is `opening`, `call` or `declaration` (of a vote), or `closing`."""
     db.session.add(
         QuorumCheck(session_id=session.id, occasion=occasion, motion_id=motion_id, at=now, **count._asdict())
     )
@@ -295,10 +281,7 @@ def postpone_item(by: Actor, hall: SessionState, item: AgendaItem, now: datetime
 
 @in_session
 def close(by: Actor, session: CouncilSession, now: datetime) -> bool:
-    """Close a session, postpone its remaining items and draft the minutes.
-
-    Returns False if it had no quorum and was adjourned instead. Raises `Refused` while a vote is in progress.
-    """
+    """Postpone remaining items and draft the minutes; return False if adjourned for lack of a quorum."""
     permit(by, "session.close", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
     session_state = state.load_session_state(session)
@@ -312,10 +295,7 @@ def close(by: Actor, session: CouncilSession, now: datetime) -> bool:
 
 
 def mark_closed(by: Actor, hall: SessionState, ended_at: datetime, now: datetime) -> None:
-    """Record that a quorate session ended at `ended_at`, postponing its remaining items.
-
-    The caller must check the permission.
-    """
+    """End a quorate session, postponing its remaining items. The caller checks the permission."""
     session = hall.session
     count = hall.count()
     note_count(session, "closing", count, ended_at)
@@ -403,7 +383,6 @@ def _notify_officers(session: CouncilSession, now: datetime) -> None:
 
 
 def _postpone_remaining_items(by: Actor, session_state: SessionState, now: datetime) -> None:
-    """Postpone every agenda item that is still waiting or open."""
     _postpone_items(
         by, session_state, [item for item in session_state.items if item.state in ("waiting", "open")], now
     )
@@ -412,15 +391,12 @@ def _postpone_remaining_items(by: Actor, session_state: SessionState, now: datet
 def _postpone_items(
     by: Actor, session_state: SessionState, items: Sequence[AgendaItem], now: datetime
 ) -> None:
-    """Postpone the agenda items and let their pending motions lapse."""
     lapse(by, [motion for item in items for motion in session_state.pending(item)], now)
     audit_trail.transition_each(items, rules.ITEM, "put_off", by=by, at=now)
 
 
 def members_changed(holding: RoleHolding, now: datetime) -> None:
-    """Update a community's running sessions when a council term starts or ends: check out ex-members, recheck the
-    quorum.
-    """
+    """When a term starts or ends, check ex-members out of running sessions and recheck the quorum."""
     if holding.role == "council_member":
         for session in live_queries.running_in(holding.place_id):
             without_former_members(state.load_session_state(session), now)

@@ -20,7 +20,6 @@ from micro_projects.deliberation.council.sessions.models import Attendance, Coun
 
 @built_once
 def members(place_id: int, on: date) -> Select[*tuple[Any, ...]]:
-    """Build the query for a community's council members on a date, in seat order."""
     return (
         select(
             Person.id,
@@ -42,7 +41,6 @@ def members(place_id: int, on: date) -> Select[*tuple[Any, ...]]:
 
 @built_once
 def session_and_place(code: str) -> Select[CouncilSession, Place]:
-    """Build the query for the session with this code and its community."""
     return (
         select(CouncilSession, Place)
         .join(SubjectRow, SubjectRow.id == CouncilSession.id)
@@ -58,7 +56,6 @@ def session_and_place(code: str) -> Select[CouncilSession, Place]:
 
 @built_once
 def attendance(session_id: int) -> Select[Attendance]:
-    """Build the query for a session's attendance rows in order of arrival."""
     return select(Attendance).where(Attendance.session_id == session_id).order_by(Attendance.id)
 
 

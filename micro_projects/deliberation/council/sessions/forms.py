@@ -33,8 +33,6 @@ from micro_projects.web.forms import (
 
 
 class Convene(Form):
-    """Form for convening a session. The agenda is built from the due motions plus these topics."""
-
     starts_at = DateTimeLocalField(
         _l("开会时间"), [required()], format=["%Y-%m-%dT%H:%M", "%Y-%m-%dT%H:%M:%S"]
     )
@@ -53,12 +51,10 @@ class Convene(Form):
     submit = SubmitField(_l("通知开会"))
 
     def when(self) -> datetime:
-        """Return the entered start time as an aware datetime in the local time zone."""
         when: datetime = self.starts_at.data.replace(tzinfo=ZONE)
         return when
 
     def topic_lines(self) -> list[str]:
-        """Return the entered topics, one per non-empty line."""
         return [line for line in (self.topics.data or "").splitlines() if line.strip()]
 
 
@@ -70,8 +66,6 @@ class Reason(Form):
 
 
 class Recuse(Form):
-    """Form for recusal from an agenda item."""
-
     item = HiddenField()
     member = HiddenField()
     reason = StringField(_l("回避原因（选填，将公开）"), [at_most(120), reject_personal_numbers])
@@ -85,20 +79,14 @@ class OutOfTurn(Form):
 
 
 class Ruling(Form):
-    """Form for the reason behind the chair's ruling on a point of order."""
-
     reason = StringField(_l("裁定理由（将公开）"), [required(), at_most(120), reject_personal_numbers])
 
 
 class SpeechSummaryForm(Form):
-    """Form for the chair's summary of a speech, for the minutes."""
-
     said = TextAreaField(_l("发言要点（记入纪要，选填）"), [at_most(600), reject_personal_numbers])
 
 
 class MoveSession(Form):
-    """Form for changing a convened session's time or venue."""
-
     starts_at = DateTimeLocalField(
         _l("新的开会时间"), [required()], format=["%Y-%m-%dT%H:%M", "%Y-%m-%dT%H:%M:%S"]
     )
@@ -108,14 +96,11 @@ class MoveSession(Form):
     submit = SubmitField(_l("改期，并通知全体成员"))
 
     def when(self) -> datetime:
-        """Return the entered start time as an aware datetime in the local time zone."""
         when: datetime = self.starts_at.data.replace(tzinfo=ZONE)
         return when
 
 
 class EarlyOpening(Form):
-    """Form for opening a meeting before its announced time."""
-
     reason = StringField(_l("提前开会的原因（将公开）"), [at_most(LONGEST_REASON), reject_personal_numbers])
     observers_here = BooleanField(_l("报名旁听的居民均已到场，或已同意提前开会"))
 
@@ -140,7 +125,6 @@ class ReductionForm(Form):
             raise ValidationError(_l("缩减数量的，须同时填写金额、内容和原因。"))
 
     def read_reduction(self) -> Reduction | None:
-        """Return the reduction, if one was entered."""
         if self.reduced_to.data is None:
             return None
         return Reduction(self.reduced_to.data.fen, self.reduced_scope.data, self.reduced_reason.data)
@@ -175,7 +159,6 @@ class AnnounceDrawForm(Form):
     submit = SubmitField(_l("安排抽签"))
 
     def when(self) -> datetime | None:
-        """Return the entered time as an aware datetime in the local time zone, or None if it was left empty."""
         due_at: datetime | None = self.due_at.data
         return due_at.replace(tzinfo=ZONE) if due_at else None
 
@@ -193,8 +176,6 @@ class DrawNumberForm(Form):
 
 
 class Suggest(Form):
-    """Form for proposing a correction to one paragraph of the minutes."""
-
     paragraph = IntegerField(_l("段落编号"), [required()])
     text = TextAreaField(
         _l("更正后的内容"), [required(), at_most(4000), reject_personal_numbers], render_kw={"rows": 8}
@@ -203,20 +184,14 @@ class Suggest(Form):
 
 
 class DecideSuggestion(Form):
-    """Form for the moderator's note when accepting or rejecting a correction."""
-
     note = StringField(_l("说明（不采纳时必填，将公开）"), [at_most(200), reject_personal_numbers])
 
 
 class OfficeDecision(Form):
-    """Form for the sub-district's reason when deciding a referred motion."""
-
     reason = TextAreaField(_l("理由（将公开）"), [required(), at_most(400)], render_kw={"rows": 3})
 
 
 class PetitionForm(Form):
-    """Form for starting a petition to convene a session."""
-
     by = HiddenField()
     topic = StringField(_l("会议议题"), [required(), at_most(120), reject_personal_numbers])
     entry = StringField(
@@ -240,22 +215,16 @@ class AssistedResidentForm(Form):
     )
 
     def whom(self) -> str:
-        """Return the assisted resident's roll code, or an empty string if the user acts for themselves.
-
-        Raises `Refused` (422) if the field was submitted blank.
-        """
+        """Return the assisted resident's roll code, or an empty string if the user acts for themselves."""
         code = (self.entry.data or "").strip()
         require(code or not self.entry.raw_data, FOR_WHOM)
         return code
 
 
 class Supplement(Form):
-    """Form for adding topics to a convened session's agenda."""
-
     topics = TextAreaField(
         _l("其他议题"), [at_most(800)], description=_l("每行一项。"), render_kw={"rows": 3}
     )
 
     def topic_lines(self) -> list[str]:
-        """Return the entered topics, one per non-empty line."""
         return [line for line in (self.topics.data or "").splitlines() if line.strip()]

@@ -219,9 +219,7 @@ class Attendance(Base):
 
 
 class QuorumCheck(Base):
-    """A head count for the quorum (法定人数), taken at opening, at each vote's call and declaration, and at
-    closing.
-    """
+    """A head count for the quorum (法定人数) at opening, each vote's call and declaration, and closing."""
 
     __tablename__ = "quorum_check"
     __table_args__ = (

@@ -111,7 +111,6 @@ class Outcome(NamedTuple):
 
     @property
     def label(self) -> str:
-        """The result in words."""
         return str(_(_RESULTS[self.result][0]))
 
     @property

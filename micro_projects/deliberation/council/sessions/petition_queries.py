@@ -29,7 +29,6 @@ def requirements(place_id: int) -> list[tuple[Petition, int]]:
 
 @built_once
 def _select_requirements(place_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the query for a community's open or reached session petitions with signature counts, newest first."""
     signed = (
         select(func.count())
         .where(PetitionSignature.requirement_id == Petition.id)
@@ -43,9 +42,7 @@ def _select_requirements(place_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def requirement(place_id: int, by: str = "members") -> tuple[Petition, int] | None:
-    """Return (petition, signature count) for the current petition for a council session by ``members`` or
-    ``residents`` (`by`), or None.
-    """
+    """Return the current (petition, signature count) of `members` or `residents` (`by`), or None."""
     return next((line for line in requirements(place_id) if line[0].by == by), None)
 
 
@@ -56,9 +53,7 @@ def unmet(place_id: int) -> Sequence[Petition]:
 
 
 def is_unmet() -> ColumnElement[bool]:
-    """Build the SQL condition that a petition for a council session has enough signatures but no session yet, or
-    only a cancelled or adjourned one.
-    """
+    """Match a petition with enough signatures but no session, or only a cancelled or adjourned one."""
     not_held = select(CouncilSession.id).where(
         CouncilSession.id == Petition.session_id, CouncilSession.state.in_(("cancelled", "adjourned"))
     )
@@ -66,12 +61,10 @@ def is_unmet() -> ColumnElement[bool]:
 
 
 def has_signed(requirement_id: int, person_id: int) -> bool:
-    """Return whether the person has signed this petition for a council session."""
     return db.session.get(PetitionSignature, (requirement_id, person_id)) is not None
 
 
 def signed_by(person_id: int | None, requirement_ids: Sequence[int]) -> set[int]:
-    """Return the ids of those petitions among `requirement_ids` that the person has signed."""
     query = select(PetitionSignature.requirement_id).where(
         PetitionSignature.person_id == person_id,
         PetitionSignature.requirement_id.in_(requirement_ids),
@@ -80,15 +73,12 @@ def signed_by(person_id: int | None, requirement_ids: Sequence[int]) -> set[int]
 
 
 def signatures(requirement_id: int) -> int:
-    """Count the signatures on a petition for a council session."""
     query = select(func.count()).where(PetitionSignature.requirement_id == requirement_id)
     return db.session.scalar(query) or 0
 
 
 def requirements_overdue(now: datetime) -> Sequence[Petition]:
-    """Return the petitions for a council session that have enough signatures but no session by their deadline, and
-    are not yet published as overdue.
-    """
+    """Return fully signed petitions with no session by their deadline, not yet published as overdue."""
     query = select(Petition).where(
         Petition.state == inline_literal("reached"),
         Petition.due_at <= now,

@@ -36,8 +36,6 @@ LIVE = ("convened", "checking_in", "open")
 
 
 class Member(NamedTuple):
-    """A council member in office, with their term and seat."""
-
     person_id: int
     token: str
     name: str
@@ -84,21 +82,16 @@ def rotates_signers(session: CouncilSession) -> bool:
 
 
 def session(code: str) -> CouncilSession:
-    """Return the session with this code. Raises `Refused` (404) if there is none."""
     return session_and_place(code)[0]
 
 
 def session_and_place(code: str) -> tuple[CouncilSession, Place]:
-    """Return the session with this code and its community. Raises `Refused` (404) if there is none."""
     row = require_found(db.session.execute(*cached_queries.session_and_place(code)).first(), NO_SESSION)
     return row[0], row[1]
 
 
 def sessions(place_id: int, before: int, limit: int) -> Sequence[CouncilSession]:
-    """Return up to `limit` of a community's sessions, newest first.
-
-    `before` is a cursor id, or 0 for the first page.
-    """
+    """Return them newest first; `before` is a cursor id, or 0 for the first page."""
     query = select(CouncilSession).join(SubjectRow, SubjectRow.id == CouncilSession.id)
     query = query.where(SubjectRow.place_id == place_id)
     if before:
@@ -132,10 +125,7 @@ def without_quorum(place_id: int, form: str = "council") -> list[bool]:
 
 
 def on_live_agendas(place_id: int, now: datetime | None = None) -> set[tuple[str, int | None]]:
-    """Return (purpose, subject id) for each undecided item on an upcoming or running session's agenda.
-
-    With `now`, also includes items referred to the sub-district whose deadline has not passed.
-    """
+    """Return undecided (purpose, subject id) pairs; `now` adds referrals still within their deadline."""
     return set(live_items(place_id, now))
 
 
@@ -160,13 +150,11 @@ def live_items(
 
 
 def item(session_id: int, number: int) -> AgendaItem:
-    """Return a session's agenda item with this number. Raises `Refused` (404) if there is none."""
     query = select(AgendaItem).where(AgendaItem.session_id == session_id, AgendaItem.number == number)
     return require_found(db.session.scalar(query), NO_ITEM)
 
 
 def motion(session_id: int, number: int) -> Motion:
-    """Return a session's motion with this number. Raises `Refused` (404) if there is none."""
     row: Motion | None = db.session.scalar(*_select_motion(session_id, number))
     return require_found(row, NO_ITEM)
 
@@ -177,7 +165,6 @@ def _select_motion(session_id: int, number: int) -> Select[Motion]:
 
 
 def find_people_by_tokens(tokens: Collection[str]) -> dict[str, tuple[int, str]]:
-    """Map each known person token to (person id, public name)."""
     rows = db.session.execute(
         select(Person.token, Person.id, Person.public_name).where(Person.token.in_(tokens))
     )
@@ -185,42 +172,34 @@ def find_people_by_tokens(tokens: Collection[str]) -> dict[str, tuple[int, str]]
 
 
 def person_id(token: str) -> int | None:
-    """Return the id of the person with this token, or None."""
     return db.session.scalar(select(Person.id).where(Person.token == token))
 
 
 def attendance(session_id: int) -> Sequence[Attendance]:
-    """Return a session's attendance rows in order of arrival."""
     return db.session.scalars(*cached_queries.attendance(session_id)).all()
 
 
 def checks(session_id: int) -> Sequence[QuorumCheck]:
-    """Return a session's quorum checks in order."""
     query = select(QuorumCheck).where(QuorumCheck.session_id == session_id)
     return db.session.scalars(query.order_by(QuorumCheck.id)).all()
 
 
 def minutes(session_id: int) -> Minutes | None:
-    """Return a session's minutes, or None if they have not been drafted."""
     return db.session.get(Minutes, session_id)
 
 
 class Correction(NamedTuple):
-    """A proposed correction to the minutes, with its proposer's name."""
-
     row: Suggestion
     name: str
 
 
 def suggestions(session_id: int) -> list[Correction]:
-    """Return all corrections proposed for a session's minutes, in order."""
     rows = db.session.execute(*_select_suggestions(session_id))
     return [Correction(row, row.by_name or name) for row, name in rows]
 
 
 @built_once
 def _select_suggestions(session_id: int) -> Select[Suggestion, str]:
-    """Build the query for the suggested corrections to a session's minutes, with their authors' names."""
     query = select(Suggestion, Person.public_name).join(Person, Person.id == Suggestion.by_id)
     return query.where(Suggestion.session_id == session_id).order_by(Suggestion.number)
 
@@ -237,15 +216,11 @@ class SignLine(NamedTuple):
 
 
 def sign_lines(session_id: int) -> list[SignLine]:
-    """Return the signers of a session's minutes in all rounds, each with their latest signature."""
     return [SignLine(*row) for row in db.session.execute(*cached_queries.sign_lines(session_id))]
 
 
 def decided_about_each(subject_ids: Sequence[int], purpose: str = "") -> dict[int | None, list[Motion]]:
-    """Return the decided motions on each subject, newest first, optionally for one `purpose`.
-
-    The dict is keyed by subject id and omits subjects that have none.
-    """
+    """Return the decided motions by subject id, newest first, omitting subjects that have none."""
     query = select(AgendaItem.subject_id, Motion).join(Motion, AgendaItem.id == Motion.item_id)
     query = query.where(
         AgendaItem.subject_id.in_(subject_ids),
@@ -261,12 +236,10 @@ def decided_about_each(subject_ids: Sequence[int], purpose: str = "") -> dict[in
 
 
 def name(person_id: int | None) -> str:
-    """Return a person's public name, or an empty string if `person_id` is None."""
     return people_queries.names([person_id])[person_id] if person_id is not None else ""
 
 
 def holding(place_id: int, person_id: int, on: date) -> RoleHolding | None:
-    """Return the person's council member role holding in force in a community on a date, or None."""
     query = select(RoleHolding).where(
         RoleHolding.role == "council_member",
         RoleHolding.place_id == place_id,
@@ -290,5 +263,4 @@ def minutes_due(now: datetime) -> Sequence[Minutes]:
 
 
 def find_draw(lot_id: int | None) -> RandomDraw | None:
-    """Return the random draw with this id, or None if there is none or `lot_id` is None."""
     return db.session.get(RandomDraw, lot_id) if lot_id is not None else None

@@ -170,14 +170,11 @@ class Count(NamedTuple):
 
     @property
     def met(self) -> bool:
-        """Whether the quorum is met."""
         return self.base > 0 and self.present >= self.needed
 
 
 def head_count(present: int, base: int, share: Fraction, *, third: bool) -> Count:
-    """Return a council session's head count with the quorum it needs: `share` of the `base` members, rounded up, or
-    more than half if `third` (the session follows two without quorum).
-    """
+    """The quorum is `share` of `base`, rounded up, or over half if `third` (after two without one)."""
     return Count(present, base, base // 2 + 1 if third else ceil(share * base))
 
 
@@ -202,10 +199,7 @@ def called_in_time(now: datetime, starts_at: datetime, days: int) -> bool:
 
 
 def may_call_third(newest_first: list[bool]) -> bool:
-    """Return whether an officer may convene a third council session because the last two lacked a quorum.
-
-    Each flag in `newest_first` is True for a session without quorum.
-    """
+    """Each flag in `newest_first` is True for a session without a quorum; the last two must be."""
     return len(newest_first) >= 2 and all(newest_first[:2])
 
 

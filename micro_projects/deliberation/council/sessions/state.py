@@ -45,8 +45,6 @@ DECISIVE = ("main", "defer", "refer")
 
 
 class RecusedMember(NamedTuple):
-    """Display data for one recusal."""
-
     person_id: int
     name: str
     source: str
@@ -54,8 +52,6 @@ class RecusedMember(NamedTuple):
 
 
 class Vote(NamedTuple):
-    """Display data for one named vote."""
-
     person_id: int
     name: str
     choice: str
@@ -154,9 +150,7 @@ class SessionState:
         return excluded
 
     def count(self, item: AgendaItem | None = None, motion: Motion | None = None) -> Count:
-        """Return the quorum count (present, total, needed) for the session, or for an agenda item or motion with
-        its recused members left out.
-        """
+        """Return (present, total, needed); for an item or motion, recused members are left out."""
         excluded = self.aside(item, motion)
         return rules.head_count(
             len(self.here.keys() - excluded),
@@ -201,7 +195,6 @@ class SessionState:
         return voters[called] if called is not None else None
 
     def item_of(self, motion: Motion) -> AgendaItem:
-        """Return the agenda item that a motion belongs to."""
         return next(item for item in self.items if item.id == motion.item_id)
 
     def motions_on(self, item: AgendaItem) -> list[Motion]:
@@ -217,12 +210,10 @@ class SessionState:
 
     @property
     def current(self) -> AgendaItem | None:
-        """The open agenda item, or None."""
         return next((item for item in self.items if item.state == "open"), None)
 
     @property
     def voting(self) -> Motion | None:
-        """The motion whose vote is in progress, or None."""
         return next((motion for motion in self.motions if motion.state == "voting"), None)
 
     def may_be_joined(self, item: AgendaItem) -> bool:
@@ -244,9 +235,7 @@ class SessionState:
         return [first, *others] if others else []
 
     def pending(self, item: AgendaItem) -> list[Motion]:
-        """Return an item's undecided motions in voting order: recusals, procedural motions, amendments, main
-        motions.
-        """
+        """Return undecided motions in voting order: recusals, procedural, amendments, main motions."""
         waiting = [motion for motion in self.motions if motion.item_id == item.id and motion.state in PENDING]
         return sorted(waiting, key=lambda motion: (self.rank(motion), motion.number))
 
@@ -275,9 +264,7 @@ class SessionState:
         return vote_rules.may_be_secret(motion.kind, self.item_of(motion).purpose)
 
     def clauses(self, motion: Motion) -> list[tuple[int, str]]:
-        """Return (offset, following clause) for each point where a motion can be divided; empty if it cannot be
-        now.
-        """
+        """Return (offset, following clause) wherever a motion can be divided; empty if it cannot be now."""
         item = self.item_of(motion)
         is_free_motion = motion.kind == "main" and motion.state == "seconded" and item.purpose == rules.FREE
         if not is_free_motion or any(other.amends_id == motion.id for other in self.pending(item)):
@@ -291,14 +278,10 @@ class SessionState:
         return [motion for motion in self.pending(item) if motion.kind == "main"]
 
     def main_motion(self, item: AgendaItem) -> Motion | None:
-        """Return the item's next pending main motion, or None."""
         return next(iter(self.mains(item)), None)
 
     def decisive(self) -> list[tuple[AgendaItem, Motion, str]]:
-        """Return (item, motion, outcome) for each motion that decided its agenda item.
-
-        Outcomes are ``carry``, ``lose``, ``defer``, ``refer``, ``to_office`` and ``to_residents``.
-        """
+        """Return (item, motion, outcome) for each deciding motion; outcomes are those of `choice_of`."""
         decisions = []
         for item in self.items:
             for motion in self.motions_on(item):
@@ -322,10 +305,7 @@ class SessionState:
 
 
 def choice_of(motion: Motion) -> str | None:
-    """Return a motion's outcome for its subject, or None if it does not decide the item.
-
-    Outcomes are ``carry``, ``lose``, ``defer``, ``refer``, ``to_office`` and ``to_residents``.
-    """
+    """Return `carry`, `lose`, `defer`, `refer`, `to_office` or `to_residents`; None if not decisive."""
     if motion.kind not in DECISIVE:
         return None
     if motion.state == "carried":
@@ -343,7 +323,6 @@ def typed_text(motion: Motion) -> str:
 
 
 def load_session_state(session: CouncilSession) -> SessionState:
-    """Load a session's members, attendance, agenda items, recusals, motions and votes."""
     items = db.session.scalars(*_select_items(session.id)).all()
     motions = db.session.scalars(*_select_motions(session.id)).all()
     return load_state_with(session, items, motions)
@@ -370,9 +349,7 @@ def load_state_with(
 
 
 def build_initial_state(session: CouncilSession, items: list[AgendaItem]) -> SessionState:
-    """Build the in-memory state of a council session just convened with the agenda `items`: members and recusals,
-    but no attendance, motions or votes yet.
-    """
+    """A session just convened has members and recusals, but no attendance, motions or votes."""
     members = member_queries.members_of(session)
     names = {member.person_id: member.name for member in members}
     return SessionState(session, members, [], items, _load_recusals(session.id, names), [], {})
@@ -380,18 +357,15 @@ def build_initial_state(session: CouncilSession, items: list[AgendaItem]) -> Ses
 
 @built_once
 def _select_items(session_id: int) -> Select[AgendaItem]:
-    """Build the query for a session's agenda items in order."""
     return select(AgendaItem).where(AgendaItem.session_id == session_id).order_by(AgendaItem.number)
 
 
 @built_once
 def _select_motions(session_id: int) -> Select[Motion]:
-    """Build the query for a session's motions in order."""
     return select(Motion).where(Motion.session_id == session_id).order_by(Motion.number)
 
 
 def _load_recusals(session_id: int, names: Mapping[int, str]) -> dict[int, list[RecusedMember]]:
-    """Return a session's recusals by agenda item id."""
     by_item: dict[int, list[RecusedMember]] = defaultdict(list)
     for item_id, person_id, name, source, reason in db.session.execute(*_select_recusals(session_id)):
         by_item[item_id].append(RecusedMember(person_id, names.get(person_id, name), source, reason))
@@ -454,9 +428,7 @@ def _select_voting_data(session_id: int) -> CompoundSelect[Any]:
 
 
 def _select_apologies(session_id: int) -> Select[Any]:
-    """Build the query for a council session's apologies for absence, padded to the columns of the union that also
-    loads its votes.
-    """
+    """The rows are padded to the columns of the union that also loads the votes."""
     return (
         select(literal("apology"), literal(0), Apology.person_id, Person.public_name)
         .add_columns(literal(""), literal(0), literal(0))
@@ -466,9 +438,7 @@ def _select_apologies(session_id: int) -> Select[Any]:
 
 
 def _select_speeches(session_id: int) -> Select[Any]:
-    """Build the query for the current and finished speeches on a council session's open item, padded to the columns
-    of the union that also loads its votes.
-    """
+    """Select the open item's current and finished speeches, padded to the columns of the vote union."""
     return (
         select(literal("speech"), Speech.number, Speech.person_id, Person.public_name)
         .add_columns(Speech.said, literal(0), Speech.number)

@@ -18,12 +18,10 @@ from micro_projects.web.i18n.messages import Sentence, format_message
 
 
 def facts_of(sentence: Sentence) -> str:
-    """Serialise a message's arguments as canonical JSON."""
     return canonical.dump(sentence.kept()).decode()
 
 
 def format_stored_message(msgid: str, facts: str) -> str:
-    """Render a stored message id with its JSON arguments in the request's language."""
     return format_message(translate_signed(msgid), json.loads(facts), language())
 
 
@@ -60,9 +58,7 @@ def paragraph_shown(paragraph: Iterable[dict[str, Any]]) -> str:
 
 
 def serialize_paragraph(*sentences: Sentence) -> list[dict[str, Any]]:
-    """Serialise translatable messages as a paragraph of the minutes: a JSON-ready list of ``{"msgid", "facts"}``
-    dicts.
-    """
+    """Return a JSON-ready list of dicts with `msgid` and `facts`."""
     return [{"msgid": sentence.msgid, "facts": sentence.kept()} for sentence in sentences]
 
 
@@ -72,7 +68,6 @@ def sentence_shown(sentence: Sentence) -> str:
 
 
 def format_item_error(number: int, error: str) -> str:
-    """Prefix a translated error with the agenda item it concerns."""
     return str(_("第%(n)d项：%(error)s", n=number, error=error))
 
 

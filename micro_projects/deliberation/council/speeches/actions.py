@@ -79,10 +79,7 @@ def ask(by: Actor, session: CouncilSession, person_id: int, kind: str, now: date
 
 @in_session
 def give(by: Actor, session: CouncilSession, speech: Speech, reason: str, now: datetime) -> None:
-    """Give the floor to a waiting request. Going out of order requires a `reason`, which is public.
-
-    A point of order may interrupt a speech, whose timer pauses until it is over.
-    """
+    """Going out of order needs a public `reason`. A point of order pauses the speech it interrupts."""
     permit(by, "speech.give", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
     require(speech.given_at is None and speech.withdrawn_at is None, live_refusals.SPEECH_OVER)
@@ -109,10 +106,7 @@ def give(by: Actor, session: CouncilSession, speech: Speech, reason: str, now: d
 
 @in_session
 def end(by: Actor, session: CouncilSession, speech: Speech, now: datetime) -> None:
-    """End a speech in progress, as the speaker or the chair.
-
-    Only the member who raised a point of order can end it this way; the chair must use `rule_on`.
-    """
+    """Only the member who raised a point of order can end it this way; the chair uses `rule_on`."""
     permit(by, "speech.end", session.place_id, session.path)
     require(by.id == speech.person_id or chairs(by, session), live_refusals.NOT_YOUR_SPEECH)
     require(speech.given_at is not None and speech.ended_at is None, live_refusals.SPEECH_OVER)
@@ -136,9 +130,7 @@ def write_down(by: Actor, session: CouncilSession, speech: Speech, said: str, no
 def rule_on(
     by: Actor, session: CouncilSession, speech: Speech, ruling: str, reason: str, now: datetime
 ) -> None:
-    """Record the chair's public ruling and reason on a point of order, ending it and resuming any interrupted
-    speech.
-    """
+    """Record the chair's public ruling on a point of order, and resume any interrupted speech."""
     permit(by, "speech.rule", session.place_id, session.path)
     require(speech.kind == "point_of_order", live_refusals.NO_SPEECH)
     require(speech.given_at is not None and speech.ended_at is None, live_refusals.SPEECH_OVER)
@@ -152,7 +144,6 @@ def rule_on(
 
 @in_session
 def withdraw(by: Actor, session: CouncilSession, speech: Speech, now: datetime) -> None:
-    """Withdraw a request to speak that has not been granted yet, as its member or the chair."""
     permit(by, "speech.withdraw", session.place_id, session.path)
     require(by.id == speech.person_id or chairs(by, session), live_refusals.NOT_YOUR_SPEECH)
     require(speech.given_at is None and speech.withdrawn_at is None, live_refusals.SPEECH_OVER)

@@ -65,9 +65,7 @@ def end_speech(by: Actor, session: CouncilSession, speech: Speech, now: datetime
 
 
 def resume_speech(speech: Speech, now: datetime) -> None:
-    """Unpause a speech, if paused, adding the interruption to `paused_seconds` so that it is not counted as
-    speaking time.
-    """
+    """The interruption goes into `paused_seconds`, so that it does not count as speaking time."""
     if speech.paused_at is not None:
         speech.paused_seconds += rules.seconds(speech.paused_at, now)
         speech.paused_at = None

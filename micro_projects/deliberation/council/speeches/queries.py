@@ -29,7 +29,6 @@ class Floor:
 
     @property
     def now(self) -> Speech | None:
-        """The speech or point of order in progress, or None."""
         return next((speech for speech in self.given if speech.paused_at is None), None)
 
     @property
@@ -58,18 +57,15 @@ class Floor:
 
 
 def waiting(speeches: Sequence[Speech]) -> list[Speech]:
-    """Return the requests to speak that have been neither granted nor withdrawn."""
     return [speech for speech in speeches if speech.given_at is None and speech.withdrawn_at is None]
 
 
 def speeches(session_id: int) -> Sequence[Speech]:
-    """Return all of a session's speeches and requests, in the order requested."""
     return db.session.scalars(*_select_speeches(session_id)).all()
 
 
 @built_once
 def _select_speeches(session_id: int) -> Select[Speech]:
-    """Build the query for a session's speeches in order."""
     return select(Speech).where(Speech.session_id == session_id).order_by(Speech.number)
 
 
@@ -80,9 +76,7 @@ def floor(session: CouncilSession) -> Floor:
 
 
 def spoken_before(session: CouncilSession) -> dict[int, int]:
-    """Return seconds spoken per person id in the cycle's other sessions, or that year's if the session has no
-    cycle.
-    """
+    """Return seconds by person id for the cycle's other sessions, or the year's if there is no cycle."""
     query = (
         select(Speech.person_id, func.sum(Speech.seconds))
         .join(CouncilSession, CouncilSession.id == Speech.session_id)
@@ -107,6 +101,5 @@ def spoken_before(session: CouncilSession) -> dict[int, int]:
 
 
 def speech(session_id: int, number: int) -> Speech:
-    """Return a session's speech with this number. Raises `Refused` (404) if there is none."""
     query = select(Speech).where(Speech.session_id == session_id, Speech.number == number)
     return require_found(db.session.scalar(query), NO_SPEECH)

@@ -14,8 +14,6 @@ RULINGS = {"sustained": N_("成立"), "not_sustained": N_("不成立")}
 
 
 class SpeakingRequest(NamedTuple):
-    """A pending request to speak."""
-
     number: int
     person_id: int
     kind: str

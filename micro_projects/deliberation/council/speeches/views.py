@@ -30,7 +30,6 @@ from micro_projects.web.transactions import begin_write
 @bp.post("/sessions/<code>/speeches")
 @allow("speech.ask")
 def ask_to_speak(code: str) -> ResponseReturnValue:
-    """Request the floor for the current member, or for the members the chair selected."""
     session = queries.session(code)
     people, for_self = ticked_or_me(session)
     kind = read_choice("kind", rules.KINDS)
@@ -55,7 +54,6 @@ def give_word(code: str, number: int) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/speeches/<int:number>/end")
 @allow("speech.end")
 def end_speech(code: str, number: int) -> ResponseReturnValue:
-    """End a speech in progress."""
     session = queries.session(code)
     speech = speech_queries.speech(session.id, number)
     with begin_write() as at:
@@ -66,7 +64,6 @@ def end_speech(code: str, number: int) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/speeches/<int:number>/said")
 @allow("speech.write_down")
 def write_down(code: str, number: int) -> ResponseReturnValue:
-    """Save the chair's summary of a speech for the minutes."""
     session = queries.session(code)
     form = SpeechSummaryForm()
     speech = speech_queries.speech(session.id, number)
@@ -81,7 +78,6 @@ def write_down(code: str, number: int) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/speeches/<int:number>/rule")
 @allow("speech.rule")
 def rule_on_point(code: str, number: int) -> ResponseReturnValue:
-    """Submit the chair's ruling on a point of order."""
     session = queries.session(code)
     form = Ruling()
     speech = speech_queries.speech(session.id, number)
@@ -94,7 +90,6 @@ def rule_on_point(code: str, number: int) -> ResponseReturnValue:
 @bp.post("/sessions/<code>/speeches/<int:number>/withdraw")
 @allow("speech.withdraw")
 def withdraw_speech(code: str, number: int) -> ResponseReturnValue:
-    """Withdraw a pending request to speak."""
     session = queries.session(code)
     speech = speech_queries.speech(session.id, number)
     with begin_write() as at:
@@ -108,7 +103,6 @@ def _is_own_speech(person_id: int) -> bool:
 
 
 def _handle_chair_form(code: str, form: Form, action: Callable[[datetime], object]) -> ResponseReturnValue:
-    """Validate the form, run `action` in a write transaction and return to the chair's page."""
     return handle_form(
         form,
         action,

@@ -29,10 +29,7 @@ D2_TEXT = N_(
 
 
 def publish_summary(by: Actor, cycle: Cycle, text: str, now: datetime) -> Notice:
-    """Send the ready proposals on to the vote, and publish the summary as their notice D2 (P8-P9).
-
-    The writer cannot choose among them: only a vote rejects a proposal.
-    """
+    """Publish notice D2 (P8-P9). The writer cannot choose among proposals: only a vote rejects one."""
     permit(by, "deliberation.summarise", cycle.place_id, cycle.path)
     rows = queries.list_open_proposals(cycle, now)
     require(rows, rules.NOT_OPEN)

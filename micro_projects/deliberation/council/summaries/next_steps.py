@@ -35,7 +35,6 @@ label_task("cycle.follow_discussion", NC_("task", "关注公开讨论"), Button.
 
 
 def list_steps(scope: Scope) -> list[NextStep]:
-    """Return the steps of the batches in open discussion."""
     if not involves_viewer(scope, "council_member"):
         return []
     discussed = {

@@ -23,7 +23,6 @@ PUBLISHED = N_("%(cycle)s的商议小结已经公开，公示期满后表决。"
 
 
 def send_about_cycle(person_ids: Iterable[int], msgid: str, cycle: Cycle, now: datetime) -> None:
-    """Send a notification that links to the cycle's discussion page."""
     url = "/c/{place}/{year}/summary".format(**cycle.url_args)
     send_notification(sorted(person_ids), build_message(msgid, cycle=cycle.code), url, now)
 

@@ -77,12 +77,10 @@ class Writers:
 
 
 def list_open_proposals(cycle: Cycle, now: datetime) -> list[OpenProposal]:
-    """Return a cycle's proposals that await a summary, in a fixed number of queries."""
     return list_proposals_of_batches([cycle], now)
 
 
 def list_proposals_of_batches(cycles: Sequence[Cycle], now: datetime) -> list[OpenProposal]:
-    """Return the proposals of these cycles that await a summary."""
     rulesets = {
         cycle.id: cycle.pack.for_procedure(True) for cycle in cycles if procedure.closes_by_summary(cycle)
     }
@@ -186,7 +184,6 @@ def list_awaited_answers(proposal_ids: Sequence[int]) -> dict[int, dict[str, dat
 
 
 def load_council(cycle: Cycle, now: datetime) -> Council:
-    """Return the council of a cycle's community."""
     holders = people_queries.holders(cycle.path, now, ("moderator", "council_member"))
     return Council(
         {holder.person_id for holder in holders if holder.role == "moderator"},
@@ -202,7 +199,6 @@ def load_writers(cycle: Cycle, rows: Sequence[OpenProposal], now: datetime) -> W
 def load_writers_by_batch(
     batches: Sequence[tuple[Cycle, Council, Sequence[OpenProposal]]], now: datetime
 ) -> dict[int, Writers]:
-    """Return the writers of several batches, by batch id."""
     subjects = [
         ConflictSubject("proposal", row.proposal.id, cycle.place_id, cycle.pack.recusal_metres)
         for cycle, _council, rows in batches
@@ -239,11 +235,9 @@ def find_summary_deadline(rows: Sequence[OpenProposal]) -> datetime | None:
 
 
 def list_requester_ids(cycle_id: int) -> set[int]:
-    """Return who has asked for a deliberation session on a cycle."""
     return set(db.session.scalars(select(DeliberationRequest.person_id).filter_by(cycle_id=cycle_id)))
 
 
 def list_summaries(cycle_id: int) -> Sequence[Notice]:
-    """Return the notices that published a cycle's summaries, oldest first."""
     query = select(Notice).join(DiscussionSummary, DiscussionSummary.notice_id == Notice.id)
     return db.session.scalars(query.where(Notice.cycle_id == cycle_id).order_by(Notice.id)).all()

@@ -73,10 +73,7 @@ def compute_discussion_end(
 def find_wait(
     ends_at: datetime, asked_at: datetime | None, offered_at: datetime | None, now: datetime
 ) -> str:
-    """Return an assessed proposal's status, given its oldest pending question and merge offer.
-
-    Those raised after `ends_at` delay nothing, or one person could put the summary off for ever.
-    """
+    """Questions and offers after `ends_at` delay nothing, or one person could stall the summary."""
     if now < ends_at:
         return "running"
     if asked_at and asked_at < ends_at:
@@ -85,7 +82,6 @@ def find_wait(
 
 
 def count_requests_needed(members: int) -> int:
-    """Return a third of the members, rounded up."""
     return max(1, (members + 2) // 3)
 
 

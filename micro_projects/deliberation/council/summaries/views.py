@@ -30,14 +30,12 @@ from micro_projects.web.preview import add_warning, publish
 @bp.get("/c/<place>/<cycle:year>/summary")
 @allow("deliberation.read")
 def show_summary(place: str, year: Slug) -> str:
-    """Show what each proposal in open discussion waits for, and the summaries published so far."""
     return _render_page(cycle_queries.cycle(place, year), SummaryForm())
 
 
 @bp.post("/c/<place>/<cycle:year>/summary")
 @allow("deliberation.summarise")
 def publish_summary(place: str, year: Slug) -> ResponseReturnValue:
-    """Close the discussion and publish its summary."""
     cycle = cycle_queries.cycle(place, year)
     form = SummaryForm()
 
@@ -59,7 +57,6 @@ def publish_summary(place: str, year: Slug) -> ResponseReturnValue:
 @bp.post("/c/<place>/<cycle:year>/summary/request-session")
 @allow("deliberation.request_session")
 def request_deliberation(place: str, year: Slug) -> ResponseReturnValue:
-    """Ask for a deliberation session."""
     cycle = cycle_queries.cycle(place, year)
     return handle_form(
         None,
@@ -90,7 +87,6 @@ def _describe_left_out(cycle: Cycle, rows: Sequence[queries.OpenProposal]) -> st
 
 
 def _render_page(cycle: Cycle, form: SummaryForm, refused: Refused | None = None) -> str:
-    """Render the page; only the council sees the forms."""
     actor = get_actor_or_none()
     rows = queries.list_open_proposals(cycle, now())
     is_open = any(row.status != "missed" for row in rows)

@@ -156,7 +156,6 @@ def _store_offer(
     agreed_ids: set[int],
     due_at: datetime,
 ) -> Merge:
-    """Check and store an offer to merge proposals into the first of them."""
     survivor, *others = parts
     require(others and len({proposal.id for proposal in parts}) == len(parts), rules.MERGE_NEEDS_OTHERS)
     require(
@@ -195,10 +194,7 @@ def _store_offer(
 def answer_merge(
     by: Actor, offer: Merge, proposal: Proposal, agreed: bool, now: datetime, *, reason: str = ""
 ) -> None:
-    """Record an author's answer to a merge offer.
-
-    The last agreement performs the merge. Declining requires a reason and ends the offer.
-    """
+    """The last agreement performs the merge. Declining requires a reason and ends the offer."""
     permit(by, "deliberation.answer_merge", proposal.place_id, proposal.path)
     behalf = require_author(by, proposal)
     require(offer.outcome == "open", rules.MERGE_CLOSED)
@@ -290,7 +286,6 @@ def end_merge(by: Actor, offer: Merge, now: datetime) -> None:
 
 
 def _close_offer(by: Actor, offer: Merge, outcome: str, now: datetime) -> None:
-    """Close a merge offer without merging, and notify the proposals' authors."""
     offer.outcome = outcome
     offer.closed_at = now
     db.session.flush()
@@ -305,5 +300,4 @@ def _notify_author(offer: Merge, msgid: str, proposal: Proposal, now: datetime) 
 
 
 def words_of(offer: Merge) -> Text:
-    """Return a merge offer's joint text."""
     return offer.words

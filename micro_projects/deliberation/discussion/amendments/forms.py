@@ -11,8 +11,6 @@ LONGEST = 500
 
 
 class AnswerMergeForm(Form):
-    """Form for agreeing to or declining a merge offer, for one of its proposals."""
-
     proposal = HiddenField()
     reason = TextAreaField(
         _l("不同意的理由"),

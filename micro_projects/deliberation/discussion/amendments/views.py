@@ -37,7 +37,6 @@ from micro_projects.web.preview import publish
 @bp.get("/proposals/<code>/amend")
 @allow("deliberation.amend")
 def amend(code: str) -> ResponseReturnValue:
-    """Show the amendment form, prefilled with the proposal's current text."""
     proposal_page = proposal_page_queries.load_proposal_page(code)
     form = AmendForm()
     fill_from(
@@ -49,7 +48,6 @@ def amend(code: str) -> ResponseReturnValue:
 @bp.post("/proposals/<code>/amend")
 @allow("deliberation.amend")
 def amend_post(code: str) -> ResponseReturnValue:
-    """Publish a new version of a proposal's text (P7)."""
     form = AmendForm()
     proposal = proposal_queries.by_code(code)
     if not form.validate() or not form.complete():
@@ -70,7 +68,6 @@ def amend_post(code: str) -> ResponseReturnValue:
 
 
 def _render_amend_page(form: AmendForm, code: str, extra: Any = ()) -> str:
-    """Render the form for amending a proposal; raises `Refused` unless the user may act as its author."""
     proposal_page = proposal_page_queries.load_proposal_page(code)
     require_author(get_actor(), proposal_page.proposal)
     record_version(proposal_page.proposal.version)
@@ -100,7 +97,6 @@ def offering(code: str) -> ResponseReturnValue:
 @bp.post("/proposals/<code>/merge")
 @allow("deliberation.merge")
 def offer(code: str) -> ResponseReturnValue:
-    """Submit an offer to merge proposals, for the other authors to answer (P7)."""
     form = MergeForm()
     proposal = proposal_queries.by_code(code)
     if not form.validate() or not form.complete():
@@ -134,7 +130,6 @@ def _read_codes(text: str, own_code: str) -> list[str]:
 def _render_offer_page(
     form: MergeForm, proposal_page: proposal_page_queries.ProposalPage, extra: Any = ()
 ) -> str:
-    """Render the form for offering a merge; raises `Refused` unless the user may act as the proposal's author."""
     require_author(get_actor(), proposal_page.proposal)
     record_values(read_current_text(proposal_page.proposal))
     return render_template(
@@ -151,20 +146,17 @@ def _render_offer_page(
 @bp.get("/merges/<token>")
 @allow("deliberation.read")
 def merge(token: str) -> ResponseReturnValue:
-    """Show a merge offer: the joint text compared with each proposal, and the authors' answers."""
     return _render_merge_page(token)
 
 
 @bp.post("/merges/<token>")
 @allow("deliberation.answer_merge")
 def merge_post(token: str) -> ResponseReturnValue:
-    """Submit an author's agreement to, or refusal of, a merge offer (P7)."""
     form = AnswerMergeForm()
     offer = queries.merge(token)
     proposal = proposal_queries.by_code(form.proposal.data or "")
 
     def record_answer(at: datetime) -> None:
-        """Record the author's acceptance or rejection of the merge offer."""
         reason = form.reason.data or ""
         answer = form.agreed.data
         require(answer in ("yes", "no"), rules.UNKNOWN_CHOICE)
@@ -181,7 +173,6 @@ def merge_post(token: str) -> ResponseReturnValue:
 
 
 def _render_merge_page(token: str, form: Any = None, extra: Any = ()) -> str:
-    """Render a merge offer, comparing each proposal with the joint text."""
     actor = get_actor_or_none()
     offer = queries.merge(token)
     parts = queries.merge_parts(offer.id)

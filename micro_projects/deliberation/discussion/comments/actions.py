@@ -40,10 +40,7 @@ def comment(
     entry: RollEntry | None = None,
     photo: StoredUpload | None = None,
 ) -> Comment:
-    """Post and return a comment on a proposal, and notify the proposal's authors.
-
-    A community worker passes a resident's roll `entry` to post on their behalf.
-    """
+    """A community worker passes a resident's roll `entry` to post on their behalf."""
     permit(by, "deliberation.comment", proposal.place_id, proposal.path)
     require(stance in comment_rules.STANCES, rules.UNKNOWN_CHOICE)
     row = _store_comment(by, proposal, stance, parent=None, text=words, now=now, entry=entry)
@@ -60,10 +57,6 @@ def reply(
     *,
     entry: RollEntry | None = None,
 ) -> Comment:
-    """Post and return a reply and notify the comment's author.
-
-    Raises `Refused` if `parent` is hidden or a reply itself.
-    """
     permit(by, "deliberation.comment", proposal.place_id, proposal.path)
     require(parent.proposal_id == proposal.id, comment_rules.NO_COMMENT)
     require(parent.parent_id is None, comment_rules.ONE_LEVEL)
@@ -74,10 +67,7 @@ def reply(
 def revise(
     by: Actor, proposal: Proposal, comment: Comment, words: str, now: datetime, *, correcting: bool
 ) -> CommentText:
-    """Store and return a new edition of the user's own comment.
-
-    After ten minutes it is marked as a correction, and raises `Refused` unless `correcting` confirms that.
-    """
+    """After ten minutes, a new edition is marked as a correction, which `correcting` must confirm."""
     permit(by, "deliberation.revise", proposal.place_id, proposal.path)
     require(comment.proposal_id == proposal.id, comment_rules.NO_COMMENT)
     require(by.person_id == comment.author_id, comment_rules.NOT_OWN)
@@ -106,9 +96,6 @@ def _store_comment(
     now: datetime,
     entry: RollEntry | None,
 ) -> Comment:
-    """Store, announce and return a comment or reply; raises `Refused` if discussion is closed or the posting limit is
-    reached.
-    """
     require(rules.may_comment(proposal.state), rules.NOT_DELIBERATING)
     text = clean_contribution(text, comment_rules.LONGEST)
     author_id = get_author_id(by, proposal, entry)
@@ -144,7 +131,6 @@ def _store_comment(
 def _store_text_edition(
     comment: Comment, number: int, text: str, correction: bool, now: datetime
 ) -> CommentText:
-    """Store and return a numbered version of a comment's text."""
     row = CommentText(
         comment_id=comment.id,
         number=number,

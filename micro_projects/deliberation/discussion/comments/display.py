@@ -120,7 +120,6 @@ def build_posting_context(
 def load_photos(
     threads: Sequence[DisplayedComment], question_ids: Sequence[int] = ()
 ) -> dict[tuple[str, int], File]:
-    """Return the photos of these threads and questions."""
     comment_ids = [post.comment.id for row in threads for post in (row, *row.replies)]
     return discussion_photo_queries.load_photos(comment_ids, list(question_ids))
 

@@ -57,11 +57,9 @@ class CommentOrQuestionForm(Form):
         self.stance.description = ""
 
     def drop_committee(self) -> None:
-        """Offer no question to the committee."""
         self.drop_role("committee")
 
     def drop_role(self, role: str) -> None:
-        """Offer no question to this role."""
         self.stance.choices = [choice for choice in self.stance.choices if choice.value != ASKING + role]
 
     @property
@@ -72,8 +70,6 @@ class CommentOrQuestionForm(Form):
 
 
 class ReplyForm(Form):
-    """Form for replying to a comment."""
-
     text = TextAreaField(
         _l("您的回复"),
         [required(_l("请填写内容，一两句话即可。")), at_most(comment_rules.LONGEST)],
@@ -85,8 +81,6 @@ class ReplyForm(Form):
 
 
 class RevisionForm(Form):
-    """Form for editing one's own comment."""
-
     text = TextAreaField(
         _l("发言内容"), [required(_l("请填写内容，一两句话即可。")), at_most(comment_rules.LONGEST)]
     )
@@ -110,8 +104,6 @@ class QuestionForm(Form):
 
 
 class AnswerForm(Form):
-    """Form for answering a question."""
-
     text = TextAreaField(
         _l("答复"),
         [required(), at_most(rules.LONGEST_ANSWER)],

@@ -29,10 +29,7 @@ REPLIES_SHOWN = 10
 
 @dataclass(frozen=True, slots=True)
 class DisplayedComment:
-    """A comment or reply prepared for display.
-
-    `texts` holds its editions, oldest first; empty if hidden from the viewer.
-    """
+    """`texts` holds the editions, oldest first, and is empty if they are hidden from the viewer."""
 
     comment: Comment
     name: str
@@ -58,9 +55,7 @@ class DisplayedComment:
 
     @property
     def corrections(self) -> list[tuple[CommentText, CommentText]]:
-        """The (previous text, new text) rows for each correction of the comment, meaning an edit after the first
-        ten minutes; newest first.
-        """
+        """The (previous text, new text) of each edit after the first ten minutes, newest first."""
         pairs = zip(self.texts, self.texts[1:], strict=False)
         return [(old, new) for old, new in pairs if new.correction][::-1]
 
@@ -84,7 +79,6 @@ def threads(
 
 @built_once
 def _select_threads(proposal_id: int, limit: int) -> Select[Comment, str, int]:
-    """Build the query for a proposal's newest top-level comments, with author names and reply counts."""
     reply = get_alias(Comment, "answered")
     count = select(func.count()).where(reply.parent_id == Comment.id).correlate(Comment).scalar_subquery()
     return (
@@ -98,7 +92,6 @@ def _select_threads(proposal_id: int, limit: int) -> Select[Comment, str, int]:
 
 @built_once
 def _select_texts(ids: Sequence[int]) -> Select[CommentText]:
-    """Build the query for every text version of the given comments, oldest first."""
     query = select(CommentText).where(CommentText.comment_id.in_(ids))
     return query.order_by(CommentText.comment_id, CommentText.number)
 
@@ -132,13 +125,11 @@ def locate_reply(reply: Comment, page_size: int) -> tuple[str, int | None]:
 
 
 def _load_first_replies(ids: Sequence[int]) -> list[tuple[Comment, str]]:
-    """Return the first `REPLIES_SHOWN` replies to each comment, with their authors' names."""
     return [(row[0], row[1]) for row in db.session.execute(*_select_first_replies(ids))]
 
 
 @built_once
 def _select_first_replies(ids: Sequence[int]) -> Executable:
-    """Build the query for the first `REPLIES_SHOWN` replies to each comment, with their authors' names."""
     rank = func.row_number().over(partition_by=Comment.parent_id, order_by=Comment.id)
     inner = select(Comment.id, rank.label("rank")).where(Comment.parent_id.in_(ids)).subquery()
     return (
@@ -153,9 +144,7 @@ def _select_first_replies(ids: Sequence[int]) -> Executable:
 def _assemble_threads(
     roots: Sequence[tuple[Comment, str, int]], replies: Sequence[tuple[Comment, str]], viewer: int | None
 ) -> list[DisplayedComment]:
-    """Assemble comments and replies into `DisplayedComment` threads. Hidden text is included only if `viewer` wrote
-    it.
-    """
+    """Hidden text is included only if `viewer` wrote it."""
     ids = [root[0].id for root in roots] + [reply[0].id for reply in replies]
     statuses = moderation_queries.load_moderation_status({"comment": ids})
     texts: dict[int, list[CommentText]] = {comment_id: [] for comment_id in ids}
@@ -200,7 +189,6 @@ def _select_stance_counts(proposal_id: int) -> Select[str, int]:
 
 
 def by_token(token: str, proposal_id: int) -> Comment:
-    """Return the proposal's comment with this URL token. Raises `Refused` (404) if there is none."""
     key = moderation_queries.find_contribution(token)
     comment = db.session.get(Comment, key.said_id) if key is not None and key.kind == "comment" else None
     comment = require_found(comment, NO_COMMENT)
@@ -208,7 +196,6 @@ def by_token(token: str, proposal_id: int) -> Comment:
 
 
 def newest_text(comment_id: int) -> CommentText:
-    """Return the latest edition of a comment's text."""
     query = select(CommentText).where(CommentText.comment_id == comment_id)
     return db.session.scalars(query.order_by(CommentText.number.desc()).limit(1)).one()
 
@@ -222,12 +209,10 @@ def editions(comment_id: int, since: int) -> list[str]:
 
 
 def is_hidden(comment_id: int) -> bool:
-    """Return whether moderation has hidden the comment."""
     return bool(moderation_queries.hidden("comment", [comment_id]))
 
 
 def get_contribution_texts(ids: Sequence[int]) -> dict[int, ContributionText]:
-    """Return each comment's author, current text, URL and area for moderation, keyed by comment id."""
     root = get_alias(Comment, "root")
     query = (
         select(Comment, CommentText, SubjectRow)
@@ -256,7 +241,6 @@ def _copy_as_written(text: CommentText) -> CommentText:
 
 
 def _select_newest_edition_number() -> Any:
-    """Return a correlated subquery for the number of a comment's latest text version."""
     inner = get_alias(CommentText, "newest")
     newest = select(func.max(inner.number)).where(inner.comment_id == CommentText.comment_id)
     return newest.correlate(CommentText).scalar_subquery()
@@ -339,7 +323,6 @@ def list_latest_visible(ids: Sequence[int], most: int) -> Mapping[int, list[tupl
 
 @built_once
 def _select_latest_visible(ids: Sequence[int], most: int) -> Select[int, str, str]:
-    """Build the query for the stance and current text of each proposal's `most` newest visible top-level comments."""
     rank = func.row_number().over(partition_by=Comment.proposal_id, order_by=Comment.id.desc())
     inner = (
         select(Comment.id, rank.label("rank"))

@@ -51,7 +51,5 @@ def edited_until(said_at: datetime) -> datetime:
 
 
 def is_correction(said_at: datetime, now: datetime) -> bool:
-    """Return whether changing a comment posted at `said_at` now counts as a correction, because ten minutes have
-    passed.
-    """
+    """A change counts as a correction once ten minutes have passed."""
     return now >= edited_until(said_at)

@@ -37,28 +37,23 @@ _ORIGINS = {"proposal": "proposals.proposal", "discussion": "deliberation.discus
 
 
 def address(code: str) -> str:
-    """Return the URL of a proposal's discussion page."""
     return url_for("deliberation.discussion", code=code)
 
 
 @bp.get("/proposals/<code>/discussion")
 @allow("deliberation.read")
 def discussion(code: str) -> ResponseReturnValue:
-    """Show a proposal's comments and questions."""
     return discussion_page(code, CommentOrQuestionForm(resident=request.args.get("resident")))
 
 
 @bp.post("/proposals/<code>/comments")
 @allow("deliberation.comment")
 def comment(code: str) -> ResponseReturnValue:
-    """Post a comment or a question on a proposal."""
     return handle_post_form(code, CommentOrQuestionForm())
 
 
 def handle_post_form(code: str, form: CommentOrQuestionForm) -> ResponseReturnValue:
-    """Handle the form on a proposal's discussion page: post it as a question if it names a role to answer,
-    otherwise as a comment. Redirects, or redisplays the page with errors.
-    """
+    """Post a question if the form names a role to answer, otherwise a comment."""
     proposal = proposal_queries.by_code(code)
     anchor = "questions" if form.asks else "comment-list"
 
@@ -99,7 +94,6 @@ def resident(typed: str | None, place_id: int) -> Any:
 
 
 def discussion_page(code: str, form: CommentOrQuestionForm, extra: Any = ()) -> str:
-    """Render a proposal's discussion page with `form` and its error messages `extra`."""
     actor = get_actor_or_none()
     proposal_page = _load_public_proposal_page(code)
     context = display.build_discussion_context(
@@ -133,7 +127,6 @@ def _build_return_url(code: str, anchor: str) -> str | None:
 
 
 def _load_public_proposal_page(code: str) -> ProposalPage:
-    """Load a proposal's page data; raises `Refused` if the proposal has not been given a number yet."""
     proposal_page = proposal_page_queries.load_proposal_page(code)
     require(proposal_page.proposal.is_public, proposal_rules.NO_PROPOSAL)
     return proposal_page
@@ -158,7 +151,6 @@ def thread(code: str, token: str) -> ResponseReturnValue:
 @bp.post("/proposals/<code>/discussion/<token>/replies")
 @allow("deliberation.comment")
 def reply(code: str, token: str) -> ResponseReturnValue:
-    """Post a reply to a comment."""
     form = ReplyForm()
     proposal = proposal_queries.by_code(code)
 
@@ -198,7 +190,6 @@ def _render_thread_page(code: str, token: str, form: ReplyForm, extra: Any = ())
 @bp.get("/proposals/<code>/discussion/<token>/revise")
 @allow("deliberation.revise")
 def revise(code: str, token: str) -> ResponseReturnValue:
-    """Show the form for editing the current user's own comment."""
     proposal_page = _load_public_proposal_page(code)
     comment = queries.by_token(token, proposal_page.proposal.id)
     require(comment.author_id == get_actor().person_id, comment_rules.NOT_OWN)
@@ -221,7 +212,6 @@ def revise_post(code: str, token: str) -> ResponseReturnValue:
 
     @guard_edit(form, lambda: _read_text(comment))
     def save_revision(at: datetime) -> None:
-        """Save the edited text of the comment."""
         correcting = request.form.get("correcting") == "yes"
         actions.revise(
             get_actor(), proposal_page.proposal, comment, form.text.data, at, correcting=correcting

@@ -112,10 +112,7 @@ def give_opinion(by: Actor, proposal: Proposal, given: OpinionInput, now: dateti
 def commission_quotation(
     by: Actor, proposal: Proposal, who: str, items: Sequence[Item], words: str, now: datetime
 ) -> Opinion:
-    """Record, publish and return a quotation commissioned by the council, which serves as the price opinion (P7).
-
-    Raises `Refused` unless the officer's opinions are missing and overdue.
-    """
+    """The council's quotation serves as the price opinion when the officer's are overdue (P7)."""
     permit(by, "deliberation.quotation", proposal.place_id, proposal.path)
     _require_may_give_opinion(by, proposal, "price")
     require(proposal.simplified or rules.may_speak(proposal.state), rules.NOT_DELIBERATING)
@@ -176,7 +173,6 @@ def _apply_limit(by: Actor, proposal: Proposal, now: datetime) -> None:
 
 
 def _require_items(items: Sequence[Item]) -> None:
-    """Raise `Refused` unless there are 1 to `MOST_ITEMS` line items with a positive total."""
     is_valid_count = 0 < len(items) <= opinion_rules.MOST_ITEMS
     require(is_valid_count and opinion_rules.total(items).fen > 0, opinion_rules.ITEMS_NEEDED)
 
@@ -225,7 +221,6 @@ def _build_item_row(row: Opinion, number: int, item: Item) -> OpinionItem:
 
 
 def _build_message_facts(row: Opinion, proposal: Proposal) -> dict[str, object]:
-    """Return the message parameters for an opinion: the proposal's code, title and version, and any price."""
     message_facts: dict[str, object] = {
         "code": proposal.code,
         "title": proposal.title,
@@ -246,7 +241,6 @@ def _build_estimate_page(proposal: Proposal) -> PublicPage:
 
 
 def _disclose_opinion(row: Opinion, proposal: Proposal, sentence: Sentence, now: datetime) -> None:
-    """Publish a professional opinion, with its line items and files, in the public log."""
     disclose_about(
         proposal,
         "proposal.opinion",
@@ -261,7 +255,6 @@ def _disclose_opinion(row: Opinion, proposal: Proposal, sentence: Sentence, now:
 
 
 def facts(row: Opinion, items: Sequence[OpinionItem], kept: Sequence[File]) -> dict[str, object]:
-    """Return an opinion, its line items and its documents' hashes as facts for the public log."""
     return {
         "kind": row.kind,
         "favourable": row.favourable,

@@ -196,7 +196,6 @@ class Category(_AssessedRecord):
     allows_clerical = False
 
     def list_fields(self) -> Sequence[Field]:
-        """Return the category."""
         return [Field("kind", N_("类别"), "choice", self.proposal.kind, choices=tuple(KINDS.items()))]
 
     def find_obstacle(self) -> Refusal | None:

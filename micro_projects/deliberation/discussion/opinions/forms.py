@@ -38,7 +38,6 @@ class ItemsField(RowsField):
     """Text field for a price's line items, one per line. Validation parses them into `items`."""
 
     def __init__(self, label: Any = None, validators: Any = None, **kwargs: Any) -> None:
-        """Create a text field for a price estimate's line items, one per line, with a default hint."""
         kwargs.setdefault(
             "description",
             _l("每行一项：名称，单位，数量，单价（元）。可从表格直接粘贴，总价自动计算。"),
@@ -79,8 +78,6 @@ class ItemsField(RowsField):
 
 
 class BaseOpinionForm(Form):
-    """Base form for an opinion: who gives it, and a supporting document."""
-
     capacity = RadioField(
         _l("意见出具人"),
         [require_choice()],
@@ -104,8 +101,6 @@ class BaseOpinionForm(Form):
 
 
 class LegalityForm(BaseOpinionForm):
-    """Form for a legality opinion."""
-
     favourable = RadioField(_l("是否合法"), [require_choice()], choices=yes_no(_l("合法"), _l("不合法")))
     explanation = TextAreaField(
         _l("说明"),
@@ -115,8 +110,6 @@ class LegalityForm(BaseOpinionForm):
 
 
 class FeasibilityForm(BaseOpinionForm):
-    """Form for a feasibility opinion."""
-
     favourable = RadioField(_l("是否可行"), [require_choice()], choices=yes_no(_l("可行"), _l("不可行")))
     explanation = TextAreaField(
         _l("说明"),
@@ -126,8 +119,6 @@ class FeasibilityForm(BaseOpinionForm):
 
 
 class PriceForm(BaseOpinionForm):
-    """Form for an itemised price opinion."""
-
     items = ItemsField(_l("分项"), [required(_l("请至少填写一项。"))])
     explanation = TextAreaField(
         _l("说明"),
@@ -140,8 +131,6 @@ FORMS = {"legality": LegalityForm, "feasibility": FeasibilityForm, "price": Pric
 
 
 class QuotationForm(Form):
-    """Form for a quotation commissioned by the council."""
-
     who = StringField(_l("报价方"), [required(), at_most(80)])
     items = ItemsField(_l("分项"), [required(_l("请至少填写一项。"))])
     text = TextAreaField(_l("说明"), [Optional(), at_most(rules.LONGEST_ANSWER)])

@@ -13,10 +13,7 @@ from micro_projects.kernel.money import Money
 
 
 class Opinion(Base):
-    """One opinion on a proposal version.
-
-    A later one of the same kind supersedes it; a new version needs new opinions.
-    """
+    """A later opinion of the same kind supersedes it; a new proposal version needs new opinions."""
 
     __tablename__ = "opinion"
     __table_args__ = (
@@ -84,8 +81,6 @@ class OpinionItem(Base):
 
 
 class OpinionFile(Base):
-    """A public document or photo that supports an opinion."""
-
     __tablename__ = "opinion_file"
 
     opinion_id: Mapped[int] = mapped_column(ForeignKey("opinion.id"), primary_key=True)

@@ -50,9 +50,7 @@ class CurrentOpinions:
 
     @property
     def assessed(self) -> rules.Assessed | None:
-        """The proposal version's assessment (its price, or that it is infeasible), or None while a required
-        feasibility or price opinion is missing.
-        """
+        """The version's price or infeasibility, or None while a required opinion is missing."""
         row = self.of.get("price")
         price = row.price if row else None
         return opinion_rules.assessed(self.version, self.feasible, price, quoted=self.quoted)
@@ -74,7 +72,6 @@ def in_force(ids: Sequence[int]) -> dict[int, CurrentOpinions]:
 
 @built_once
 def _select_in_force(ids: Sequence[int]) -> Select[Opinion]:
-    """Build the query for the opinions given on the current version of each proposal, oldest first."""
     return (
         select(Opinion)
         .join(Proposal, (Proposal.id == Opinion.proposal_id) & (Proposal.version == Opinion.version))
@@ -90,13 +87,10 @@ def price(proposal_id: int) -> Money | None:
 
 
 def get_current_opinions(proposal: Proposal) -> CurrentOpinions:
-    """Return the opinions on a proposal's current version; the result is empty if there are none."""
     return in_force([proposal.id]).get(proposal.id) or CurrentOpinions(proposal.version)
 
 
 class RecordedOpinion(NamedTuple):
-    """An opinion with the public name of the person who recorded it."""
-
     opinion: Opinion
     by: str
 
@@ -109,7 +103,6 @@ def newest(proposal_id: int) -> dict[str, RecordedOpinion]:
 
 
 def items(ids: Sequence[int]) -> dict[int, list[OpinionItem]]:
-    """Return the line items of these price opinions, keyed by opinion id."""
     by_opinion: dict[int, list[OpinionItem]] = defaultdict(list)
     query = select(OpinionItem).where(OpinionItem.opinion_id.in_(ids))
     for row in db.session.scalars(query.order_by(OpinionItem.opinion_id, OpinionItem.number)):
@@ -118,7 +111,6 @@ def items(ids: Sequence[int]) -> dict[int, list[OpinionItem]]:
 
 
 def files(ids: Sequence[int]) -> dict[int, list[File]]:
-    """Return the supporting files of these opinions, keyed by opinion id."""
     by_opinion: dict[int, list[File]] = defaultdict(list)
     query = select(OpinionFile.opinion_id, File).join(File, File.id == OpinionFile.file_id)
     for row in db.session.execute(query.where(OpinionFile.opinion_id.in_(ids)).order_by(File.id)):
@@ -127,9 +119,7 @@ def files(ids: Sequence[int]) -> dict[int, list[File]]:
 
 
 def get_awaited_since(proposal: Proposal) -> datetime:
-    """Return when a proposal's opinions were first awaited: its last state change or current version, whichever is
-    later.
-    """
+    """Return the time of the last state change or of the current version, whichever is later."""
     version = proposal_queries.version(proposal.id, proposal.version)
     return max(proposal.state_since, version.made_at)
 
@@ -150,15 +140,12 @@ def blocked(proposal: Proposal) -> str | None:
 
 
 def held(proposal: Proposal) -> bool:
-    """Return whether the public notice of proposal screening (D1) blocks the proposal again, through a
-    late-recorded objection or a supplementary notice.
-    """
+    """Return whether notice D1 blocks the proposal again, through a late objection or a supplement."""
     return bool(db.session.scalar(*_select_is_held(proposal.id)))
 
 
 @built_once
 def _select_is_held(proposal_id: int) -> Select[bool]:
-    """Build the query for whether the public notice of proposal screening (D1) is blocking the proposal."""
     return select(log_queries.holding("D1", proposal_id))
 
 
@@ -172,10 +159,7 @@ class ReadyProposal(NamedTuple):
 
 
 def before_council(place_id: int, only: int | None = None) -> list[ReadyProposal]:
-    """Return a community's assessed proposals that are under discussion or deferred, and not held or carried over.
-
-    `only` limits the result to one proposal id. Runs two queries.
-    """
+    """Return assessed proposals in discussion or deferred, unless held or carried over."""
     rows = db.session.execute(*_select_ready_for_council(place_id, only, one=only is not None)).all()
     current = in_force([row[0].id for row in rows])
     candidates = (

@@ -39,9 +39,6 @@ from micro_projects.web.preview import publish
 @bp.get("/proposals/<code>/opinion")
 @allow("deliberation.read")
 def opinions(code: str) -> str:
-    """Show a proposal's legality, feasibility and price opinions, with their authors, versions and supporting
-    material.
-    """
     actor = get_actor_or_none()
     proposal_page = proposal_page_queries.load_proposal_page(
         code, judge_id=actor.id if actor and actor.roles else 0
@@ -76,7 +73,6 @@ def opinions(code: str) -> str:
 
 
 def _get_permitted_kinds(actor: Actor | None, proposal: Proposal) -> dict[str, bool]:
-    """Return, for each kind of opinion, whether the actor may give it on this proposal now."""
     if actor is None or not may(actor, "deliberation.opinion", proposal.place_id, proposal.path):
         return dict.fromkeys(opinion_rules.KINDS, False)
     gives_all = opinion_rules.gives_all(actor, proposal.path)
@@ -87,7 +83,6 @@ def _get_permitted_kinds(actor: Actor | None, proposal: Proposal) -> dict[str, b
 
 
 def _get_open_kinds(proposal: Proposal) -> dict[str, bool]:
-    """Return, for each kind of opinion, whether the proposal's state allows it now."""
     is_deliberating = rules.takes_opinions(proposal.state)
     return {
         kind: is_deliberating or (kind == "legality" and proposal.state == "advanced")
@@ -98,7 +93,6 @@ def _get_open_kinds(proposal: Proposal) -> dict[str, bool]:
 @bp.get("/proposals/<code>/opinion/<opinion_kind>")
 @allow("deliberation.opinion")
 def opinion(code: str, opinion_kind: str) -> ResponseReturnValue:
-    """Show the form for one kind of opinion, with the proposal's text."""
     require(opinion_kind in FORMS, opinion_rules.NO_KIND)
     return _render_opinion_page(
         code, opinion_kind, _build_opinion_form(opinion_kind, proposal_queries.by_code(code))
@@ -106,9 +100,7 @@ def opinion(code: str, opinion_kind: str) -> ResponseReturnValue:
 
 
 def _build_opinion_form(kind: str, proposal: Proposal) -> Any:
-    """Return the form for a professional opinion of this kind, without the author fields if the user is a legal
-    counsel. Raises `Refused` if a counsel asks for any kind but legality.
-    """
+    """A legal counsel gets no author fields, and may give only a legality opinion."""
     form = FORMS[kind]()
     if kind == "price" and proposal.simplified:
         form["items"].accept_total()
@@ -121,7 +113,6 @@ def _build_opinion_form(kind: str, proposal: Proposal) -> Any:
 @bp.post("/proposals/<code>/opinion/<opinion_kind>")
 @allow("deliberation.opinion")
 def opinion_post(code: str, opinion_kind: str) -> ResponseReturnValue:
-    """Submit an opinion on a proposal's current version (P7)."""
     require(opinion_kind in FORMS, opinion_rules.NO_KIND)
     proposal = proposal_queries.by_code(code)
     form = _build_opinion_form(opinion_kind, proposal)
@@ -142,7 +133,6 @@ def opinion_post(code: str, opinion_kind: str) -> ResponseReturnValue:
 
 
 def _read_opinion_input(kind: str, form: Any, proposal: Proposal, at: datetime) -> OpinionInput:
-    """Build the opinion's data from the form, storing the uploaded attachment if there is one."""
     file_ids = []
     if form.document.prepared is not None:
         with force_chinese():
@@ -173,14 +163,12 @@ def _render_opinion_page(code: str, kind: str, form: Any, extra: Any = ()) -> st
 @bp.get("/proposals/<code>/quotation")
 @allow("deliberation.quotation")
 def quotation(code: str) -> ResponseReturnValue:
-    """Show the moderator's form for recording a commissioned quotation."""
     return _render_quotation_page(code, QuotationForm())
 
 
 @bp.post("/proposals/<code>/quotation")
 @allow("deliberation.quotation")
 def quotation_post(code: str) -> ResponseReturnValue:
-    """Record a commissioned quotation when the opinions are overdue (P7)."""
     form = QuotationForm()
     proposal = proposal_queries.by_code(code)
 

@@ -8,10 +8,7 @@ from micro_projects.extensions import Base
 
 
 class ContributionPhoto(Base):
-    """The photo of a comment or question.
-
-    Its file is private and served by `views.py`, so that hiding applies to it.
-    """
+    """The file is private and served by `views.py`, so that hiding the post applies to it."""
 
     __tablename__ = "said_photo"
     __table_args__ = (CheckConstraint("kind IN ('comment','question')", name="kind"),)

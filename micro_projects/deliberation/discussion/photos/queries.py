@@ -56,9 +56,7 @@ def is_authors(by: Actor, file: File) -> bool | None:
 
 
 def select_sole_reader(kind: str) -> ColumnElement[int]:
-    """Build a subquery for the id of the only person who may read a `File` attached to a hidden comment or question
-    (`kind`): its author. It is NULL if the post is not hidden.
-    """
+    """Select the author of a hidden post, who alone may read its file; NULL if it is not hidden."""
     return author_if_hidden(
         kind, ContributionPhoto.said_id, ContributionPhoto.kind == kind, ContributionPhoto.file_id == File.id
     )

@@ -69,10 +69,7 @@ def ask(
     entry: RollEntry | None = None,
     photo: StoredUpload | None = None,
 ) -> Question:
-    """Post and return a public question to a role or the proposal's author, and notify those who must answer.
-
-    A community worker passes a resident's roll `entry` to ask on their behalf.
-    """
+    """A community worker passes a resident's roll `entry` to ask on their behalf."""
     permit(by, "deliberation.ask", proposal.place_id, proposal.path)
     cycle = proposal_queries.cycle_of(proposal)
     require(may_ask(proposal, cycle), rules.NOT_DELIBERATING)
@@ -141,17 +138,13 @@ def answer(by: Actor, question: Question, proposal: Proposal, words: str, now: d
 
 
 def may_answer(by: Actor, to_role: str, proposal: Proposal) -> bool:
-    """Return whether `by` may answer a question addressed to `to_role`.
-
-    A community worker may answer for the author.
-    """
+    """A community worker may answer for the author."""
     if to_role == question_rules.AUTHOR:
         return authorship.is_author(by, proposal) or is_worker(by, proposal.path)
     return by.holds(frozenset({to_role}), proposal.path)
 
 
 def remind(by: Actor, question: Question, proposal: Proposal, now: datetime) -> None:
-    """Remind those who must answer a question that its deadline is near; run by the scheduler."""
     permit(by, "deliberation.remind", proposal.place_id, proposal.path)
     notifications.send_about_question(
         _list_answerers(question, proposal, now), notifications.ANSWER_SOON, proposal, question, now

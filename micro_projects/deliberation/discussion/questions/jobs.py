@@ -37,7 +37,6 @@ def list_due_reminders(now: datetime) -> Iterator[Due]:
 
 
 def remind(due: Due, now: datetime) -> None:
-    """Remind those who must answer the resident's question named by `due` that its deadline is near."""
     actions.remind(CLOCK_ACTOR, *queries.by_id(int(due.key)), now)
 
 

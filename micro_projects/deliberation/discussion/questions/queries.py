@@ -33,8 +33,6 @@ MOST = 100
 
 @dataclass(frozen=True, slots=True)
 class DisplayedQuestion:
-    """A question prepared for display, with the asker's name and any answer and answerer's name."""
-
     question: Question
     proposal: Proposal
     name: str
@@ -47,7 +45,6 @@ class DisplayedQuestion:
     """Whether the viewer may read the text. Only its author may read a hidden question."""
 
     def waited(self, now: datetime) -> int:
-        """Return the number of full days since the question was asked."""
         return days_since(self.question.at, now)
 
     @property
@@ -72,7 +69,6 @@ def of_proposal(proposal_id: int, viewer: int | None, limit: int = MOST) -> list
 
 @built_once
 def _select_for_proposal(proposal_id: int, limit: int) -> Executable:
-    """Build the query for a proposal's questions, unanswered ones first."""
     query = _select_questions().where(Question.proposal_id == proposal_id)
     return query.order_by(Answer.at.is_not(None), Question.id).limit(limit)
 
@@ -80,9 +76,7 @@ def _select_for_proposal(proposal_id: int, limit: int) -> Executable:
 def of_cycle(
     cycle_id: int, after: int, limit: int, viewer: int | None, *, unanswered: bool
 ) -> list[DisplayedQuestion]:
-    """Return a page of a cycle's questions after the id `after`, oldest first; with `unanswered`, only visible open
-    ones.
-    """
+    """Return a page after the id `after`, oldest first; `unanswered` keeps only visible open ones."""
     query = (
         _select_questions()
         .join(SubjectRow, SubjectRow.id == Proposal.id)
@@ -101,7 +95,6 @@ def of_cycle(
 
 @cache
 def _select_questions() -> Select[*tuple[Any, ...]]:
-    """Build the base query for questions, with proposal, asker's name, answer and answerer's name."""
     asker = aliased(Person)
     answerer = aliased(Person)
     return (
@@ -132,7 +125,6 @@ def _add_moderation_status(rows: Sequence[DisplayedQuestion], viewer: int | None
 
 
 def question(token: str) -> tuple[Question, Proposal]:
-    """Return the question with this URL token and its proposal. Raises `Refused` (404) if there is none."""
     row = require_found(db.session.execute(*_select_question(token)).first(), NO_QUESTION)
     return row[0], row[1]
 
@@ -144,18 +136,15 @@ def _select_question(token: str) -> Select[Question, Proposal]:
 
 
 def by_id(question_id: int) -> tuple[Question, Proposal]:
-    """Return the question with this primary key, which must exist, and its proposal."""
     question = db.session.get_one(Question, question_id)
     return question, db.session.get_one(Proposal, question.proposal_id)
 
 
 def is_answered(question_id: int) -> bool:
-    """Return whether the question has been answered."""
     return db.session.get(Answer, question_id) is not None
 
 
 def is_hidden(question_id: int) -> bool:
-    """Return whether moderation has hidden the question."""
     return bool(moderation_queries.hidden("question", [question_id]))
 
 
@@ -166,7 +155,6 @@ def waiting() -> list[tuple[int, datetime, datetime]]:
 
 @built_once
 def _select_unanswered() -> Executable:
-    """Build the query for the visible, unanswered questions on live proposals, earliest deadline first."""
     return (
         select(Question.id, Question.at, Question.answer_by)
         .join(Proposal, Proposal.id == Question.proposal_id)
@@ -178,7 +166,6 @@ def _select_unanswered() -> Executable:
 
 
 def get_contribution_texts(ids: Sequence[int]) -> dict[int, ContributionText]:
-    """Return each question's author, text, URL and area for moderation, keyed by question id."""
     query = select(Question, SubjectRow).join(SubjectRow, SubjectRow.id == Question.proposal_id)
     return {
         row.id: ContributionText(

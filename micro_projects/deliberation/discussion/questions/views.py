@@ -45,14 +45,12 @@ def ask(code: str) -> ResponseReturnValue:
 @bp.get("/questions/<token>/answer")
 @allow("deliberation.answer")
 def answer(token: str) -> ResponseReturnValue:
-    """Show the form for answering a question."""
     return _render_answer_page(token, AnswerForm())
 
 
 @bp.post("/questions/<token>/answer")
 @allow("deliberation.answer")
 def answer_post(token: str) -> ResponseReturnValue:
-    """Submit the public answer to a question."""
     form = AnswerForm()
     (question, proposal) = queries.question(token)
     return handle_form(
@@ -65,7 +63,6 @@ def answer_post(token: str) -> ResponseReturnValue:
 
 
 def _render_answer_page(token: str, form: AnswerForm, extra: Any = ()) -> str:
-    """Render the form for answering a question; raises `Refused` if it is hidden or not addressed to the user."""
     question, proposal = queries.question(token)
     require(actions.may_answer(get_actor(), question.to_role, proposal), rules.NOT_ASKED)
     require(not queries.is_hidden(question.id), rules.QUESTION_HIDDEN)

@@ -47,8 +47,6 @@ REPORTED = N_("提案%(code)s《%(title)s》已经现场踏勘：%(came)d人参�
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """Input for announcing a site visit."""
-
     starts_at: datetime
     meeting: str
     leader: str
@@ -57,8 +55,6 @@ class Plan:
 
 @dataclass(frozen=True, slots=True)
 class VisitFindings:
-    """Input for a site visit's report."""
-
     text: str
     came: Collection[int]
     """Person ids of those who signed up and attended."""
@@ -117,7 +113,6 @@ def join(
 
 
 def leave(by: Actor, visit: SiteVisit, proposal: Proposal, now: datetime) -> None:
-    """Withdraw `by`'s sign-up for a site visit that has not started."""
     permit(by, "deliberation.leave_visit", proposal.place_id, proposal.path)
     _require_coming(visit, now)
     row = queries.joined(visit.id, by.id)
@@ -231,13 +226,11 @@ def _disclose_report(
 
 
 def _require_open(visit: SiteVisit) -> None:
-    """Raise `Refused` if the site visit has been cancelled or already reported."""
     reported, cancelled = queries.outcome(visit.id)
     require(not cancelled, site_visit_rules.IS_CANCELLED)
     require(not reported, site_visit_rules.IS_REPORTED)
 
 
 def _require_coming(visit: SiteVisit, now: datetime) -> None:
-    """Raise `Refused` if the site visit has been cancelled or reported, or has already started."""
     _require_open(visit)
     require(now < visit.starts_at, site_visit_rules.STARTED)

@@ -18,8 +18,6 @@ from micro_projects.web.forms import Form, at_most, required, to_half_width
 
 
 class PlanForm(Form):
-    """Form for planning a site visit."""
-
     starts_at = DateTimeLocalField(
         _l("踏勘日期和时间"),
         [required(_l("请填写日期和时间。"))],
@@ -40,14 +38,11 @@ class PlanForm(Form):
     )
 
     def when(self) -> datetime:
-        """Return the entered start time as an aware datetime in the local time zone."""
         when: datetime = self.starts_at.data.replace(tzinfo=ZONE)
         return when
 
 
 class JoinForm(Form):
-    """Form with which a community worker signs a resident up for a site visit."""
-
     resident = StringField(
         _l("委托报名的居民"),
         [required(), at_most(80)],
@@ -57,16 +52,12 @@ class JoinForm(Form):
 
 
 class CancelForm(Form):
-    """Form for cancelling a site visit."""
-
     reason = TextAreaField(
         _l("取消原因"), [required(), at_most(300)], description=_l("原因将公开，并通知已报名人员。")
     )
 
 
 class ReportForm(Form):
-    """Form for a site visit's report: participants, findings and up to three photos."""
-
     came = SelectMultipleField(
         _l("已报名且到场的人员"),
         [Optional()],
@@ -107,7 +98,6 @@ class ReportForm(Form):
         return list(self.came.data or ()) if "came" in self else []
 
     def names(self) -> list[str]:
-        """Return the other participants' names, one per line entered."""
         return (self.others.data or "").splitlines()
 
     def photos(self) -> list[tuple[Any, str]]:

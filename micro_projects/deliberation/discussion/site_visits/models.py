@@ -95,8 +95,6 @@ class VisitPhoto(Base):
 
 
 class VisitCancelled(Base):
-    """The cancellation of a site visit, with its reason."""
-
     __tablename__ = "site_visit_cancelled"
     __table_args__ = (CheckConstraint("reason <> ''", name="said"),)
 

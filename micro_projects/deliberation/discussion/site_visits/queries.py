@@ -32,8 +32,6 @@ from micro_projects.proposals.proposal.models import Proposal
 
 @dataclass(slots=True)
 class Visit:
-    """A site visit prepared for display."""
-
     plan: SiteVisit
     planner: str
     report: VisitReport | None
@@ -47,9 +45,7 @@ class Visit:
     """The report's findings. Like `led_by` and `present`, masked where the public log was redacted."""
 
     def state(self, now: datetime) -> str:
-        """Return the site visit's state at `now`: ``coming``, ``owed`` (report pending), ``overdue``, ``reported``
-        or ``cancelled``.
-        """
+        """Return `coming`, `owed` (report pending), `overdue`, `reported` or `cancelled`."""
         return rules.state_of(
             self.plan.starts_at,
             self.plan.report_due_at,
@@ -75,7 +71,6 @@ def of_proposal(proposal_id: int, after: int, limit: int) -> list[Visit]:
 def _select_of_proposal(
     proposal_id: int, after: int, *, newest: bool, limit: int
 ) -> Select[SiteVisit, str, VisitReport, VisitCancelled, str, str]:
-    """Build the query for one page of a proposal's site visits with reports and cancellations, newest first."""
     leader = _mask_if_redacted(SiteVisit.leader, "person-")
     findings = _mask_if_redacted(VisitReport.found, "said-")
     query = select(SiteVisit, Person.public_name, VisitReport, VisitCancelled, leader, findings).join(
@@ -128,21 +123,17 @@ def _load_visit_details(visits: dict[int, Visit]) -> None:
 
 
 def _select_sign_ups(ids: Sequence[int]) -> Any:
-    """Build the query for the people currently signed up for the given site visits."""
     query = select(VisitJoin.visit_id, VisitJoin.person_id, Person.public_name)
     query = query.join(Person, Person.id == VisitJoin.person_id)
     return query.where(VisitJoin.visit_id.in_(ids), VisitJoin.left_at.is_(None)).order_by(VisitJoin.id)
 
 
 def may_plan(by: Actor, proposal: Proposal) -> bool:
-    """Return whether `by` may manage a proposal's site visits: its author, a community worker, officer or
-    moderator.
-    """
+    """The author, a community worker, an officer or the moderator may manage site visits."""
     return authorship.is_author(by, proposal) or by.holds(rules.PLANNERS, proposal.path)
 
 
 def visit(token: str) -> tuple[SiteVisit, Proposal]:
-    """Return the site visit with this URL token and its proposal. Raises `Refused` (404) if there is none."""
     query = select(SiteVisit, Proposal).join(Proposal, Proposal.id == SiteVisit.proposal_id)
     row = require_found(db.session.execute(query.where(SiteVisit.token == token)).first(), rules.NO_VISIT)
     return row[0], row[1]
@@ -168,18 +159,15 @@ def coming(visit_id: int) -> dict[int, str]:
 
 
 def joined(visit_id: int, person_id: int) -> VisitJoin | None:
-    """Return a person's active sign-up for a site visit, or None."""
     query = select(VisitJoin).where(VisitJoin.visit_id == visit_id, VisitJoin.person_id == person_id)
     return db.session.scalar(query.where(VisitJoin.left_at.is_(None)))
 
 
 def _is_open() -> ColumnElement[bool]:
-    """Return the SQL condition for site visits that are neither reported nor cancelled."""
     reported = exists().where(VisitReport.visit_id == SiteVisit.id).correlate(SiteVisit)
     cancelled = exists().where(VisitCancelled.visit_id == SiteVisit.id).correlate(SiteVisit)
     return ~reported & ~cancelled
 
 
 def open_visits() -> ColumnElement[bool]:
-    """Build the SQL condition that a `SiteVisit` is neither reported nor cancelled."""
     return _is_open()

@@ -44,7 +44,6 @@ def _build_visits_url(code: str) -> str:
 @bp.get("/proposals/<code>/visits")
 @allow("deliberation.read")
 def visits(code: str) -> str:
-    """Show a proposal's site visits, with their participants and findings."""
     actor = get_actor_or_none()
     proposal_page = proposal_page_queries.load_proposal_page(code)
     proposal = proposal_page.proposal
@@ -70,14 +69,12 @@ def visits(code: str) -> str:
 @bp.get("/proposals/<code>/visits/new")
 @allow("deliberation.plan_visit")
 def new_visit(code: str) -> ResponseReturnValue:
-    """Show the form for planning a site visit."""
     return _render_plan_page(code, PlanForm())
 
 
 @bp.post("/proposals/<code>/visits/new")
 @allow("deliberation.plan_visit")
 def plan_visit(code: str) -> ResponseReturnValue:
-    """Announce a site visit from the submitted form."""
     form = PlanForm()
     proposal = proposal_queries.by_code(code)
 
@@ -95,7 +92,6 @@ def plan_visit(code: str) -> ResponseReturnValue:
 
 
 def _render_plan_page(code: str, form: PlanForm, extra: Any = ()) -> str:
-    """Render the form for planning a site visit; raises `Refused` unless the user may plan one."""
     proposal_page = proposal_page_queries.load_proposal_page(code)
     require(queries.may_plan(get_actor(), proposal_page.proposal), site_visit_rules.NOT_PLANNER)
     return render_template(
@@ -112,14 +108,12 @@ def _render_plan_page(code: str, form: PlanForm, extra: Any = ()) -> str:
 @bp.get("/visits/<token>/join")
 @allow("deliberation.join_visit")
 def joining_visit(token: str) -> ResponseReturnValue:
-    """Show the form with which a community worker signs a resident up for a site visit."""
     return _render_join_page(token, JoinForm())
 
 
 @bp.post("/visits/<token>/join")
 @allow("deliberation.join_visit")
 def join_visit(token: str) -> ResponseReturnValue:
-    """Sign the current user, or a resident assisted by a community worker, up for a site visit."""
     (visit, proposal) = queries.visit(token)
     form = JoinForm()
     if "resident" not in request.form:  # the list's button signs up the current user
@@ -146,7 +140,6 @@ def _render_join_page(token: str, form: JoinForm, extra: Any = ()) -> str:
 @bp.post("/visits/<token>/leave")
 @allow("deliberation.leave_visit")
 def leave_visit(token: str) -> ResponseReturnValue:
-    """Withdraw the current user's sign-up for a site visit."""
     visit, proposal = queries.visit(token)
     with begin_write() as at:
         actions.leave(get_actor(), visit, proposal, at)
@@ -156,14 +149,12 @@ def leave_visit(token: str) -> ResponseReturnValue:
 @bp.get("/visits/<token>/cancel")
 @allow("deliberation.cancel_visit")
 def cancelling_visit(token: str) -> ResponseReturnValue:
-    """Show the form for cancelling a site visit."""
     return _render_planner_page("deliberation/discussion/visits/visit_cancel.html", token, CancelForm())
 
 
 @bp.post("/visits/<token>/cancel")
 @allow("deliberation.cancel_visit")
 def cancel_visit(token: str) -> ResponseReturnValue:
-    """Cancel a site visit with the submitted reason."""
     forget_submissions()
     form = CancelForm()
     visit, proposal = queries.visit(token)
@@ -181,7 +172,6 @@ def cancel_visit(token: str) -> ResponseReturnValue:
 @bp.get("/visits/<token>/report")
 @allow("deliberation.report_visit")
 def reporting_visit(token: str) -> ResponseReturnValue:
-    """Show the form for a site visit's report."""
     visit, _ = queries.visit(token)
     return _render_planner_page(
         "deliberation/discussion/visits/visit_report.html", token, _build_report_form(visit)
@@ -211,12 +201,10 @@ def report_visit(token: str) -> ResponseReturnValue:
 
 
 def _build_report_form(visit: SiteVisit) -> ReportForm:
-    """Build the site visit report form, offering those who signed up as attendees."""
     return ReportForm(coming=queries.coming(visit.id))
 
 
 def _render_planner_page(template: str, token: str, form: Any, extra: Any = ()) -> str:
-    """Render a form page for a site visit; raises `Refused` unless the user may plan the proposal's visits."""
     visit, proposal = queries.visit(token)
     require(queries.may_plan(get_actor(), proposal), site_visit_rules.NOT_PLANNER)
     return _render_visit_page(template, visit, proposal, form, extra)

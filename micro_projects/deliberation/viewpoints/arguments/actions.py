@@ -28,10 +28,7 @@ from micro_projects.web.access import permit
 def write(
     by: Actor, proposal: Proposal, side: str, words: str, now: datetime, *, entry: RollEntry | None = None
 ) -> Argument:
-    """Add and return an argument for or against a proposal, under its author's public name.
-
-    A community worker passes a resident's roll `entry` to write it on their behalf.
-    """
+    """A community worker passes a resident's roll `entry` to write on their behalf."""
     permit(by, "argument.write", proposal.place_id, proposal.path)
     require(discussion_rules.may_speak(proposal.state), rules.NOT_DELIBERATING)
     resident_id = get_author_id(by, proposal, entry)
@@ -74,9 +71,7 @@ def _add_argument(
     comment: Comment | None,
     now: datetime,
 ) -> Argument:
-    """Validate, store, rank and return an argument for or against a proposal, newly written or taken from
-    `comment`.
-    """
+    """The argument is either newly written or taken from `comment`."""
     require(side in rules.SIDES, rules.UNKNOWN_SIDE)
     require(argument_text, rules.EMPTY)
     require(len(argument_text) <= rules.LONGEST, rules.TOO_LONG, most=rules.LONGEST)
@@ -122,10 +117,7 @@ def rate_argument(
     *,
     entry: RollEntry | None = None,
 ) -> None:
-    """Record whether a resident agrees with another person's argument `number`, and re-rank the arguments.
-
-    The rating can be changed while the proposal is under discussion.
-    """
+    """Rate another person's argument and re-rank; a rating can change while discussion lasts."""
     permit(by, "argument.mark", proposal.place_id, proposal.path)
     require(discussion_rules.may_speak(proposal.state), rules.NOT_DELIBERATING)
     resident_id = get_author_id(by, proposal, entry)

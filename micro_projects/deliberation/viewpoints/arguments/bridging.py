@@ -35,10 +35,7 @@ def score(marks: Iterable[Marks]) -> Fraction:
 
 
 def order(arguments: Mapping[int, Iterable[Marks]]) -> list[int]:
-    """Return argument keys by descending score, given their ratings per group.
-
-    Ties go to more ratings, then the older.
-    """
+    """Return the keys by descending score; ties go to more ratings, then to the older."""
     marks_by_argument = {number: tuple(marks) for number, marks in arguments.items()}
     return sorted(
         marks_by_argument,
@@ -51,7 +48,5 @@ def order(arguments: Mapping[int, Iterable[Marks]]) -> list[int]:
 
 
 def count_shown_per_side(on_each_side: Mapping[Side, int]) -> int:
-    """Return how many arguments to show on each side (for and against) of a proposal: as many as the smaller side
-    has, but from one to three.
-    """
+    """Show as many as the smaller side has, but from one to three."""
     return min(SHOWN, max(1, min(on_each_side.get(FOR, 0), on_each_side.get(AGAINST, 0))))

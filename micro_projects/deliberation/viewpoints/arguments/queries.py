@@ -37,7 +37,6 @@ class RankedArgument(NamedTuple):
 
 
 def _build_visible_filter() -> ColumnElement[bool]:
-    """Build the SQL condition that neither an argument nor the comment it quotes is hidden."""
     source = or_(
         Argument.comment_id.is_(None), Argument.comment_id.not_in(moderation_queries.hidden_ids("comment"))
     )
@@ -45,7 +44,6 @@ def _build_visible_filter() -> ColumnElement[bool]:
 
 
 def is_hidden(row: Argument) -> bool:
-    """Return whether moderation has hidden the argument or the comment it quotes."""
     return (
         db.session.scalar(select(Argument.id).where(Argument.id == row.id, _build_visible_filter())) is None
     )
@@ -57,9 +55,7 @@ def on_card(ids: Sequence[int]) -> set[int]:
 
 
 def hidden_words(ids: Sequence[int]) -> dict[int, list[str]]:
-    """Return the texts of hidden arguments quoted from comments, keyed by proposal id, so that notices can omit
-    them.
-    """
+    """Return hidden arguments quoted from comments, by proposal id, so that notices can omit them."""
     query = select(Argument).where(Argument.proposal_id.in_(ids))
     query = query.where(
         Argument.id.in_(moderation_queries.hidden_ids("argument")), Argument.comment_id.is_not(None)
@@ -87,10 +83,7 @@ def ranked(ids: Sequence[int], entry_id: int | None = None) -> list[RankedArgume
 
 
 def report_tokens(rows: Sequence[RankedArgument]) -> dict[int, str]:
-    """Return the token for reporting each argument, keyed by argument id.
-
-    A quoted argument uses its comment's token, so that both are hidden together.
-    """
+    """A quoted argument uses its comment's token, so that both are hidden together."""
     sources = {
         arg.id: ("comment", arg.comment_id) if arg.comment_id else ("argument", arg.id) for arg, *_ in rows
     }
@@ -124,9 +117,6 @@ def on_page(proposal_id: int) -> ProposalArguments:
 
 @built_once
 def _select_proposal_arguments(proposal_id: int) -> Executable:
-    """Build the query for a proposal's visible arguments in ranked order, with the code and question of its latest
-    viewpoint survey.
-    """
     newest = (
         select(Conversation.id)
         .where(Conversation.proposal_id == proposal_id)
@@ -148,7 +138,6 @@ def _select_proposal_arguments(proposal_id: int) -> Executable:
 
 
 def argument(proposal_id: int, number: int) -> Argument:
-    """Return a proposal's argument with this number. Raises `Refused` (404) if there is none."""
     query = select(Argument).where(Argument.proposal_id == proposal_id, Argument.number == number)
     return require_found(db.session.scalar(query), rules.NO_ARGUMENT)
 
@@ -166,9 +155,7 @@ def written_by(proposal_id: int, person_id: int) -> int:
 
 
 class ResidentGrouping(NamedTuple):
-    """The grouping used to rank arguments: its `basis`, each roll entry's group (`of`) and the set of groups
-    (`all`).
-    """
+    """The grouping that ranks arguments; `of` gives each roll entry's group, and `all` every group."""
 
     basis: str
     of: dict[int, object]
@@ -207,18 +194,13 @@ def _load_commenter_stances(proposal_id: int, place_id: int) -> dict[int, str]:
 
 
 def marks(proposal_id: int, grouped: ResidentGrouping) -> dict[int, list[Marks]]:
-    """Return each argument's ratings counted per group, keyed by argument id.
-
-    Raters without a group count as undecided when grouping by stance, and are otherwise ignored.
-    """
+    """Count ratings per group. Raters without one are undecided if grouping by stance, else ignored."""
     default_group = "undecided" if grouped.basis == "stance" else None
     order = sorted(grouped.all, key=str)
     group_of = {str(entry): group for entry, group in grouped.of.items()}.get
 
     def count_by_group(entries: str | None) -> Counter[object]:
-        """Count an argument's raters, given as space-separated roll entry ids, by the group each belongs to
-        (opinion group, stance or grid).
-        """
+        """The raters are given as space-separated roll entry ids."""
         return Counter(map(group_of, (entries or "").split(), repeat(default_group)))
 
     rater_ids = func.aggregate_strings(
@@ -232,9 +214,7 @@ def marks(proposal_id: int, grouped: ResidentGrouping) -> dict[int, list[Marks]]
 
 
 def _select_rating_aggregates(proposal_id: int, aggregate: FunctionElement[Any]) -> Select[int, Any, Any]:
-    """Build a query for each argument's id and the aggregate `aggregate` over its agreeing and its disagreeing
-    ratings.
-    """
+    """Select each argument's id with `aggregate` over its agreeing and its disagreeing ratings."""
     agreeing, disagreeing = (aggregate.filter(ArgumentMark.agrees.is_(agrees)) for agrees in (True, False))
     return (
         select(Argument.id, agreeing, disagreeing)
@@ -245,7 +225,6 @@ def _select_rating_aggregates(proposal_id: int, aggregate: FunctionElement[Any])
 
 
 def ranks(proposal_id: int) -> dict[int, ArgumentRank]:
-    """Return the rank rows of a proposal's arguments, keyed by argument id."""
     query = select(ArgumentRank).join(Argument, Argument.id == ArgumentRank.argument_id)
     return {
         row.argument_id: row for row in db.session.scalars(query.where(Argument.proposal_id == proposal_id))
@@ -263,7 +242,6 @@ def totals(proposal_id: int) -> dict[int, Marks]:
 
 
 def total(argument: Argument) -> Marks:
-    """Return how many residents agree and disagree with an argument."""
     query = _select_rating_aggregates(argument.proposal_id, func.count()).where(Argument.id == argument.id)
     return Marks(*db.session.execute(query).one()[1:])
 
@@ -295,10 +273,7 @@ class QuotableComment(NamedTuple):
 def pickable(
     proposal_id: int, author_id: int | None, limit: int = 30, after: str = ""
 ) -> list[QuotableComment]:
-    """Return a proposal's visible comments not yet quoted as arguments, newest first, optionally by one author.
-
-    `after` is the token of the last comment on the previous page.
-    """
+    """Return visible comments not yet quoted, newest first; `after` is the last page's final token."""
     quoted_ids = select(Argument.comment_id).where(
         Argument.proposal_id == proposal_id, Argument.comment_id.is_not(None)
     )

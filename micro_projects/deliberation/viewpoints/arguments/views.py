@@ -32,25 +32,21 @@ from micro_projects.web.transactions import begin_write
 
 
 def address(code: str) -> str:
-    """Return the URL of a proposal's arguments page."""
     return url_for("viewpoints.arguments", code=code)
 
 
 @bp.get("/proposals/<code>/arguments")
 @allow("viewpoint.read")
 def arguments(code: str) -> ResponseReturnValue:
-    """Show all of a proposal's arguments in rank order, with the form for adding one."""
     return _render_arguments_page(code, ArgumentForm())
 
 
 @bp.post("/proposals/<code>/arguments")
 @allow("argument.write")
 def write(code: str) -> ResponseReturnValue:
-    """Add the submitted argument to a proposal."""
     form = ArgumentForm()
 
     def add_argument(at: datetime) -> None:
-        """Add the submitted argument for or against the proposal."""
         proposal = proposal_queries.by_code(code)
         entry = resident(form.resident.data, proposal.place_id)
         actions.write(get_actor(), proposal, form.side.data, form.text.data, at, entry=entry)
@@ -65,7 +61,6 @@ def write(code: str) -> ResponseReturnValue:
 
 
 def _render_arguments_page(code: str, form: ArgumentForm, extra: Any = ()) -> str:
-    """Render a proposal's ranked arguments, the form for adding one and the comments the viewer may turn into one."""
     actor = get_actor_or_none()
     sheet = proposal_page_queries.load_proposal_page(code)
     proposal = sheet.proposal
@@ -100,7 +95,6 @@ def _render_arguments_page(code: str, form: ArgumentForm, extra: Any = ()) -> st
 @bp.post("/proposals/<code>/arguments/<int:number>/mark")
 @allow("argument.mark")
 def mark(code: str, number: int) -> ResponseReturnValue:
-    """Record the user's agreement or disagreement with an argument."""
     Form().validate()
     with begin_write() as at:
         proposal = proposal_queries.by_code(code)
@@ -114,14 +108,12 @@ def mark(code: str, number: int) -> ResponseReturnValue:
 @bp.get("/proposals/<code>/comments/<token>/argument")
 @allow("argument.pick")
 def picking(code: str, token: str) -> ResponseReturnValue:
-    """Show the form for quoting a comment as an argument."""
     return _render_quote_form(code, token, None)
 
 
 @bp.post("/proposals/<code>/comments/<token>/argument")
 @allow("argument.pick")
 def pick(code: str, token: str) -> ResponseReturnValue:
-    """Add the submitted passage of a comment to the proposal's arguments."""
     form = PickForm()
 
     def quote_comment(at: datetime) -> None:
@@ -139,7 +131,6 @@ def pick(code: str, token: str) -> ResponseReturnValue:
 
 
 def _render_quote_form(code: str, token: str, form: PickForm | None, extra: Any = ()) -> str:
-    """Render the form for turning a comment into an argument; only its author or a moderator may use it."""
     sheet = proposal_page_queries.load_proposal_page(code)
     actor = get_actor()
     proposal = sheet.proposal

@@ -86,9 +86,7 @@ def more_than_elsewhere(n: int, answers: int, other_n: int, other_answers: int) 
 
 
 def shared(table: Counts) -> list[ConsensusStatement]:
-    """Return the consensus statements, on which a clear majority of every group takes the same side, strongest
-    first.
-    """
+    """Return the statements on which every group clearly takes the same side, strongest first."""
     consensus = []
     for statement in range(table.shape[1]):
         answered = [int(table[group, statement].sum()) for group in range(len(table))]
@@ -110,10 +108,7 @@ def typical(table: Counts) -> list[list[TypicalStatement]]:
 
 
 def _find_typical_statements(table: Counts, group: int) -> list[TypicalStatement]:
-    """Return the statements that best distinguish a group from the others, agreements first.
-
-    If none is statistically significant, return the best candidate, if any.
-    """
+    """Put agreements first. If none is statistically significant, return the best candidate, if any."""
     others = table.sum(axis=0) - table[group]
     significant = []
     best = None
@@ -141,9 +136,7 @@ def _find_typical_statements(table: Counts, group: int) -> list[TypicalStatement
 
 
 def spread(table: Counts) -> list[float]:
-    """Return how divisive each survey statement is: the gap between the highest and lowest smoothed share of
-    agreement among the opinion groups.
-    """
+    """Divisiveness is the gap between the groups' highest and lowest smoothed share of agreement."""
     shares = (table[:, :, AGREED] + 1) / (table.sum(axis=2) + 2)
     return [float(x) for x in shares.max(axis=0) - shares.min(axis=0)] if len(table) else []
 
@@ -165,7 +158,5 @@ def mask_small_counts(row: list[int]) -> list[int | None]:
 
 
 def total(row: list[int]) -> int | None:
-    """Return the sum of a survey's per-group answer counts, or None if it is under five and so could identify
-    someone.
-    """
+    """Return None if the sum is under five, as that could identify someone."""
     return sum(row) if sum(row) >= FEWEST else None

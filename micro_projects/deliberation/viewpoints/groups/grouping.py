@@ -65,9 +65,7 @@ def find(matrix: Matrix, smallest: int = SMALLEST) -> Groups:
 
 
 def impute_missing(matrix: Matrix) -> Points:
-    """Return the answers as floats, dropping unanswered statements and filling other gaps with the statement's
-    mean.
-    """
+    """Drop unanswered statements, and fill other gaps with the statement's mean."""
     answered = matrix != MISSING
     answered_columns = answered.any(axis=0)
     values = matrix[:, answered_columns].astype(np.float64)
@@ -90,9 +88,7 @@ def components(values: Points, n: int = 2) -> Points:
 
 
 def cluster(points: Points) -> tuple[Labels, dict[int, float]]:
-    """Run k-means for k from 2 to 5; return the labels with the best silhouette (lowest k on a tie) and each k's
-    score.
-    """
+    """Try k from 2 to 5; return the labels with the best silhouette (lowest k on a tie) and all scores."""
     distinct = len(np.unique(points.round(9), axis=0))
     labels_by_k = {k: k_means(points, k) for k in range(2, min(MOST_GROUPS, distinct, len(points) - 1) + 1)}
     if not labels_by_k:

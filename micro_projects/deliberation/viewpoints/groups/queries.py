@@ -42,10 +42,7 @@ def load_open_answers(conversation_id: int) -> Answers:
 
 
 def load_answers_except_latest(conversation_id: int, few: int) -> Answers:
-    """Return an open survey's answer matrix without its `few` most recent participants.
-
-    The final result then always adds at least that many people, so comparing results exposes nobody.
-    """
+    """Omit the `few` latest participants, so that comparing with the final result exposes nobody."""
     answers = load_open_answers(conversation_id)  # read first, so that concurrent newcomers are left out too
     latest_people = (
         select(func.coalesce(AuditEntry.on_behalf_of, AuditEntry.person_id))
@@ -71,10 +68,7 @@ def load_closed_answers(conversation_id: int) -> Answers:
 
 
 def _build_answer_matrix(conversation_id: int, rows: Iterable[Sequence[Any]]) -> Answers:
-    """Build a survey's answer matrix (participants by statements) from (participant key, number, value) rows.
-
-    Hidden statements are dropped, but their respondents are not.
-    """
+    """Rows are participants and columns statements. Hidden statements are dropped, but not people."""
     import numpy as np
 
     from micro_projects.deliberation.viewpoints.groups.grouping import MISSING

@@ -21,9 +21,7 @@ ANSWER_CODES = ("agree", "disagree", "pass")
 
 @dataclass(frozen=True, slots=True)
 class Result:
-    """A grouping result: statement `numbers`, group `sizes`, the number `left_out` for too few answers, and the
-    counts.
-    """
+    """`numbers` are statements and `sizes` groups; `left_out` counts people with too few answers."""
 
     numbers: tuple[int, ...]
     sizes: tuple[int, ...]
@@ -32,7 +30,6 @@ class Result:
 
     @property
     def participants(self) -> int:
-        """Total number of participants, grouped or not."""
         return sum(self.sizes) + self.left_out
 
 
@@ -47,7 +44,6 @@ def compute_result(matrix: Matrix, numbers: Sequence[int]) -> tuple[Result, Labe
 
 
 def serialise(result: Result) -> str:
-    """Serialise a grouping result as canonical JSON for storage."""
     return canonical.dump(
         {
             "left_out": result.left_out,
@@ -59,7 +55,6 @@ def serialise(result: Result) -> str:
 
 
 def read(content: str) -> Result:
-    """Parse a grouping result from its stored JSON."""
     import numpy as np
 
     data = json.loads(content)
@@ -99,18 +94,14 @@ class ResultDisplay:
 
 
 def prepare_display(result: Result) -> ResultDisplay:
-    """Prepare a survey's opinion groups for display: consensus statements, each group's typical ones, and a table
-    of counts, most divisive first, with small counts suppressed.
-    """
+    """Put the most divisive statements first in the table, and suppress small counts."""
     table = result.table
     everybody = table.sum(axis=0)
 
     def build_share(
         statement: int, side: int, counts: Counts, others: Counts | None = None
     ) -> StatementShare:
-        """Build a survey results line: the share, in tenths, of `counts` that takes `side` (agree or disagree) on a
-        statement, and the same share among `others` if given.
-        """
+        """Give the share of `counts` that takes `side`, in tenths, and that of `others` if given."""
         tenths = rules.tenths(int(counts[statement, side]), int(counts[statement].sum()))
         other_tenths = (
             rules.tenths(int(others[statement, side]), int(others[statement].sum()))
@@ -120,9 +111,7 @@ def prepare_display(result: Result) -> ResultDisplay:
         return StatementShare(result.numbers[statement], SIDE_CODES[side], tenths, other_tenths)
 
     def has_enough_answers(statement: int, *tallies: Counts) -> bool:
-        """Return whether a survey statement has at least five answers in each of the given tallies, enough to show
-        without identifying anyone.
-        """
+        """Each tally needs at least five answers, so that showing it identifies nobody."""
         return all(counts[statement].sum() >= group_statistics.FEWEST for counts in tallies)
 
     divisiveness = group_statistics.spread(table)
@@ -148,7 +137,6 @@ def prepare_display(result: Result) -> ResultDisplay:
 
 
 def _build_statement_counts(result: Result, statement: int) -> StatementCounts:
-    """Build a statement's results row: counts of each answer per opinion group and in total."""
     by_answer = {
         answer: [int(n) for n in result.table[:, statement, index]]
         for index, answer in enumerate(ANSWER_CODES)
@@ -161,9 +149,7 @@ def _build_statement_counts(result: Result, statement: int) -> StatementCounts:
 
 
 def published(result: Result) -> dict[str, canonical.Value]:
-    """Return a result's group sizes and counts as log facts, with small counts suppressed; empty lists if too few
-    took part.
-    """
+    """Return log facts with small counts suppressed, and empty lists if too few took part."""
     too_few = rules.missing(result.participants) > 0 or sum(result.sizes) < group_statistics.FEWEST
     rows = [] if too_few else sorted(prepare_display(result).rows, key=lambda row: row.number)
     return {

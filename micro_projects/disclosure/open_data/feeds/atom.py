@@ -50,7 +50,6 @@ def _get_updated_time(data: Dataset, disclosure: Disclosure) -> datetime:
 
 
 def _append_entry(root: Xml.Element, data: Dataset, disclosure: Disclosure, updated: datetime) -> None:
-    """Append a notice to the Atom feed `root` as an entry element."""
     address = f"{data.where.base}/notices/{disclosure.facts['notice']}"
     entry = Xml.SubElement(root, "entry")
     _append_element(entry, "id", address)
@@ -63,12 +62,10 @@ def _append_entry(root: Xml.Element, data: Dataset, disclosure: Disclosure, upda
 
 
 def _append_element(parent: Xml.Element, name: str, text: str = "", **attributes: str) -> None:
-    """Append a child element with XML-safe text and these attributes."""
     Xml.SubElement(parent, name, attributes).text = _strip_invalid_xml_chars(text) or None
 
 
 def _strip_invalid_xml_chars(text: str) -> str:
-    """Return `text` without the characters that XML 1.0 forbids."""
     return "".join(
         char for char in text if char in "\t\n\r" or (ord(char) >= 0x20 and ord(char) not in (0xFFFE, 0xFFFF))
     )

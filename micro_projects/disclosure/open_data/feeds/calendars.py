@@ -38,7 +38,6 @@ Lines = Iterator[tuple[str, str]]
 
 
 def notices(data: Dataset) -> bytes:
-    """Return an iCalendar file with an all-day event spanning each notice period."""
     name = f"{data.where.name}公示期"  # zh only
     return _build_calendar(
         data, name, (list(_build_notice_event(data, disclosure)) for disclosure in notice_rows.posted(data))
@@ -68,7 +67,6 @@ def session(data: Dataset, code: str) -> bytes | None:
 
 
 def is_called(data: Dataset, code: str) -> bool:
-    """Return whether a session or forum with this code was ever announced."""
     return any(disclosure.about == code for disclosure in data.of("session.called", "forum.called"))
 
 
@@ -98,7 +96,6 @@ def _build_notice_event(data: Dataset, disclosure: Disclosure) -> Lines:
 
 
 def _build_meeting_event(data: Dataset, disclosure: Disclosure) -> Lines:
-    """Yield the iCalendar properties of the session or forum that `disclosure` announced."""
     kind = disclosure.kind.partition(".")[0]
     updates = [update for update in data.of(*TOLD_BY[kind]) if update.about == disclosure.about]
     last = updates[-1]
@@ -157,12 +154,10 @@ def _build_version(data: Dataset, created_at: datetime, updated_at: datetime, up
 
 
 def _build_uid(data: Dataset, code: str) -> str:
-    """Return an event's iCalendar UID, made from its code and the site's host name."""
     return f"{code}@{urlsplit(data.where.base).hostname}"
 
 
 def _build_calendar(data: Dataset, name: str, events: Iterator[list[tuple[str, str]]]) -> bytes:
-    """Return an iCalendar file called `name` with the non-empty `events`."""
     lines = [
         ("BEGIN", "VCALENDAR"),
         ("VERSION", "2.0"),
@@ -181,12 +176,10 @@ def _build_calendar(data: Dataset, name: str, events: Iterator[list[tuple[str, s
 
 
 def _format_utc(at: datetime) -> str:
-    """Format a time as an iCalendar UTC timestamp."""
     return f"{at.astimezone(UTC):%Y%m%dT%H%M%SZ}"
 
 
 def _escape_text(value: str) -> str:
-    """Escape text for an iCalendar property value."""
     return value.translate(_ESCAPES)
 
 

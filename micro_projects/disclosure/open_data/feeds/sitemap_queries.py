@@ -21,10 +21,7 @@ PAGES = ("proposal", "project", "session", "round")
 
 
 def parts() -> dict[str, int]:
-    """Return the number of sitemap files for each kind of page (`subjects`, `notices`, `disclosures-<log>`).
-
-    Each file covers a fixed range of ids.
-    """
+    """Return the number of sitemap files per kind of page; each covers a fixed range of ids."""
     notices = db.session.scalar(select(func.max(Notice.id))) or 0
     subjects = db.session.scalar(select(func.max(SubjectRow.id))) or 0
     counts = {"subjects": subjects // PART + 1, "notices": notices // PART + 1}
@@ -43,10 +40,7 @@ def list_nonempty_parts() -> list[str]:
 
 
 def _select_first_id_per_part(key: InstrumentedAttribute[int]) -> Select[int]:
-    """Return a recursive query for the lowest value of the id column `key` in each non-empty id range.
-
-    Each range is one sitemap file.
-    """
+    """Select the lowest `key` in each non-empty id range; each range is one sitemap file."""
     first_ids = select(func.min(key).label("first")).cte(recursive=True)
     beyond = select(func.min(key)).where(key >= (first_ids.c.first // PART + 1) * PART)
     first_ids = first_ids.union_all(select(beyond.scalar_subquery()).where(first_ids.c.first.is_not(None)))

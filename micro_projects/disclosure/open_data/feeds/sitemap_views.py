@@ -30,7 +30,6 @@ SUBJECTS = {
 @bp.get("/sitemap.xml")
 @allow("open_data.read")
 def sitemap() -> ResponseReturnValue:
-    """Serve the sitemap index."""
     names = ["pages", *sitemap_queries.list_nonempty_parts()]
     return _build_xml_response(
         "sitemapindex", "sitemap", [(url_for("open_data.sitemap_part", name=name), None) for name in names]
@@ -52,7 +51,6 @@ def sitemap_part(name: str) -> ResponseReturnValue:
 
 
 def _list_general_urls() -> Iterable[Address]:
-    """Yield the sitemap URLs of the general, community and cycle pages."""
     yield url_for("front.home"), None
     yield url_for("open_data.index"), None
     yield url_for("open_data.dictionary"), None
@@ -82,7 +80,6 @@ def _list_part_urls(kind: str, part: int) -> Iterable[Address]:
 
 
 def _build_xml_response(root_name: str, element_name: str, addresses: Iterable[Address]) -> Response:
-    """Return a cacheable sitemap XML response with one `element_name` element per URL."""
     base: str = current_app.extensions["settings"].base_url.rstrip("/")
     root = Xml.Element(root_name, {"xmlns": NAMESPACE})
     for address, at in addresses:

@@ -13,45 +13,38 @@ from micro_projects.web.access import allow
 @bp.get("/c/<place>/notices.atom")
 @allow("open_data.read")
 def notices_feed(place: str) -> ResponseReturnValue:
-    """Serve the Atom feed of an area's notices."""
     return _serve_feed(place, "notices.atom")
 
 
 @bp.get("/c/<place>/notices.ics")
 @allow("open_data.read")
 def notices_calendar(place: str) -> ResponseReturnValue:
-    """Serve an area's notice periods as iCalendar."""
     return _serve_feed(place, "notices.ics")
 
 
 @bp.get("/c/<place>/sessions.ics")
 @allow("open_data.read")
 def sessions_calendar(place: str) -> ResponseReturnValue:
-    """Serve an area's council sessions, forums and activities as iCalendar."""
     return _serve_feed(place, "sessions.ics")
 
 
 @bp.get("/sessions/<code>.ics")
 @allow("open_data.read")
 def session_calendar(code: str) -> ResponseReturnValue:
-    """Serve one council session as iCalendar."""
     return _serve_meeting_calendar(code)
 
 
 @bp.get("/forums/<code>.ics")
 @allow("open_data.read")
 def forum_calendar(code: str) -> ResponseReturnValue:
-    """Serve one forum as iCalendar."""
     return _serve_meeting_calendar(code)
 
 
 def _serve_meeting_calendar(code: str) -> ResponseReturnValue:
-    """Return the iCalendar response for the session or forum with this code."""
     file = cache.meeting(place_queries.place("-".join(code.split("-")[:-2])), code)
     return responses.file_response(file.body, file.sha256, file.at, f"{code}.ics")
 
 
 def _serve_feed(place: str, name: str) -> ResponseReturnValue:
-    """Return the response for an area's feed or calendar file `name`."""
     file = cache.feed(place_queries.place(place), name)
     return responses.file_response(file.body, file.sha256, file.at, name)

@@ -30,12 +30,10 @@ def ocid(code: str, prefix: str = "") -> str:
 
 
 def project_id(code: str, prefix: str = "") -> str:
-    """Return a project's OC4IDS identifier."""
     return f"{prefix or OC4IDS_PREFIX}-{code}"
 
 
 def release_id(told: Disclosure, prefix: str = "") -> str:
-    """Return the id of the OCDS release made from a log entry."""
     return f"{ocid(told.about, prefix)}-{told.id}"
 
 
@@ -60,7 +58,6 @@ def office(where: DatasetScope) -> Json:
 
 
 def office_party(where: DatasetScope) -> Json:
-    """Return the OCDS party object for the sub-district office."""
     return {
         **office(where),
         "identifier": {"scheme": OFFICES, "id": where.office, "legalName": where.office_name},
@@ -74,13 +71,11 @@ def _get_scheme(code: str) -> str:
 
 
 def contractor_reference(told: dict[str, str]) -> Json:
-    """Return an OCDS organisation reference to a contractor, given its credit code and name."""
     code = told["credit_code"]
     return {"id": f"{_get_scheme(code)}-{code}", "name": told.get("name") or code}
 
 
 def contractor_party(told: dict[str, str], *roles: str) -> Json:
-    """Return the OCDS party object for a contractor with these roles."""
     reference = contractor_reference(told)
     identifier = {
         "scheme": _get_scheme(told["credit_code"]),
@@ -91,10 +86,7 @@ def contractor_party(told: dict[str, str], *roles: str) -> Json:
 
 
 def budget(where: DatasetScope, life: ProjectHistory, role: str) -> tuple[int, list[Json], list[Json]]:
-    """Return a project's total budget in fen, its breakdown by source, and the funders as parties with `role`.
-
-    Both lists are empty if the project has only public money.
-    """
+    """Return the total in fen, its sources and the funders; both lists are empty if all is public."""
     total_fen = life.public_fen + life.contributed_fen
     if not life.contributions:
         return total_fen, [], []
@@ -123,7 +115,6 @@ def transaction(where: DatasetScope, made: Transaction) -> Json:
 
 
 def page(where: DatasetScope, told: Disclosure) -> str:
-    """Return the URL of a log entry's page."""
     return f"{where.base}/disclosures/{told.log}/{told.index}"
 
 

@@ -17,7 +17,6 @@ Maker = Callable[[DatasetScope, ProjectHistory, Disclosure], Json | None]
 
 
 def _build_contract_release(scope: DatasetScope, history: ProjectHistory, entry: Disclosure) -> Json | None:
-    """Return the OCDS release for a contract's signing, or None if the log entry `entry` signed none."""
     signed_contract = history.contract
     if signed_contract is None or signed_contract.seen is not entry:
         return None
@@ -67,7 +66,6 @@ def _build_contract_release(scope: DatasetScope, history: ProjectHistory, entry:
 
 
 def _build_contract_reference(history: ProjectHistory, contract: Contract) -> Json:
-    """Return the OCDS contract and award ids that identify a contract in a release."""
     return {
         "id": building_blocks.contract_id(history, contract),
         "awardID": building_blocks.award_id(history, contract.award),
@@ -77,9 +75,7 @@ def _build_contract_reference(history: ProjectHistory, contract: Contract) -> Js
 def _build_transaction_release(
     scope: DatasetScope, history: ProjectHistory, entry: Disclosure
 ) -> Json | None:
-    """Return the OCDS release for a payment, reversal or reclaim, or None if the log entry `entry` made no contract
-    transaction.
-    """
+    """Cover a payment, reversal or reclaim; return None if `entry` made no contract transaction."""
     latest = history.transactions[-1] if history.transactions else None
     if latest is None or latest.seen is not entry or latest.contract is None:
         return None
@@ -98,7 +94,6 @@ def _build_transaction_release(
 def _build_milestone_met_release(
     scope: DatasetScope, history: ProjectHistory, entry: Disclosure
 ) -> Json | None:
-    """Return the OCDS release that marks a milestone as met, or None if it is unknown."""
     contract = history.contract
     number = entry.facts.get("milestone")
     if contract is None or number is None:
@@ -115,7 +110,6 @@ def _build_milestone_met_release(
 def _build_milestone_rejected_release(
     scope: DatasetScope, history: ProjectHistory, entry: Disclosure
 ) -> Json | None:
-    """Return the OCDS release that marks a rejected milestone as not met, or None if it is unknown."""
     contract = history.contract
     number = entry.facts.get("milestone")
     if contract is None or number is None:
@@ -125,15 +119,12 @@ def _build_milestone_rejected_release(
 
 
 def _build_progress_release(history: ProjectHistory, contract: Contract, implementation: Json) -> Json:
-    """Return an OCDS `implementationUpdate` release for a contract."""
     contract_update = _build_contract_reference(history, contract) | {"implementation": implementation}
     return {"tag": ["implementationUpdate"], "contracts": [contract_update]}
 
 
 def amendment(where: DatasetScope, life: ProjectHistory, told: Disclosure) -> Json | None:
-    """Return the OCDS amendment release for a variation or resumption of the running contract, or None if the log
-    entry `told` is neither.
-    """
+    """Return the release for a variation or resumption, or None if the entry `told` is neither."""
     contract = life.running
     change = contract.changes[-1] if contract and contract.changes else None
     if contract is None or change is None or change.seen is not told:
@@ -163,7 +154,6 @@ def amendment(where: DatasetScope, life: ProjectHistory, told: Disclosure) -> Js
 
 
 def _build_acceptance_release(scope: DatasetScope, history: ProjectHistory, entry: Disclosure) -> Json | None:
-    """Return the OCDS release that adds a completion certificate, or None if there is no contract."""
     if history.contract is None:
         return None
     certificate = building_blocks.document(
@@ -175,10 +165,7 @@ def _build_acceptance_release(scope: DatasetScope, history: ProjectHistory, entr
 def _build_stage_change_release(
     scope: DatasetScope, history: ProjectHistory, entry: Disclosure
 ) -> Json | None:
-    """Return the release for a stage change that voids an acceptance or ends a contract, or None.
-
-    OCDS cannot remove documents, so voided acceptance notices lose their type and state the reason.
-    """
+    """OCDS cannot remove documents, so voided acceptance notices lose their type and state why."""
     if history.contract is None or not (history.undoes and voids_acceptance(entry)):
         return ended(scope, history, entry)
     recent_entries = takewhile(lambda earlier: not voids_acceptance(earlier), reversed(history.seen[:-1]))
@@ -195,9 +182,7 @@ def _build_stage_change_release(
 
 
 def ended(where: DatasetScope, life: ProjectHistory, told: Disclosure) -> Json | None:
-    """Return the OCDS release for a contract's completion, replacement or termination; None if the log entry `told`
-    ended none.
-    """
+    """Return the release for a contract's completion, replacement or termination, or None."""
     ended_contract = next((candidate for candidate in life.contracts if candidate.ended is told), None)
     if ended_contract is None:
         return None

@@ -32,7 +32,6 @@ def compiled(releases: Sequence[Json]) -> Json:
 
 
 def _merge_into(old: Json, new: Json) -> None:
-    """Merge `new` into `old` in place, by the OCDS rules."""
     for name, value in new.items():
         if value is None:
             old.pop(name, None)
@@ -54,7 +53,6 @@ def _is_merged_by_id(name: str, value: object) -> bool:
 
 
 def _merge_lists_by_id(old: list[Json], new: list[Json]) -> list[Json]:
-    """Merge two lists of objects by `id` and return the result."""
     by_id = {item["id"]: item for item in old}
     for item in new:
         _merge_into(by_id.setdefault(item["id"], {}), item)

@@ -58,7 +58,6 @@ def projects(data: Dataset) -> bytes | None:
 
 
 def _build_project(data: Dataset, history: ProjectHistory) -> Json:
-    """Return the OC4IDS object for one project."""
     text = data.texts.get(history.code, {})
     scope = data.where
     assert history.approved is not None
@@ -112,7 +111,6 @@ def _build_implementation_period(history: ProjectHistory) -> Json | None:
 
 
 def _build_parties(data: Dataset, history: ProjectHistory) -> list[Json]:
-    """Return a project's OC4IDS parties: the sub-district office, contractors and funders."""
     _, _, funders = building_blocks.budget(data.where, history, "sourceParty")
     roles = ["publicAuthority", "buyer", "procuringEntity", "payer", *(["sourceParty"] if funders else [])]
     office = building_blocks.office_party(data.where) | {"roles": roles}
@@ -140,7 +138,6 @@ def _build_parties(data: Dataset, history: ProjectHistory) -> list[Json]:
 
 
 def _build_completion(data: Dataset, history: ProjectHistory) -> Json | None:
-    """Return a project's OC4IDS completion details, or None if it has not been accepted."""
     if history.acceptance is None:
         return None
     entry = history.acceptance
@@ -186,7 +183,6 @@ def _build_contracting_process(data: Dataset, history: ProjectHistory) -> Json:
 
 
 def _build_process_summary(data: Dataset, history: ProjectHistory) -> Json:
-    """Return the OC4IDS summary of a project's tender, contract, payments and milestones."""
     contract = history.contract
     nature = NATURE.get(history.kind)
     summary = {
@@ -247,7 +243,6 @@ def _get_contracting_status(history: ProjectHistory) -> str:
 
 
 def _build_tender(data: Dataset, history: ProjectHistory) -> Json | None:
-    """Return the OC4IDS tender details of a project's latest invitation to quote, or None."""
     if not history.invitations:
         return None
     invitation = history.invitations[-1]
@@ -294,7 +289,6 @@ def _build_modifications(contract: Contract, ocds_prefix: str) -> list[Json]:
 
 
 def _build_milestone(history: ProjectHistory, milestone: Milestone) -> Json:
-    """Return a contract milestone as an OC4IDS object."""
     plan = milestone.plan
     verified = milestone.verified
     return _drop_empty_values(

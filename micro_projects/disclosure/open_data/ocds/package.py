@@ -24,7 +24,6 @@ SOURCES = (
 
 
 def head(uri: str, base: str, publisher: str, newest: datetime) -> dict[str, Any]:
-    """Return the metadata fields of an OCDS package."""
     return {
         "uri": uri,
         "version": "1.1",
@@ -37,7 +36,6 @@ def head(uri: str, base: str, publisher: str, newest: datetime) -> dict[str, Any
 
 
 def _build_package_metadata(data: Dataset, name: str) -> dict[str, Any]:
-    """Return the OCDS package metadata for a cycle's file `name`."""
     scope = data.where
     return head(f"{scope.folder}/{name}", scope.base, scope.office_name, data.newest)
 

@@ -66,7 +66,6 @@ def _list_parties(scope: DatasetScope, *other_parties: Json) -> list[Json]:
 
 
 def _build_planning_release(scope: DatasetScope, history: ProjectHistory, entry: Disclosure) -> Json | None:
-    """Return the OCDS release stating a project's budget, or None if the amount is unknown."""
     if history.approved_fen is None:
         return None
     total_fen, lines, funders = building_blocks.budget(scope, history, "funder")
@@ -99,7 +98,6 @@ def _build_import_release(scope: DatasetScope, history: ProjectHistory, entry: D
 
 
 def _build_tender_release(scope: DatasetScope, history: ProjectHistory, entry: Disclosure) -> Json | None:
-    """Return the OCDS release for an invitation to quote, or None if its facts are unavailable."""
     invitation = history.invitations[-1]
     facts = entry.facts
     if "opens_at" not in facts:
@@ -131,12 +129,10 @@ def _build_tender_release(scope: DatasetScope, history: ProjectHistory, entry: D
 
 
 def _drop_empty_values(value: Json) -> Json:
-    """Return the dict without its None and empty string values."""
     return {name: item for name, item in value.items() if item not in (None, "")}
 
 
 def _build_bids_release(scope: DatasetScope, history: ProjectHistory, entry: Disclosure) -> Json:
-    """Return the OCDS release that lists the bids when quotations are opened."""
     quotations = history.invitations[-1].quotations if history.invitations else []
     bidders = [_get_bidder(quotation) for quotation in quotations]
     bids = [
@@ -175,7 +171,6 @@ def _build_bids_release(scope: DatasetScope, history: ProjectHistory, entry: Dis
 def _build_external_tender_release(
     scope: DatasetScope, history: ProjectHistory, entry: Disclosure
 ) -> Json | None:
-    """Return the OCDS release for a procurement held elsewhere, or None if its facts are unavailable."""
     invitation = history.invitations[-1]
     if not invitation.quotations:
         return None
@@ -192,7 +187,6 @@ def _build_external_tender_release(
 
 
 def _get_bidder(quotation: Json) -> dict[str, str]:
-    """Return the credit code and name of a quotation's bidder."""
     return {"credit_code": quotation["contractor"], "name": quotation.get("name", "")}
 
 
@@ -266,7 +260,6 @@ def _build_award_activation(scope: DatasetScope, history: ProjectHistory, entry:
 
 
 def _build_award_cancellation(scope: DatasetScope, history: ProjectHistory, entry: Disclosure) -> Json | None:
-    """Return the OCDS release that cancels an award, or None if the log entry `entry` cancelled none."""
     cancelled = next((candidate for candidate in history.awards if candidate.cancelled is entry), None)
     if cancelled is None:
         return None
@@ -283,9 +276,7 @@ def _build_award_cancellation(scope: DatasetScope, history: ProjectHistory, entr
 def _build_termination_release(
     scope: DatasetScope, history: ProjectHistory, entry: Disclosure
 ) -> Json | None:
-    """Return the OCDS release for a project's termination: it ends the running contract, or else cancels the award
-    and tender.
-    """
+    """Termination ends the running contract, or else cancels the award and tender."""
     ended = contract_releases.ended(scope, history, entry)
     return ended or _combine_releases(
         _build_award_cancellation(scope, history, entry), _build_tender_cancellation(scope, history, entry)
@@ -293,9 +284,7 @@ def _build_termination_release(
 
 
 def _build_reversal_release(scope: DatasetScope, history: ProjectHistory, entry: Disclosure) -> Json | None:
-    """Return the OCDS release for a reversed ledger entry: a budget update for a contribution, otherwise a
-    transaction. None if neither applies.
-    """
+    """A reversed contribution is a budget update, anything else a transaction; None if neither."""
     if any(posting["from"] == "committed" for posting in entry.facts.get("postings", ())):
         return _build_planning_release(scope, history, entry)
     return contract_releases.MAKERS["money.reclaim"](scope, history, entry)
@@ -332,5 +321,4 @@ def iter_by_project(data: Dataset) -> Iterator[tuple[str, list[Json]]]:
 
 
 def _format_invitation_title(code: str, number: int) -> str:
-    """Return the Chinese title of a project's `number`th invitation to quote."""
     return f"{code} 第{number}次报价邀请"  # zh only

@@ -30,7 +30,6 @@ def restored(cell: str) -> str:
 
 
 def _needs_escaping(cell: str) -> bool:
-    """Return whether a CSV cell starts with a formula character, line break or apostrophe and so needs escaping."""
     if not cell:
         return False
     if cell[0] == MARK or cell[0] in _BREAKS:

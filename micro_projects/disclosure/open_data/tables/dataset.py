@@ -94,18 +94,12 @@ class Dataset:
 
     @property
     def undoes(self) -> bool:
-        """Return whether the open data export takes account of steps that were later undone or postponed.
-
-        False only when a compatibility flag reproduces the files of an older release.
-        """
+        """Undone and postponed steps count, unless a flag reproduces the files of an older release."""
         return self.exact and not (self.only_counted or self.with_advances or self.undone_stands)
 
     @property
     def exact(self) -> bool:
-        """Return whether the open data export takes account of moved due dates, supplements and redacted facts.
-
-        False only when a compatibility flag reproduces the files of an older release.
-        """
+        """Moved due dates, supplements and redactions count, unless an older release is reproduced."""
         return not (self.earlier or self.firms_mixed or self.rough)
 
     @cached_property
@@ -170,23 +164,18 @@ class Dataset:
 
     @cached_property
     def _money_left(self) -> frozenset[tuple[str, datetime]]:
-        """Return the (project code, time) of each log entry recording the money left over when a contractor was
-        replaced.
-        """
+        """Return (project code, time) wherever money was left over when a contractor was replaced."""
         return frozenset(
             (entry.about, entry.at) for entry in self.of("money.replace") if not follows_replacement(entry)
         )
 
     @cached_property
     def _titles(self) -> dict[str, str]:
-        """Return proposal titles by code from log entry summaries, as a fallback for proposals whose text is in no
-        notice.
-        """
+        """Titles from log summaries are the fallback for proposals whose text is in no notice."""
         return {entry.about: entry.named["title"] for entry in reversed(self.told) if "title" in entry.named}
 
     @cached_property
     def _by_notice(self) -> dict[str, list[Disclosure]]:
-        """Return the entries that mention a notice, grouped by its code."""
         entries_by_notice: dict[str, list[Disclosure]] = {}
         for entry in self.told:
             if "notice" in entry.facts:
@@ -199,7 +188,6 @@ class Dataset:
 
     @cached_property
     def _by_kind(self) -> dict[str, list[int]]:
-        """Return an index of the dataset's log entries: their list positions, grouped by entry kind."""
         positions: dict[str, list[int]] = {}
         for position, entry in enumerate(self.told):
             positions.setdefault(entry.kind, []).append(position)
@@ -216,7 +204,5 @@ class Dataset:
         return {}
 
     def is_mine(self, code: str) -> bool:
-        """Return whether records about the subject `code` belong in the open data files: always, unless the dataset
-        is limited to one project with another code.
-        """
+        """Every subject belongs in the files, unless the dataset is limited to another project."""
         return not self.only or code == self.only

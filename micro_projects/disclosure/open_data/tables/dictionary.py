@@ -47,7 +47,6 @@ class Table:
 
     @property
     def names(self) -> list[str]:
-        """Return the table's column names in order."""
         return [column.name for column in self.columns]
 
     def drop_paper_columns(self) -> Table:
@@ -59,7 +58,6 @@ class Table:
 
 
 def _load_table_definitions() -> dict[str, Table]:
-    """Load the table definitions from `dictionary.toml`, by name."""
     with FILE.open("rb") as file:
         definitions = tomllib.load(file)
     return {

@@ -14,7 +14,6 @@ HEADINGS = ("table", "column", "type", "unit", "meaning_zh", "meaning_en", "sour
 
 
 def as_csv() -> bytes:
-    """Return the data dictionary as CSV, one row per table column."""
     out = io.StringIO(newline="")
     writer = csv.writer(out, lineterminator="\r\n")
     writer.writerow(HEADINGS)
@@ -26,7 +25,6 @@ def as_csv() -> bytes:
 
 
 def as_object() -> bytes:
-    """Return the data dictionary as JSON, one object per table."""
     return as_json(
         {
             "license": LICENCE.url,

@@ -146,10 +146,7 @@ _CLOSES = ("round.extended", "round.opened")
 
 
 def _build_result_columns(data: Dataset, code: str, round_entries: dict[str, Disclosure]) -> Row:
-    """Return a voting round's turnout and result as open data columns; empty if it has not closed.
-
-    `round_entries` holds its log entries by kind.
-    """
+    """The columns are empty until the round closes; `round_entries` holds its log entries by kind."""
     if "round.closed" not in round_entries:
         return {}
     row = {
@@ -194,7 +191,6 @@ def results(data: Dataset) -> Iterator[Row]:
 
 
 def overdue(data: Dataset) -> Iterator[Row]:
-    """Yield one table row per log entry that reports a missed deadline."""
     suffixes = ("overdue", "keepers_late") if data.undoes else ("overdue",)
     for entry in data.told:
         if entry.kind.endswith(suffixes) and data.is_mine(entry.about):
@@ -246,7 +242,6 @@ def findings(data: Dataset) -> Iterator[Row]:
 
 
 def disclosures(data: Dataset) -> Iterator[Row]:
-    """Yield one table row per log entry in the dataset."""
     for entry in data.told:
         if data.is_mine(entry.about):
             yield {

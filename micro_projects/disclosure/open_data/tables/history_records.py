@@ -34,9 +34,7 @@ READ_LATER = ("project.rectified", "project.account_drafted")
 
 
 def voids_acceptance(told: Disclosure) -> bool:
-    """Return whether a log entry records that an upheld objection voided a project's acceptance, sending it back to
-    inspection or rectification.
-    """
+    """An upheld objection voids an acceptance, returning it to inspection or rectification."""
     return told.kind == "project.moved" and told.facts.get("became") in ("acceptance", "rectifying")
 
 
@@ -58,7 +56,6 @@ class Invitation:
 
     @property
     def quotations(self) -> list[dict[str, Any]]:
-        """Return the quotations received, or an empty list if they have not been opened."""
         return list(self.opened.facts.get("quotations", ())) if self.opened else []
 
 
@@ -74,8 +71,6 @@ class Contribution:
 
 @dataclass(slots=True)
 class Award:
-    """A contract award published in an E1 notice."""
-
     number: int
     seen: Disclosure
     fen: int
@@ -88,8 +83,6 @@ class Award:
 
 @dataclass(slots=True)
 class Milestone:
-    """A contract milestone and its progress."""
-
     number: int
     plan: dict[str, Any]
     verified: Disclosure | None = None
@@ -121,8 +114,6 @@ class Change:
 
 @dataclass(slots=True)
 class Contract:
-    """A signed contract with its milestones and changes."""
-
     number: int
     seen: Disclosure
     award: int
@@ -200,8 +191,6 @@ class Transaction:
 
 @dataclass(slots=True)
 class Variation:
-    """A contract variation, from proposal to outcome."""
-
     number: int
     seen: Disclosure
     state: str = "proposed"

@@ -24,7 +24,6 @@ _ABOUT_NOTICES = (
 
 
 def notices(data: Dataset) -> Iterator[Row]:
-    """Yield one table row per notice, oldest first."""
     replaced = {(entry.log, entry.supersedes) for entry in posted(data) if "paper_number" in entry.facts}
     for entry in posted(data):
         code = entry.facts["notice"]
@@ -72,7 +71,6 @@ def _find_letter_box_check(data: Dataset, code: str) -> Disclosure | None:
 
 
 def posted(data: Dataset) -> list[Disclosure]:
-    """Return the dataset's entries that are public notices, oldest first."""
     return [event for event in data.told if is_notice(event) and data.is_mine(event.about)]
 
 
@@ -91,7 +89,6 @@ def ends_at(data: Dataset, told: Disclosure) -> str | None:
 
 
 def extensions_and_releases(data: Dataset, told: Disclosure) -> list[Disclosure]:
-    """Return the entries that extended or released a notice."""
     return data.of_notice(told.facts["notice"], "notice.extended", "notice.released")
 
 

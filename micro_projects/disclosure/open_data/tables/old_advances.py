@@ -84,7 +84,6 @@ def split_debts(history: ContractHistory) -> tuple[int, int]:
 
 
 def _was_replaced(contract: Contract) -> bool:
-    """Return whether a contract ended because its contractor was replaced."""
     return contract.ended is not None and contract.ended.kind == "money.replace"
 
 

@@ -28,8 +28,6 @@ from micro_projects.disclosure.open_data.tables.paper_records import PaperRecord
 
 @dataclass
 class ProjectHistory:
-    """The state of one project, built up from its log entries."""
-
     code: str
     title: str = ""
     kind: str = ""
@@ -88,7 +86,6 @@ class ProjectHistory:
 
     @property
     def running(self) -> Contract | None:
-        """Return the contract currently in force, or None."""
         return self.contract if self.contract is not None and self.contract.ended is None else None
 
     @property
@@ -170,10 +167,7 @@ class ProjectHistory:
         )
 
     def take(self, told: Disclosure) -> None:
-        """Replay one public log entry onto the project's history, updating its stage, contracts and payments.
-
-        Every entry is also appended to `seen`.
-        """
+        """Replay one log entry onto the project's history; every entry is also appended to `seen`."""
         self.seen.append(told)
         self.on_paper |= told.kind == "project.paper"
         if self.on_paper and (step := PAPER_STEPS.get(told.kind)):
@@ -194,7 +188,6 @@ class ProjectHistory:
 
 
 def _apply_funding(history: ProjectHistory, entry: Disclosure) -> None:
-    """Record a project's approval and the amount committed to it."""
     history.approved = entry
     history.approved_fen = _sum_postings(entry, to="committed") if "postings" in entry.facts else None
 
@@ -219,7 +212,6 @@ def _sum_postings(entry: Disclosure, *, to: str) -> int:
 
 
 def _apply_contribution(history: ProjectHistory, entry: Disclosure) -> None:
-    """Add a payment by a partner or residents to the project's contributions."""
     facts = entry.facts
     if "number" in facts:
         number = facts["number"]
@@ -229,14 +221,10 @@ def _apply_contribution(history: ProjectHistory, entry: Disclosure) -> None:
 
 
 def _apply_invitation(history: ProjectHistory, entry: Disclosure) -> None:
-    """Record a new invitation to quote."""
     history.invitations.append(Invitation(len(history.invitations) + 1, entry))
 
 
 def _apply_bid_opening(history: ProjectHistory, entry: Disclosure) -> None:
-    """Record in a project's history that the log entry `entry` opened the quotations of its latest invitation to
-    quote.
-    """
     if history.invitations:
         history.invitations[-1].opened = entry
 
@@ -247,9 +235,7 @@ def _apply_external_bids(history: ProjectHistory, entry: Disclosure) -> None:
 
 
 def _apply_award(history: ProjectHistory, entry: Disclosure) -> None:
-    """Add the contract award announced in the log entry `entry` to a project's history, or correct the current
-    award.
-    """
+    """Add the announced award, or correct the current one."""
     if "fen" not in entry.facts:
         return
     contractor = dict(entry.facts["contractor"])
@@ -267,13 +253,11 @@ def _apply_award(history: ProjectHistory, entry: Disclosure) -> None:
 
 
 def _cancel_award(history: ProjectHistory, entry: Disclosure) -> None:
-    """Mark the current contract award in a project's history, if any, as cancelled by the log entry `entry`."""
     if history.award is not None:
         history.award.cancelled = entry
 
 
 def _apply_contract(history: ProjectHistory, entry: Disclosure) -> None:
-    """Record a newly signed contract and its milestones."""
     if "amount" in entry.facts or history.exact:
         history.signed += 1
         if not (
@@ -294,15 +278,12 @@ def _apply_contract(history: ProjectHistory, entry: Disclosure) -> None:
 
 
 def _apply_contractor_replacement(history: ProjectHistory, entry: Disclosure) -> None:
-    """End the running contract and cancel its award, because the contractor was replaced."""
     _end_contract(history, entry)
     _cancel_award(history, entry)
 
 
 def _end_contract(history: ProjectHistory, entry: Disclosure) -> None:
-    """Mark the running contract in a project's history as ended by the log entry `entry`, dropping its unfinished
-    milestones if it ended early.
-    """
+    """A contract that ended early loses its unfinished milestones."""
     if (contract := history.running) is not None:
         contract.ended = entry
         is_unredacted = all(earlier.facts for earlier in history.seen if earlier.kind == "project.milestone")
@@ -311,13 +292,11 @@ def _end_contract(history: ProjectHistory, entry: Disclosure) -> None:
 
 
 def _record_repairer(history: ProjectHistory, entry: Disclosure) -> None:
-    """Record the company engaged to make repairs in the contractor's place."""
     if contractor := entry.facts.get("contractor"):
         history.menders[contractor["credit_code"]] = contractor["name"]
 
 
 def _find_named_contract(history: ProjectHistory, entry: Disclosure) -> Contract | None:
-    """Return the project's contract whose number the log entry `entry` states, or None."""
     return next(
         (contract for contract in history.contracts if contract.number == entry.facts["contract"]), None
     )
@@ -365,7 +344,6 @@ def _record_transaction(
 
 
 def _apply_payment_reversal(history: ProjectHistory, entry: Disclosure) -> None:
-    """Mark the payment that the log entry `entry` names as reversed in a project's history, and record the refund."""
     number = entry.facts.get("number")
     for payment in history.payments:
         if payment.seen.facts.get("number") == number and payment.reversed is None:
@@ -381,7 +359,6 @@ def _apply_sending(history: ProjectHistory, entry: Disclosure) -> None:
 
 
 def _find_milestone(history: ProjectHistory, number: int | None) -> Milestone | None:
-    """Return the latest contract's milestone with this number, or None."""
     contract = history.contract
     return (
         next((milestone for milestone in contract.milestones if milestone.number == number), None)
@@ -391,43 +368,33 @@ def _find_milestone(history: ProjectHistory, number: int | None) -> Milestone | 
 
 
 def _apply_milestone_verification(history: ProjectHistory, entry: Disclosure) -> None:
-    """Record a milestone as verified and update the project's progress."""
     history.percent = entry.facts.get("percent", history.percent)
     if (milestone := _find_milestone(history, entry.facts.get("milestone"))) is not None:
         milestone.verified = entry
 
 
 def _apply_milestone_rejection(history: ProjectHistory, entry: Disclosure) -> None:
-    """Count one more rejection, in a project's history, of the contract milestone that the log entry `entry` names."""
     if (milestone := _find_milestone(history, entry.facts.get("milestone"))) is not None:
         milestone.returned += 1
         milestone.submitted = None
 
 
 def _apply_milestone_submission(history: ProjectHistory, entry: Disclosure) -> None:
-    """Record that a milestone awaits its inspection."""
     if (milestone := _find_milestone(history, entry.facts.get("milestone"))) is not None:
         milestone.submitted = entry
 
 
 def _find_variation(history: ProjectHistory, entry: Disclosure) -> Variation | None:
-    """Return the project's contract variation whose number the log entry `entry` states, or None."""
     number = entry.facts.get("number")
     return next((variation for variation in history.variations if variation.number == number), None)
 
 
 def _apply_variation_proposal(history: ProjectHistory, entry: Disclosure) -> None:
-    """Add the contract variation proposed in the log entry `entry` to a project's history, unless it is already
-    there.
-    """
     if "number" in entry.facts and _find_variation(history, entry) is None:
         history.variations.append(Variation(entry.facts["number"], entry))
 
 
 def _apply_variation_notice(history: ProjectHistory, entry: Disclosure) -> None:
-    """Mark the contract variation that the log entry `entry` names as being on public notice, in a project's
-    history.
-    """
     if (variation := _find_variation(history, entry)) is not None:
         variation.state = "noticed"
 
@@ -455,9 +422,7 @@ def _apply_effective_variation(history: ProjectHistory, entry: Disclosure) -> No
 
 
 def _list_unverified_milestones(history: ProjectHistory, contract: Contract) -> list[Milestone]:
-    """Return a contract's unverified milestones; empty when reproducing the open data of older releases, which
-    ignored them.
-    """
+    """Return none when reproducing the open data of older releases, which ignored them."""
     return [milestone for milestone in contract.milestones if milestone.verified is None and history.exact]
 
 
@@ -473,13 +438,11 @@ def _apply_resumption(history: ProjectHistory, entry: Disclosure) -> None:
 
 
 def _apply_variation_end(history: ProjectHistory, entry: Disclosure) -> None:
-    """Record the final state of a variation that did not take effect."""
     if (variation := _find_variation(history, entry)) is not None:
         variation.state = entry.facts.get("state", "ended")
 
 
 def _apply_acceptance(history: ProjectHistory, entry: Disclosure) -> None:
-    """Record the project's acceptance notice."""
     history.acceptance = entry
 
 
@@ -538,9 +501,7 @@ def _apply_reclaim(history: ProjectHistory, entry: Disclosure) -> None:
 
 
 def _apply_income_reversal(history: ProjectHistory, entry: Disclosure) -> None:
-    """Undo the contributions and transactions in a project's history whose ledger postings the log entry `entry`
-    reverses.
-    """
+    """Undo the contributions and transactions whose ledger postings `entry` reverses."""
     numbers = entry.facts.get("struck", ())
     for original in history.seen:
         if not any(posting["number"] in numbers for posting in original.facts.get("postings", ())):
@@ -554,12 +515,10 @@ def _apply_income_reversal(history: ProjectHistory, entry: Disclosure) -> None:
 
 
 def _apply_penalty(history: ProjectHistory, entry: Disclosure) -> None:
-    """Add a late penalty to the project's total."""
     history.penalty_fen += _sum_postings(entry, to="pool")
 
 
 def _count_overdue_step(history: ProjectHistory, entry: Disclosure) -> None:
-    """Count one more overdue step for the project."""
     history.overdue += 1
 
 

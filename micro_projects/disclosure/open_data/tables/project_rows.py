@@ -17,7 +17,6 @@ Row = dict[str, Any]
 
 
 def _list_funded_histories(data: Dataset) -> list[ProjectHistory]:
-    """Return the histories of the dataset's funded projects."""
     return [
         history
         for history in data.lives.values()
@@ -26,7 +25,6 @@ def _list_funded_histories(data: Dataset) -> list[ProjectHistory]:
 
 
 def projects(data: Dataset) -> Iterator[Row]:
-    """Yield one table row per funded project."""
     for history in _list_funded_histories(data):
         yield (
             _build_general_columns(history)
@@ -37,7 +35,6 @@ def projects(data: Dataset) -> Iterator[Row]:
 
 
 def _build_general_columns(history: ProjectHistory) -> Row:
-    """Return the general and money columns of a project's table row."""
     assert history.approved is not None
     # Money that came back is no longer part of what was released.
     released = max(history.paid_fen, 0)
@@ -71,7 +68,6 @@ def _build_general_columns(history: ProjectHistory) -> Row:
 
 
 def _build_contract_columns(data: Dataset, history: ProjectHistory) -> Row:
-    """Return the contract columns of a project's table row; empty if it has no contract."""
     contract = history.contract
     if contract is None:
         return {}
@@ -97,7 +93,6 @@ def _build_contract_columns(data: Dataset, history: ProjectHistory) -> Row:
 
 
 def _build_completion_columns(data: Dataset, history: ProjectHistory) -> Row:
-    """Return the acceptance and final account columns of a project's table row."""
     row: Row = {"days_late": project_days_late(data, history)}
     if (acceptance := history.acceptance) is not None:
         row |= {
@@ -273,7 +268,6 @@ def contractors(data: Dataset) -> Iterator[Row]:
 
 
 def quotations(data: Dataset) -> Iterator[Row]:
-    """Yield one table row per opened quotation."""
     for history in _list_funded_histories(data):
         for invitation in history.invitations:
             awards = [
@@ -299,7 +293,6 @@ def quotations(data: Dataset) -> Iterator[Row]:
 
 
 def variations(data: Dataset) -> Iterator[Row]:
-    """Yield one table row per contract variation."""
     for history in _list_funded_histories(data):
         for variation in history.variations:
             facts = variation.seen.facts
@@ -317,7 +310,6 @@ def variations(data: Dataset) -> Iterator[Row]:
 
 
 def evaluations(data: Dataset) -> Iterator[Row]:
-    """Yield one table row per completed project evaluation."""
     for history in _list_funded_histories(data):
         for entry in history.evaluations:
             yield {

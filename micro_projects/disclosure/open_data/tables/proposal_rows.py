@@ -72,9 +72,7 @@ def _extract_stage_aware_updates(
 
 
 def _extract_updates(entry: Disclosure) -> Iterator[tuple[str, Row]]:
-    """Yield the (proposal code, changed columns) pairs that a log entry contributes to the open data table of
-    proposals; nothing for irrelevant kinds.
-    """
+    """Yield the (proposal code, changed columns) pairs that a log entry contributes."""
     if entry.kind in OF_EACH:
         yield from OF_EACH[entry.kind](entry)
     elif entry.kind in OF_ONE and entry.about_kind == "proposal":
@@ -82,7 +80,6 @@ def _extract_updates(entry: Disclosure) -> Iterator[tuple[str, Row]]:
 
 
 def _build_text_columns(row: Row) -> Row:
-    """Return the table columns for a proposal's text as listed in a notice."""
     text = row.get("text") or {}
     return {name: text.get(name) for name in ("title", "kind", "problem", "wish", "beneficiaries")} | {
         "location": row.get("location") or text.get("location"),
@@ -93,9 +90,7 @@ def _build_text_columns(row: Row) -> Row:
 
 
 def _extract_screening_updates(entry: Disclosure) -> Iterator[tuple[str, Row]]:
-    """Yield (proposal code, open data columns) with the text and eligibility screening result of each proposal in a
-    proposal notice (D1).
-    """
+    """Yield (proposal code, columns) with the text and screening result from a notice D1."""
     for row in entry.facts.get("proposals", ()):
         outcome = row.get("outcome")
         yield (
@@ -113,9 +108,7 @@ def _extract_screening_updates(entry: Disclosure) -> Iterator[tuple[str, Row]]:
 
 
 def _keep_earlier_screening(updates: Row, current_row: Row) -> Row:
-    """Return the updates `updates` for a proposal's open data row, keeping `screened_in` if the row `current_row`
-    has it and a supplementary notice only reports a later stage.
-    """
+    """Keep the row's `screened_in` if a supplementary notice only reports a later stage."""
     stays_screened_in = (
         current_row.get("screening") == "screened_in" and updates["screening"] != "screened_out"
     )
@@ -123,9 +116,7 @@ def _keep_earlier_screening(updates: Row, current_row: Row) -> Row:
 
 
 def _extract_deliberation_updates(entry: Disclosure) -> Iterator[tuple[str, Row]]:
-    """Yield (proposal code, open data columns) with the text, price and council vote of each proposal in a
-    deliberation notice (D2).
-    """
+    """Yield (proposal code, columns) with the text, price and council vote from a notice D2."""
     for row in entry.facts.get("proposals", ()):
         vote = row.get("vote") or {}
         yield (
@@ -142,10 +133,7 @@ def _extract_deliberation_updates(entry: Disclosure) -> Iterator[tuple[str, Row]
 
 
 def _extract_corrected_deliberation(entry: Disclosure) -> Iterator[tuple[str, Row]]:
-    """Yield (proposal code, open data columns) for each proposal in a deliberation notice (D2) or its supplement.
-
-    A supplement without a vote leaves the council's earlier vote columns unchanged.
-    """
+    """A D2 supplement without a vote leaves the council's earlier vote columns unchanged."""
     for listed, (code, row) in zip(
         entry.facts.get("proposals", ()), _extract_deliberation_updates(entry), strict=True
     ):
@@ -161,9 +149,7 @@ NOT_ADVANCED = {"lose": "not_advanced", "defer": "deferred", "refer": "referred"
 
 
 def _extract_council_rejections(entry: Disclosure) -> Iterator[tuple[str, Row]]:
-    """Yield (proposal code, new stage column) for the proposals that a council session's minutes rejected, deferred
-    or referred.
-    """
+    """Yield the new stage of each proposal that the minutes rejected, deferred or referred."""
     for decision in entry.facts.get("decided", ()):
         if decision.get("purpose") == "proposal.advance" and decision.get("choice") in NOT_ADVANCED:
             yield decision["code"], {"stage": NOT_ADVANCED[decision["choice"]]}
@@ -172,9 +158,7 @@ def _extract_council_rejections(entry: Disclosure) -> Iterator[tuple[str, Row]]:
 def _extract_voided_round_updates(
     data: Dataset, entry: Disclosure, rows: Mapping[str, Row]
 ) -> Iterator[tuple[str, Row]]:
-    """Yield (proposal code, open data columns) putting a voided voting round's proposals back on the ballot, except
-    rivals of ones already decided.
-    """
+    """Put the round's proposals back on the ballot, except rivals of those already decided."""
     lines = [
         project
         for frozen_entry in data.of("round.frozen")
@@ -191,16 +175,12 @@ def _extract_voided_round_updates(
 
 
 def _extract_ballot_updates(entry: Disclosure) -> Iterator[tuple[str, Row]]:
-    """Yield (proposal code, open data columns) marking each proposal of a voting round whose ballot was just frozen
-    as on the ballot.
-    """
     for row in entry.facts.get("projects", ()):
         cleared = {"votes": None, "funded": None}  # a repeated round discards the first count
         yield row["code"], {"round": entry.about, "stage": "on_ballot", **cleared}
 
 
 def _extract_tally_updates(entry: Disclosure) -> Iterator[tuple[str, Row]]:
-    """Yield (proposal code, row updates) with the votes and outcome from a round's tally."""
     result = entry.facts.get("result") or {}
     winners = result.get("winners", ())
     for code, votes in result.get("votes", {}).items():
@@ -209,9 +189,7 @@ def _extract_tally_updates(entry: Disclosure) -> Iterator[tuple[str, Row]]:
 
 
 def _extract_result_updates(entry: Disclosure) -> Iterator[tuple[str, Row]]:
-    """Yield (proposal code, open data columns) with the funding outcome of each proposal in a vote result notice
-    (D3).
-    """
+    """Yield (proposal code, columns) with the funding outcome from a result notice (D3)."""
     for row in entry.facts.get("projects", ()):
         funded = bool(row.get("funded"))
         updates: Row = {"funded": funded, "stage": "selected" if funded else "not_funded"}
@@ -219,9 +197,7 @@ def _extract_result_updates(entry: Disclosure) -> Iterator[tuple[str, Row]]:
 
 
 def _build_opinion_columns(entry: Disclosure) -> Row:
-    """Return the price or feasibility columns of a proposal's open data row from a log entry with an expert
-    opinion. A commissioned quotation also implies feasibility.
-    """
+    """Return the price or feasibility columns; a commissioned quotation also implies feasibility."""
     kind = entry.facts.get("kind")
     explanation = entry.facts.get("explanation")
     if kind == "price":
@@ -233,7 +209,6 @@ def _build_opinion_columns(entry: Disclosure) -> Row:
 
 
 def _build_approval_columns(entry: Disclosure) -> Row:
-    """Return the columns of a proposal's open data row from the log entry that approved or refused it."""
     approved = entry.kind == "proposal.approved"
     return {
         "approved": approved,
@@ -245,9 +220,7 @@ def _build_approval_columns(entry: Disclosure) -> Row:
 
 
 def _build_final_refusal_columns(entry: Disclosure) -> Row:
-    """Return the columns of a proposal's open data row after a final refusal, whether by district ruling or because
-    the council sought none.
-    """
+    """A refusal is final by district ruling, or because the council sought none."""
     ruling = _build_approval_columns(entry) if "approved" in entry.facts else {}
     return ruling | {"approved": False, "stage": "refused_finally"}
 

@@ -9,7 +9,6 @@ ENDINGS = {"pb": "records.pb", "csv": "records.csv", "json": "result.json", "rou
 
 
 def _collect_round_files(data: Dataset) -> dict[str, bytes]:
-    """Return the published files of the dataset's closed rounds, by name."""
     closed = {entry.about for entry in data.of("round.closed")}
     files = {}
     for entry in data.told:
@@ -27,5 +26,4 @@ def names(data: Dataset) -> list[str]:
 
 
 def file(data: Dataset, name: str) -> bytes | None:
-    """Return the content of the published round file `name`, or None."""
     return _collect_round_files(data).get(name)

@@ -82,7 +82,6 @@ def _drop_generated_values(row: Row) -> Row:
 
 
 def _blank_to_none(value: Any) -> Any:
-    """Return the value, with an empty string replaced by None."""
     return None if value == "" else value
 
 
@@ -92,10 +91,7 @@ def headings(columns: Iterable[Column], in_words: bool) -> list[str]:
 
 
 def as_csv(table: Table, found: Iterable[Row], *, in_words: bool = False) -> bytes:
-    """Return rows as RFC 4180 CSV with a byte order mark and formula escaping. Missing values are empty cells.
-
-    `in_words` puts the Chinese heading before each column name, for spreadsheet users.
-    """
+    """Write RFC 4180 with a BOM and escaped formulas; `in_words` adds Chinese to the column names."""
     out = io.StringIO(newline="")
     writer = csv.writer(out, lineterminator="\r\n")
     writer.writerow(headings(table.columns, in_words))
@@ -119,17 +115,14 @@ def _format_cell(column: Column, value: Any) -> str:
 
 
 def table_csv(data: Dataset, name: str) -> bytes:
-    """Return the table `name` as CSV."""
     return as_csv(_get_table(data, name), rows(data, name))
 
 
 def table_in_words(data: Dataset, name: str) -> bytes:
-    """Return the table `name` as CSV with Chinese headings."""
     return as_csv(TABLES[name], rows(data, name), in_words=True)
 
 
 def table_json(data: Dataset, name: str) -> bytes:
-    """Return the table `name` as JSON, with its licence, timestamp and dictionary URL."""
     return as_json(
         {
             "table": name,

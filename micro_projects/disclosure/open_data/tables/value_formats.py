@@ -17,18 +17,13 @@ def yuan(fen: int | None) -> str:
 
 
 def amount(fen: int) -> dict[str, int | float | str]:
-    """Return an OCDS value object in yuan for an amount in fen.
-
-    Exact yuan amounts are integers; others are floats, which print exactly below 2**53 fen.
-    """
+    """Convert fen to yuan: whole amounts are integers, others floats, exact below 2**53 fen."""
     whole_yuan, rest = divmod(fen, 100)
     return {"amount": fen / 100 if rest else whole_yuan, "currency": CURRENCY}
 
 
 def instant(at: datetime | str | None) -> str:
-    """Format a time as local ISO 8601 to the second, such as `2026-01-12T00:00:00+08:00`; None gives an empty
-    string.
-    """
+    """Format a time like `2026-01-12T00:00:00+08:00`; None gives an empty string."""
     if not at:
         return ""
     parsed = datetime.fromisoformat(at) if isinstance(at, str) else at
@@ -36,7 +31,6 @@ def instant(at: datetime | str | None) -> str:
 
 
 def local_day(at: datetime | str) -> date:
-    """Return the local date of a datetime or ISO timestamp."""
     parsed = datetime.fromisoformat(at) if isinstance(at, str) else at
     return parsed.astimezone(ZONE).date()
 

@@ -76,10 +76,7 @@ def enter_account(by: Actor, holder: str, details: AccountDetails, now: datetime
 def enter_refund_account(
     by: Actor, project: SubjectRow, pledge: Pledge, details: AccountDetails, now: datetime
 ) -> PayeeAccount:
-    """Record and return the account to which a contribution is refunded, pending verification.
-
-    Raises `Refused` if an organisation's account is in another name.
-    """
+    """The account awaits verification. An organisation's account must be in its own name."""
     permit(by, "bank.enter_refund_account", project.place_id, project.path)
     holder = details.holder
     name_matches = pledge.party != "organisation" or rules.same_name(holder, pledge.name)
@@ -137,9 +134,6 @@ def _store_payee_account(
 def _find_identical_account(
     live_accounts: dict[str, PayeeAccount], holder: str, details: AccountDetails
 ) -> PayeeAccount | None:
-    """Return the bank account in `live_accounts` (a payee's accounts by state) with the same holder and decrypted
-    details, or None.
-    """
     for account in live_accounts.values():
         wrapped = people_queries.key_of(account.person_id)
         if wrapped is None or account.holder != holder:
@@ -232,7 +226,6 @@ def reveal_account(by: Actor, whose: queries.ContractorInArea, now: datetime) ->
 def refuse_account(
     by: Actor, whose: queries.ContractorInArea | SubjectRow, account: PayeeAccount, reason: str, now: datetime
 ) -> None:
-    """Reject a payee account that failed the call-back and send a notification with the reason."""
     permit(by, "bank.check_account", whose.place_id, whose.path)
     require(reason.strip(), refusals.REASON_NEEDED)
     account.checked_by = by.id
@@ -248,7 +241,6 @@ def refuse_account(
 def _notify_verification_result(
     owner: queries.ContractorInArea | SubjectRow, account: PayeeAccount, sentence: Sentence, now: datetime
 ) -> None:
-    """Notify the contractor, or the person who entered a refund account, of the verification result."""
     if isinstance(owner, SubjectRow):
         inbox.send_notification([account.person_id], sentence, f"/projects/{owner.code}/sources", now)
     elif owner.firm.on_paper or owner.firm.kind in PAYEE_KINDS:
@@ -261,10 +253,7 @@ def _notify_verification_result(
 def open_account(
     by: Actor, place: Place, holder: str, details: AccountDetails, now: datetime
 ) -> PayingAccount:
-    """Register and return the account that pays an area's projects, closing the previous one.
-
-    Raises `Refused` if the number is invalid or an area above or below already has an account.
-    """
+    """Register the account that pays an area's projects, closing the previous one."""
     permit(by, "bank.open_account", place.id, place.path)
     details = AccountDetails(rules.digits(details.number), details.bank, rules.digits(details.bank_code))
     require(rules.is_account_number(details.number), refusals.NOT_A_NUMBER)

@@ -43,9 +43,7 @@ _LOST_LINE = json.dumps(asdict(LineText("", "", "")))
 
 
 def seal(wrapped: bytes, kind: str, what: AccountDetails | LineText) -> bytes:
-    """Return bank account details or statement text encrypted under the `wrapped` data key; the label `kind` is
-    needed to decrypt it.
-    """
+    """Encrypt under the `wrapped` data key; the label `kind` is needed to decrypt it."""
     return people_queries.vault().seal(wrapped, kind, json.dumps(asdict(what), ensure_ascii=False))
 
 
@@ -55,7 +53,6 @@ def details(wrapped: bytes, kind: str, sealed: bytes) -> AccountDetails:
 
 
 def decrypt_line_text(wrapped: bytes, sealed: bytes) -> LineText:
-    """Decrypt the text of a bank statement line."""
     return LineText(**json.loads(people_queries.vault().open(wrapped, LINE, sealed) or _LOST_LINE))
 
 
@@ -66,17 +63,14 @@ def reader(wrapped: bytes) -> Callable[[bytes], LineText]:
 
 
 def decrypt_rule_pattern(wrapped: bytes, sealed: bytes) -> LineText:
-    """Decrypt and return the counterparty and memo pattern of a saved rule that explains bank statement lines."""
     return LineText(**json.loads(people_queries.vault().open(wrapped, RULE, sealed) or _LOST_LINE))
 
 
 def name_index(name: str) -> bytes:
-    """Return the blind index (keyed hash) of a normalised account holder name."""
     return people_queries.vault().index("bank_name", plain_name(name))
 
 
 def number_index(number: str) -> bytes:
-    """Return the blind index (keyed hash) of a normalised account number."""
     return people_queries.vault().index("bank_number", digits(number))
 
 

@@ -20,25 +20,19 @@ from micro_projects.extensions import db
 
 
 def usable(account: Any, payee: Any) -> ColumnElement[bool]:
-    """Return the SQL condition that an account is confirmed, is in the name `payee` and can still be decrypted.
-
-    Erasing the person who entered it destroys its key.
-    """
+    """Match a confirmed, decryptable account of `payee`; erasing whoever entered it destroys its key."""
     key = exists().where(PersonKey.person_id == account.person_id, PersonKey.wrapped.is_not(None))
     return and_(account.state == inline_literal("confirmed"), account.holder == payee, key.correlate(account))
 
 
 def is_usable_or_pending(payee: Any) -> ColumnElement[bool]:
-    """Return the SQL condition that a `PayeeAccount` is usable for `payee` or awaits verification."""
     return (PayeeAccount.state == inline_literal("entered")) | usable(PayeeAccount, payee)
 
 
 def usable_or_pending(
     payee: str, *, contractor: int | None = None, pledge: int | None = None
 ) -> dict[str, PayeeAccount]:
-    """Return the bank accounts of a contractor or pledge that await verification or are usable in the name `payee`,
-    keyed by state (`entered`, `confirmed`).
-    """
+    """Return a contractor's or pledge's accounts, keyed by state (`entered`, `confirmed`)."""
     owner_filter = PayeeAccount.pledge_id == pledge if pledge else PayeeAccount.contractor_id == contractor
     return {
         account.state: account
@@ -58,10 +52,7 @@ def refused(*, contractor: int | None = None, pledge: int | None = None) -> Paye
 
 
 def last_entered(accounts: Iterable[PayingAccount]) -> dict[int, PayingAccount]:
-    """Map each paying account's id to its area's latest record with the same account number.
-
-    To the bank those records are one account.
-    """
+    """Map each id to its area's latest record of that number; to the bank they are one account."""
     in_order = sorted(accounts, key=lambda account: account.id)
     keys = {
         account: (
@@ -75,9 +66,7 @@ def last_entered(accounts: Iterable[PayingAccount]) -> dict[int, PayingAccount]:
 
 
 def select_engaged_contractors(there: ColumnElement[bool]) -> Subquery:
-    """Build a subquery of (contractor id, project id, area id, area path) for contracts, repairs and sellers whose
-    project meets the condition `there`.
-    """
+    """Select (contractor, project, area id, path) for contracts, repairs and sellers matching `there`."""
     selects = (
         select(model.contractor_id, model.project_id, SubjectRow.place_id, SubjectRow.path)
         .join(SubjectRow, SubjectRow.id == model.project_id)

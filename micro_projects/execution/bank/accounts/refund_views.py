@@ -23,10 +23,7 @@ from micro_projects.web.context import get_actor
 
 
 def _load_permitted_pledge(code: str, number: int, act: str) -> tuple[SubjectRow, Pledge]:
-    """Return the project and its pledge `number`.
-
-    Raises `Refused` if the current user lacks permission `act` there.
-    """
+    """The current user needs the permission `act` in the project."""
     project = pledge_queries.project(code)
     require(may(get_actor(), act, project.place_id, project.path), NOT_ALLOWED)
     return project, pledge_queries.by_number(project.id, number).pledge
@@ -35,7 +32,6 @@ def _load_permitted_pledge(code: str, number: int, act: str) -> tuple[SubjectRow
 @bp.route("/projects/<code>/sources/<int:number>/account", methods=["GET", "POST"])
 @allow("bank.enter_refund_account")
 def refund_account(code: str, number: int) -> ResponseReturnValue:
-    """Show or process the form for entering a contributor's refund account."""
     project, pledge = _load_permitted_pledge(code, number, "bank.enter_refund_account")
     form = Account(holder=pledge.name if pledge.party == "organisation" else "")
     form.bank.description = _("请按出资协议填写，具体到支行。")
@@ -60,7 +56,6 @@ def refund_account(code: str, number: int) -> ResponseReturnValue:
 @bp.route("/projects/<code>/sources/<int:number>/account/check", methods=["GET", "POST"])
 @allow("bank.check_account")
 def check_refund_account(code: str, number: int) -> ResponseReturnValue:
-    """Show or process the form on which finance verifies a refund account by call-back."""
     project, pledge = _load_permitted_pledge(code, number, "bank.check_account")
     live_accounts = account_queries.usable_or_pending(pledge.name, pledge=pledge.id)
     context = {"pledge": pledge, "live": live_accounts, "sources": url_for("funds.sources", code=code)}
@@ -88,7 +83,6 @@ def check_refund_account(code: str, number: int) -> ResponseReturnValue:
 @bp.route("/projects/<code>/sources/<int:number>/account/refuse", methods=["GET", "POST"])
 @allow("bank.check_account")
 def refuse_refund_account(code: str, number: int) -> ResponseReturnValue:
-    """Show or process the form for rejecting a refund account that failed the call-back."""
     project, pledge = _load_permitted_pledge(code, number, "bank.check_account")
     return rejection_page.refuse(
         project,

@@ -38,7 +38,6 @@ def _can_be_paid(contractor: Contractor) -> bool:
 @bp.route("/contractor/account", methods=["GET", "POST"])
 @allow("bank.enter_account")
 def firm_account() -> ResponseReturnValue:
-    """Show or process the form on which a contractor enters its bank account."""
     contractor = award_queries.contractor_of(get_actor().id)
     if contractor is None:
         return redirect(url_for("projects.register_contractor"), 303)
@@ -60,7 +59,6 @@ def firm_account() -> ResponseReturnValue:
 @bp.route("/contractors/<credit_code>/account", methods=["GET", "POST"])
 @allow("bank.check_account")
 def check_account(credit_code: str) -> ResponseReturnValue:
-    """Show or process the form on which finance verifies a contractor's account by call-back."""
     contractor = queries.contractor_in_finance_area(credit_code, get_actor())
     live_accounts = queries.live_accounts(contractor=contractor.firm.id)
     pending = live_accounts.get("entered")
@@ -109,7 +107,6 @@ def reveal_account(credit_code: str) -> ResponseReturnValue:
 @bp.route("/contractors/<credit_code>/account/refuse", methods=["GET", "POST"])
 @allow("bank.check_account")
 def refuse_account(credit_code: str) -> ResponseReturnValue:
-    """Show or process the form for rejecting a contractor's pending bank account."""
     contractor = queries.contractor_in_finance_area(credit_code, get_actor())
     return rejection_page.refuse(
         contractor,
@@ -125,7 +122,6 @@ def refuse_account(credit_code: str) -> ResponseReturnValue:
 @bp.route("/c/<place>/bank/account", methods=["GET", "POST"])
 @allow("bank.open_account")
 def paying_account(place: str) -> ResponseReturnValue:
-    """Show or process the form for registering the account that pays the area's projects."""
     area = get_permitted_place(place, "bank.open_account")
     account = queries.paying_account(area.id)
     form = Account(holder=account.holder if account else "")

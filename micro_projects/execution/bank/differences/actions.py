@@ -22,9 +22,7 @@ DIFFERS = N_(
 
 
 def reconcile(by: Actor, cycle: Cycle, until: datetime, now: datetime) -> None:
-    """Publish in the public log a cycle's ledger and bank totals, and their differences, as of the month end
-    `until`.
-    """
+    """Publish a cycle's ledger and bank totals, and their differences, as of the month end `until`."""
     permit(by, "bank.reconcile", cycle.place_id, cycle.path)
     comparison = queries.comparison(cycle, until)
     coverage = queries.coverage(cycle.path)

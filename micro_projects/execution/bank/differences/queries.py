@@ -30,10 +30,7 @@ from micro_projects.web.formatting import ZONE
 
 
 def comparison(cycle: Cycle, until: datetime | None = None) -> Comparison:
-    """Compare a cycle's ledger with the bank statements, up to now or to `until`.
-
-    Each side is cut off by its own dates.
-    """
+    """Compare the ledger with the statements, each cut off at `until` (or now) by its own dates."""
     all_postings = ledger_queries.of_cycle(cycle.id)
     rows = [row for row in all_postings if until is None or row.at < until]
     straddling = _find_straddling_postings(cycle.id, until) if until else {}
@@ -51,9 +48,7 @@ def comparison(cycle: Cycle, until: datetime | None = None) -> Comparison:
 
 
 def _find_straddling_postings(cycle_id: int, until: datetime) -> dict[int, date]:
-    """Return posting id -> bank booking date for a cycle's ledger postings whose matched bank line falls on the
-    other side of the cut-off `until` (timing differences, 未达账项).
-    """
+    """Return booking dates by posting id where the bank line is across the cut-off (未达账项)."""
     query = (
         select(Posting.id, BankLine.booked_on)
         .join(BankMatch, and_(BankMatch.posting_id == Posting.id, BankMatch.undone_at.is_(None)))
@@ -179,9 +174,7 @@ def disclosed_months() -> frozenset[str]:
 
 
 def newest_entered() -> tuple[int | None, ...]:
-    """Return (highest paying-account id, highest bank-match id), a cheap marker by which the scheduler notices new
-    bank reconciliation work.
-    """
+    """The highest account and match ids are a cheap marker by which the scheduler notices new work."""
     return tuple(db.session.execute(_NEWEST_ENTERED).one())
 
 
@@ -191,9 +184,7 @@ _NEWEST_ENTERED = select(
 
 
 def compared_cycles() -> Sequence[tuple[int, datetime, datetime | None]]:
-    """Return (cycle id, when its first paying bank account was registered, time of its last bank-to-ledger match or
-    None) for each cycle whose area has such an account.
-    """
+    """Return (cycle id, first account's registration, last match or None) where there is an account."""
     rows = db.session.execute(*_select_compared_cycles())
     return [
         (cycle_id, min(filter(None, opened)), matched) for cycle_id, matched, *opened in rows if any(opened)
@@ -202,9 +193,6 @@ def compared_cycles() -> Sequence[tuple[int, datetime, datetime | None]]:
 
 @built_once
 def _select_compared_cycles() -> Executable:
-    """Build the query for each cycle's last match time and the first paying-account dates of its area and parent
-    areas.
-    """
     last = (
         select(Posting.cycle_id, func.max(BankMatch.at).label("at"))
         .select_from(BankMatch)

@@ -30,16 +30,12 @@ class UnpostedLine:
 
 @dataclass(frozen=True, slots=True)
 class SideTotals:
-    """The totals paid and received according to one side (bank or ledger)."""
-
     paid: Money
     received: Money
 
 
 @dataclass(frozen=True, slots=True)
 class Comparison:
-    """The result of comparing a cycle's ledger with the bank statements."""
-
     ledger: SideTotals
     bank: SideTotals
     not_in_bank: Sequence[Movement]
@@ -57,10 +53,7 @@ class Comparison:
         return Money.sum(self.list_differences(self.not_in_bank))
 
     def list_differences(self, movements: Sequence[Movement]) -> list[Money]:
-        """Return the absolute amounts of `movements` and the unposted lines.
-
-        A movement and a line of the same amount are one sum that awaits matching, so they count once.
-        """
+        """A movement and a line of the same amount are one sum awaiting a match, so they count once."""
         in_ledger = Counter(movement.amount.fen for movement in movements)
         at_bank = Counter(line.amount.fen for line in self.not_in_ledger)
         return [Money(abs(fen)) for fen in (in_ledger | at_bank).elements()]
@@ -71,14 +64,11 @@ class Comparison:
 
 
 def total(those: Sequence[Movement | UnpostedLine]) -> Money:
-    """Return the sum of the entries' absolute amounts."""
     return Money(sum(abs(entry.amount.fen) for entry in those))
 
 
 def sums(lines: Sequence[UnpostedLine]) -> dict[tuple[str, bool], SideTotals]:
-    """Return the paid and received totals of bank lines that have no ledger posting, keyed by (explanation code,
-    whether returned). Only these totals are public.
-    """
+    """Total the unposted lines by (explanation code, whether returned). Only these totals are public."""
     amounts_by_ground: dict[tuple[str, bool], list[Money]] = {}
     for line in lines:
         amounts_by_ground.setdefault((line.ground, line.came_back), []).append(line.amount)

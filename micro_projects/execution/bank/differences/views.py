@@ -35,7 +35,6 @@ MOST = 50
 @bp.get("/c/<place>/<cycle:year>/bank")
 @allow("bank.read")
 def differences(place: str, year: Slug) -> str:
-    """Show the public comparison of a cycle's ledger with the bank statements."""
     community = place_queries.place(place)
     cycle = cycle_queries.cycle(place, year)
     comparison = queries.comparison(cycle)
@@ -66,7 +65,6 @@ def differences(place: str, year: Slug) -> str:
 @bp.post("/projects/<code>/payments/<int:number>/received")
 @allow("bank.confirm_receipt")
 def received(code: str, number: int) -> ResponseReturnValue:
-    """Record the contractor's confirmation that a payment arrived, then redirect to the payment."""
     project = project_queries.project(code)
     with begin_write() as at:
         receipt_actions.confirm_receipt(get_actor(), project, project_queries.payment(project.id, number), at)
@@ -81,10 +79,7 @@ def receipt(code: str, number: int) -> ResponseReturnValue:
 
 
 def _build_receipt(code: str, number: int) -> Document:
-    """Build a payment's receipt document.
-
-    Raises `Refused` unless the bank paid it, the contractor confirmed it and it was not returned or reversed.
-    """
+    """The payment must be paid by the bank, confirmed by the contractor, and not returned or reversed."""
     page = page_queries.load_project_page(code)
     request = project_queries.payment(page.project.id, number)
     status = require_found(payment_queries.bank_status(request.id), refusals.NO_RECEIPT)

@@ -109,10 +109,7 @@ def take_file(by: Actor, place: Place, order: PaymentOrder, form: str, now: date
 
 
 def _require_payable_lines(order: PaymentOrder) -> list[queries.OrderLine]:
-    """Return the payments of a bank payment order that are still to be paid.
-
-    Raises `Refused` if the paying account is closed or any of them can no longer be paid as ordered.
-    """
+    """Return the payments still to be paid, refusing if any can no longer be paid as ordered."""
     require(not queries.is_closed(order.account_id), refusals.ACCOUNT_CLOSED)
     rows = {number: line for number, line in enumerate(queries.in_order(order.id), 1) if line.is_out}
     if order.state == "sent":
@@ -188,9 +185,7 @@ def call_off(by: Actor, place: Place, order: PaymentOrder, reason: str, now: dat
 
 
 def warn_of_restore(since: datetime, now: datetime) -> None:
-    """Warn the finance staff of each open account that a backup from `since` was restored, so later payments may be
-    missing.
-    """
+    """Warn finance staff that payments after the restored backup's time, `since`, may be missing."""
     paying = select(Place).join(PayingAccount, PayingAccount.place_id == Place.id)
     message = build_message(notifications.RESTORED, since={"moment": since.isoformat()})
     for place in db.session.scalars(paying.where(PayingAccount.closed_at.is_(None))).all():

@@ -93,7 +93,6 @@ def confirmed(payments: Collection[int]) -> Sequence[int]:
 
 
 def confirmed_in(lines: Collection[queries.OrderLine]) -> set[str]:
-    """Return the codes of the order lines whose receipt the contractor has already confirmed."""
     codes = {line.ordered.payment_id: line.code for line in lines if line.ordered.payment_id}
     return {codes[key] for key in confirmed(list(codes))}
 
@@ -116,9 +115,7 @@ def may_have_come_back(path: str, back: BankLine) -> dict[str, returned_payment_
 
 
 def _compute_blocked_actions(path: str, payments: Codes, refunds: Codes) -> dict[str, BlockedActions]:
-    """Return, by code, whether bank statement lines block re-ordering, reversing or recording a return of each
-    payment or refund (id -> code) once reported unpaid.
-    """
+    """Return by code whether statement lines block re-ordering, reversing or recording a return."""
     attempts = _load_attempts(payments, refunds) if payments or refunds else []
     covered = coverage(path, min(attempt.since for attempt in attempts)) if attempts else None
     lines = _load_related_lines(path, attempts) if covered else []

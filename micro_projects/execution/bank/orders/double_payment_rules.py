@@ -53,9 +53,7 @@ class BlockedActions(NamedTuple):
 
 
 def due_on(handed_on: date | None) -> date:
-    """Return the day by which an order sent on `handed_on` should be on a statement; `date.max` if it is not marked
-    as sent.
-    """
+    """Return when an order should be on a statement; `date.max` if it is not marked as sent."""
     return handed_on + SHOWN_WITHIN if handed_on else date.max
 
 

@@ -32,8 +32,6 @@ class Party:
 
 @dataclass(frozen=True, slots=True)
 class Transfer:
-    """One payment of an order."""
-
     to: Party
     amount: Money
     code: str
@@ -43,8 +41,6 @@ class Transfer:
 
 @dataclass(frozen=True, slots=True)
 class Order:
-    """The contents of an order's bank file."""
-
     code: str
     payer: Party
     transfers: Sequence[Transfer]
@@ -53,7 +49,6 @@ class Order:
 
     @property
     def total(self) -> Money:
-        """The sum of the order's transfers."""
         return Money.sum(transfer.amount for transfer in self.transfers)
 
 
@@ -73,9 +68,6 @@ def as_xlsx(order: Order) -> bytes:
 
 
 def _build_export_rows(order: Order) -> Iterator[tuple[str, ...]]:
-    """Yield one export row per transfer of a bank payment order: sequence number, payee account, name, bank, bank
-    code, amount, currency and memo.
-    """
     for number, transfer in enumerate(order.transfers, 1):
         payee = transfer.to
         yield (
@@ -119,7 +111,6 @@ def as_xml(order: Order) -> bytes:
 
 
 def _append_transfer(payment: ET.Element, item: Transfer) -> None:
-    """Append one credit transfer (``CdtTrfTxInf``) to the payment element of an ISO 20022 pain.001 bank file."""
     transfer = ET.SubElement(payment, "CdtTrfTxInf")
     _append_element(transfer, "PmtId/EndToEndId", item.code)
     _append_element(transfer, "Amt/InstdAmt", item.amount.plain()).set("Ccy", "CNY")

@@ -36,8 +36,6 @@ from micro_projects.web.formatting import ZONE
 
 
 class PaymentBankStatus(NamedTuple):
-    """The bank status of a payment released in the ledger."""
-
     amount: Money
     firm: str
     firm_person: int
@@ -59,9 +57,7 @@ class PaymentBankStatus(NamedTuple):
 
     @property
     def is_received(self) -> bool:
-        """Whether the contractor confirmed receipt no earlier than the day the bank paid or the statement was
-        imported.
-        """
+        """Whether receipt was confirmed no earlier than the day of payment or of the statement's import."""
         if self.received_at is None or self.booked_on is None:
             return False
         was_there = self.imported_at is not None and self.imported_at <= self.received_at
@@ -79,9 +75,6 @@ def bank_status(payment_id: int) -> PaymentBankStatus | None:
 
 @built_once
 def _select_bank_status(payment_id: int) -> Executable:
-    """Build the query for a released payment's progress at the bank: amount, contractor, order state, booking date,
-    payer, and any return, reversal, receipt or earlier failure.
-    """
     debit = aliased(LedgerAccount)
     reversal = aliased(Posting)
     ordered = and_(OrderedPayment.payment_id == PaymentRequest.id, OrderedPayment.dropped_at.is_(None))
@@ -135,8 +128,6 @@ def _select_bank_status(payment_id: int) -> Executable:
 
 
 class RefundBankStatus(NamedTuple):
-    """The bank status of a refund to a contributor."""
-
     pledge: int
     """The pledge's number within the project."""
     amount: Money
@@ -149,7 +140,6 @@ class RefundBankStatus(NamedTuple):
 
 
 def refund_bank_statuses(project_id: int) -> Sequence[RefundBankStatus]:
-    """Return the bank status of each of a project's refunds, oldest first."""
     debit = get_alias(LedgerAccount, "debit")
     account = get_alias(PayeeAccount, "account")
     state = select(func.min(account.state)).where(account.pledge_id == Pledge.id, account.state.in_(LIVE))

@@ -49,7 +49,6 @@ AT_ONCE = 12
 @bp.get("/c/<place>/bank")
 @allow("bank.look")
 def overview(place: str) -> str:
-    """Show an area's bank overview: outstanding work, payment orders and statements."""
     area = get_permitted_place(place, "bank.look")
     by = get_actor()
     account = queries.account_over(area.path)
@@ -81,9 +80,7 @@ def overview(place: str) -> str:
 
 
 def _build_page_url(place: str, after: dict[str, int], name: str, key: str = "") -> str:
-    """Return the bank overview URL that advances the list `name` (orders or statements) to the page after `key`;
-    `after` holds both lists' current positions.
-    """
+    """Advance the list `name` (orders or statements) past `key`; `after` holds both lists' positions."""
     keys: dict[str, Any] = {list_name: cursor or None for list_name, cursor in {**after, name: key}.items()}
     return url_for("bank.overview", place=place, _anchor=name, **keys)
 
@@ -91,7 +88,6 @@ def _build_page_url(place: str, after: dict[str, int], name: str, key: str = "")
 @bp.route("/c/<place>/bank/orders/new", methods=["GET", "POST"])
 @allow("bank.order")
 def new_order(place: str) -> ResponseReturnValue:
-    """Show or process the form for selecting payments and refunds for a new order."""
     area = get_permitted_place(place, "bank.order")
     require(queries.paying_account(area.id), refusals.NO_PAYING_ACCOUNT)
     unordered = queries.to_order(area.path)
@@ -137,7 +133,6 @@ def new_order(place: str) -> ResponseReturnValue:
 
 
 def _format_payment_label(payment: UnorderedPayment) -> str:
-    """Return the checkbox label for a payment or refund: amount, payee, last account digits and project."""
     facts = {"amount": payment.amount, "firm": payment.payee, "tail": payment.tail, "title": payment.title}
     label = _(
         "%(amount)s，付给%(firm)s（尾号%(tail)s），%(title)s第%(n)d号付款申请", n=payment.number, **facts
@@ -152,7 +147,6 @@ def _format_payment_label(payment: UnorderedPayment) -> str:
 @bp.get("/c/<place>/bank/orders/<int:number>")
 @allow("bank.look")
 def order(place: str, number: int) -> str:
-    """Show a payment order and its payments."""
     area = get_permitted_place(place, "bank.look")
     by = get_actor()
     payment_order = queries.order(area.id, number)
@@ -200,7 +194,6 @@ def take_file(place: str, number: int) -> ResponseReturnValue:
 @bp.route("/c/<place>/bank/orders/<int:number>/sent", methods=["GET", "POST"])
 @allow("bank.send_order")
 def send_order(place: str, number: int) -> ResponseReturnValue:
-    """Show the confirmation page or, on POST, mark the order as handed to the bank."""
     area = get_permitted_place(place, "bank.send_order")
     if request.method != "POST":
         payment_order = queries.order(area.id, number)
@@ -215,7 +208,6 @@ def send_order(place: str, number: int) -> ResponseReturnValue:
 @bp.route("/c/<place>/bank/orders/<int:number>/not-paid", methods=["GET", "POST"])
 @allow("bank.not_paid")
 def not_paid(place: str, number: int) -> ResponseReturnValue:
-    """Show or process the form for reporting payments of an order that the bank did not make."""
     area = get_permitted_place(place, "bank.not_paid")
     form = NotPaid()
     payment_order = queries.order(area.id, number)
@@ -248,7 +240,6 @@ def not_paid(place: str, number: int) -> ResponseReturnValue:
 @bp.route("/c/<place>/bank/orders/<int:number>/call-off", methods=["GET", "POST"])
 @allow("bank.call_off_order")
 def call_off(place: str, number: int) -> ResponseReturnValue:
-    """Show or process the form for cancelling an order that never reached the bank."""
     area = get_permitted_place(place, "bank.call_off_order")
     form = Reason()
     payment_order = queries.order(area.id, number)

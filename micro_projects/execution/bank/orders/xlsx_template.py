@@ -65,10 +65,7 @@ class BankTemplate:
     """0-based column index -> field name."""
 
     def filled(self, order: Order) -> bytes:
-        """Return the bank's batch-payment template as XLSX, filled in with one row per transfer of `order`.
-
-        Cells are text so that account numbers keep their digits.
-        """
+        """Fill in one row per transfer. Cells are text so that account numbers keep their digits."""
         import openpyxl
 
         book = openpyxl.load_workbook(io.BytesIO(self.data))
@@ -86,9 +83,7 @@ class BankTemplate:
         return to_xlsx_bytes(book)
 
     def _made_free(self, sheet: Any) -> int:
-        """Unmerge cells in the data area of a bank's XLSX payment template and return the first row number below
-        any multi-row headings.
-        """
+        """Unmerge the data area's cells, and return the first row number below any multi-row headings."""
         merged = [
             cells
             for cells in sheet.merged_cells.ranges
@@ -103,10 +98,7 @@ class BankTemplate:
 
 
 def read(data: bytes) -> BankTemplate:
-    """Parse a bank's XLSX template and locate its columns.
-
-    Raises `Refused` (422) if it is not XLSX, lacks payee account and amount columns, or is not in yuan.
-    """
+    """The template must be XLSX, in yuan, with columns for the payee's account and the amount."""
     require(data.startswith(b"PK") and b"xl/workbook.xml" in data, NO_FORM)
     for sheet in read_workbook(data).sheets:
         for row, cells in enumerate(sheet.rows[:WITHIN]):
@@ -119,9 +111,7 @@ def read(data: bytes) -> BankTemplate:
 
 
 def _map_columns(cells: Sequence[Value]) -> dict[int, str]:
-    """Map column indexes to field names for the heading row of a bank's payment template, using the first column
-    that matches each field.
-    """
+    """Map column indexes to field names, using the first heading that matches each field."""
     columns: dict[int, str] = {}
     for index, cell in enumerate(cells):
         field = _BY_NAME.get(normalize_heading(cell))
@@ -131,9 +121,7 @@ def _map_columns(cells: Sequence[Value]) -> dict[int, str]:
 
 
 def _build_cells(order: Order, transfer: Transfer, number: int) -> dict[str, str]:
-    """Return the cell texts of bank transfer `transfer`, the order's `number`th, keyed by payment template field
-    name.
-    """
+    """Return the cell texts of the order's `number`th transfer, by template field name."""
     return {
         "number": str(number),
         "payer_number": order.payer.number,

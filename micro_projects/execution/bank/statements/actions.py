@@ -50,9 +50,7 @@ class _InsertedStatement(NamedTuple):
 def import_statement(
     by: Actor, place: Place, account: PayingAccount, ready: Sequence[PreparedStatement], now: datetime
 ) -> BankStatement:
-    """Store the bank statements parsed from one file, match their lines to the ledger automatically and return the
-    last statement.
-    """
+    """Store one file's statements, match their lines automatically and return the last statement."""
     permit(by, "bank.import_statement", place.id, place.path)
     inserted = write_lines(by, place, account, ready, now)
     for statement in inserted:
@@ -146,10 +144,7 @@ def _build_statement(
 def _insert_statements(
     statements: Sequence[tuple[BankStatement, Sequence[Columns]]],
 ) -> list[_InsertedStatement]:
-    """Insert bank statements and their new lines, except lines marked as returned payments.
-
-    Returns each statement's id, its number of new lines and those held-back lines by reserved id.
-    """
+    """Hold back returned payments; return each statement's id, new line count and held lines by id."""
     db.session.add_all(statement for statement, _lines in statements)
     db.session.flush()
     keys = iter(bulk.reserve_ids(BankLine, sum(len(new_lines) for _stored, new_lines in statements)))
@@ -171,9 +166,7 @@ def _insert_statements(
 def _build_line_row(
     line_id: int, line: Columns, parent_ids: tuple[int, int], returned_id: int | None
 ) -> tuple[Any, ...]:
-    """Return a parsed bank statement line as a tuple for bulk insertion; `line_id` is its id and `parent_ids` is
-    (statement id, account id).
-    """
+    """Return a tuple for bulk insertion; `parent_ids` is (statement id, account id)."""
     return (
         line_id,
         *parent_ids,

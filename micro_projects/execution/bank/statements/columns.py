@@ -131,10 +131,7 @@ class StatementTable:
 
 
 def find(book: Workbook, told: Mapping[str, str] | None = None) -> StatementTable:
-    """Locate the statement table in a workbook. Raises `Refused` if there is none or more than one.
-
-    `told` holds the user's choices, with `STATEMENT` keys.
-    """
+    """There must be exactly one statement table; `told` holds the user's choices (`STATEMENT` keys)."""
     closest: list[Headings] = []
     for sheets in book.ways():
         choices = Choices.of(told).recall(sheets)
@@ -336,10 +333,7 @@ def _extract_table(header: Headings, other_sheets: Sequence[Sheet]) -> Statement
 def _apply_choices(
     header: Headings, rows: list[tuple[int, list[str]]]
 ) -> tuple[list[tuple[int, list[str]]], list[Note]]:
-    """Leave out rows and replace values as the user chose; return the rows with notes on both.
-
-    Hidden rows are read: hiding a transaction does not undo it.
-    """
+    """Return the rows with notes on the choices. Hidden rows are read: hiding undoes no transaction."""
     skipped = header.choices.list_skipped(header.sheet)
     rows = [(number, row) for number, row in rows if number - 1 not in skipped]
     hidden = [
@@ -384,10 +378,7 @@ def as_text(cell: Value) -> str:
 def _map_known_columns(
     heading: Sequence[str], user_mapping: Mapping[str, str]
 ) -> tuple[dict[str, int], list[int]]:
-    """Return (column key -> index, indexes of memo columns) for a heading row.
-
-    Manual mappings in `user_mapping` take priority.
-    """
+    """Return (index by column key, memo column indexes); `user_mapping` takes priority."""
     normalised = [normalize_heading(cell) for cell in heading]
     chosen = {user_mapping[name]: index for index, name in enumerate(normalised) if user_mapping.get(name)}
     expanded = [normalize_heading(_OR_PAYER.sub(r"\1", cell)) for cell in heading]
@@ -411,7 +402,4 @@ def _map_known_columns(
 
 
 def _has_counterparty_column(positions: Mapping[str, int]) -> bool:
-    """Return whether a bank statement's recognised columns (key -> index) include the counterparty's name or
-    account number.
-    """
     return any(column in positions for column in ("name", "number", "other", "payee", "payer"))

@@ -22,9 +22,7 @@ from micro_projects.extensions import db
 
 
 def is_named(firms: Collection[int], line: BankLine, path: str) -> bool:
-    """Return whether a bank line refers, by name, account or payment, to one of the contractors `firms` in or below
-    an area.
-    """
+    """Return whether a line refers to one of `firms` by name, account or payment."""
     engagements = select_engaged_contractors(starts_with(SubjectRow.path, path))
     local_ids = select(engagements.c.contractor_id).where(engagements.c.contractor_id.in_(firms))
     query = select(Contractor.name, PayeeAccount.number_index).where(Contractor.id.in_(local_ids))
@@ -34,9 +32,7 @@ def is_named(firms: Collection[int], line: BankLine, path: str) -> bool:
 
 
 def _cites_payment_to(contractor_ids: Collection[int], line: BankLine) -> bool:
-    """Return whether a bank statement line cites or returns a payment to one of the contractors with ids
-    `contractor_ids`.
-    """
+    """A line that returns a payment counts as citing it."""
     codes = line.codes.split()
     projects = select(SubjectRow.id).where(
         SubjectRow.kind == "project", SubjectRow.code.in_([code.rpartition("-")[0] for code in codes])

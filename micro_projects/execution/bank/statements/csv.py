@@ -303,7 +303,6 @@ def _build_empty_statement(
 
 
 def _as_date(match: re.Match[str]) -> date | None:
-    """Return the date in a year-month-day regex match, or None if it is invalid."""
     try:
         return date(*(int(part) for part in match.groups() if part))
     except ValueError:
@@ -319,11 +318,7 @@ def _is_zero(cells: Mapping[str, str]) -> bool:
 def _build_statement(
     lines: Sequence[StatementLine], opening: Money | None, closing: Money | None, account_number: str
 ) -> Statement:
-    """Build the bank statement of account number `account_number` from ordered lines, deriving missing opening and
-    closing balances from running ones.
-
-    Raises `Refused` if that is impossible.
-    """
+    """The lines must be in order; missing opening and closing balances derive from running ones."""
     first = lines[0]
     last = lines[-1]
     if first.balance is not None and last.balance is not None:
@@ -355,11 +350,7 @@ def _normalise_sign(text: str) -> str:
 
 
 def _skip_footers(rows: Iterable[_Row], day: str) -> Iterator[_Row]:
-    """Yield a bank statement's transaction rows, skipping footers and the count row that some banks put below a
-    "笔数" label.
-
-    `day` is the date column's heading, used to spot repeated heading rows.
-    """
+    """Also skip the count row that some banks put below 笔数; the heading `day` spots repeated headings."""
     before = ""
     for row in rows:
         first = row.cells["first"]
@@ -416,9 +407,7 @@ def _strip_minus_signs(rows: list[_Row], side: str) -> list[_Row]:
 
 
 def _lacks_direction(rows: Sequence[_Row]) -> bool:
-    """Return whether a bank statement's rows do not show if money came in or went out: one amount column, no
-    debit/credit mark and no signed amount.
-    """
+    """Return whether there is one amount column, with no debit/credit mark and no signed amount."""
     cells = [row.cells for row in rows]
     if not cells or "way" in cells[0] or {"out", "in"} <= cells[0].keys():
         return False
@@ -426,7 +415,6 @@ def _lacks_direction(rows: Sequence[_Row]) -> bool:
 
 
 def _parse_line(row: _Row, today: date) -> StatementLine:
-    """Parse one table row into a `StatementLine`. Raises `_InvalidRow` if it is invalid."""
     cells = row.cells
     if cells["wide"]:
         raise _InvalidRow(TOO_WIDE)
@@ -456,10 +444,7 @@ def _parse_line(row: _Row, today: date) -> StatementLine:
 def _read_counterparty(
     cells: Mapping[str, str], name: str, number: str, *, number_first: bool = True
 ) -> tuple[str, str]:
-    """Return the counterparty's (name, account number) from a bank statement row's cells.
-
-    Falls back to the payer or payee columns keyed `name` and `number`, then to a combined cell.
-    """
+    """Return (name, account), falling back to the payer or payee columns, then to a combined cell."""
     explicit = cells.get("name") or cells.get(name, ""), cells.get("number") or cells.get(number, "")
     if any(explicit) or not cells.get("other"):
         return explicit
@@ -470,7 +455,6 @@ def _read_counterparty(
 
 
 def _parse_date(text: str, today: date) -> date:
-    """Parse a transaction date. Raises `_InvalidRow` if it is unreadable, ambiguous or in the future."""
     match = _DAY.fullmatch(normalised := normalize("NFKC", text))
     if not match:
         raise _InvalidRow(cell_types.choose_date_error(normalised, WHICH_DAY, DAY_COUNT, BAD_DAY), text)
@@ -485,10 +469,7 @@ def _parse_date(text: str, today: date) -> date:
 
 
 def _read_signed_amount(cells: Mapping[str, str]) -> Money:
-    """Return the row's signed amount (positive is incoming).
-
-    Raises `_InvalidRow` if it is missing, in both columns or has no direction.
-    """
+    """A positive amount is incoming. Raises `_InvalidRow` if it is missing or ambiguous."""
     if "out" in cells and "in" in cells:
         out = _parse_amount(cells["out"])
         in_ = _parse_amount(cells["in"])
@@ -524,10 +505,7 @@ def _is_newest_first(
     opening: Money | None,
     closing: Money | None,
 ) -> bool:
-    """Return whether the file seems to list the newest line first.
-
-    Compares the first and last lines by date, then typed balances, time and serial number.
-    """
+    """Compare the first and last lines by date, then typed balances, time and serial number."""
     date_texts = {row.line: row.cells["on"] for row in rows}
     has_sequential_serials = len(first.serial) == len(last.serial) and (first.serial + last.serial).isdigit()
 

@@ -56,11 +56,7 @@ def explain(
 def explain_or_propose(
     by: Actor, place: Place, line: BankLine, ground: str, reason: str, now: datetime
 ) -> None:
-    """Record why a bank line has no ledger posting or, if its month's explained total exceeds the limit, queue the
-    explanation for a second person's review.
-
-    The caller has checked permission.
-    """
+    """Above the month's limit, a second person must review it. The caller has checked permission."""
     _store_explanations(by, place, [_Explanation(line, ground, reason, None)], now)
 
 
@@ -92,10 +88,7 @@ def _explain_lines(
     now: datetime,
     rule: BankRule | None = None,
 ) -> None:
-    """Store one explanation of why they have no ledger posting for all the bank lines in `keys`.
-
-    Raises `Refused` if a line is not among the eligible lines `candidates` or the reason is missing.
-    """
+    """Store one explanation for all lines in `keys`, which must be among the eligible `candidates`."""
     require(keys, refusals.NO_LINES)
     require(ground in rules.GROUNDS and reason.strip(), refusals.REASON_NEEDED)
     lines = {candidate.key: candidate.line for candidate in candidates}
@@ -114,9 +107,7 @@ class _Explanation(NamedTuple):
 
 
 def _store_and_audit(by: Actor, place: Place, explanations: Sequence[_Explanation], now: datetime) -> int:
-    """Store explanations of bank lines that have no ledger posting, write the audit entry and return how many took
-    effect without review.
-    """
+    """Return how many explanations took effect without review."""
     count = _store_explanations(by, place, explanations, now)
     audit_trail.write_audit_entry(
         by,
@@ -130,10 +121,7 @@ def _store_and_audit(by: Actor, place: Place, explanations: Sequence[_Explanatio
 
 
 def _store_explanations(by: Actor, place: Place, explanations: Sequence[_Explanation], now: datetime) -> int:
-    """Store explanations of bank lines that have no ledger posting and return how many took effect.
-
-    Those in a month whose explained total exceeds the limit wait for a second person's review.
-    """
+    """Return how many took effect; those in a month over the limit await a second person's review."""
     db.session.flush()
     review_months = review_queries.find_months_to_review(
         place.id, [explanation.line for explanation in explanations]
@@ -206,11 +194,7 @@ def save_rule(
 def apply_saved_rules(
     by: Actor, place: Place, now: datetime, waiting: Sequence[UnrelatedLine] | None = None
 ) -> int:
-    """Apply the area's saved explanation rules to its unreconciled bank lines (or to `waiting`) and return how many
-    were explained without review.
-
-    The caller has checked permission.
-    """
+    """Return how many lines were explained without review. The caller has checked permission."""
     saved_rules = explain_queries.list_saved_rules(place.id)
     if waiting is None:
         waiting = (

@@ -34,8 +34,6 @@ MOST_NAMED = 2000
 
 
 class UnrelatedLine(NamedTuple):
-    """An unreconciled bank line with no ledger counterpart, with its decrypted text."""
-
     line: BankLine
     statement: int
     words: LineText
@@ -100,9 +98,7 @@ def _load_refunded_names(path: str) -> dict[Money, list[str]]:
 
 
 def _is_possible_returned_refund(line_text: LineText, refunded: Sequence[str]) -> bool:
-    """Return whether a line could be a returned refund to one of the `refunded` names: its memo says so or it names
-    one.
-    """
+    """A line may be a returned refund if its memo says so or it names one of those `refunded`."""
     return any(
         rules.says_sent_back(line_text.text) or rules.same_name(name, line_text.name) for name in refunded
     )
@@ -145,10 +141,7 @@ def _select_area_contractors(path: str) -> Executable:
 
 
 def undone(line_ids: Sequence[int]) -> set[int]:
-    """Return those of the bank line ids whose explanation was undone or rejected.
-
-    Saved explanation rules skip them.
-    """
+    """Return the ids whose explanation was undone or rejected; saved rules skip them."""
     span = (min(line_ids, default=0), max(line_ids, default=0))
     taken_back = select(BankMatch.line_id).where(
         BankMatch.line_id.between(*span), BankMatch.undone_at.is_not(None), BankMatch.posting_id.is_(None)
@@ -161,14 +154,11 @@ def undone(line_ids: Sequence[int]) -> set[int]:
 
 
 class SavedRule(NamedTuple):
-    """A saved rule with its decrypted pattern and the number of lines it explains."""
-
     rule: BankRule
     like: LineText
     lines: int
 
     def fits(self, words: LineText) -> bool:
-        """Return whether the rule matches a line with this counterparty and memo."""
         is_lost = people_queries.vault().is_lost(self.rule.wrapped)
         return not is_lost and rules.matches_pattern(self.like.name, self.like.text, words.name, words.text)
 
@@ -187,13 +177,11 @@ def list_saved_rules(place_id: int, *, ended: bool = False) -> list[SavedRule]:
 
 
 def rule(place_id: int, number: int) -> BankRule:
-    """Return an area's saved explanation rule by number. Raises `Refused` (404) if there is none."""
     query = select(BankRule).where(BankRule.place_id == place_id, BankRule.number == number)
     return require_found(db.session.scalar(query), NO_SUCH)
 
 
 def next_number(place_id: int) -> int:
-    """Return the number for the area's next saved rule for explaining bank lines."""
     return (
         db.session.scalar(select(func.max(BankRule.number)).where(BankRule.place_id == place_id)) or 0
     ) + 1

@@ -31,10 +31,7 @@ from micro_projects.web.transactions import begin_write
 @bp.route("/c/<place>/bank/lines/explain", methods=["GET", "POST"])
 @allow("bank.settle")
 def explain_lines(place: str) -> ResponseReturnValue:
-    """Show or process the form that finds similar bank lines and explains them together.
-
-    The `look` button only searches.
-    """
+    """Find similar bank lines and explain them together. The `look` button only searches."""
     area = get_permitted_place(place, "bank.settle")
     search_form = FindLinesForm()
     form = ExplainTogether()
@@ -58,9 +55,7 @@ def explain_lines(place: str) -> ResponseReturnValue:
         form.lines.data = [candidate.key for candidate in matching[: rules.MOST_TOGETHER]]
 
     def explain_selected(now: datetime) -> None:
-        """Record the selected bank lines as unrelated to projects, with the submitted reason, also saving a rule
-        for similar lines if requested.
-        """
+        """Record the lines as unrelated to projects, saving a rule for similar ones if requested."""
         keys = form.lines.data or []
         arguments = (form.ground.data, form.reason.data or "", now, line_filter)
         if form.remember.data:
@@ -69,7 +64,6 @@ def explain_lines(place: str) -> ResponseReturnValue:
             explain_actions.explain_together(get_actor(), area, keys, *arguments)
 
     def render_page(refused: Refused | None) -> str:
-        """Render the form for explaining several bank statement lines at once, with any error."""
         return render_template(
             "execution/bank/statements/explain.html",
             place=area,
@@ -88,9 +82,7 @@ def explain_lines(place: str) -> ResponseReturnValue:
 
 
 def _prefill_search(search_form: FindLinesForm, candidates: Sequence[UnrelatedLine], key: str) -> None:
-    """Prefill the search form from the line with this key: its counterparty and the longest non-numeric word of its
-    memo.
-    """
+    """Use the line's counterparty and the longest non-numeric word of its memo."""
     candidate = next((candidate for candidate in candidates if candidate.key == key), None)
     if candidate is not None:
         search_form.who.data = candidate.words.name
@@ -98,7 +90,6 @@ def _prefill_search(search_form: FindLinesForm, candidates: Sequence[UnrelatedLi
 
 
 def _format_line_label(candidate: UnrelatedLine) -> str:
-    """Return a bank line's checkbox label: date, direction, amount, counterparty and memo."""
     text = " · ".join(part for part in (candidate.words.name, candidate.words.text) if part)
     sum_ = money(Money(abs(candidate.line.amount.fen)))
     facts = {"day": day(candidate.line.booked_on), "sum": sum_, "words": text}
@@ -109,7 +100,6 @@ def _format_line_label(candidate: UnrelatedLine) -> str:
 @bp.get("/c/<place>/bank/rules")
 @allow("bank.look")
 def line_rules(place: str) -> str:
-    """List the area's saved rules for explaining bank lines, including deactivated ones."""
     area = get_permitted_place(place, "bank.look")
     return render_template(
         "execution/bank/statements/rules.html",
@@ -121,14 +111,12 @@ def line_rules(place: str) -> str:
 
 
 def _can_reconcile(place: Place) -> bool:
-    """Return whether the current user may reconcile the area's bank lines."""
     return may(get_actor(), "bank.settle", place.id, place.path)
 
 
 @bp.post("/c/<place>/bank/rules/<int:number>/end")
 @allow("bank.settle")
 def end_line_rule(place: str, number: int) -> ResponseReturnValue:
-    """Deactivate a saved rule for explaining bank lines and redirect to the list."""
     area = get_permitted_place(place, "bank.settle")
     with begin_write() as now:
         explain_actions.end_rule(get_actor(), area, explain_queries.rule(area.id, number), now)

@@ -154,9 +154,7 @@ def _select_bank_postings() -> Select[*tuple[Any, ...]]:
 
 
 def _load_bank_postings(query: Executable, values: Mapping[str, Any]) -> list[BankPosting]:
-    """Execute a query for ledger postings that pass through the bank account and return them with outgoing amounts
-    negated.
-    """
+    """Return the postings with outgoing amounts negated."""
     rows: Iterable[Any] = db.session.execute(query, values)
     postings = []
     for *columns, goes_out, day, payee in rows:
@@ -167,41 +165,32 @@ def _load_bank_postings(query: Executable, values: Mapping[str, Any]) -> list[Ba
 
 
 def of_cycle(cycle_id: int) -> list[BankPosting]:
-    """Return all of a cycle's postings that pass through the bank account."""
     return _load_bank_postings(*_select_cycle_postings(cycle_id))
 
 
 @built_once
 def _select_cycle_postings(cycle_id: int) -> Executable:
-    """Build the query for a cycle's postings that pass through the bank account."""
     return _select_bank_postings().where(Posting.cycle_id == cycle_id)
 
 
 @built_once
 def _select_all_unmatched(path: str) -> Executable:
-    """Build the query for ledger postings in and below an area that pass through the bank account but are not yet
-    matched to a statement line.
-    """
     return _select_unmatched_postings(path)
 
 
 @built_once
 def _select_unmatched_reversals(path: str, amounts: Sequence[Money]) -> Executable:
-    """Build the query for unmatched payment reversals of these amounts in and below an area."""
     return _select_unmatched_postings(path).where(Posting.act == "reverse", Posting.amount.in_(amounts))
 
 
 def _select_unmatched_postings(path: str) -> Select[*tuple[Any, ...]]:
-    """Build the query for postings in and below an area that no bank line is matched to."""
     cycle = aliased(SubjectRow)
     cycles = select(cycle.id).where(cycle.place_id.in_(place_queries.ids_below(path)), cycle.kind == "cycle")
     return _select_bank_postings().where(Posting.cycle_id.in_(cycles), ~SHOWN)
 
 
 def movements(path: str) -> list[Movement]:
-    """Return the ledger movements in and below an area that no statement shows yet, with their payees' blind
-    indexes.
-    """
+    """Return the movements that no statement shows yet, with their payees' blind indexes."""
     rows = _load_bank_postings(*_select_all_unmatched(path))
     contractor_indexes = load_contractor_indexes({row.subject_id for row in rows if row.refund_id is None})
     contributor_indexes = _load_contributor_indexes(
@@ -264,7 +253,6 @@ def _build_movement(
 
 
 def _load_contributor_indexes(pledge_ids: Collection[int]) -> dict[int, frozenset[bytes]]:
-    """Return the blind indexes of contributors' names and account numbers, by pledge id."""
     query = (
         select(Pledge.id, Pledge.name, PayeeAccount.number_index)
         .outerjoin(
@@ -284,7 +272,6 @@ def load_contractor_indexes(project_ids: Collection[int]) -> dict[int, frozenset
 
 @built_once
 def _select_contractor_names(project_ids: Sequence[int]) -> Select[int, str, bytes]:
-    """Build the query for (project id, contractor name, account index) for these projects."""
     engagements = select_engaged_contractors(SubjectRow.id.in_(project_ids))
     return (
         select(engagements.c.project_id, Contractor.name, PayeeAccount.number_index)
@@ -298,7 +285,6 @@ def _select_contractor_names(project_ids: Sequence[int]) -> Select[int, str, byt
 
 
 def _group_indexes_by_owner(rows: Iterable[Any]) -> dict[int, frozenset[bytes]]:
-    """Group (owner id, name, account index) rows into a set of blind indexes per owner."""
     by_owner: dict[int, set[bytes]] = {}
     for owner_id, name, number in rows:
         by_owner.setdefault(owner_id, set()).update(

@@ -30,8 +30,6 @@ ACTS = ACT_WORDS | {"open": ACCOUNTS["grant"], "refund": N_("退回出资")}
 
 @dataclass(frozen=True, slots=True)
 class LineDisplay:
-    """A bank line prepared for display."""
-
     statement: int
     number: int
     on: date
@@ -58,9 +56,7 @@ def choice(one: Movement, line: MatchableLine) -> str:
 
 
 def came_back(one: PaidRefund) -> str:
-    """Return the label of the reconciliation option that an incoming bank line is this contributor's refund coming
-    back.
-    """
+    """Label the option that an incoming line is this contributor's refund coming back."""
     day_ = day(one.line.booked_on)
     return str(
         _("%(day)s支付给%(name)s的出资退款被退回（%(code)s）", day=day_, name=one.pledge.name, code=one.code)
@@ -68,9 +64,7 @@ def came_back(one: PaidRefund) -> str:
 
 
 def earlier_attempt(out: BankLine) -> str:
-    """Return the label of the reconciliation option that an incoming bank line returns the outgoing line `out`,
-    whose payment was reported unpaid.
-    """
+    """Label the option that an incoming line returns `out`, whose payment was reported unpaid."""
     return str(_("%(day)s的转账已退回，已登记为“银行未支付”", day=day(out.booked_on)))
 
 
@@ -80,7 +74,6 @@ def return_of(code: str, out: BankLine) -> str:
 
 
 def movement(one: Movement) -> str:
-    """Return a translated description of a ledger movement or lump-sum order."""
     if one.parts:
         return str(_("付款单%(code)s，共%(count)d笔", code=one.code, count=len(one.parts)))
     act = _(ACTS[one.act])
@@ -90,10 +83,7 @@ def movement(one: Movement) -> str:
 
 
 def prepare_lines(path: str, rows: Sequence[BankRow], *, clear: bool) -> list[LineDisplay]:
-    """Prepare bank lines for display with their reconciliation status.
-
-    Counterparty, memo and notes are included only if `clear`.
-    """
+    """The counterparty, memo and notes are included only if `clear`."""
     matches = queries.matches([row.line.id for row in rows])
     unreconciled = [row for row in rows if row.line.id not in matches]
     open_movements = ledger_queries.movements(path) if unreconciled else []
@@ -211,9 +201,7 @@ def _build_line_display(
 
 
 def _describe_reconciled(matched: list[MatchDetails]) -> tuple[str, str, str, str]:
-    """Return (status label, colour tone, description, URL) for a bank line that is matched to the ledger or
-    explained.
-    """
+    """Return (status label, colour tone, description, URL) for a matched or explained line."""
     first = matched[0]
     if first.match.ground:
         state = _("已按规则说明") if first.match.rule_id else _("已说明")
@@ -231,10 +219,7 @@ def _describe_reconciled(matched: list[MatchDetails]) -> tuple[str, str, str, st
 def _describe_unreconciled(
     row: BankRow, open_movements: list[Movement], returns: dict[int, tuple[str, str]]
 ) -> tuple[str, str, str, str]:
-    """Return (status label, colour tone, hint, URL) for an unreconciled bank line.
-
-    `open_movements` are the unmatched ledger movements; `returns` maps returned payments' ids to (instruction, URL).
-    """
+    """Return (label, tone, hint, URL); `returns` maps returned payments' ids to (instruction, URL)."""
     line = row.line
     if line.returned_id in returns:
         return _("款项退回"), "action", *returns[line.returned_id]

@@ -47,10 +47,7 @@ RETURN_OF = "return:"
 
 
 def match_lines(by: Actor, place: Place, account: PayingAccount, now: datetime) -> int:
-    """Match the area's unambiguous bank lines, apply its saved rules, and return how many lines were reconciled.
-
-    Matches that a person has undone are not made again.
-    """
+    """Return how many lines matches and saved rules reconciled. An undone match is not made again."""
     permit(by, "bank.match", place.id, place.path)
     accounts = [paying.id for paying in queries.accounts(place.id)]
     movements = ledger_queries.movements(account.path)
@@ -86,10 +83,7 @@ def open_movements(account: PayingAccount) -> list[Movement]:
 
 
 def _store_matches(by: Actor, lines: Sequence[tuple[int, Movement]], reason: str, now: datetime) -> None:
-    """Store matches of bank lines to ledger movements, given as (line id, movement), and notify the payees.
-
-    A non-empty `reason` marks them as manual.
-    """
+    """Store (line id, movement) matches and notify the payees; a `reason` marks them as manual."""
     common = {"by_id": by.id, "by_hand": bool(reason), "reason": reason, "at": now}
     rows = [
         {"line_id": line, "posting_id": posting, **common}
@@ -122,9 +116,7 @@ def _store_matches(by: Actor, lines: Sequence[tuple[int, Movement]], reason: str
 
 
 def _find_payee_confirmed_early(payment_id: int) -> int | None:
-    """Return the contractor representative's id if receipt was confirmed before this payment's line was imported,
-    otherwise None. Such a confirmation refers to another attempt.
-    """
+    """A receipt confirmed before the line was imported refers to another attempt; return who gave it."""
     status = payment_queries.bank_status(payment_id)
     if (
         status is None
@@ -143,7 +135,6 @@ def _notify_payment_made(movement: Movement, payee: int, msgid: str, now: dateti
 
 
 def _notify_refund_paid(movement: Movement, now: datetime) -> None:
-    """Notify the staff member who agreed the pledge that the bank has paid its refund."""
     pledge = queries.pledge_of(movement.refund_id)
     code, _, _ = movement.code.rpartition("-R")
     sentence = build_message(
@@ -253,7 +244,6 @@ def _record_refund_return(
 
 
 def _notify_refund_returned(pledge: Pledge, project: str, title: str, amount: Money, now: datetime) -> None:
-    """Notify the staff member who agreed the pledge that its refund came back."""
     message = build_message(notifications.REFUND_CAME_BACK, title=title, name=pledge.name, amount=amount)
     inbox.send_notification([pledge.agreed_by], message, f"/projects/{project}/sources", now)
 

@@ -145,9 +145,7 @@ class BankMatch(Base):
 
     @property
     def said(self) -> str:
-        """Why the bank line has no ledger posting, as a code such as `fee` or `sent_back`; empty if it is matched
-        to a posting.
-        """
+        """Why the line has no posting, as a code such as `fee` or `sent_back`; empty if it is matched."""
         return SENT_BACK if self.sent_back else self.ground
 
 

@@ -30,9 +30,7 @@ from micro_projects.kernel.refusal import require_found
 
 
 def payees(payment_ids: Collection[int]) -> dict[int, int]:
-    """Return payment id -> contractor representative's id, omitting returned, reversed and already confirmed
-    payments.
-    """
+    """Return representatives' ids by payment id, omitting returned, reversed and confirmed payments."""
     earlier = exists().where(
         BankMatch.line_id == BankLine.id, BankMatch.sent_back, BankMatch.undone_at.is_(None)
     )
@@ -71,14 +69,11 @@ def statements(place_id: int, before: int = 0, limit: int = 31) -> Sequence[Bank
 
 
 def statement(place_id: int, number: int) -> BankStatement:
-    """Return an area's statement by number. Raises `Refused` (404) if there is none."""
     query = select(BankStatement).where(BankStatement.place_id == place_id, BankStatement.number == number)
     return require_found(db.session.scalar(query), NO_SUCH)
 
 
 class BankRow(NamedTuple):
-    """A bank line with its statement's wrapped key and number."""
-
     line: BankLine
     wrapped: bytes
     statement: int
@@ -86,7 +81,6 @@ class BankRow(NamedTuple):
 
 @cache
 def _select_lines() -> Select[*tuple[Any, ...]]:
-    """Build the base query for (bank line, its statement's wrapped encryption key, statement number)."""
     return select(BankLine, BankStatement.wrapped, BankStatement.number).join(
         BankStatement, BankStatement.id == BankLine.statement_id
     )
@@ -109,10 +103,7 @@ def undecided_of(
     of: Collection[Money] | None = None,
     only: Sequence[ColumnElement[bool]] = (),
 ) -> Sequence[BankRow]:
-    """Return the accounts' unreconciled lines with ids above `after`, oldest first.
-
-    `of` restricts the amounts; `only` adds filters.
-    """
+    """Return unreconciled lines after id `after`; `of` restricts the amounts and `only` adds filters."""
     query = _select_lines().where(BankLine.account_id.in_(accounts), unmatched(), BankLine.id > after, *only)
     if of is not None:
         query = query.where(BankLine.amount.in_(of))
@@ -120,9 +111,7 @@ def undecided_of(
 
 
 def undone_pairs(accounts: Collection[int]) -> set[tuple[int, int]]:
-    """Return the (bank line id, ledger posting id) pairs on these accounts whose match was undone, so that
-    automatic matching skips them.
-    """
+    """Return the undone (line id, posting id) pairs, so that automatic matching skips them."""
     query = (
         select(BankMatch.line_id, BankMatch.posting_id)
         .join(BankLine, BankLine.id == BankMatch.line_id)
@@ -147,13 +136,11 @@ def matched_before(lines: Collection[int]) -> set[int | None]:
 
 
 def lines_of(statement_id: int, after: int = 0, limit: int = 31) -> Sequence[BankRow]:
-    """Return a page of a statement's lines, starting after line number `after`."""
     query = _select_lines().where(BankLine.statement_id == statement_id, BankLine.number > after)
     return [BankRow(*row) for row in db.session.execute(query.order_by(BankLine.number).limit(limit))]
 
 
 def line(place_id: int, statement_: int, number: int) -> BankRow:
-    """Return a bank line by area, statement number and line number. Raises `Refused` (404) if there is none."""
     return BankRow(
         *require_found(db.session.execute(*_select_line(place_id, statement_, number)).first(), NO_SUCH)
     )
@@ -167,7 +154,6 @@ def _select_line(place_id: int, statement_: int, number: int) -> Executable:
 
 
 def to_matchable(row: BankLine) -> MatchableLine:
-    """Convert a stored bank line to the form that the matching rules use."""
     return MatchableLine(
         row.id,
         row.amount,
@@ -179,8 +165,6 @@ def to_matchable(row: BankLine) -> MatchableLine:
 
 
 class MatchDetails(NamedTuple):
-    """An active match with details of its posting."""
-
     match: BankMatch
     act: str | None
     subject: str | None
@@ -191,9 +175,7 @@ class MatchDetails(NamedTuple):
 
 
 def matches(line_ids: Sequence[int]) -> dict[int, list[MatchDetails]]:
-    """Return the active reconciliation results (ledger matches or explanations) by bank line id, omitting
-    unreconciled lines.
-    """
+    """Return the active matches or explanations by line id, omitting unreconciled lines."""
     by_line: dict[int, list[MatchDetails]] = {}
     for row in db.session.execute(*_select_active_matches(line_ids)) if line_ids else ():
         by_line.setdefault(row[0].line_id, []).append(MatchDetails(*row))
@@ -202,10 +184,7 @@ def matches(line_ids: Sequence[int]) -> dict[int, list[MatchDetails]]:
 
 @built_once
 def _select_active_matches(line_ids: Sequence[int]) -> Executable:
-    """Build the query for these bank lines' active reconciliation results.
-
-    Rows are (match, posting type, project or cycle code, project title, payment number, whether it is a refund).
-    """
+    """Select (match, posting type, project or cycle code, title, payment number, is a refund)."""
     voucher = and_(PaymentRequest.id == Posting.voucher_id, Posting.act.in_((*PAID_OUT, "reverse")))
     debit = aliased(LedgerAccount)
     columns = (SubjectRow.code, Project.title, PaymentRequest.number, debit.kind == "contributed")

@@ -65,9 +65,7 @@ class ReleasedPayment(NamedTuple):
 
 
 def sent_out(path: str, amounts: Collection[Money]) -> Sequence[ReleasedPayment]:
-    """Return released payments of these amounts in and below an area, except reversed ones and advances to be
-    repaid in full.
-    """
+    """Return released payments of these amounts, except reversed ones and advances to repay in full."""
     return (
         [
             ReleasedPayment(*row)
@@ -80,9 +78,6 @@ def sent_out(path: str, amounts: Collection[Money]) -> Sequence[ReleasedPayment]
 
 @built_once
 def _select_returnable_payments(path: str, amounts: Sequence[Money]) -> Executable:
-    """Build the query for released payments of these amounts in and below an area that the bank could return: not
-    reversed, and not advances to be repaid in full.
-    """
     debit = get_alias(LedgerAccount, "debit")
     reversal = get_alias(Posting, "back")
     is_reclaimed = or_(
@@ -141,7 +136,6 @@ def refunds_out(path: str, amount: Money) -> Sequence[PaidRefund]:
 
 @built_once
 def _select_paid_refunds(path: str, amount: Money) -> Executable:
-    """Build the query for the ten newest refunds of this amount that are matched to a bank line."""
     debit = aliased(LedgerAccount)
     ordered = and_(OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None))
     refund_ids = select(PledgeMove.id).where(PledgeMove.act != "contribute", PledgeMove.amount == amount)
@@ -166,9 +160,7 @@ def _select_paid_refunds(path: str, amount: Money) -> Executable:
 
 
 def refunds_waiting(matches: Sequence[BankMatch]) -> Sequence[tuple[Pledge, str, str, Money]]:
-    """Return (pledge, project code, title, amount) for the contributors' refunds among these bank-to-ledger matches
-    that are in no active payment order.
-    """
+    """Return (pledge, project code, title, amount) for the refunds that are in no active order."""
     debit = get_alias(LedgerAccount, "debit")
     ordered = exists().where(OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None))
     query = (
@@ -186,9 +178,7 @@ def refunds_waiting(matches: Sequence[BankMatch]) -> Sequence[tuple[Pledge, str,
 
 
 def went_out_with(back: BankLine) -> tuple[BankMatch, BankLine] | None:
-    """Return the (match, outgoing line) of the payment that `back` returns, if it was reported unpaid; otherwise
-    None.
-    """
+    """Return the (match, outgoing line) of the payment that `back` returns, if reported unpaid."""
     return _find_outgoing_lines([back.returned_id], back).get(back.returned_id) if back.returned_id else None
 
 
@@ -201,9 +191,7 @@ class OutgoingLine(NamedTuple):
 
 
 def find_return_candidates(path: str, back: BankLine) -> dict[str, OutgoingLine]:
-    """Return, by code, the payments and orders reported unpaid that the unidentified incoming line `back` could be
-    returning.
-    """
+    """Return, by code, the payments and orders reported unpaid that `back` could be returning."""
     if back.returned_id is not None or back.amount < ZERO:
         return {}
     named_codes = {code for code in back.codes.split() if not rules.is_order_code(code)}
@@ -220,9 +208,7 @@ def find_return_candidates(path: str, back: BankLine) -> dict[str, OutgoingLine]
 
 
 def _find_returned_orders(path: str, return_line: BankLine) -> dict[str, OutgoingLine]:
-    """Return, by code, the lump-sum orders in which several payments reported unpaid add up to the incoming line
-    `return_line`.
-    """
+    """Return, by code, the lump-sum orders whose payments reported unpaid add up to `return_line`."""
     parts: dict[tuple[str, BankLine], list[tuple[OrderedPayment, BankMatch]]] = {}
     statement = _select_unpaid_but_matched(
         path, return_line.amount, -return_line.amount, return_line.booked_on
@@ -293,9 +279,7 @@ def is_manual_return() -> ColumnElement[bool]:
 def _find_outgoing_lines(
     payments: Sequence[int], return_line: BankLine
 ) -> dict[int, tuple[BankMatch, BankLine]]:
-    """Return payment id -> (match, outgoing line) for those payments that were reported unpaid but booked no later
-    than `return_line`.
-    """
+    """Return (match, outgoing line) by id for payments reported unpaid but booked by `return_line`."""
     unpaid = exists().where(OrderedPayment.payment_id == PaymentRequest.id, OrderedPayment.unpaid != "")
     query = (
         select(PaymentRequest.id, BankMatch, BankLine)
@@ -337,15 +321,12 @@ def was_paid_by_order(order: PaymentOrder, one: PaidRefund) -> bool:
 
 
 def in_doubt(accounts: Collection[int]) -> set[int | None]:
-    """Return the ids of contributors' refunds on these paying accounts whose recorded return by the bank was undone
-    and whose outgoing line is still unreconciled.
-    """
+    """Return the ids of refunds whose return was undone and whose outgoing line is unreconciled."""
     return set(db.session.scalars(*_select_doubtful_refunds(list(accounts))))
 
 
 @built_once
 def _select_doubtful_refunds(accounts: Sequence[int]) -> Select[int | None]:
-    """Build the query for refunds whose recorded return was undone and whose outgoing line is still unreconciled."""
     return_match = aliased(BankMatch)
     active_match = aliased(BankMatch)
     lines = select(BankLine.id).where(
@@ -366,9 +347,7 @@ def _select_doubtful_refunds(accounts: Sequence[int]) -> Select[int | None]:
 
 
 def matches_saved_together(match: BankMatch) -> Sequence[BankMatch]:
-    """Return the active bank reconciliation records saved together with `match` to offset an outgoing line against
-    its return.
-    """
+    """Return the active records saved with `match` to offset an outgoing line against its return."""
     query = select(BankMatch).where(
         BankMatch.sent_back, BankMatch.at == match.at, BankMatch.undone_at.is_(None)
     )
@@ -376,10 +355,7 @@ def matches_saved_together(match: BankMatch) -> Sequence[BankMatch]:
 
 
 def undone_together(said: Sequence[BankMatch]) -> Sequence[BankMatch]:
-    """Return all the bank reconciliation matches that must be undone together with the matches `said`.
-
-    A line that paid a whole order as one sum is undone together with all its returns.
-    """
+    """A line that paid a whole order as one sum is undone together with all its returns."""
     first = said[0]
     is_active = BankMatch.undone_at.is_(None)
     line: int | None = first.line_id

@@ -60,7 +60,6 @@ def confirm_explanations(by: Actor, place: Place, review_ids: Collection[int], n
 def reject_explanations(
     by: Actor, place: Place, review_ids: Collection[int], reason: str, now: datetime
 ) -> None:
-    """Reject these pending explanations of bank lines with a reason, returning the lines to finance."""
     reviews = [item.review for item in _load_for_review(by, place, review_ids, now)]
     require(reason.strip(), refusals.REJECTION_NEEDS_REASON)
     for review in reviews:
@@ -76,11 +75,7 @@ def reject_explanations(
 def _load_for_review(
     by: Actor, place: Place, review_ids: Collection[int], now: datetime
 ) -> list[PendingReview]:
-    """Return the pending explanations of bank lines with these ids.
-
-    Raises `Refused` if the actor may not review them, wrote one or has a conflict of interest, or if one is no
-    longer pending.
-    """
+    """They must still be pending, and the reviewer must be neither their author nor conflicted."""
     permit(by, "bank.review", place.id, place.path)
     require(review_ids, refusals.NO_LINES_TO_REVIEW)
     pending = review_queries.list_pending(place.id, BankReview.id.in_(review_ids))
@@ -97,10 +92,7 @@ def _load_for_review(
 
 
 def supersede_pending(by: Actor, line_ids: Collection[int], now: datetime) -> None:
-    """Close the explanations awaiting review for bank lines that are being reconciled again.
-
-    The caller has checked permission.
-    """
+    """Close the pending explanations of lines reconciled again. The caller has checked permission."""
     db.session.execute(
         update(BankReview)
         .where(BankReview.line_id.in_(line_ids), BankReview.decided_at.is_(None))

@@ -17,21 +17,16 @@ from micro_projects.kernel.money import Money
 
 
 def get_limit() -> Money:
-    """Return the total of bank lines that one person may explain as not project money without review, per area and
-    month.
-    """
+    """Return how much one person may explain as not project money unreviewed, per area and month."""
     return Money.yuan(current_app.extensions["settings"].bank_review_above)
 
 
 def is_pending() -> ColumnElement[bool]:
-    """Return the SQL condition that a bank line's explanation awaits a second person's review."""
     return exists().where(BankReview.line_id == BankLine.id, BankReview.decided_at.is_(None))
 
 
 def _has_explanation(*conditions: ColumnElement[bool]) -> ColumnElement[bool]:
-    """Return the SQL condition that a bank line has an active explanation of why it has no ledger posting, other
-    than a return, that meets `conditions`.
-    """
+    """Match a line with an active explanation, other than a return, that meets `conditions`."""
     # A payment and its return by the bank cancel out, so they are not counted.
     return exists().where(
         BankMatch.line_id == BankLine.id,
@@ -48,12 +43,10 @@ def is_explained() -> ColumnElement[bool]:
 
 
 def is_confirmed() -> ColumnElement[bool]:
-    """Return the SQL condition that a second person confirmed a bank line's current explanation."""
     return _has_explanation(BankMatch.id.in_(select(BankReview.match_id)))
 
 
 def _select_rows(place_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the base query for an area's (bank line, its statement's wrapped encryption key, statement number)."""
     return (
         select(BankLine, BankStatement.wrapped, BankStatement.number)
         .join(BankStatement, BankStatement.id == BankLine.statement_id)
@@ -62,9 +55,7 @@ def _select_rows(place_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def find_months_to_review(place_id: int, lines: Sequence[BankLine]) -> set[date]:
-    """Return the first day of each month in which explaining these bank lines as not project money would exceed the
-    limit for one person, counting all the area's accounts.
-    """
+    """Return the first day of each month that would exceed the limit, over all the area's accounts."""
     new = [(line.booked_on, line.amount) for line in lines]
     days = [day for day, _ in new]
     earlier = (
@@ -81,9 +72,7 @@ def find_months_to_review(place_id: int, lines: Sequence[BankLine]) -> set[date]
 
 
 def list_explained(place_id: int, month: date | None, after: int, limit: int) -> list[BankRow]:
-    """Return a page of an area's bank lines explained as not project money, including those awaiting review, in
-    import order, optionally for one month.
-    """
+    """Return a page of lines explained as not project money, pending ones included, in import order."""
     query = _select_rows(place_id).where(is_explained(), BankLine.id > after)
     if month is not None:
         query = query.where(BankLine.booked_on >= month, BankLine.booked_on < rules.next_month(month))
@@ -91,22 +80,17 @@ def list_explained(place_id: int, month: date | None, after: int, limit: int) ->
 
 
 def list_lines(place_id: int, line_ids: Collection[int]) -> list[BankRow]:
-    """Return those of the bank lines that belong to the area."""
     query = _select_rows(place_id).where(BankLine.id.in_(line_ids)).order_by(BankLine.id)
     return [BankRow(*row) for row in db.session.execute(query)]
 
 
 class PendingReview(NamedTuple):
-    """An explanation that waits for a second person, with its line."""
-
     review: BankReview
     row: BankRow
 
 
 def list_pending(place_id: int, *conditions: ColumnElement[bool]) -> list[PendingReview]:
-    """Return an area's oldest explanations of bank lines that await a second person's review (up to
-    `rules.MOST_TOGETHER`), each with its line.
-    """
+    """Return the oldest explanations awaiting review, up to `rules.MOST_TOGETHER`, with their lines."""
     query = (
         _select_rows(place_id)
         .add_columns(BankReview)

@@ -31,12 +31,10 @@ from micro_projects.web.transactions import begin_write
 @bp.route("/c/<place>/bank/reviews", methods=["GET", "POST"])
 @allow("bank.review")
 def review_explanations(place: str) -> ResponseReturnValue:
-    """Show or process the form for confirming or rejecting other people's explanations of bank lines."""
     area = get_permitted_place(place, "bank.review")
     form = ReviewExplanations()
 
     def decide_reviews(now: datetime) -> None:
-        """Confirm or reject the selected explanations of bank lines, according to the button clicked."""
         if "reject" in request.form:
             review_actions.reject_explanations(
                 get_actor(), area, _read_ids("reviews"), form.reason.data or "", now
@@ -45,7 +43,6 @@ def review_explanations(place: str) -> ResponseReturnValue:
             review_actions.confirm_explanations(get_actor(), area, _read_ids("reviews"), now)
 
     def render_page(refused: Refused | None) -> str:
-        """Render the form for reviewing other people's explanations of bank lines, with any error."""
         pending = review_queries.list_pending(area.id, BankReview.by_id != get_actor().id)
         names = people_queries.names([item.review.by_id for item in pending])
         form.reviews.choices = [
@@ -73,7 +70,6 @@ def _read_ids(field: str) -> list[int]:
 
 
 def _format_review_label(pending: PendingReview, author: str) -> str:
-    """Return the checkbox label for a pending explanation: the bank line, its author and the reason."""
     line = pending.row.line
     facts = {
         "day": day(line.booked_on),
@@ -116,7 +112,6 @@ def explained_lines(place: str) -> str:
 
 
 def _parse_month(text: str) -> date:
-    """Parse ``YYYY-MM`` into the month's first day. Raises `ValueError` if it is invalid."""
     month = date.fromisoformat(f"{text}-01")
     if month.year == date.max.year:
         raise ValueError(text)

@@ -84,9 +84,7 @@ def require_balanced(statement: Statement) -> None:
 
 
 def matches_account_number(given: str, number: str) -> bool:
-    """Return whether the account number `given` in a file, which may be masked or empty, is consistent with
-    `number`.
-    """
+    """The number `given` in a file may be masked or empty."""
     visible_parts = re.split(r"[*xX•]+", digits(given))
     if len(visible_parts) == 1:
         return visible_parts[0] in ("", number)
@@ -119,9 +117,7 @@ def line_fingerprints(lines: Sequence[StatementLine]) -> list[str]:
 
 
 def legacy_fingerprints(of: Statement) -> list[list[str]]:
-    """Return alternative fingerprint lists under which older releases may have stored these lines, having missed or
-    misread the counterparty.
-    """
+    """Older releases missed or misread the counterparty, and so may have stored other fingerprints."""
     plain = [line_fingerprints(lines) for lines in of.former if lines != of.lines]
     if not of.either_side or all(line.serial for line in of.lines):
         return plain
@@ -136,8 +132,6 @@ def legacy_fingerprints(of: Statement) -> list[list[str]]:
 
 @dataclass(frozen=True, slots=True)
 class CoveredPeriod:
-    """The date range and balances of one imported statement."""
-
     since: date
     until: date
     opening: Money
@@ -145,9 +139,7 @@ class CoveredPeriod:
 
 
 def digest_after(digest: bytes) -> bytes:
-    """Return the digest for a re-import of a bank statement file with corrected balances, which supersedes the
-    import under `digest`.
-    """
+    """Return the digest for a re-import with corrected balances, which supersedes that of `digest`."""
     return hashlib.sha256(digest).digest()
 
 

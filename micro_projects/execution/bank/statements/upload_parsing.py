@@ -99,7 +99,6 @@ def _choose_import_digest(account: PayingAccount, statement: Statement, digest: 
 
 
 def count_imported_lines(account: PayingAccount, found: Sequence[Statement]) -> int:
-    """Return how many of the statements' lines were already imported."""
     return len(
         queries.known_marks(
             account.id,
@@ -109,9 +108,7 @@ def count_imported_lines(account: PayingAccount, found: Sequence[Statement]) -> 
 
 
 def _compute_line_fingerprints(account: PayingAccount, statement: Statement) -> list[bytes]:
-    """Return the keyed fingerprint that identifies each line of a bank statement across imports, using a legacy
-    fingerprint where the line is already stored under one.
-    """
+    """Keyed fingerprints identify lines across imports; a legacy one is used where already stored."""
     index = people_queries.vault().index
     fingerprints, *former = [
         [index(encryption.LINE, mark) for mark in variant]
@@ -152,7 +149,6 @@ def account_of(accounts: Sequence[PayingAccount], found: Sequence[Statement], ch
 
 
 def require_same_account(account: PayingAccount, found: Sequence[Statement]) -> None:
-    """Raise `Refused` if any of the statements belongs to a different account."""
     details = encryption.details(account.wrapped, encryption.OWN, account.sealed)
     for statement in found:
         file_tail = encryption.tail(statement.account)

@@ -49,7 +49,6 @@ MOST_FAULTS = 100
 
 
 def _require_paying_accounts(place: Place) -> Sequence[PayingAccount]:
-    """Return the area's paying accounts, newest first. Raises `Refused` if it has none."""
     return require_found(queries.accounts(place.id) or None, refusals.NO_PAYING_ACCOUNT)
 
 
@@ -107,7 +106,6 @@ def new_statement(place: str) -> ResponseReturnValue:
 @bp.get("/c/<place>/bank/statements/sample.csv")
 @allow("bank.import_statement")
 def statement_sample(place: str) -> Response:
-    """Send a blank CSV statement template."""
     get_permitted_place(place, "bank.import_statement")
     response = Response("\ufeff" + SAMPLE, mimetype="text/csv")
     save_as(response, "statement.csv")
@@ -174,7 +172,6 @@ def _render_upload_page(
 @bp.get("/c/<place>/bank/statements/<int:number>")
 @allow("bank.look")
 def statement(place: str, number: int) -> str:
-    """Show a page of a statement's lines with their reconciliation status."""
     area = get_permitted_place(place, "bank.look")
     bank_statement = statement_queries.statement(area.id, number)
     rows = page(
@@ -199,7 +196,6 @@ def _prepare_lines(place: Place, rows: Sequence[statement_queries.BankRow]) -> l
 @bp.get("/c/<place>/bank/lines")
 @allow("bank.look")
 def undecided(place: str) -> str:
-    """List the area's unreconciled bank lines."""
     area = get_permitted_place(place, "bank.look")
     accounts = [account.id for account in _require_paying_accounts(area)]
     rows = page(statement_queries.undecided_of(accounts, after_id(), SIZE + 1), lambda row: row.line.id)
@@ -216,7 +212,6 @@ def undecided(place: str) -> str:
 @bp.post("/c/<place>/bank/match")
 @allow("bank.match")
 def match(place: str) -> ResponseReturnValue:
-    """Run automatic matching again and redirect to the unreconciled lines."""
     area = get_permitted_place(place, "bank.match")
     with begin_write() as at:
         matched = match_actions.match_lines(get_actor(), area, _require_paying_accounts(area)[0], at)
@@ -226,7 +221,6 @@ def match(place: str) -> ResponseReturnValue:
 @bp.route("/c/<place>/bank/statements/<int:number>/<int:line>", methods=["GET", "POST"])
 @allow("bank.settle")
 def settle(place: str, number: int, line: int) -> ResponseReturnValue:
-    """Show or process the form for matching or explaining one bank line."""
     area = get_permitted_place(place, "bank.settle")
     form = ReconcileLineForm()
     row = statement_queries.line(area.id, number, line)
@@ -273,7 +267,6 @@ def _get_match_version(line_id: int) -> int:
 @bp.route("/c/<place>/bank/statements/<int:number>/<int:line>/undo", methods=["GET", "POST"])
 @allow("bank.undo_match")
 def undo_match(place: str, number: int, line: int) -> ResponseReturnValue:
-    """Show or process the form for undoing a bank line's match or explanation."""
     area = get_permitted_place(place, "bank.undo_match")
     form = Reason()
     row = statement_queries.line(area.id, number, line)

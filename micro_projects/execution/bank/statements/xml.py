@@ -60,18 +60,13 @@ _ENTRY = re.compile(rb"<(?:\w+:)?Ntry[\s>]")
 
 class _InvalidElement(Exception):  # noqa: N818 - becomes a line of the answer
     def __init__(self, at: Element, why: str, typed: str = "") -> None:
-        """Record an error at element `at` of an XML bank statement: `why` is the message, `typed` the offending
-        text.
-        """
+        """`at` is the faulty element, `why` the message and `typed` the offending text."""
         super().__init__(why)
         self.fault = Fault(at.line, why, {"typed": typed[:40]})
 
 
 def read(data: bytes) -> ParseResult:
-    """Parse a camt.053 file into statements, oldest first, or into faults.
-
-    Raises `Refused` if it is too large, not camt.053 or unbalanced.
-    """
+    """Parse a camt.053 file into statements, oldest first, or into faults."""
     require(len(data) <= LARGEST, TOO_BIG, most=LARGEST // 1024 // 1024)
     entries = len(_ENTRY.findall(data.replace(b"\0", b"")))
     require(entries <= MOST, TOO_MANY_ROWS, rows=entries, most=MOST)
@@ -106,10 +101,7 @@ def read(data: bytes) -> ParseResult:
 
 
 def _parse_statement(element: Element, lines: list[StatementLine]) -> Statement:
-    """Build a `Statement` from a ``Stmt`` element and its parsed lines.
-
-    Raises `_InvalidElement` if a balance is missing or invalid.
-    """
+    """Parse a `Stmt` element. Raises `_InvalidElement` if a balance is missing or invalid."""
     opening, closing = _find_balances(list(element.all("Bal")))
     if opening is None or closing is None:
         raise _InvalidElement(
@@ -143,11 +135,7 @@ def _find_balances(balances: list[Element]) -> tuple[Element | None, Element | N
 
 
 def _parse_amount(element: Element, default: Element | None = None) -> Money:
-    """Return a camt.053 bank statement element's signed amount (positive is incoming), taking the direction from
-    `default` if it has none.
-
-    Raises `_InvalidElement` unless it is CNY in whole fen.
-    """
+    """Return whole fen of CNY, positive if incoming; `default` gives the direction if there is none."""
     amount_element = next(iter([*element.all("Amt"), *element.all("AmtDtls/TxAmt/Amt")]), None)
     if amount_element is None:
         raise _InvalidElement(element, BAD_AMOUNT)
@@ -167,9 +155,7 @@ def _parse_amount(element: Element, default: Element | None = None) -> Money:
 
 
 def _parse_date(element: Element, *paths: str) -> date:
-    """Parse the first date found at one of `paths`. Raises `_InvalidElement` if it is missing, invalid or a
-    placeholder.
-    """
+    """Use the first date at one of `paths`; a missing, invalid or placeholder date is an error."""
     raw = element.said(*paths)
     try:
         day = date.fromisoformat(raw[:10])
@@ -181,9 +167,7 @@ def _parse_date(element: Element, *paths: str) -> date:
 
 
 def _parse_entry(entry: Element) -> Iterator[StatementLine]:
-    """Yield the bank statement lines of a camt.053 entry (``Ntry``): one per transaction if a batch itemises its
-    amounts, otherwise one; none unless it is booked.
-    """
+    """Yield a line for a booked `Ntry`, or one per transaction if a batch itemises its amounts."""
     if entry.said("Sts/Cd", "Sts") != "BOOK":
         return
     on = _parse_date(entry, "BookgDt/Dt", "BookgDt/DtTm", "ValDt/Dt", "ValDt/DtTm")
@@ -201,9 +185,6 @@ def _parse_entry(entry: Element) -> Iterator[StatementLine]:
 
 
 def _build_line(entry: Element, detail: Element | None, on: date, amount: Money) -> StatementLine:
-    """Build a `StatementLine` with counterparty, memo and serial number from an entry and its optional transaction
-    details.
-    """
     element = detail or entry
     counterparty = "Cdtr" if amount < Money(0) else "Dbtr"
     memo_parts = [

@@ -42,7 +42,6 @@ class Element:
 
     @property
     def text(self) -> str:
-        """The element's own text, stripped."""
         return "".join(self.texts).strip()
 
     def all(self, path: str) -> Iterator[Element]:
@@ -61,10 +60,7 @@ class Element:
 
 
 def parse(data: bytes) -> tuple[str, Element]:
-    """Parse XML and return (root namespace, root element).
-
-    Raises `Refused` if it is malformed, too large, too deep or has a DOCTYPE.
-    """
+    """Return (root namespace, root element), refusing a DOCTYPE and XML that is too large or deep."""
     require(data.count(b"</") + data.count(b"/>") <= MOST, TOO_MUCH)
     reader = expat.ParserCreate(namespace_separator=" ")
     reader.buffer_text = True
@@ -82,10 +78,7 @@ def parse(data: bytes) -> tuple[str, Element]:
 
 
 class _TreeBuilder:
-    """Expat handlers that build the `Element` tree."""
-
     def __init__(self, reader: expat.XMLParserType) -> None:
-        """Create the handlers' state for building an element tree from the events of the Expat parser `reader`."""
         self.reader = reader
         self.root: Element | None = None
         self.namespace = ""
@@ -93,11 +86,9 @@ class _TreeBuilder:
         self.count = 0
 
     def refuse(self, *_declared: object) -> None:
-        """Reject a DOCTYPE declaration by raising `Refused`."""
         raise Refused(NOT_PLAIN)
 
     def start(self, name: str, attributes: dict[str, str]) -> None:
-        """Open a new element. Raises `Refused` if the depth or element limit is exceeded."""
         self.count += 1
         namespace, _, local = name.rpartition(" ")
         element = Element(local, self.reader.CurrentLineNumber, attributes)
@@ -111,9 +102,7 @@ class _TreeBuilder:
         self.open.append(element)
 
     def end(self, _name: str) -> None:
-        """Close the current element."""
         self.open.pop()
 
     def say(self, text: str) -> None:
-        """Append character data to the current element."""
         self.open[-1].texts.append(text)

@@ -12,9 +12,7 @@ HEADINGS = (*_INVOICE.split(), *_CLAIM.split())
 
 
 def build_row(one: RegisterRow, state: str) -> list[Cell]:
-    """Return an invoice's row of the invoice register export: number, date, seller, amounts, project, request,
-    `state` and how it was entered. Unknown values are blank.
-    """
+    """Unknown values are left blank."""
     request = one.request
     invoice = one.invoice
     if receipt := one.receipt:

@@ -34,9 +34,7 @@ from micro_projects.web.formatting import ZONE
 
 
 def paid(path: str, since: datetime, until: datetime) -> Sequence[PostedPayment]:
-    """Return the payments, reversals and repayments posted in [`since`, `until`) in and below an area, oldest
-    first.
-    """
+    """Return the payments, reversals and repayments posted in [`since`, `until`), oldest first."""
     rows: list[Any] = [*db.session.execute(*_select_posted_payments(path, since, until))]
     rows += db.session.execute(*_select_repaid_advances(path, since, until))
     for at, *row in db.session.execute(
@@ -167,9 +165,7 @@ def _select_reversed_repayments(path: str) -> Executable:
 
 
 def _build_voucher_payment(row: Any, codes: Any) -> PostedPayment:
-    """Convert a row of a ledger payment query to the `PostedPayment` record for an accounting voucher, attaching the
-    payment's budget codes or else the cycle's.
-    """
+    """Attach the payment's budget codes, or else the cycle's."""
     request, action, at, cycle_id, project, title, contractor, credit_code, paid_out, retention = row
     codes_by_cycle = codes.get(request.id) or codes.get(None, {})
     prefix = {"reverse": "冲回", "reclaim": "收回", "strike": "冲销误记的收回"}.get(action, "付")  # zh only

@@ -56,8 +56,6 @@ class PostedPayment:
 
 @dataclass(frozen=True, slots=True)
 class VoucherLine:
-    """One line of a voucher."""
-
     book: str
     account: tuple[str, str]
     debit: Money = ZERO
@@ -67,10 +65,7 @@ class VoucherLine:
 
 
 def lines(one: PostedPayment) -> list[VoucherLine]:
-    """Return a payment's debit and credit lines in both sets of accounts.
-
-    A reversal has the same lines, negated (红字).
-    """
+    """Return the debits and credits in both sets of accounts; a reversal negates them (红字)."""
     if one.from_kept:
         owed = VoucherLine(ACCOUNTS, KEPT, debit=-one.kept)
         booked = [owed, VoucherLine(ACCOUNTS, BANK, credit=one.paid)]
@@ -83,9 +78,7 @@ def lines(one: PostedPayment) -> list[VoucherLine]:
 
 
 def rows(payments: Sequence[PostedPayment]) -> Iterator[list[Cell]]:
-    """Yield one export row per debit or credit line of these payments' accounting vouchers, leaving zero amounts
-    blank.
-    """
+    """Yield one export row per debit or credit line, leaving zero amounts blank."""
     for number, payment in enumerate(payments, 1):
         for line in lines(payment):
             codes = payment.codes if line.is_spent and payment.codes else Codes("", "", "")

@@ -59,7 +59,6 @@ def voucher_file(place: str, form: str) -> Response:
 @bp.get("/c/<place>/bank/invoices")
 @allow("bank.voucher")
 def invoice_register(place: str) -> str:
-    """Show the invoices submitted in a period."""
     area = get_permitted_place(place, "bank.voucher")
     (since, until) = requested_date_range()
     entries = invoice_queries.register(area.path, *instants(since, until))
@@ -84,7 +83,6 @@ def invoice_register(place: str) -> str:
 @bp.get("/c/<place>/bank/invoices.<any(xlsx, csv):form>")
 @allow("bank.voucher")
 def invoice_file(place: str, form: str) -> Response:
-    """Send a period's invoice register as XLSX or CSV."""
     area = get_permitted_place(place, "bank.voucher")
     (since, until) = requested_date_range()
     entries = invoice_queries.register(area.path, *instants(since, until))

@@ -44,10 +44,7 @@ THAWED = {
 
 
 def ask(by: Actor, cycle: Cycle, owner: SubjectRow, ground: str, document: str, now: datetime) -> MoneyFreeze:
-    """Record and return an order to freeze the funds of `owner`, the cycle or one of its projects.
-
-    The freeze has no effect until it is confirmed.
-    """
+    """Record an order to freeze a cycle's or project's funds; it has no effect until confirmed."""
     permit(by, "funds.ask_freeze", cycle.place_id, cycle.path)
     require(owner.id == cycle.id or owner.cycle_id == cycle.id, freeze_rules.NO_OWNER)
     require(document.strip(), rules.GROUNDS_NEEDED)
@@ -89,7 +86,6 @@ def confirm(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
 
 
 def decline(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
-    """Reject a wrongly recorded court or audit freeze of funds and notify the person who recorded it."""
     permit(by, "funds.confirm_freeze", cycle.place_id, cycle.path)
     audit_trail.apply_transition(row, freeze_rules.MACHINE, "decline", by=by, at=now, owner=row.owner_id)
     message = build_message(notifications.FREEZE_DECLINED, document=row.document)
@@ -107,9 +103,7 @@ def ask_thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, document: str, now: date
 
 
 def thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
-    """Confirm and publish the lifting of a freeze of funds, and release a voided voting round's budget if the
-    freeze held it up.
-    """
+    """Confirm the lifting of a freeze, and release a voided round's budget if the freeze held it up."""
     permit(by, "funds.confirm_freeze", cycle.place_id, cycle.path)
     freeze_rules.MACHINE.target(row.state, "thaw")
     confirming_office = two_person_rule.confirming_office(by, cycle.path, "district", row.thaw_asked_by or 0)
@@ -134,7 +128,6 @@ def reject_thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> Non
 
 
 def _disclose_freeze_change(cycle: Cycle, row: MoneyFreeze, confirming_office: str, now: datetime) -> None:
-    """Publish that funds were frozen or unfrozen; `confirming_office` is the role that confirmed it."""
     owner = db.session.get_one(SubjectRow, row.owner_id)
     thawed = row.state == "thawed"
     document = row.thaw_document if thawed else row.document

@@ -18,23 +18,18 @@ from micro_projects.kernel.refusal import require_found
 
 
 class FreezeRow(NamedTuple):
-    """A freeze with the kind and code of the cycle or project it applies to."""
-
     freeze: MoneyFreeze
     kind: str
     code: str
 
 
 def of_cycle(cycle_id: int) -> Sequence[FreezeRow]:
-    """Return a cycle's court or audit freezes of funds, except declined ones, newest first, each with what it
-    covers.
-    """
+    """Return the freezes that were not declined, newest first, each with what it covers."""
     return [FreezeRow(*row) for row in db.session.execute(*_select_cycle_freezes(cycle_id))]
 
 
 @built_once
 def _select_cycle_freezes(cycle_id: int) -> Select[MoneyFreeze, str, str]:
-    """Build the query for a cycle's freezes that were not declined, with what each covers, newest first."""
     return (
         select(MoneyFreeze, SubjectRow.kind, SubjectRow.code)
         .join(SubjectRow, SubjectRow.id == MoneyFreeze.owner_id)
@@ -44,7 +39,6 @@ def _select_cycle_freezes(cycle_id: int) -> Select[MoneyFreeze, str, str]:
 
 
 def by_number(cycle_id: int, number: int) -> FreezeRow:
-    """Return a cycle's freeze of funds by number, with what it covers. Raises `Refused` (404) if there is none."""
     query = (
         select(MoneyFreeze, SubjectRow.kind, SubjectRow.code)
         .join(SubjectRow, SubjectRow.id == MoneyFreeze.owner_id)
@@ -67,21 +61,17 @@ def was_in_force(at: Any, *owner_ids: Any) -> ColumnElement[bool]:
 
 
 def list_in_force(*owner_ids: int) -> Sequence[MoneyFreeze]:
-    """Return the court or audit freezes in force on the funds of any of these cycles or projects, oldest first."""
     return db.session.scalars(*_select_freezes_in_force(owner_ids)).all()
 
 
 @built_once
 def _select_freezes_in_force(owner_ids: Sequence[int]) -> Select[MoneyFreeze]:
-    """Build the query for the court or audit freezes in force on the funds of the given cycles or projects."""
     query = select(MoneyFreeze).where(MoneyFreeze.owner_id.in_(owner_ids), MoneyFreeze.state.in_(IN_FORCE))
     return query.order_by(MoneyFreeze.id)
 
 
 def is_known(owner_id: int, document: str) -> bool:
-    """Return whether a pending or active freeze of funds with this document number exists for the cycle or project
-    `owner_id`.
-    """
+    """Return whether `owner_id` has a pending or active freeze with this document number."""
     query = select(MoneyFreeze.document).where(
         MoneyFreeze.owner_id == owner_id, MoneyFreeze.state.in_((*IN_FORCE, "asked"))
     )
@@ -89,14 +79,11 @@ def is_known(owner_id: int, document: str) -> bool:
 
 
 def next_number(cycle_id: int) -> int:
-    """Return the number for a cycle's next freeze of funds."""
     query = select(func.max(MoneyFreeze.number)).where(MoneyFreeze.cycle_id == cycle_id)
     return (db.session.scalar(query) or 0) + 1
 
 
 class PendingFreeze(NamedTuple):
-    """A freeze or unfreeze awaiting confirmation, with its cycle's code, path and year."""
-
     freeze: MoneyFreeze
     code: str
     path: str
@@ -104,17 +91,11 @@ class PendingFreeze(NamedTuple):
 
 
 def waiting() -> Sequence[PendingFreeze]:
-    """Return all requests to freeze or unfreeze funds that await confirmation, oldest first, each with its cycle's
-    code, path and year.
-    """
     return [PendingFreeze(*row) for row in db.session.execute(*_select_pending_freezes())]
 
 
 @built_once
 def _select_pending_freezes() -> Executable:
-    """Build the query for requests to freeze or unfreeze funds that await confirmation, with their cycle's code,
-    path and year.
-    """
     query = (
         select(MoneyFreeze, SubjectRow.code, SubjectRow.path, Cycle.year)
         .join(SubjectRow, SubjectRow.id == MoneyFreeze.cycle_id)

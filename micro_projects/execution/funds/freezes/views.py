@@ -33,7 +33,6 @@ from micro_projects.web.preview import DECLINE_IS_FINAL, add_warning, publish
 @bp.route("/c/<place>/<cycle:year>/money/freezes/new", methods=["GET", "POST"])
 @allow("funds.ask_freeze")
 def new_freeze(place: str, year: Slug) -> ResponseReturnValue:
-    """Show and handle the form for recording an order to freeze a cycle's or project's funds."""
     community = place_queries.place(place)
     cycle = cycle_queries.cycle(place, year)
     form = AskFreeze()
@@ -42,9 +41,6 @@ def new_freeze(place: str, year: Slug) -> ResponseReturnValue:
     form.of.choices = [SelectChoice(code, label) for code, label in scopes.items()]
 
     def record_freeze(now: datetime) -> int:
-        """Record the submitted order to freeze the funds of the selected cycle or project, and return the freeze's
-        number.
-        """
         owner = cycle.subject if form.of.data == cycle.code else project(form.of.data)
         return actions.ask(get_actor(), cycle, owner, form.ground.data, form.document.data or "", now).number
 
@@ -95,7 +91,6 @@ def _describe_freeze_scope(cycle: Cycle) -> str:
 
 
 def _can_confirm(actor: Actor, cycle: Cycle, row: MoneyFreeze) -> bool:
-    """Return whether `actor` may confirm this pending request to freeze or unfreeze funds."""
     asked_by = row.thaw_asked_by if row.state == "thaw_asked" else row.asked_by
     is_pending = row.state in rules.WAITING
     return is_pending and two_person_rule.may_confirm(actor, cycle.path, "district", asked_by or 0)
@@ -104,7 +99,6 @@ def _can_confirm(actor: Actor, cycle: Cycle, row: MoneyFreeze) -> bool:
 @bp.route("/c/<place>/<cycle:year>/money/freezes/<int:number>/thaw", methods=["GET", "POST"])
 @allow("funds.ask_freeze")
 def ask_thaw(place: str, year: Slug, number: int) -> ResponseReturnValue:
-    """Show and handle the form for recording the document that lifts a freeze."""
     community = place_queries.place(place)
     cycle = cycle_queries.cycle(place, year)
     form = AskThaw()
@@ -132,7 +126,6 @@ STEPS: dict[str, Callable[[Actor, Cycle, MoneyFreeze, datetime], None]] = {
 @bp.post("/c/<place>/<cycle:year>/money/freezes/<int:number>/<any(confirm, decline, keep, lift):step>")
 @allow("funds.confirm_freeze")
 def decide_freeze(place: str, year: Slug, number: int, step: str) -> ResponseReturnValue:
-    """Confirm or reject a recorded freeze or its lifting, according to `step`, and redirect back."""
     with publish() as at:
         cycle = cycle_queries.cycle(place, year)
         row = queries.by_number(cycle.id, number).freeze

@@ -86,10 +86,7 @@ def propose(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) ->
 
 
 def confirm(by: Actor, cycle: Cycle, number: int, now: datetime) -> None:
-    """Confirm a proposed reversal as a second person and write the opposite postings.
-
-    If the entry recorded a repaid advance, that advance is owed again.
-    """
+    """A second person confirms. If the entry recorded a repaid advance, that advance is owed again."""
     permit(by, "funds.confirm_strike", cycle.place_id, cycle.path)
     entry = queries.income_entry(cycle.id, number)
     reversal = require_found(entry.open, rules.NOT_OPEN)
@@ -140,9 +137,7 @@ def _post_reversal(by: Actor, reversal: IncomeReversal, entry: IncomeEntry, now:
 
 
 def decline(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) -> None:
-    """Reject a proposed reversal of a wrongly recorded income entry, or withdraw it as its proposer; the entry
-    remains valid.
-    """
+    """Reject a proposed reversal, or withdraw it as its proposer; the income entry remains valid."""
     permit(by, "funds.confirm_strike", cycle.place_id, cycle.path)
     entry = queries.income_entry(cycle.id, number)
     reversal = require_found(entry.open, rules.NOT_OPEN)

@@ -19,7 +19,6 @@ _MIRRORS = ("strike", "cover")
 
 
 def is_not_reversed() -> ColumnElement[bool]:
-    """Return a SQL condition that a `Posting` is neither reversed nor itself a reversal."""
     counter = get_alias(Posting, "counter")
     is_reversed = exists().where(counter.act.in_(_MIRRORS), counter.voucher_id == Posting.id)
     is_reversal = Posting.act.in_(_MIRRORS) & Posting.voucher_id.is_not(None)
@@ -40,9 +39,7 @@ def unstruck(act: Any, voucher_id: Any) -> ColumnElement[bool]:
 
 
 def select_struck() -> Select[Money, datetime]:
-    """Select the amount and original time of each ledger income entry reversed as wrongly recorded; the joined
-    `SubjectRow` is its cycle.
-    """
+    """Select the amount and original time of reversed income; the joined `SubjectRow` is its cycle."""
     return (
         select(IncomeReversal.amount, Posting.at)
         .join(
@@ -54,9 +51,7 @@ def select_struck() -> Select[Money, datetime]:
 
 
 def struck_sums(path: str) -> list[tuple[Money, datetime]]:
-    """Return (amount, original time) for each ledger income entry reversed as wrongly recorded, at or below the
-    area `path`.
-    """
+    """Return (amount, original time) for each income entry reversed as wrongly recorded."""
     query = select_struck().where(SubjectRow.path.startswith(path, autoescape=True))
     return [(row[0], row[1]) for row in db.session.execute(query)]
 

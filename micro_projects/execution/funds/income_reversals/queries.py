@@ -42,8 +42,6 @@ NEAREST = ("finance", "officer")
 
 
 class IncomePosting(NamedTuple):
-    """One posting of an income entry, with its accounts and references."""
-
     posting: Posting
     gives: str
     receives: str
@@ -72,19 +70,16 @@ class IncomeEntry(NamedTuple):
 
     @property
     def amount(self) -> Money:
-        """The amount that the ledger income entry recorded as received."""
         return Money.sum(
             part.posting.amount for part in self.parts if part.posting.act not in rules.PASSED_ON
         )
 
     @property
     def open(self) -> IncomeReversal | None:
-        """The proposed reversal of this ledger income entry that awaits confirmation, or None."""
         return next((reversal for reversal in self.strikes if reversal.decided_at is None), None)
 
     @property
     def is_struck(self) -> bool:
-        """Whether this ledger income entry has been reversed as wrongly recorded."""
         return any(reversal.confirmed for reversal in self.strikes)
 
 
@@ -105,9 +100,7 @@ def of_cycle(cycle_id: int) -> Sequence[IncomeEntry]:
 
 
 def _continues_entry(part: IncomePosting, entry: IncomeEntry) -> bool:
-    """Return whether the ledger posting `part` belongs to the income entry `entry`: the next posting of the same
-    repayment of an advance.
-    """
+    """Return whether `part` is the next posting of the same repayment of an advance as `entry`."""
     first = entry.first.posting
     previous = entry.parts[-1].posting
     current = part.posting
@@ -140,7 +133,6 @@ def _select_income_postings(cycle_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def income_entry(cycle_id: int, number: int) -> IncomeEntry:
-    """Return the income entry that starts at posting `number`. Raises `Refused` (404) if there is none."""
     return require_found(
         next((entry for entry in of_cycle(cycle_id) if entry.first.posting.number == number), None),
         rules.NO_ENTRY,
@@ -148,10 +140,7 @@ def income_entry(cycle_id: int, number: int) -> IncomeEntry:
 
 
 def may_confirm(by: Actor | None, cycle: Cycle, typed: IncomeEntry, now: datetime) -> bool:
-    """Return whether `by` may confirm the pending reversal of the ledger income entry `typed`.
-
-    They must not be its proposer or be recused; reversing a top-up or a return needs district staff.
-    """
+    """The proposer and the recused may not; reversing a top-up or a return needs district staff."""
     if by is None or typed.open is None or not may(by, "funds.confirm_strike", cycle.place_id, cycle.path):
         return False
     office = typed.first.subject.kind == "project" or by.holds(frozenset({"district"}), cycle.path)
@@ -166,9 +155,6 @@ def is_recused(person_id: int, typed: IncomeEntry, now: datetime) -> bool:
 
 
 def _has_conflict(person_id: int, reversal: IncomeReversal, project: SubjectRow, now: datetime) -> bool:
-    """Return whether a person is recused from the project or has a conflict of interest with the reversal's
-    contractor.
-    """
     if person_id in hook_queries.list_recused_people(project.id):
         return True
     contract = db.session.get(Contract, reversal.contract_id) if reversal.contract_id else None
@@ -189,9 +175,7 @@ def find_confirmers(made: IncomeReversal, about: SubjectRow, now: datetime) -> s
 def _iter_eligible_confirmers(
     reversal: IncomeReversal, subject: SubjectRow, roles: Sequence[str], now: datetime
 ) -> Iterator[int]:
-    """Yield the ids of the people with these roles who may confirm a ledger entry's reversal: not its proposer, a
-    recused person or an administrator.
-    """
+    """Leave out the proposer, recused people and administrators."""
     for person_id in {holder.person_id for holder in people_queries.holders(subject.path, now, roles)} - {
         reversal.proposed_by
     }:
@@ -201,9 +185,7 @@ def _iter_eligible_confirmers(
 
 
 def may_decline(by: Actor | None, cycle: Cycle, typed: IncomeEntry, now: datetime) -> bool:
-    """Return whether `by` may reject the pending reversal of the ledger income entry `typed`: its proposer, or
-    staff who are not recused.
-    """
+    """The proposer may decline, as may staff who are not recused."""
     if by is None or typed.open is None or not may(by, "funds.confirm_strike", cycle.place_id, cycle.path):
         return False
     return by.id == typed.open.proposed_by or not is_recused(by.id, typed, now)
@@ -215,7 +197,6 @@ def could_match_line(line: BankLine, amount: Money, at: datetime) -> bool:
 
 
 def is_near(booked_on: date, at: datetime) -> bool:
-    """Return whether a bank booking date is within `rules.NEAR` of `at`."""
     return abs(booked_on - at.astimezone(ZONE).date()) <= rules.NEAR
 
 

@@ -74,7 +74,6 @@ def strike(place: str, year: Slug, number: int) -> str:
 
 
 def _build_reversal_breadcrumbs(place: str, year: Slug) -> list[tuple[str, str]]:
-    """Return the breadcrumbs for the income reversal pages."""
     crumb = (_("错账更正"), url_for("funds.strikes", place=place, year=year))
     return [*build_breadcrumbs(place_queries.place(place), year), crumb]
 
@@ -99,9 +98,7 @@ def _handle_reversal_form(
     record_version(len(entry.strikes))
 
     def run_if_unchanged(now: datetime) -> None:
-        """Run the form's command on a ledger income entry, unless a reversal of the entry was proposed after the
-        page was loaded.
-        """
+        """Refuse if a reversal of the entry was proposed after the page was loaded."""
         require_unchanged(len(queries.income_entry(cycle.id, number).strikes))
         action(cycle, now)
 
@@ -120,7 +117,6 @@ def _handle_reversal_form(
 @bp.route("/c/<place>/<cycle:year>/money/strikes/<int:number>/new", methods=["GET", "POST"])
 @allow("funds.propose_strike")
 def propose_strike(place: str, year: Slug, number: int) -> ResponseReturnValue:
-    """Show and handle the form for proposing to reverse an income entry."""
     form = ReversalReasonForm()
     return _handle_reversal_form(
         *(place, year, number, "funds.propose_strike", form),
@@ -137,7 +133,6 @@ def propose_strike(place: str, year: Slug, number: int) -> ResponseReturnValue:
 @bp.route("/c/<place>/<cycle:year>/money/strikes/<int:number>/confirm", methods=["GET", "POST"])
 @allow("funds.confirm_strike")
 def confirm_strike(place: str, year: Slug, number: int) -> ResponseReturnValue:
-    """Show and handle the second person's confirmation of a proposed reversal."""
     return _handle_reversal_form(
         *(place, year, number, "funds.confirm_strike", Form()),
         lambda cycle, now: actions.confirm(get_actor(), cycle, number, now),
@@ -150,7 +145,6 @@ def confirm_strike(place: str, year: Slug, number: int) -> ResponseReturnValue:
 @bp.route("/c/<place>/<cycle:year>/money/strikes/<int:number>/decline", methods=["GET", "POST"])
 @allow("funds.confirm_strike")
 def decline_strike(place: str, year: Slug, number: int) -> ResponseReturnValue:
-    """Show and handle the form for rejecting a proposed reversal."""
     form = ReversalReasonForm()
     return _handle_reversal_form(
         *(place, year, number, "funds.confirm_strike", form),

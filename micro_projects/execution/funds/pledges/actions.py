@@ -93,7 +93,6 @@ def _build_contributor_facts(row: Pledge) -> dict[str, Any]:
 def _disclose_about_project(
     project: SubjectRow, kind: str, message: Sentence, facts: dict[str, Any], now: datetime
 ) -> None:
-    """Append an entry about a project's pledges to the public log."""
     disclose(
         kind,
         message,
@@ -107,7 +106,6 @@ def _disclose_about_project(
 
 
 def _to_subject(project: SubjectRow) -> Subject:
-    """Return the reference that identifies the project in the audit trail and public log."""
     return Subject(project.kind, project.id)
 
 
@@ -133,10 +131,7 @@ def end(by: Actor, project: SubjectRow, number: int, reason: str, now: datetime)
 def contribute(
     by: Actor, project: SubjectRow, number: int, amount: Money, reference: str, now: datetime
 ) -> None:
-    """Post money received under a pledge, before the contract is signed; instalments are allowed.
-
-    Raises `Refused` if it exceeds the pledge or repeats a recorded amount and bank reference.
-    """
+    """Post money received under a pledge, before the contract is signed; instalments are allowed."""
     permit(by, "funds.contribute", project.place_id, project.path)
     require_unsigned(project)
     row, arrived, _ = queries.by_number(project.id, number)
@@ -162,7 +157,6 @@ def contribute(
 
 
 def _record_pledge_move(pledge_id: int, act: str, amount: Money, reference: str, now: datetime) -> PledgeMove:
-    """Store and return a receipt or refund of money under a pledge."""
     move = PledgeMove(pledge_id=pledge_id, act=act, amount=amount, reference=reference, at=now)
     db.session.add(move)
     db.session.flush()

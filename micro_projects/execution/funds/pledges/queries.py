@@ -23,20 +23,16 @@ STANDS = unstruck(PledgeMove.act, PledgeMove.id)
 
 
 class PledgeTotals(NamedTuple):
-    """A pledge with the totals received and refunded."""
-
     pledge: Pledge
     arrived: Money
     back: Money
 
     @property
     def balance(self) -> Money:
-        """The amount received under the contributor's pledge and not refunded."""
         return self.arrived - self.back
 
 
 def of_project(project_id: int) -> Sequence[PledgeTotals]:
-    """Return a project's pledges by number, with the totals received and refunded."""
     rows = [
         (row[0], to_money(row[1]), to_money(row[2]))
         for row in db.session.execute(*_select_of_project(project_id))
@@ -46,7 +42,6 @@ def of_project(project_id: int) -> Sequence[PledgeTotals]:
 
 @built_once
 def _select_of_project(project_id: int) -> Select[Pledge, Money, Money]:
-    """Build the query for a project's pledges, each with the sum received and the sum of all its movements."""
     arrived = func.sum(PledgeMove.amount).filter(PledgeMove.act == "contribute")
     return (
         select(Pledge, arrived, func.sum(PledgeMove.amount))
@@ -58,34 +53,29 @@ def _select_of_project(project_id: int) -> Select[Pledge, Money, Money]:
 
 
 def contributed(project_id: Any) -> ScalarSelect[Any]:
-    """Return a subquery summing the contributions a project has received."""
     arrived = select(func.sum(PledgeMove.amount)).join(Pledge, Pledge.id == PledgeMove.pledge_id)
     arrived = arrived.where(Pledge.project_id == project_id, PledgeMove.act == "contribute", STANDS)
     return arrived.scalar_subquery()
 
 
 def by_number(project_id: int, number: int) -> PledgeTotals:
-    """Return a project's pledge by number, with its totals. Raises `Refused` (404) if there is none."""
     return require_found(
         next((totals for totals in of_project(project_id) if totals.pledge.number == number), None), NO_PLEDGE
     )
 
 
 def has_arrived(pledge_id: int, amount: Money, reference: str) -> bool:
-    """Return whether a receipt with this amount and bank reference is already recorded for the pledge."""
     query = select(PledgeMove.reference).where(PledgeMove.pledge_id == pledge_id, STANDS)
     same = query.where(PledgeMove.act == "contribute", PledgeMove.amount == amount)
     return bank_reference(reference) in map(bank_reference, db.session.scalars(same).all())
 
 
 def project(code: str) -> SubjectRow:
-    """Return the subject row of the project with this code. Raises `Refused` (404) if there is none."""
     query = select(SubjectRow).where(SubjectRow.kind == "project", SubjectRow.code == code)
     return require_found(db.session.scalar(query), NO_PROJECT)
 
 
 def next_number(project_id: int) -> int:
-    """Return the number for a project's next pledge."""
     return (
         db.session.scalar(select(func.max(Pledge.number)).where(Pledge.project_id == project_id)) or 0
     ) + 1

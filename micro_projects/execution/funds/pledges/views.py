@@ -31,7 +31,6 @@ from micro_projects.web.preview import label_preview
 @bp.get("/projects/<code>/sources")
 @allow("funds.read")
 def sources(code: str) -> str:
-    """Show a project's funding sources: public money, pledges, receipts and refunds."""
     project = queries.project(code)
     balances = funds_queries.balances(project.id)
     pledges = queries.of_project(project.id)
@@ -78,7 +77,6 @@ def _handle_pledge_form(
 @bp.route("/projects/<code>/sources/new", methods=["GET", "POST"])
 @allow("funds.agree")
 def new_pledge(code: str) -> ResponseReturnValue:
-    """Show and handle the form for recording a pledge."""
     form = AgreePledge()
 
     def record_pledge(project: SubjectRow, now: datetime) -> None:
@@ -101,7 +99,6 @@ def new_pledge(code: str) -> ResponseReturnValue:
 @bp.route("/projects/<code>/sources/<int:number>/arrived", methods=["GET", "POST"])
 @allow("funds.contribute")
 def contribute(code: str, number: int) -> ResponseReturnValue:
-    """Show and handle the form for recording money received under a pledge."""
     form = RecordContribution()
 
     def record_contribution(project: SubjectRow, now: datetime) -> None:
@@ -123,7 +120,6 @@ def contribute(code: str, number: int) -> ResponseReturnValue:
 @bp.route("/projects/<code>/sources/<int:number>/end", methods=["GET", "POST"])
 @allow("funds.agree")
 def end_pledge(code: str, number: int) -> ResponseReturnValue:
-    """Show and handle the form for cancelling a pledge under which nothing was received."""
     form = ReasonForm()
 
     def cancel_pledge(project: SubjectRow, now: datetime) -> None:

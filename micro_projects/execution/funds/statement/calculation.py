@@ -52,9 +52,7 @@ class Statement:
     """Balances by account kind; those of source accounts are negative."""
 
     def told(self) -> dict[str, Any]:
-        """Return the cycle's financial statement as facts for the public log: balances, totals by transaction kind
-        and totals by project.
-        """
+        """Return the statement as public log facts: balances, and totals by kind and by project."""
         return {
             "balances": {kind: fen for kind, fen in self.balances.items() if fen},
             "by_act": [
@@ -87,9 +85,7 @@ class Statement:
         return sum(fen for kind, _, _, fen in self._standing() if kind == act)
 
     def _standing(self) -> list[tuple[str, str, str, int]]:
-        """Return the financial statement's totals as (transaction kind, source account, destination account, fen),
-        with reversed postings and their reversals netted out.
-        """
+        """Return (kind, source, destination, fen) totals, with reversals and their postings netted out."""
         sums: Counter[tuple[str, str, str]] = Counter()
         for total in (_negate_if_reversal(FlowTotal("", *line)) for line in self.by_act):
             sums[total.act, total.gives, total.receives] += total.fen
@@ -97,9 +93,7 @@ class Statement:
 
 
 def _negate_if_reversal(total: FlowTotal) -> FlowTotal:
-    """Convert a total of reversals or budget cuts into a negative amount of the flow they undo; return other totals
-    unchanged.
-    """
+    """A total of reversals or budget cuts becomes a negative amount of the flow that they undo."""
     if (total.act, total.receives) == ("cut", "grant"):
         return total._replace(gives="grant", receives=total.gives, fen=-total.fen)
     if total.act in ("overspend", "redate", "cover") and total.receives in ("grant", "variation_reserve"):

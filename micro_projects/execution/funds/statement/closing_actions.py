@@ -152,7 +152,6 @@ def _close_year(by: Actor, cycle: Cycle, now: datetime) -> None:
 
 
 def _record_closing(cycle: Cycle, kind: str, since: datetime, until: datetime, entry: LogEntry) -> None:
-    """Record that an accounting period is closed, linked to the log entry that published its statement."""
     row = Closing(
         cycle_id=cycle.id,
         kind=kind,

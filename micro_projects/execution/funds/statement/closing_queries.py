@@ -22,20 +22,16 @@ from micro_projects.kernel.money import Money
 
 
 class ClosedPeriod(NamedTuple):
-    """A closed period with the code of the log that contains its statement."""
-
     closing: Closing
     log: str
 
 
 def closings(cycle_id: int) -> Sequence[ClosedPeriod]:
-    """Return a cycle's closed months and year, newest first."""
     return [ClosedPeriod(*row) for row in db.session.execute(*_select_closings(cycle_id))]
 
 
 @built_once
 def _select_closings(cycle_id: int) -> Select[Closing, str]:
-    """Build the query for a cycle's closed periods with their log codes, latest first."""
     query = select(Closing, Log.code).join(Log, Log.id == Closing.log_id).where(Closing.cycle_id == cycle_id)
     return query.order_by(Closing.ends_at.desc(), Closing.kind.desc())
 
@@ -99,12 +95,10 @@ def _select_flow_totals(
 
 
 def first_posting(cycle_id: int) -> datetime | None:
-    """Return the time of a cycle's first posting, or None."""
     return db.session.scalar(select(func.min(Posting.at)).where(Posting.cycle_id == cycle_id))
 
 
 def project_ids(cycle_id: int) -> dict[str, int]:
-    """Return the ids of a cycle's projects, keyed by code."""
     return {row[0]: row[1] for row in db.session.execute(*_select_project_ids(cycle_id))}
 
 

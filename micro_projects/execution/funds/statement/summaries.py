@@ -27,13 +27,11 @@ INCOME = {
 
 
 def translate_figure_label(name: str) -> str:
-    """Return the label of a money figure in the reader's language."""
     label = str(_(LABELS[name]))
     return label[:1].upper() + label[1:]
 
 
 def received(made: Statement) -> Money:
-    """Return the statement's total income."""
     return compute_totals(made).total
 
 

@@ -25,7 +25,6 @@ def load_totals(cycle_ids: Sequence[int]) -> dict[int, Totals]:
 
 @built_once
 def _select_sums(cycle_ids: Sequence[int]) -> Select[int, str, str, str, Money]:
-    """Build the query summing the given cycles' postings by transaction type and account kinds."""
     debit = get_alias(LedgerAccount, "debit")
     credit = get_alias(LedgerAccount, "credit")
     return (
@@ -38,10 +37,7 @@ def _select_sums(cycle_ids: Sequence[int]) -> Select[int, str, str, str, Money]:
 
 
 def find_unconfirmed_grant(cycle_id: int) -> Money:
-    """Return the opening grant if no bank statement line is matched to it, else zero.
-
-    Opening a cycle books the amount its rules name. Every other income is recorded by finance from a document.
-    """
+    """Return the opening grant if no bank line matches it; unlike other income, it has no document."""
     query = (
         select(Posting.amount)
         .join(LedgerAccount, LedgerAccount.id == Posting.credit_id)

@@ -38,9 +38,7 @@ INCOMPLETE = N_("此前公开的决算遗漏了部分批次或欠款，待街道
 
 
 def _load_statement_context(place: str, year: Slug) -> dict[str, Any]:
-    """Return the template context of a cycle's financial statement: as published for a closed year, otherwise as of
-    now.
-    """
+    """Show the statement as published for a closed year, otherwise as of now."""
     community = place_queries.place(place)
     cycle = cycle_queries.cycle(place, year)
     return {
@@ -56,7 +54,6 @@ def _load_statement_context(place: str, year: Slug) -> dict[str, Any]:
 @bp.get("/c/<place>/<cycle:year>/money/statement")
 @allow("funds.read")
 def statement(place: str, year: Slug) -> str:
-    """Show a cycle's annual financial statement."""
     context = _load_statement_context(place, year)
     figures: Statement = context["statement"]
     return render_template(
@@ -78,14 +75,12 @@ def statement(place: str, year: Slug) -> str:
 @bp.get("/c/<place>/<cycle:year>/money/statement.pdf")
 @allow("funds.read")
 def statement_pdf(place: str, year: Slug) -> ResponseReturnValue:
-    """Return a cycle's annual financial statement as a PDF."""
     return documents.send_pdf(
         lambda: _build_statement_document(_load_statement_context(place, year), year), f"{place}-{year}-money"
     )
 
 
 def _build_statement_document(context: dict[str, Any], year: Slug) -> Document:
-    """Build the printable financial statement of a cycle, final or to date."""
     figures: Statement = context["statement"]
     sums = [(_("变动"), "text"), (_("金额"), "money")]
     total = (_("合计"), received(figures))

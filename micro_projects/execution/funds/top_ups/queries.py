@@ -20,7 +20,6 @@ STANDS = (TopUp.state == "posted") & ~TopUp.is_cut & unstruck("top_up", TopUp.id
 
 
 def by_number(cycle_id: int, number: int) -> TopUp:
-    """Return a cycle's top-up by number. Raises `Refused` (404) if there is none."""
     query = select(TopUp).where(TopUp.cycle_id == cycle_id, TopUp.number == number)
     return require_found(db.session.scalar(query), NO_TOP_UP)
 
@@ -45,5 +44,4 @@ def is_known(cycle_id: int, document: str) -> bool:
 
 
 def next_number(cycle_id: int) -> int:
-    """Return the number for a cycle's next top-up."""
     return (db.session.scalar(select(func.max(TopUp.number)).where(TopUp.cycle_id == cycle_id)) or 0) + 1

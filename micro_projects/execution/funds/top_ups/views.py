@@ -28,14 +28,12 @@ from micro_projects.web.preview import DECLINE_IS_FINAL, add_warning, publish
 @bp.route("/c/<place>/<cycle:year>/money/top-ups/new", methods=["GET", "POST"])
 @allow("funds.record_top_up")
 def new_top_up(place: str, year: Slug) -> ResponseReturnValue:
-    """Show and handle the form for recording a top-up."""
     community = place_queries.place(place)
     cycle = cycle_queries.cycle(place, year)
     form = RecordTopUp()
     require(may(get_actor(), "funds.record_top_up", cycle.place_id, cycle.path), NOT_ALLOWED)
 
     def record_top_up(now: datetime) -> int:
-        """Record the submitted top-up and return its number."""
         amount = form.amount.data or ZERO
         document = form.document.data or ""
         return actions.record(get_actor(), cycle, amount, document, form.reason.data or "", now).number
@@ -55,7 +53,6 @@ def new_top_up(place: str, year: Slug) -> ResponseReturnValue:
 @bp.route("/c/<place>/<cycle:year>/money/cuts/new", methods=["GET", "POST"])
 @allow("funds.record_top_up")
 def record_cut(place: str, year: Slug) -> ResponseReturnValue:
-    """Show and handle the form for cutting the year's budget."""
     cycle = cut_queries.find_granted_batch(cycle_queries.cycle(place, year))
     require(may(get_actor(), "funds.record_top_up", cycle.place_id, cycle.path), NOT_ALLOWED)
     form = RecordCut()
@@ -114,7 +111,6 @@ def _can_confirm_top_ups(cycle: Cycle) -> bool:
 @bp.post("/c/<place>/<cycle:year>/money/top-ups/<int:number>/confirm")
 @allow("funds.confirm_top_up")
 def confirm_top_up(place: str, year: Slug, number: int) -> ResponseReturnValue:
-    """Confirm a top-up, posting it to the pool, and redirect to its page."""
     with publish() as at:
         cycle = cycle_queries.cycle(place, year)
         actions.confirm(get_actor(), cycle, queries.by_number(cycle.id, number), at)
@@ -124,7 +120,6 @@ def confirm_top_up(place: str, year: Slug, number: int) -> ResponseReturnValue:
 @bp.post("/c/<place>/<cycle:year>/money/top-ups/<int:number>/decline")
 @allow("funds.confirm_top_up")
 def decline_top_up(place: str, year: Slug, number: int) -> ResponseReturnValue:
-    """Reject a recorded top-up and redirect to its page."""
     with publish() as at:
         cycle = cycle_queries.cycle(place, year)
         add_warning(_(DECLINE_IS_FINAL))

@@ -60,7 +60,6 @@ class PublishedAccount(NamedTuple):
 
 
 def list_closed_batches(cycle_id: int) -> list[ClosedBatch]:
-    """Return the closed batches of a cycle's year, in order."""
     query = (
         select(SubjectRow.code, Closing, Log.code)
         .join_from(Closing, SubjectRow, SubjectRow.id == Closing.cycle_id)

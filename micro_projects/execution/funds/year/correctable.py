@@ -62,7 +62,6 @@ class OlderYearAccount(Correctable):
         ]
 
     def assess(self, edit: Edit, now: datetime) -> Assessment:
-        """Recompute the account from the ledgers."""
         account = account_queries.compute_account(self.batches)
         amounts = open_items.sum_open_items(account.open_items) | account.amounts
         return Assessment(
@@ -76,7 +75,6 @@ class OlderYearAccount(Correctable):
         )
 
     def find_entry(self) -> LogEntry | None:
-        """Return the first batch's statement."""
         closing = self.batches[0].closing
         return db.session.get(LogEntry, (closing.log_id, closing.index))
 

@@ -115,7 +115,6 @@ def find_held_elsewhere(cycle_ids: Sequence[int]) -> set[int]:
 
 
 def get_last_posting(cycle_id: int) -> Posting:
-    """Return a cycle's newest posting, which must exist."""
     query = select(Posting).where(Posting.cycle_id == cycle_id).order_by(Posting.number.desc())
     return db.session.scalars(query.limit(1)).one()
 

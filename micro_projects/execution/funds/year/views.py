@@ -70,7 +70,6 @@ def year_budget(place: str, year: int) -> str:
 @bp.route("/c/<place>/<int:year>/batches/return", methods=["GET", "POST"])
 @allow("funds.record_return")
 def record_return(place: str, year: int) -> ResponseReturnValue:
-    """Show and handle the form that records the return of a closed year's unspent money."""
     cycle = cycle_queries.cycle(place, year)
     require(may(get_actor(), "funds.record_return", cycle.place_id, cycle.path), NOT_ALLOWED)
     unspent = queries.load_year_totals(cycle.place_id, year).unspent
@@ -101,7 +100,6 @@ def record_return(place: str, year: int) -> ResponseReturnValue:
 @bp.post("/c/<place>/<int:year>/batches/close")
 @allow("funds.close_year_early")
 def close_year(place: str, year: int) -> ResponseReturnValue:
-    """Close the year's accounts early, after a preview."""
     cycle = cycle_queries.cycle(place, year)
     with publish() as now:
         closing_actions.close_year_early(get_actor(), cycle, now)

@@ -162,7 +162,6 @@ def raise_finding(
 
 
 def _compute_deadline(severity: str, chosen: date | None, now: datetime) -> datetime:
-    """Return the end of the chosen day, or else the default deadline for the severity."""
     if chosen is None:
         return place_queries.due_after(now, rules.ANSWER_DAYS[severity])
     days = (chosen - now.astimezone(ZONE).date()).days
@@ -317,9 +316,6 @@ def _start_review(by: Actor, finding: Finding, text: str, facts: dict[str, Any],
 
 
 def _replace_recused_supervisors(finding: Finding, now: datetime) -> None:
-    """Replace those supervisors of the finding's project who now have a conflict of interest, so that they do not
-    review it.
-    """
     serving = queries.serving(finding.about_id)
     recused = sorted(serving and serving & list_recused_people(finding.about_id))
     if recused and db.session.get_one(Project, finding.about_id).state not in PROJECT.finals:
@@ -345,7 +341,6 @@ def close(by: Actor, finding: Finding, text: str, now: datetime) -> None:
 
 
 def send_back(by: Actor, finding: Finding, text: str, now: datetime) -> None:
-    """Reject the answer to a finding with a reason and set a deadline for a new one."""
     require(text.strip(), rules.SAYS_NOTHING)
     _record_review(by, finding, "send_back", text, now)
     due = finding.due_at = max(_compute_deadline(finding.severity, None, now), finding.deadline_at or now)
@@ -356,7 +351,6 @@ def send_back(by: Actor, finding: Finding, text: str, now: datetime) -> None:
 
 
 def drop(by: Actor, finding: Finding, text: str, now: datetime) -> None:
-    """Withdraw an unanswered finding that the actor raised, publishing the reason."""
     require(text.strip(), rules.SAYS_NOTHING)
     _record_review(by, finding, "drop", text, now)
     require(not recovery_queries.sum_for_finding(finding.id), finding_rules.RECOVERED_ALREADY)
@@ -387,7 +381,6 @@ def _record_review(by: Actor, finding: Finding, act: str, text: str, now: dateti
 
 
 def may_review(by: Actor | None, finding: Finding, now: datetime) -> bool:
-    """Return whether the actor is a current, unrecused reviewer of the finding."""
     if by is None or not by.roles & rules.RAISED_AS.keys():
         return False
     return by.id in review_queries.reviewers(
@@ -418,7 +411,6 @@ def hold_payments(by: Actor, finding: Finding, now: datetime) -> None:
 
 
 def _lift_payment_hold(by: Actor, finding: Finding, now: datetime) -> None:
-    """Lift the finding's payment hold, if one is active, and publish that."""
     hold = finding_queries.hold_of(finding.id)
     if hold is None or hold.lifted_at is not None:
         return
@@ -462,7 +454,6 @@ def disclose_overdue(by: Actor, finding: Finding, now: datetime) -> None:
 
 
 def _find_addressee_ids(finding: Finding, now: datetime) -> set[int]:
-    """Return the ids of the people behind all of a finding's addressees."""
     finance = ["finance"] if finding.payment else []  # not stored as an addressee by earlier releases
     return addressees.find_people(finding, [*finding.offices, *finance], now)
 
@@ -470,7 +461,6 @@ def _find_addressee_ids(finding: Finding, now: datetime) -> set[int]:
 def _disclose(
     finding: Finding, kind: str, words: Sentence, now: datetime, text: str = "", **facts: Any
 ) -> None:
-    """Append a public log entry about the finding's subject, attaching any `text` as a separate part."""
     disclose(
         kind,
         words,

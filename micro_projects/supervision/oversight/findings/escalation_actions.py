@@ -20,7 +20,6 @@ TO_DISTRICT = N_("发现事项%(finding)s到期%(n)d天仍无办理记录，已�
 
 
 def start_escalation(finding: Finding, now: datetime) -> None:
-    """Notify the sub-district of a finding that has just become overdue."""
     finding.escalate_at = place_queries.due_after(now, rules.ESCALATION_DAYS)
     _notify(finding, TO_SUBDISTRICT, ["officer"], now)
 

@@ -66,7 +66,6 @@ class Finding(IsSubject, HasState, Base):
 
     @property
     def offices(self) -> list[str]:
-        """The addressees."""
         return self.addressees.split()
 
     @property

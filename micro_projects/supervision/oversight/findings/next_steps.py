@@ -43,7 +43,6 @@ label_task("finding.chase", NC_("task", "督办逾期问题"), Button.VIEW)
 
 
 def list_finding_steps(scope: Scope) -> list[NextStep]:
-    """Return the steps of the findings that are not closed."""
     if scope.viewer and not scope.viewer.roles:
         return []
     rows = db.session.execute(*_select_open(scope.place_ids, scope.code, by_code=bool(scope.code))).all()

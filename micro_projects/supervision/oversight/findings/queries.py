@@ -43,13 +43,11 @@ FindingWithRaiser = tuple[Finding, str]
 
 
 def get_subject(kind: str, code: str) -> SubjectRow:
-    """Return the subject with this kind and code. Raises `Refused` (404) if there is none."""
     query = select(SubjectRow).where(SubjectRow.kind == kind, SubjectRow.code == code)
     return require_found(db.session.scalar(query), rules.NOTHING_THERE)
 
 
 def finding(code: str) -> Finding:
-    """Return the finding with this code. Raises `Refused` (404) if there is none."""
     row: Finding | None = db.session.scalar(*_select_finding(code))
     return require_found(row, rules.NO_FINDING)
 
@@ -61,29 +59,24 @@ def _select_finding(code: str) -> Select[Finding]:
 
 
 def next_number(about_id: int) -> int:
-    """Return the sequence number of the subject's next finding."""
     return (db.session.scalar(select(func.count()).where(Finding.about_id == about_id)) or 0) + 1
 
 
 def of_subject(about_id: int) -> Sequence[FindingWithRaiser]:
-    """Return up to 100 (finding, raiser's name) pairs about a subject, newest first."""
     return [(row[0], row[1]) for row in db.session.execute(*_select_for_subject(about_id))]
 
 
 @built_once
 def _select_for_subject(about_id: int) -> Select[Finding, str]:
-    """Build the query for a subject's newest 100 findings with their raisers' names."""
     return _join_raiser(select(Finding, Person.public_name).where(Finding.about_id == about_id).limit(100))
 
 
 def of_payment(project_id: int, number: int) -> Sequence[FindingWithRaiser]:
-    """Return the (finding, raiser's name) pairs about one payment, newest first."""
     return [(row[0], row[1]) for row in db.session.execute(*_select_for_payment(project_id, number))]
 
 
 @built_once
 def _select_for_payment(project_id: int, number: int) -> Executable:
-    """Build the query for the findings about one payment, with their raisers' names."""
     query = select(Finding, Person.public_name).where(Finding.about_id == project_id)
     return _join_raiser(query.where(Finding.payment == number))
 
@@ -140,19 +133,16 @@ def below(path: str, limit: int, *, after: int = 0, open_only: bool = False) -> 
 
 
 def _fetch_with_raisers(query: Select[Finding, str]) -> Sequence[FindingWithRaiser]:
-    """Execute a findings query and return (finding, raiser's name) pairs, newest first."""
     return [(row[0], row[1]) for row in db.session.execute(_join_raiser(query))]
 
 
 def _join_raiser(query: Select[Finding, str]) -> Select[Finding, str]:
-    """Join a findings query to the raiser, load the display text and order it newest first."""
     joined = query.join(Person, Person.id == Finding.raised_by)
     return joined.options(undefer(Finding.told)).order_by(Finding.id.desc())
 
 
 @built_once
 def _select_responses(finding_id: int, *, model: Any) -> Select[Any, str, str]:
-    """Build the query for a finding's answers or reviews (`model`), with author name and redacted text."""
     redacted_text = redacted_columns.redact_column(
         model.text, Finding.about_kind, Finding.about_id, "finding.", "words"
     )
@@ -165,12 +155,10 @@ def _select_responses(finding_id: int, *, model: Any) -> Select[Any, str, str]:
 
 
 def list_answers(finding_id: int) -> Sequence[Row[FindingAnswer, str, str]]:
-    """Return a finding's answers, each with its author's name and redacted text."""
     return db.session.execute(*_select_responses(finding_id, model=FindingAnswer)).all()
 
 
 def list_reviews(finding_id: int) -> Sequence[Row[FindingReview, str, str]]:
-    """Return a finding's reviews, each with its author's name and redacted text."""
     return db.session.execute(*_select_responses(finding_id, model=FindingReview)).all()
 
 
@@ -181,12 +169,10 @@ def list_attachments(finding_id: int) -> Sequence[Row[int, File]]:
 
 
 def hold_of(finding_id: int) -> PaymentHold | None:
-    """Return the finding's payment hold, active or lifted, or None."""
     return db.session.get(PaymentHold, finding_id)
 
 
 def holds(project_id: int) -> Sequence[Finding]:
-    """Return the findings that currently hold a project's payments."""
     return db.session.scalars(*_select_holding_findings(project_id)).all()
 
 
@@ -208,12 +194,10 @@ def holds_of(person_id: int, project_id: int) -> int:
 
 
 def overdue(now: datetime) -> Sequence[Finding]:
-    """Return the findings whose answer or review is overdue and not yet published as such."""
     return db.session.scalars(select_overdue(now)).all()
 
 
 def select_overdue(now: Moment) -> Select[Finding]:
-    """Build the query for findings whose answer or review is overdue and not yet published as such."""
     query = select(Finding).where(
         Finding.state.in_(sorted(FINDING.states - {"closed"})),
         Finding.due_at <= now,
@@ -233,7 +217,6 @@ def select_to_escalate(now: Moment) -> Select[Finding]:
 
 
 def contracts_for(person_id: int, project_id: int) -> bool:
-    """Return whether the person represents the project's current contractor."""
     query = (
         select(Contract.id)
         .join(Contractor, Contractor.id == Contract.contractor_id)
@@ -247,7 +230,6 @@ def contracts_for(person_id: int, project_id: int) -> bool:
 
 
 def contractor_person(project_id: int) -> int | None:
-    """Return the id of the current contractor's representative for a project, or None."""
     query = (
         select(Contractor.person_id)
         .join(Contract, Contract.contractor_id == Contractor.id)

@@ -52,5 +52,4 @@ def ask_for_another(finding: Finding, now: datetime) -> None:
 
 
 def url(finding: Finding) -> str:
-    """Return the path of the finding's page."""
     return f"/findings/{finding.code}"

@@ -35,9 +35,6 @@ def get_reviewer_role(finding: Finding, now: datetime) -> str:
 
 @built_once
 def _select_reviewer_role(finding_id: int, today: date) -> Select[str]:
-    """Build the query for who reviews the answer to a finding: ``raiser``, ``supervisor``, ``auditor`` or
-    ``affairs``.
-    """
     query = (
         select(_build_reviewer_role_case(today))
         .select_from(Finding)
@@ -65,12 +62,10 @@ def list_recused_reviewers(finding: Finding) -> set[int]:
 
 
 def list_eligible_reviewers(finding: Finding, now: datetime) -> set[int]:
-    """Return the ids of a finding's current reviewers who are not recused."""
     return reviewers(finding, now) - list_recused_reviewers(finding)
 
 
 def answered(about_id: int) -> Sequence[Finding]:
-    """Return a subject's findings whose answer awaits review."""
     query = select(Finding).where(Finding.about_id == about_id, Finding.state == "answered")
     return db.session.scalars(query.order_by(Finding.id)).all()
 
@@ -90,7 +85,6 @@ def waits_for(person_id: int, today: date) -> ColumnElement[bool]:
 
 
 def day(now: datetime) -> date:
-    """Return the local date of `now`, by which terms of office are judged."""
     return now.astimezone(ZONE).date()
 
 

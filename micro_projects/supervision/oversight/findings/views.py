@@ -48,7 +48,6 @@ from micro_projects.web.preview import publish
 
 @bp.app_template_filter()
 def name_addressees(offices: list[str]) -> str:
-    """Return the labels of a finding's addressees in the reader's language."""
     return str(_("；")).join(_(OFFICES[office]) for office in offices)
 
 
@@ -63,7 +62,6 @@ def load_unrecovered(findings: Iterable[Finding]) -> dict[int, Money | None]:
 @bp.get("/findings/new/<kind>/<code>")
 @allow("finding.raise")
 def raise_form(kind: str, code: str) -> ResponseReturnValue:
-    """Show the form for raising a finding about a subject."""
     subject = finding_queries.get_subject(kind, code)
     form = _raise_form(subject)
     if draft := oversight_hookspecs.draft_finding(subject):
@@ -75,9 +73,6 @@ def raise_form(kind: str, code: str) -> ResponseReturnValue:
 
 
 def _raise_form(subject: SubjectRow) -> forms.Raise:
-    """Check permission and build the new-finding form, with the severities and hold option that suit the user's
-    role.
-    """
     actor = get_actor()
     permit(actor, "finding.raise", subject.place_id, subject.path)
     office = rules.raises_as(actor, subject.path)
@@ -91,7 +86,6 @@ def _raise_form(subject: SubjectRow) -> forms.Raise:
 
 
 def _has_hold_left(project_id: int) -> bool:
-    """Return whether the current user may place another payment hold on the project."""
     return finding_queries.holds_of(get_actor().id, project_id) < rules.HOLDS_EACH
 
 
@@ -112,7 +106,6 @@ def _raise_page(
 @bp.post("/findings/new/<kind>/<code>")
 @allow("finding.raise")
 def raise_finding(kind: str, code: str) -> ResponseReturnValue:
-    """Process the new-finding form, placing a payment hold if requested, and redirect to the finding."""
     subject = finding_queries.get_subject(kind, code)
     form = _raise_form(subject)
     draft = oversight_hookspecs.draft_finding(subject)
@@ -128,9 +121,6 @@ def raise_finding(kind: str, code: str) -> ResponseReturnValue:
 def _create_finding(
     subject: SubjectRow, form: forms.Raise, draft: FindingDraft | None, at: datetime
 ) -> Finding:
-    """Create and return the finding from the form, linking the visit or payment in the query string and placing any
-    hold.
-    """
     visit = request.args.get("visit", "")
     inspection = queries.inspection(visit) if visit else None
     finding = actions.raise_finding(
@@ -159,7 +149,6 @@ def _create_finding(
 @bp.get("/findings/<code>")
 @allow("oversight.read")
 def finding(code: str) -> ResponseReturnValue:
-    """Show a finding with its answers and reviews."""
     return _render_finding(finding_queries.finding(code))
 
 
@@ -216,7 +205,6 @@ def _render_finding(finding: Finding, *, form: Any = None, refused: Refused | No
 
 
 def _build_answer_form(finding: Finding, submitted: Any) -> forms.Answer | None:
-    """Return the answer form with the addressees for which the user may answer, if there are any."""
     offices = addressees.list_answerable(get_actor_or_none(), finding)
     if not offices:
         return None
@@ -230,7 +218,6 @@ def _build_answer_form(finding: Finding, submitted: Any) -> forms.Answer | None:
 
 
 def _build_recovery_form(finding: Finding, recovered: Money, submitted: Any) -> forms.RecoveryForm | None:
-    """Return the recovery form, latest contractor first, if the user may book money on the finding."""
     allowed = may(get_actor_or_none(), "finding.record_recovery", finding.place_id, finding.path)
     if not allowed or finding.dropped or finding.amount == recovered:
         return None
@@ -243,18 +230,15 @@ def _build_recovery_form(finding: Finding, recovered: Money, submitted: Any) -> 
 
 
 def _get_submitted_or_blank_form(typed: Any, kind: type[Any]) -> Any:
-    """Return the submitted form if it is of class `kind`, otherwise a blank one."""
     return typed if isinstance(typed, kind) else kind(formdata=None)
 
 
 @bp.post("/findings/<code>/answer")
 @allow("finding.answer")
 def answer(code: str) -> ResponseReturnValue:
-    """Process a written answer to a finding."""
     form = forms.Answer()
 
     def write(finding: Finding, at: datetime) -> None:
-        """Record the answer, unless a round of answers ended since the form was shown."""
         require_unchanged(finding.rounds)
         actions.answer(
             get_actor(),
@@ -274,11 +258,9 @@ def answer(code: str) -> ResponseReturnValue:
 @bp.post("/findings/<code>/review")
 @allow("finding.review")
 def review(code: str) -> ResponseReturnValue:
-    """Process the review that accepts a finding's answer or sends it back."""
     form = forms.Review()
 
     def write(finding: Finding, at: datetime) -> None:
-        """Close the finding or send it back, unless another answer was added since the form was shown."""
         require_unchanged(finding.rounds)
         done = actions.close if form.outcome.data == "close" else actions.send_back
         done(get_actor(), finding, form.text.data or "", at)
@@ -289,7 +271,6 @@ def review(code: str) -> ResponseReturnValue:
 @bp.post("/findings/<code>/recovery")
 @allow("finding.record_recovery")
 def record_recovery(code: str) -> ResponseReturnValue:
-    """Book money that came back because of a finding."""
     form = forms.RecoveryForm()
     return _handle_finding_form(
         code,
@@ -303,7 +284,6 @@ def record_recovery(code: str) -> ResponseReturnValue:
 @bp.post("/findings/<code>/drop")
 @allow("finding.review")
 def drop(code: str) -> ResponseReturnValue:
-    """Process the withdrawal of an unanswered finding."""
     form = forms.Drop()
     return _handle_finding_form(
         code, form, lambda finding, at: actions.drop(get_actor(), finding, form.text.data, at)
@@ -313,7 +293,6 @@ def drop(code: str) -> ResponseReturnValue:
 @bp.post("/findings/<code>/hold")
 @allow("finding.hold")
 def hold(code: str) -> ResponseReturnValue:
-    """Hold the project's next payment on this finding and redirect to it."""
     with publish() as at:
         actions.hold_payments(get_actor(), finding_queries.finding(code), at)
     return redirect(url_for("oversight.finding", code=code), 303)
@@ -322,7 +301,6 @@ def hold(code: str) -> ResponseReturnValue:
 def _handle_finding_form(
     code: str, form: Any, write: Callable[[Finding, datetime], None]
 ) -> ResponseReturnValue:
-    """Process a form by running `write` on the finding, previewing what it publishes, then redirect to the finding."""
     finding = finding_queries.finding(code)
     return handle_form(
         form,
@@ -336,7 +314,6 @@ def _handle_finding_form(
 @bp.get("/c/<place>/oversight")
 @allow("oversight.read")
 def place(place: str) -> str:
-    """Show an area's findings and its public unmasking count."""
     where = place_queries.place(place)
     rows = finding_queries.below(where.path, paging.SIZE + 1, after=paging.after_id())
     return render_template(

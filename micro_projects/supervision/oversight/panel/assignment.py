@@ -86,7 +86,6 @@ def notify_organisers(project: Project, sentence: Sentence, now: datetime) -> No
 
 
 def _has_volunteer(project: Project) -> bool:
-    """Return whether somebody other than a stand-in supervises the project."""
     return any(
         seat.state == "serving" and seat.tier == "resident" for seat in oversight_queries.seats(project.id)
     )

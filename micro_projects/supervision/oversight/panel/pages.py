@@ -21,7 +21,6 @@ from micro_projects.web.errors import format_refusal_lines
 def render_panel(
     project: Project, panel: SupervisorPanel, form: forms.Consent, refused: Refused | None
 ) -> str:
-    """Render the state of the panel, with the user's place on it or the form to volunteer."""
     actor = get_actor_or_none()
     volunteers = queries.list_volunteers(project, now())
     return render_template(

@@ -24,13 +24,11 @@ def get_member_code(panel: SupervisorPanel, person_id: int) -> str:
 
 
 def list_applications(panel: SupervisorPanel) -> Sequence[PanelVolunteer]:
-    """Return everybody who ever volunteered, in the panel's order."""
     query = select(PanelVolunteer).where(PanelVolunteer.panel_id == panel.cycle_id)
     return db.session.scalars(query.order_by(PanelVolunteer.rank)).all()
 
 
 def has_volunteered(panel: SupervisorPanel, person_id: int) -> bool:
-    """Return whether a person has volunteered for the panel and not withdrawn."""
     query = select(PanelVolunteer.rank).filter_by(
         panel_id=panel.cycle_id, person_id=person_id, withdrawn_at=None
     )
@@ -59,7 +57,6 @@ def list_account_holders(people: Collection[int]) -> list[int]:
 
 
 def list_unfinished_projects(panel: SupervisorPanel) -> Sequence[Project]:
-    """Return the panel's projects that still need supervisors, oldest first."""
     query = select(Project).join(Supervision, Supervision.project_id == Project.id)
     query = query.where(Supervision.panel_id == panel.cycle_id, Project.state.not_in(FINISHED))
     return db.session.scalars(query.order_by(Project.id)).all()
@@ -72,5 +69,4 @@ def count_turns(panel: SupervisorPanel) -> Counter[int]:
 
 
 def list_due_reviews(now: datetime) -> Sequence[SupervisorPanel]:
-    """Return the panels that the scheduler must review."""
     return db.session.scalars(select(SupervisorPanel).where(SupervisorPanel.review_at <= now)).all()

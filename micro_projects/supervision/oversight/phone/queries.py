@@ -50,7 +50,6 @@ def address_of(key: str, person_id: int) -> str:
 
 
 def newest_check(milestone_id: int, person_id: int) -> int:
-    """Return the id of the person's newest check of a milestone."""
     query = select(func.max(MilestoneCheck.id)).where(
         MilestoneCheck.milestone_id == milestone_id, MilestoneCheck.by_id == person_id
     )
@@ -76,7 +75,6 @@ class SupervisedProject(NamedTuple):
 
 
 def list_supervised_projects(person_id: int) -> Sequence[SupervisedProject]:
-    """Return up to 50 projects that the person is actively supervising or owes a report on."""
     return [SupervisedProject(*row) for row in db.session.execute(*_select_own(person_id))]
 
 
@@ -111,8 +109,6 @@ def _select_own(person_id: int) -> Select[*tuple[Any, ...]]:
 
 
 class PendingTask(NamedTuple):
-    """A project's pending task for its supervisors."""
-
     project_id: int
     what: str
     title: str
@@ -149,12 +145,10 @@ def turns(project_ids: Sequence[int], person_id: int = 0) -> Sequence[PendingTas
 
 
 def answered(person_id: int) -> Sequence[Finding]:
-    """Return up to 50 findings whose answer awaits the person's review."""
     return db.session.scalars(*_select_awaiting_review(person_id, review_queries.day(context.now()))).all()
 
 
 @built_once
 def _select_awaiting_review(person_id: int, today: date) -> Select[Finding]:
-    """Build the query for findings whose answer awaits the person's review."""
     query = select(Finding).options(undefer(Finding.told)).join(SubjectRow, SubjectRow.id == Finding.id)
     return query.where(review_queries.waits_for(person_id, today)).order_by(Finding.due_at).limit(50)

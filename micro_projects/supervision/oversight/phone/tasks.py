@@ -68,7 +68,6 @@ def _list_pending_tasks(person_id: int, serving: Mapping[int, SupervisedProject]
 
 
 def _build_pending_task(project: SupervisedProject, turn: PendingTask, form: Link) -> Task:
-    """Build the task to inspect a milestone or to co-sign a project's acceptance."""
     what = _(WAITS[turn.what]) % {"title": turn.title}
     if turn.number is None:
         return Task(
@@ -94,7 +93,6 @@ def _build_pending_task(project: SupervisedProject, turn: PendingTask, form: Lin
 
 
 def _build_visit_task(project: SupervisedProject) -> Task:
-    """Build the routine site-visit task, recommended within `rules.VISIT_DAYS` of the last visit."""
     last = project.seen_on or project.seat.state_since.astimezone(ZONE).date()
     return Task(
         _("到现场查看"),
@@ -109,7 +107,6 @@ def _build_visit_task(project: SupervisedProject) -> Task:
 
 
 def _list_review_tasks(person_id: int) -> list[Task]:
-    """Return a task for each finding whose answer the person must review."""
     return [
         Task(
             _(

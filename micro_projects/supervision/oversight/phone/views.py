@@ -50,7 +50,6 @@ They import each other by unversioned names, so browsers must revalidate them.
 @bp.get("/supervise")
 @allow("supervision.tasks")
 def tasks_page() -> str:
-    """Show the current user's field tasks, from supervision and other packages."""
     own = queries.list_supervised_projects(get_actor().id)
     at = now()
     others = [
@@ -88,7 +87,6 @@ def session() -> ResponseReturnValue:
 @bp.get("/supervise/<name>.js")
 @allow("oversight.read")
 def script(name: str) -> ResponseReturnValue:
-    """Send one of the offline scripts, including the service worker."""
     require(name in SCRIPTS, NOT_FOUND)
     answer = send_from_directory(f"{current_app.static_folder}/js/supervise", f"{name}.js", max_age=0)
     answer.headers["Cache-Control"] = "no-cache"
@@ -99,7 +97,6 @@ def script(name: str) -> ResponseReturnValue:
 @bp.get("/supervise/<code>/visit")
 @allow("inspection.record")
 def phone_visit(code: str) -> str:
-    """Show the offline-capable site visit form to a serving supervisor."""
     project = project_queries.project(code)
     visit_actions.require_serving(get_actor(), project)
     form = forms.Visit(visited_on=now().astimezone(ZONE).date())
@@ -132,7 +129,6 @@ def send_visit(code: str) -> ResponseReturnValue:
 @bp.get("/supervise/<code>/milestones/<int:number>")
 @allow("inspection.record")
 def phone_check(code: str, number: int) -> str:
-    """Show the offline-capable milestone inspection form with the contractor's evidence."""
     project = project_queries.project(code)
     visit_actions.require_serving(get_actor(), project)
     milestone = project_queries.milestone(project.id, number)

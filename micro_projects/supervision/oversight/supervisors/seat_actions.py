@@ -164,7 +164,6 @@ def seat_drawn_supervisors(lot: RandomDraw, members: Sequence[int], by: Actor, n
 
 
 def leave(by: Actor, project: Project, now: datetime) -> None:
-    """Resign the actor from supervising the project and seat the next reserve."""
     permit(by, "supervision.leave", project.place_id, project.path)
     _replace_supervisors(by, project, [queries.seat_of(project.id, by.id)], "resigned", now)
 
@@ -231,7 +230,6 @@ def discharge(by: Actor, seat: Supervisor, now: datetime) -> None:
 
 
 def replace_ineligible(by: Actor, seat: Supervisor, now: datetime) -> None:
-    """Replace a supervisor who `cannot_serve`."""
     project = db.session.get_one(Project, seat.project_id)
     permit(by, "supervision.discharge", project.place_id, project.path)
     _replace_supervisors(by, project, [seat], "office", now)
@@ -305,7 +303,6 @@ def _fill_vacant_seats(by: Actor, project: Project, now: datetime) -> int:
 
 
 def _is_reserve(seat: Supervisor | None) -> bool:
-    """Return whether the seat exists and is in the reserve."""
     return seat is not None and seat.state == "reserve"
 
 

@@ -59,8 +59,6 @@ def homes(project: Project, grid: str, people: Collection[int]) -> Mapping[int, 
 
 
 class DrawnCandidate(NamedTuple):
-    """A drawn candidate with their public code."""
-
     code: str
     standing: SeatCandidate
     """Its `who` is the person's id."""
@@ -80,7 +78,6 @@ def drawn(project_id: int) -> dict[int, DrawnCandidate]:
 
 @built_once
 def _select_drawn_candidates(project_id: int) -> Select[str, Candidate]:
-    """Build the query for (public code, candidate) in a project's completed supervisor draws."""
     return (
         select(DrawEntrant.code, Candidate)
         .join(RandomDraw, RandomDraw.id == DrawEntrant.lot_id)
@@ -108,13 +105,11 @@ def find_departed_reserves(project_id: int, now: datetime) -> set[int]:
 
 
 def find_at_capacity(people: Collection[int], most: int) -> set[int]:
-    """Return those of `people` who already supervise at least `most` unsettled projects."""
     return set(db.session.scalars(*_select_at_capacity(list(people), most)))
 
 
 @built_once
 def _select_at_capacity(people: Sequence[int], most: int) -> Select[int]:
-    """Build the query for those of `people` who supervise at least `most` unsettled projects."""
     return (
         select(Supervisor.person_id)
         .join(Project, Project.id == Supervisor.project_id)

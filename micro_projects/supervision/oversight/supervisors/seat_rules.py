@@ -101,10 +101,8 @@ def _swap_candidate(
 
 
 def _has_grid_resident(group: Sequence[SeatCandidate]) -> bool:
-    """Return whether any of these supervisor candidates lives in the project's grid."""
     return any(candidate.near for candidate in group)
 
 
 def _spans_households(group: Sequence[SeatCandidate]) -> bool:
-    """Return whether these supervisor candidates come from more than one household."""
     return len({candidate.household for candidate in group}) > 1

@@ -32,7 +32,6 @@ NOBODY = N_("项目%(code)s“%(title)s”的监督员抽签到%(due)s还不能�
 
 
 def open_call(project: Project, by: Actor, now: datetime) -> None:
-    """Open a funded project's own call for supervisors."""
     calendar = place_queries.calendar()
     until = add_working_days(now, rules.CONSENT_DAYS, calendar)
     call = Supervision(
@@ -103,7 +102,6 @@ def withdraw(by: Actor, project: Project, now: datetime) -> None:
 
 
 def interested(project: Project) -> set[int]:
-    """Return the ids of people with a conflict of interest in the project or its proposal."""
     person_ids: set[int] = {project.author_id} if project.author_id else set()
     for kind, subject_id in (("project", project.id), ("proposal", project.proposal_id)):
         if subject_id and audit_trail_hookspecs.find_interested_people.is_implemented(kind):
@@ -130,10 +128,8 @@ def disclose_overdue(by: Actor, call: Supervision, now: datetime, *, nobody: boo
 
 
 def build_message_params(project: Project) -> dict[str, str]:
-    """Return the project's code and title as message parameters."""
     return {"code": project.code, "title": project.title}
 
 
 def url(project: Project) -> str:
-    """Return the path of the project's supervision page."""
     return f"/projects/{project.code}/oversight"

@@ -83,7 +83,6 @@ def may_post_photo(by: Actor | None, project: Project, supervisor_ids: Iterable[
 
 
 def require_poster(by: Actor, project: Project) -> None:
-    """Raise `Refused` unless the actor may post photos of the project."""
     permit(by, "inspection.post_photo", project.place_id, project.path)
     require(may_post_photo(by, project, queries.serving(project.id)), rules.NOT_SERVING)
 
@@ -120,7 +119,6 @@ def post_photo(
 def _store(
     by: Actor, project: Project, visit: Inspection, photos: Sequence[tuple[StoredUpload, str]], now: datetime
 ) -> list[File]:
-    """Number and save a visit, and return its attached photos."""
     visit.number = queries.next_visit(project.id)
     visit.code = f"{project.code}-V{visit.number}"
     visit.project_id = project.id
@@ -138,7 +136,6 @@ def _store(
 def _disclose(
     project: Project, visit: Inspection, checklist: Mapping[str, str], photos: Sequence[File], now: datetime
 ) -> None:
-    """Publish a site visit's checklist results, photo hashes and notes."""
     results = list(checklist.values())
     disclose_about(
         project,

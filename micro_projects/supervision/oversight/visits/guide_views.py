@@ -31,7 +31,6 @@ ASKED = ("worker", "officer")
 @bp.get("/projects/<code>/supervise/guide")
 @allow("oversight.read")
 def guide(code: str) -> str:
-    """Show the supervisors' guide, with a confirmation button for a serving supervisor."""
     project = project_queries.project(code)
     actor = get_actor_or_none()
     seats = queries.seats(project.id) if actor else []
@@ -60,7 +59,6 @@ def _list_contacts(project: Project) -> list[tuple[str, str]]:
 @bp.post("/projects/<code>/supervise/guide")
 @allow("supervision.read_guide")
 def read_guide(code: str) -> ResponseReturnValue:
-    """Record that the supervisor has read the guide and redirect to their tasks."""
     with begin_write() as at:
         report_actions.confirm_read(get_actor(), project_queries.project(code), at)
     return redirect(url_for("oversight.tasks_page"), 303)
@@ -69,14 +67,12 @@ def read_guide(code: str) -> ResponseReturnValue:
 @bp.get("/projects/<code>/supervise/guide.pdf")
 @allow("oversight.read")
 def guide_sheet(code: str) -> ResponseReturnValue:
-    """Send the supervisors' guide as a PDF."""
     return documents.send_pdf(lambda: _build_guide_document(code, large=False), f"{code}-guide")
 
 
 @bp.get("/projects/<code>/supervise/guide-large.pdf")
 @allow("oversight.read")
 def guide_large(code: str) -> ResponseReturnValue:
-    """Send the supervisors' guide as a large-print PDF."""
     return documents.send_pdf(lambda: _build_guide_document(code, large=True), f"{code}-guide-large")
 
 
@@ -100,7 +96,6 @@ def _build_guide_document(code: str, *, large: bool) -> Document:
 @bp.route("/projects/<code>/supervise/report", methods=["GET", "POST"])
 @allow("supervision.report")
 def report_form(code: str) -> ResponseReturnValue:
-    """Show or process the form for a supervisor's final report."""
     project = project_queries.project(code)
     form = forms.Report()
     report_queries.seat(project.id, get_actor().id)

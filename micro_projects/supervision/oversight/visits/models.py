@@ -36,8 +36,6 @@ class Inspection(Base):
 
 
 class InspectionItem(Base):
-    """The result of one checklist item on a visit."""
-
     __tablename__ = "inspection_item"
     __table_args__ = (CheckConstraint("found IN ('yes','no','unseen')", name="found"),)
 
@@ -48,8 +46,6 @@ class InspectionItem(Base):
 
 
 class InspectionPhoto(Base):
-    """A photo taken on the visit."""
-
     __tablename__ = "inspection_photo"
 
     inspection_id: Mapped[int] = mapped_column(ForeignKey("inspection.id"), primary_key=True)

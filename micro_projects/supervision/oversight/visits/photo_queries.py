@@ -17,8 +17,6 @@ _NEWEST_FIRST = (Inspection.visited_on.desc(), Inspection.id.desc())
 
 
 class DatedPhoto(NamedTuple):
-    """A public photo with its day and caption."""
-
     file: File
     day: date
     caption: str

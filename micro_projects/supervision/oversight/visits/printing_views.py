@@ -19,7 +19,6 @@ from micro_projects.web.pdf.documents import Document
 @bp.get("/projects/<code>/visit.pdf")
 @allow("oversight.read")
 def visit_sheet(code: str) -> ResponseReturnValue:
-    """Send a project's blank site visit checklist as a PDF."""
     return documents.send_pdf(lambda: _build_checklist_document(code), f"{code}-visit")
 
 

@@ -42,7 +42,6 @@ def _is_report_due() -> ColumnElement[bool]:
 
 
 def seat(project_id: int, person_id: int) -> Supervisor:
-    """Return the seat that the person holds or held on the project. Raises `Refused` (403) if they never served."""
     query = select(Supervisor).where(
         Supervisor.project_id == project_id, Supervisor.person_id == person_id, _has_served()
     )
@@ -59,31 +58,24 @@ def to_ask() -> Sequence[tuple[Supervisor, datetime]]:
 
 @built_once
 def _select_to_ask() -> Executable:
-    """Build the query for supervisors not yet asked for a due report, with their project's last state change."""
     return _filter_unasked(select(Supervisor, Project.state_since)).order_by(Supervisor.id)
 
 
 def _filter_unasked(query: Select[*tuple[Any, ...]]) -> Select[*tuple[Any, ...]]:
-    """Restrict a query to supervisors whose report is due, unwritten and not yet requested."""
     query = query.join_from(Supervisor, Project, Project.id == Supervisor.project_id)
     return query.where(_unreminded(), Supervisor.asked_at.is_(None), _is_report_due(), _nothing_written())
 
 
 def to_remind(now: datetime) -> Sequence[Supervisor]:
-    """Return the supervisors asked at least `rules.REPORT_DAYS` ago who have no report and no reminder."""
     return db.session.scalars(*_select_to_remind(now - timedelta(days=rules.REPORT_DAYS))).all()
 
 
 @built_once
 def _select_to_remind(until: datetime) -> Select[Supervisor]:
-    """Build the query for supervisors asked by `until` who have no report and no reminder."""
     return select(Supervisor).where(_needs_reminder(until)).order_by(Supervisor.asked_at, Supervisor.id)
 
 
 def _needs_reminder(until: datetime) -> ColumnElement[bool]:
-    """Return the SQL condition that a supervisor was asked for their final report by `until`, has not written it
-    and has had no reminder.
-    """
     return _unreminded() & (Supervisor.asked_at <= until) & _nothing_written()
 
 
@@ -114,12 +106,10 @@ def _select_recently_due(since: datetime, until: datetime) -> Executable:
 
 
 def _nothing_written() -> ColumnElement[bool]:
-    """Return the SQL condition that a supervisor has not written a report."""
     return ~select(SupervisorReport.at).where(SupervisorReport.supervisor_id == Supervisor.id).exists()
 
 
 def visits_by(project_id: int, person_id: int) -> int:
-    """Return the number of site visits that the person made to the project."""
     query = select(func.count()).where(Inspection.project_id == project_id, Inspection.by_id == person_id)
     return db.session.scalar(query.where(Inspection.shows == "")) or 0
 
@@ -133,15 +123,11 @@ class ReportRow(NamedTuple):
 
 
 def list_reports(project_id: int) -> Sequence[ReportRow]:
-    """Return the project's supervisors who were asked for or wrote a report, with their reports."""
     return [ReportRow(*row) for row in db.session.execute(*_select_reports(project_id))]
 
 
 @built_once
 def _select_reports(project_id: int) -> Executable:
-    """Build the query for (name, when asked, final report or None) of a project's supervisors who were asked for or
-    wrote one.
-    """
     return (
         select(Person.public_name, Supervisor.asked_at, SupervisorReport)
         .select_from(Supervisor)

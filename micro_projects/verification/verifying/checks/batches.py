@@ -58,5 +58,4 @@ def check_batches(
 
 
 def _strip_batch(code: str) -> str:
-    """Return the code of the first batch of a cycle's year."""
     return re.sub(r"(?<=-[0-9]{4})B[0-9]+$", "", code)

@@ -31,9 +31,6 @@ def consistency(case: VerificationRun) -> Iterator[ReportLine]:
     predecessors: list[tuple[str, str]] = []
 
     def check_entry(entry: Entry) -> Iterator[ReportLine]:
-        """Note the predecessor named by a successor log's first entry (`log.begun`) and return the verifier's
-        report lines for that claim.
-        """
         predecessors.append(
             (
                 strict_json.text(entry.facts, "predecessor"),
@@ -84,7 +81,6 @@ def _proves_key(trusted: TrustedCheckpoint, lines: Sequence[ReportLine]) -> bool
 
 
 def _format_fingerprint(key: bytes) -> str:
-    """Return a key's fingerprint as printed on notices: four groups of eight hex digits."""
     digits = sha256(key).hexdigest()
     return " ".join(digits[offset : offset + 8] for offset in range(0, 32, 8))
 
@@ -173,7 +169,6 @@ def _check_note_signature(
         return
 
     def is_signed_by(key: bytes) -> bool:
-        """Return whether the checkpoint note that the user supplied is validly signed by this public key."""
         try:
             return bool(note.open_note(trusted.note, [note.Verifier(trusted.origin, key)]))
         except note.BadNote:

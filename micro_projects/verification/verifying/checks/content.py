@@ -119,7 +119,6 @@ def _verify_part(
 
 
 def _store_part(entry: Entry, name: str, body: bytes) -> None:
-    """Store a verified part's content on `entry` if a later check needs it."""
     if name == "facts" and entry.kind.startswith(KEPT):
         entry.facts = strict_json.mapping(strict_json.load(body))
     if name == RECORDS:

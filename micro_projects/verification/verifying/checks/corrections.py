@@ -102,5 +102,4 @@ def is_in_scope(case: VerificationRun, entry: Entry) -> bool:
 
 
 def _strip_sequence_suffix(subject: str) -> str:
-    """Return a subject without its notice sequence suffix, for comparison."""
     return _SEQUENCE_SUFFIX.sub("", subject)

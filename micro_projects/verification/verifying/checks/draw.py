@@ -35,9 +35,6 @@ def draw(case: VerificationRun) -> Iterator[ReportLine]:
     by_forum: dict[str, ForumDrawState] = {}
 
     def check_entry(entry: Entry) -> Iterator[ReportLine]:
-        """Record or verify one log entry of a forum's random participant selection (population, order, result or
-        replacement), yielding report lines.
-        """
         if entry.kind == "forum.population":
             state = _parse_population(entry)
             by_population[strict_json.text(entry.facts, "population")] = state
@@ -64,7 +61,6 @@ def draw(case: VerificationRun) -> Iterator[ReportLine]:
 
 
 def _parse_population(entry: Entry) -> ForumDrawState:
-    """Parse the strata, quotas and number of places from a `forum.population` entry. Raises `Malformed`."""
     facts = entry.facts
     dimensions = strict_json.texts(facts, "balanced_by")
     if any(dimension not in draw_rules.DIMENSIONS for dimension in dimensions):

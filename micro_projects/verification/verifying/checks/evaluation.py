@@ -28,9 +28,6 @@ def evaluation(case: VerificationRun) -> Iterator[ReportLine]:
     invites_all: dict[str, bool] = {}  # by cycle
 
     def check_entry(entry: Entry) -> Iterator[ReportLine]:
-        """Record or verify one log entry for the check of resident evaluations (cycle rules, random draw, invitees
-        or result), yielding report lines.
-        """
         facts = entry.facts
         if entry.kind == "notice.C1":
             ruleset = strict_json.mapping(facts, "pack")
@@ -200,7 +197,6 @@ def _check_thresholds(entry: Entry, ruleset: dict[str, int], full_sample: int | 
 
 
 def _parse_tally(facts: Any) -> Tally:
-    """Return an evaluation's answer counts from its facts, with 0 for those not published."""
     fields = strict_json.mapping(facts)
     yes, marks = (strict_json.number(facts, key) if key in fields else 0 for key in ("yes", "marks"))
     return Tally(strict_json.number(facts, "answers"), yes, marks)

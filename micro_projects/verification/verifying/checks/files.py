@@ -78,7 +78,6 @@ def _load_manifest(case: VerificationRun, bundle_files: Files) -> Generator[Repo
 
 
 def _is_canonical(raw: bytes) -> bool:
-    """Return whether `raw` is canonical JSON."""
     try:
         canonical.load(raw)
     except canonical.NotCanonical:

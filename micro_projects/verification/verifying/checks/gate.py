@@ -89,9 +89,6 @@ def gate(case: VerificationRun) -> Iterator[ReportLine]:
     )
 
     def check_entry(entry: Entry) -> Iterator[ReportLine]:
-        """Track one notice or objection log entry and, if it releases a notice's hold, return the report lines
-        verifying that.
-        """
         return _track_entry(case, entry, tracker)
 
     yield from check_each_entry(case, check_entry, "notice.", "objection.", untold=tracker.miss)
@@ -128,9 +125,6 @@ def _drop_overturned_notices(pending: dict[tuple[str, str], dict[str, str]], dec
 
 
 def _track_entry(case: VerificationRun, entry: Entry, tracker: _NoticeTracker) -> Iterator[ReportLine]:
-    """Update the verifier's state `tracker` from one notice or objection log entry and, if it releases a notice's
-    hold, yield the report lines verifying that.
-    """
     facts = strict_json.mapping(entry.facts)
     code = strict_json.text(facts, "notice")
     if entry.kind.startswith("objection."):

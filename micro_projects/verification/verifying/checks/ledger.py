@@ -51,9 +51,6 @@ def ledger(case: VerificationRun) -> Iterator[ReportLine]:
             postings_by_project[posting.subject].append((posting, case.place(book.where[number])))
 
     def check_final_account(entry: Entry) -> Iterator[ReportLine]:
-        """Return the verifier's report lines from comparing a project's published final account with its cycle's
-        ledger.
-        """
         books = [book for book in books_by_cycle.values() if entry.code.startswith(f"{book.cycle}-")]
         numbered = books[0].monthly | books[0].postings if books else {}
         return _check_final_account(
@@ -236,7 +233,6 @@ def _check_annual_statement(year: Entry, postings: list[Posting]) -> Iterator[Re
 
 
 def _sort_canonically(value: Any) -> Any:
-    """Return a list in a canonical order for comparison; other values are returned unchanged."""
     return sorted(canonical.dump(line) for line in value) if isinstance(value, list) else value
 
 

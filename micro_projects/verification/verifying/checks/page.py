@@ -82,7 +82,6 @@ def _compare_page(case: VerificationRun, actual: bytes, revision: int) -> Report
 
 
 def _read_forms(case: VerificationRun, log: Log) -> Iterator[dict[str, Any]]:
-    """Yield the parsed JSON form of each of a log's readable entries."""
     for disclosure in case.record.disclosures(log.id, log.size):
         if isinstance(disclosure.raw, bytes):
             yield strict_json.mapping(strict_json.load(disclosure.raw))

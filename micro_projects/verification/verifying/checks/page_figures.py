@@ -45,7 +45,6 @@ class _RowParser(HTMLParser):
     """An HTML parser that collects top-level table rows and list items, with all other text in `outside`."""
 
     def __init__(self) -> None:
-        """Create an HTML parser that collects the table rows and list items of an evidence bundle's readable page."""
         super().__init__()
         self.rows: list[_Row] = []
         self.outside = _Row("")
@@ -53,7 +52,6 @@ class _RowParser(HTMLParser):
         self._silent = self._label = False
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        """Start a row, or record a link from the current row to a log entry."""
         self._silent = tag in ("style", "script")
         self._label = tag in _LABELS
         if tag in ("li", "tr"):
@@ -65,13 +63,11 @@ class _RowParser(HTMLParser):
             self.rows[-1].about.append((match[1], int(match[2])))
 
     def handle_endtag(self, tag: str) -> None:
-        """Close the current row or nested item if `tag` ends it."""
         self._silent = self._label = False
         if self._deep and tag == self._deep[-1]:
             self._deep.pop()
 
     def handle_data(self, data: str) -> None:
-        """Add visible text to the current row's words or labels."""
         row = self.rows[-1] if self._deep else self.outside
         if not self._silent:
             (row.labels if self._label else row.words).append(data)
@@ -147,7 +143,6 @@ def _is_key(case: VerificationRun, word: str) -> bool:
 
 
 def _remove_whitespace(text: str) -> str:
-    """Return `text` with all whitespace removed."""
     return "".join(text.split())
 
 
@@ -177,7 +172,6 @@ def _collect_allowed_tokens(entry: Entry, parts: Mapping[str, bytes]) -> set[str
 
 
 def _collect_json_values(value: Any, texts: list[str], numbers: set[int]) -> None:
-    """Add the keys and strings in a JSON value to `texts`, and its integers to `numbers`."""
     if isinstance(value, dict):
         texts += value
         for item in value.values():

@@ -64,9 +64,6 @@ def payment(case: VerificationRun) -> Iterator[ReportLine]:
     redacted_postings = RedactedPostings(case)
 
     def check_entry(entry: Entry) -> Iterator[ReportLine]:
-        """Record the project costs on a frozen ballot, or verify one of a project's money log entries, yielding
-        report lines.
-        """
         assert entry.facts is not None
         if entry.kind == "round.frozen":
             for line in strict_json.get_list(entry.facts, "projects"):
@@ -172,7 +169,6 @@ def _check_project_entry(
 
 
 def _note_sending(entry: Entry, totals: _ProjectTotals) -> None:
-    """Remember whether the entry's payment is now sent."""
     assert entry.facts is not None
     key = entry.code, str(entry.facts.get("number"))
     if entry.facts.get("sending") == "sent":
@@ -223,7 +219,6 @@ def _check_opening(entry: Entry) -> Iterator[ReportLine]:
 
 
 def _sum_postings(entry: Entry) -> int:
-    """Return the total of an entry's postings, in fen."""
     assert entry.facts is not None
     return sum(posting_of(line, entry.subject).fen for line in strict_json.get_list(entry.facts, "postings"))
 
@@ -250,7 +245,6 @@ def _check_reversal(entry: Entry, code: str, totals: _ProjectTotals) -> Iterator
 
 
 def _apply_posting(posting: Posting, code: str, totals: _ProjectTotals) -> None:
-    """Apply one posting to the project's committed, contracted, supplement and paid totals."""
     if posting.receives == "pool":
         totals.given_back[code] += posting.fen
     elif posting.gives == "pool" and posting.act in ("strike", "correct", "cover"):

@@ -50,7 +50,6 @@ def period(case: VerificationRun) -> Iterator[ReportLine]:
             yield fault(entry.where, "calendar_twice", version=calendar.version[:40])
 
     def check_entry(entry: Entry) -> Iterator[ReportLine]:
-        """Verify the period stated in one log entry that posts or extends a notice, yielding report lines."""
         if entry.kind == "notice.extended":
             yield from _check_extension(case, entry, calendars, entry.subject in redacted_extensions)
             redacted_extensions.discard(entry.subject)

@@ -37,7 +37,6 @@ def proofs(case: VerificationRun) -> Iterator[ReportLine]:
 
 
 def _is_valid_proof(log: Log, proof: object) -> bool:
-    """Return whether an inclusion proof in the API's JSON format is valid for this log."""
     assert log.head is not None and log.tree is not None
     index = strict_json.number(proof, "index")
     size = strict_json.number(proof, "size")

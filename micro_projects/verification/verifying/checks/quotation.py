@@ -22,9 +22,6 @@ def quotation(case: VerificationRun) -> Iterator[ReportLine]:
     quotes_by_project: dict[str, set[tuple[str, int]]] = {}
 
     def check_entry(entry: Entry) -> Iterator[ReportLine]:
-        """Record or verify one procurement log entry (invitation to quote, opening of quotations or award),
-        yielding report lines.
-        """
         facts = entry.facts
         if entry.kind == "project.invite":
             opening_times[entry.code] = strict_json.instant(facts, "opens_at")

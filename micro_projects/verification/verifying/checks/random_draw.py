@@ -20,9 +20,6 @@ def lot(case: VerificationRun) -> Iterator[ReportLine]:
     drawn: dict[str, Entry] = {}
 
     def check_entry(entry: Entry) -> Iterator[ReportLine]:
-        """Verify one log entry that prepares or completes a public random draw, yielding report lines and tracking
-        unfinished draws.
-        """
         code = strict_json.text(entry.facts, "lot")
         if entry.kind == "lot.prepared":
             yield from _check_population_hash(entry)
@@ -104,7 +101,6 @@ def _check_seed_inputs(
 
 
 def _parse_codes(entry: Entry, key: str) -> list[str]:
-    """Return the draw codes under `key` in an entry's facts. Raises `Malformed` if invalid or too many."""
     codes = strict_json.texts(entry.facts, key)
     if len(codes) > MOST_CODES:
         raise strict_json.Malformed(key)

@@ -35,9 +35,6 @@ def seats(case: VerificationRun) -> Iterator[ReportLine]:
     projects: dict[str, SeatingState] = {}
 
     def check_entry(entry: Entry) -> Iterator[ReportLine]:
-        """Record or verify one log entry about drawing a project's resident supervisors (candidates, order or
-        seats), yielding report lines.
-        """
         if entry.kind == "supervision.population" and "households" not in strict_json.mapping(entry.facts):
             yield report_unchecked(entry.where, "older_rules")
         elif entry.kind == "supervision.population":
@@ -65,7 +62,6 @@ def seats(case: VerificationRun) -> Iterator[ReportLine]:
 
 
 def _parse_seat_count(entry: Entry) -> int:
-    """Return an entry's number of supervisor seats. Raises `Malformed` unless it is from 1 to `MOST_PLACES`."""
     seat_count = strict_json.number(entry.facts, "places", 1)
     if seat_count > MOST_PLACES:
         raise strict_json.Malformed("places")
@@ -73,7 +69,6 @@ def _parse_seat_count(entry: Entry) -> int:
 
 
 def _parse_candidates(entry: Entry) -> dict[str, SeatCandidate]:
-    """Parse each supervisor candidate's tier, grid and household, by draw code. Raises `Malformed`."""
     facts = entry.facts
     tiers = strict_json.mapping(facts, "tiers")
     households = strict_json.mapping(facts, "households")

@@ -57,7 +57,6 @@ def signature(case: VerificationRun) -> Iterator[ReportLine]:
 
 
 def _list_signed_logs(case: VerificationRun) -> list[Log]:
-    """Return the logs that are expected to have a checkpoint."""
     return [log for log in case.logs.values() if log.id not in case.record.unsigned]
 
 
@@ -88,7 +87,6 @@ def _check_log_signature(case: VerificationRun, log: Log) -> Iterator[ReportLine
 
 
 def _parse_log_keys(case: VerificationRun, log: Log) -> Generator[ReportLine, None, list[note.Verifier]]:
-    """Parse and return a log's public keys, yielding a fault for each invalid line or if there are none."""
     from micro_projects.kernel.tlog import note
 
     where = case.record.where(log.id, "key")
@@ -129,7 +127,6 @@ def _check_cosignatures(case: VerificationRun, log: Log, signed_note: note.Note)
 
 
 def _parse_witness_keys(case: VerificationRun) -> Generator[ReportLine, None, list[cosignature.Verifier]]:
-    """Parse and return the witness keys that the user supplied, yielding a fault for each invalid one."""
     from micro_projects.kernel.tlog import cosignature, note
 
     verifiers = list[cosignature.Verifier]()

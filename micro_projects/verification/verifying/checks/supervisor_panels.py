@@ -18,7 +18,6 @@ def check_panels(case: VerificationRun) -> Iterator[ReportLine]:
     turns: Counter[str] = Counter()
 
     def check_entry(entry: Entry) -> Iterator[ReportLine]:
-        """Check one entry, and remember the order or the turn that it records."""
         if entry.kind == "supervision.panel":
             order = strict_json.texts(entry.facts, "panel_order")
             positions.update((code, position) for position, code in enumerate(order))

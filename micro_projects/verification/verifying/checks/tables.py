@@ -119,13 +119,11 @@ def _build_legacy_variants(data: Dataset) -> tuple[Dataset, ...]:
 
 
 def _matches_dataset(data: Dataset, name: str, body: bytes) -> bool:
-    """Return whether regenerating the file `name` from `data` agrees with `body`."""
     regenerated = _regenerate_file(data, name)
     return regenerated is not None and not isinstance(_compare_file(FOLDER + name, body, regenerated), Fault)
 
 
 def _regenerate_file(data: Dataset | None, name: str) -> bytes | None:
-    """Regenerate the data file `name`, or return None if that is not possible."""
     try:
         return file_generators.make(data, name) if data is not None else None
     except _MALFORMED_ERRORS:
@@ -163,7 +161,6 @@ def _build_dataset(case: VerificationRun, data_files: Mapping[str, bytes]) -> Da
 
 
 def _to_disclosure(entry: Entry, parts: Mapping[str, bytes]) -> Disclosure:
-    """Convert a verified entry and its parts to the open data `Disclosure` type."""
     kind, _, code = entry.subject.partition(":")
     return Disclosure(
         entry.log,
@@ -181,7 +178,6 @@ def _to_disclosure(entry: Entry, parts: Mapping[str, bytes]) -> Disclosure:
 
 
 def _collect_titles(data_files: Mapping[str, bytes]) -> dict[str, str]:
-    """Return the proposal titles used in the bundle's tables, by code."""
     titles: dict[str, str] = {}
     for name in ("projects.csv", "proposals.csv"):
         for row in _parse_csv_rows(data_files.get(name, b"")):
@@ -235,7 +231,6 @@ def _infer_publisher(scope: str, data_files: Mapping[str, bytes]) -> DatasetScop
 
 
 def _compare_file(path: str, bundled: bytes, regenerated: bytes | None) -> ReportLine:
-    """Compare a bundle's data file with the regenerated one and return the report line."""
     if regenerated is None:
         return report_unchecked(path, "table_not_made")
     if bundled == regenerated:
@@ -287,7 +282,6 @@ def _iter_differences(stated: Any, expected: Any, path: str) -> Iterator[tuple[s
 
 
 def _describe_column_mismatch(bundled: Any, regenerated: Any) -> str:
-    """Return the names of the columns that only one of two tables has, for the report."""
     first_rows = [
         table[0] if isinstance(table, list) and table else table for table in (bundled, regenerated)
     ]

@@ -36,7 +36,6 @@ def tally(case: VerificationRun) -> Iterator[ReportLine]:
     rounds: dict[str, _RoundEntries] = {}
 
     def collect_entry(entry: Entry) -> Iterator[ReportLine]:
-        """File one log entry under its voting round for the later recount, and return any faults in it."""
         return _collect_round_entry(entry, rounds)
 
     yield from check_each_entry(case, collect_entry, "round.", "notice.D3", "lot.drawn")
@@ -214,7 +213,6 @@ def _compare_result(
 def _check_figure(
     where: str, code: str, field_name: str, published: object, expected: object
 ) -> Iterator[ReportLine]:
-    """Yield a fault if the published figure `published` differs from the recounted `expected`."""
     if published != expected:
         yield fault(
             where,
@@ -227,5 +225,4 @@ def _check_figure(
 
 
 def _truncate(value: object) -> str:
-    """Return a value as a string of at most 80 characters."""
     return str(value)[:80]

@@ -95,7 +95,6 @@ class FactRenderer:
         return "—" if value is None else self._format_text(key, value)
 
     def _render_section(self, key: str, record: Mapping[str, Any]) -> str:
-        """Return the HTML section for the nested record under `key`."""
         inner = replace(self, parent=key).render_record(record)
         return f'<section class="inner"><h4>{escape(self._find_label(key))}</h4>{inner}</section>'
 
@@ -117,16 +116,13 @@ class FactRenderer:
         return self.vocabulary.get(f"{table}:{position}:{key}") or self.vocabulary.get(f"{table}:{key}")
 
     def _find_code_name(self, key: str, code: str) -> str | None:
-        """Return the label of a coded value under `key`, or None if the vocabulary has none."""
         family = self.kind.partition(".")[0]
         return self.vocabulary.get(f"code:{family}.{key}:{code}") or self.vocabulary.get(f"code:{key}:{code}")
 
     def _rank_key(self, key: str) -> tuple[int, str]:
-        """Return the display sort key of a fact key."""
         return int(self._look_up("order", key) or 0), key
 
     def _find_label(self, key: str) -> str:
-        """Return the label of a fact key, or the key itself if it has none."""
         if _DATE.fullmatch(key):
             return format_date(date.fromisoformat(key))
         if codes := self.vocabulary.get(f"keyed-by:{self.parent}"):

@@ -59,7 +59,6 @@ class _Disclosure:
 
     @property
     def link(self) -> str:
-        """Return an HTML link to the entry's JSON file in the bundle."""
         return f'<a href="logs/{escape(self.log)}/disclosures/{self.index}.json">第 {self.index} 条</a>'
 
 
@@ -160,12 +159,10 @@ def _find_title(disclosures: Sequence[_Disclosure], project: str) -> str:
 
 
 def _name_kind(disclosure: _Disclosure, vocabulary: Mapping[str, str]) -> str:
-    """Return the HTML-escaped name of an entry's kind."""
     return escape(vocabulary.get(f"kind:{disclosure.kind}", disclosure.kind))
 
 
 def _render_step(disclosure: _Disclosure, vocabulary: Mapping[str, str]) -> str:
-    """Return the HTML timeline item for an entry, with its summary, files and facts."""
     code = escape(disclosure.subject.partition(":")[2])
     byline = [format_instant(disclosure.issued_at), _name_kind(disclosure, vocabulary), code, disclosure.link]
     html = f'<p class="soft">{" · ".join(filter(None, byline))}</p>\n<p>{escape(disclosure.sentence)}</p>'
@@ -185,7 +182,6 @@ def _render_step(disclosure: _Disclosure, vocabulary: Mapping[str, str]) -> str:
 
 
 def _render_notices(disclosures: Sequence[_Disclosure], vocabulary: Mapping[str, str]) -> str:
-    """Return the HTML table of the notices among the entries, with their periods."""
     rows = []
     for disclosure in disclosures:
         period = disclosure.facts.get("period")
@@ -204,7 +200,6 @@ def _render_notices(disclosures: Sequence[_Disclosure], vocabulary: Mapping[str,
 
 
 def _render_postings(disclosures: Sequence[_Disclosure], vocabulary: Mapping[str, str]) -> str:
-    """Return the HTML table of the ledger postings in the entries, in number order."""
     rows: dict[int, list[str]] = {}
     for disclosure in disclosures:
         postings = disclosure.facts.get("postings")
@@ -225,7 +220,6 @@ def _render_postings(disclosures: Sequence[_Disclosure], vocabulary: Mapping[str
 
 
 def _render_objections(disclosures: Sequence[_Disclosure]) -> str:
-    """Return HTML that lists each objection's entries under its code."""
     by_code: dict[str, list[_Disclosure]] = {}
     for disclosure in disclosures:
         if disclosure.kind.startswith("objection.") and disclosure.facts:
@@ -235,7 +229,6 @@ def _render_objections(disclosures: Sequence[_Disclosure]) -> str:
 
 
 def _render_list(disclosures: Sequence[_Disclosure]) -> str:
-    """Return an HTML list of the entries' times, summaries and links; empty if there are none."""
     items = [
         f"<li>{format_instant(disclosure.issued_at)} {escape(disclosure.sentence)} {disclosure.link}</li>\n"
         for disclosure in disclosures
@@ -253,7 +246,6 @@ def _format_fingerprint(key: bytes) -> str:
 
 
 def _render_checkpoint(log: SignedLog) -> str:
-    """Return the HTML box with a log's size, root and key fingerprints."""
     lines = [("条目数", str(log.size)), ("根值", log.root.hex())]
     lines += [("密钥指纹", _format_fingerprint(key)) for key in sorted(set(log.keys))]
     items = "".join(f'<div><dt>{label}</dt><dd class="hash">{value}</dd></div>' for label, value in lines)

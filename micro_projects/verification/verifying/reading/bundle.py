@@ -59,35 +59,27 @@ class Bundle:
 
     @property
     def files(self) -> Files:
-        """Return the bundle's file collection."""
         return self._files
 
     def logs(self) -> list[str]:
-        """Return the ids of the logs in the bundle."""
         return self._logs
 
     def where(self, log: str, path: str) -> str:
-        """Return the bundle path of a log's file."""
         return f"logs/{log}/{path}"
 
     def key(self, log: str) -> bytes:
-        """Return the log's public key lines from `logs/<log>/key`."""
         return self._files.read(self.where(log, "key"), MOST_KEYS)
 
     def handovers(self, log: str) -> bytes:
-        """Return the log's key rotation proofs from `logs/<log>/handovers.json`."""
         return self._files.read(self.where(log, "handovers.json"), MOST_DISCLOSURE)
 
     def checkpoint(self, log: str) -> bytes:
-        """Return the log's signed checkpoint from `logs/<log>/checkpoint`."""
         return self._files.read(self.where(log, "checkpoint"), MOST_NOTE)
 
     def tile(self, log: str, path: str) -> bytes:
-        """Return the bytes of the log's hash tile at `path` (`tile/…`)."""
         return self._files.read(self.where(log, path), 256 * 32)
 
     def count(self, log: str, size: int) -> int:
-        """Return how many of the log's entries are in the bundle."""
         return len(self._disclosures[log])
 
     def disclosures(self, log: str, size: int) -> Iterator[RawEntry]:
@@ -108,5 +100,4 @@ class Bundle:
         return self._files.read(self.where(log, path), MOST_FILE)
 
     def close(self) -> None:
-        """Close the bundle's underlying files."""
         self._files.close()

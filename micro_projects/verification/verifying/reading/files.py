@@ -46,7 +46,6 @@ class FileInventory:
     """A running list of a bundle's files that enforces the limits on count and size and rejects duplicates."""
 
     def __init__(self, name: str) -> None:
-        """Start an empty list of the files in the evidence bundle `name`, for checking their paths and sizes."""
         self.name = name
         self.sizes: dict[str, int] = {}
         self._folded: set[str] = set()

@@ -33,7 +33,6 @@ class FolderFiles:
 
     @property
     def sizes(self) -> Mapping[str, int]:
-        """Return each file's size by path."""
         return self._census.sizes
 
     def close(self) -> None:
@@ -79,7 +78,6 @@ class FolderFiles:
 
 
 def _require_utf8_name(name: str) -> str:
-    """Return a file name unchanged. Raises `Unreadable` if it is not valid UTF-8."""
     try:
         name.encode("utf-8")
     except UnicodeEncodeError:

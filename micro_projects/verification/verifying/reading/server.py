@@ -77,9 +77,6 @@ class Site:
     """An HTTP client for one site, with a limit on the total bytes fetched."""
 
     def __init__(self, base: str) -> None:
-        """Create the verifier's HTTP client for the site at the URL `base`, with a limit on the total bytes
-        fetched.
-        """
         self.base = base
         self._left = MOST_FETCHED
         # Bypass any configured proxy for local hosts.
@@ -87,7 +84,6 @@ class Site:
         self._client = httpx.Client(timeout=TIMEOUT, follow_redirects=False, trust_env=trust_env)
 
     def close(self) -> None:
-        """Close the HTTP connections."""
         self._client.close()
 
     def get(self, path: str, most: int, accept: str = "*/*") -> bytes:
@@ -170,18 +166,15 @@ class Server:
         return self._logs
 
     def where(self, log: str, path: str) -> str:
-        """Return the URL path of a log's file, for the report."""
         head, _, rest = path.partition("/")
         if head == "disclosures":
             return f"/disclosures/{log}/{rest}" if rest else f"/disclosures/{log}"
         return f"/disclosures/{log}/{rest}" if head == "parts" else f"/log/{log}/{path}"
 
     def key(self, log: str) -> bytes:
-        """Fetch the log's public key lines from `/log/<log>/key`."""
         return self._site.get(f"/log/{log}/key", MOST_KEYS)
 
     def handovers(self, log: str) -> bytes:
-        """Fetch the log's key rotation proofs from `/log/<log>/handovers`."""
         return self._site.get(f"/log/{log}/handovers", MOST_DISCLOSURE)
 
     def checkpoint(self, log: str) -> bytes:
@@ -191,7 +184,6 @@ class Server:
         return self._notes[log]
 
     def tile(self, log: str, path: str) -> bytes:
-        """Fetch the log's hash tile at `path` (`tile/…`)."""
         return self._site.get(f"/log/{log}/{path}", tiles.WIDTH * 32)
 
     def count(self, log: str, size: int) -> int:
@@ -225,7 +217,6 @@ class Server:
         return self._site.get(path, MOST_FILE)
 
     def close(self) -> None:
-        """Close the HTTP connections."""
         self._site.close()
 
 
@@ -248,6 +239,5 @@ class _DownloadedBundle(Bundle):
             raise Unreadable(address, broken.fault.code, **broken.fault.facts) from None
 
     def close(self) -> None:
-        """Close the bundle and delete its temporary file."""
         super().close()
         self._folder.cleanup()

@@ -12,7 +12,6 @@ from micro_projects.verification.verifying.report import Unreadable
 
 
 def open_record(what: str) -> LogSource:
-    """Open the URL, folder or ZIP file `what` as a `LogSource`. Raises `Unreadable` if that fails."""
     if what.startswith(("http://", "https://")):
         from micro_projects.verification.verifying.reading.server import open_address
 

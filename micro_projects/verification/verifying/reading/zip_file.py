@@ -74,11 +74,9 @@ class ZipFiles:
 
     @property
     def sizes(self) -> Mapping[str, int]:
-        """Return each file's unpacked size by path."""
         return self._sizes
 
     def close(self) -> None:
-        """Close the ZIP file."""
         self._file.close()
 
     def read(self, path: str, most: int = MOST_FILE) -> bytes:
@@ -94,7 +92,6 @@ class ZipFiles:
         return data
 
     def _unpacked(self, path: str, member: _Member) -> bytes:
-        """Return a ZIP member's decompressed bytes. Raises `BrokenFile` if its local header or data is invalid."""
         self._file.seek(member.offset)
         header = self._file.read(_LOCAL.size)
         if len(header) < _LOCAL.size or header[:4] != b"PK\x03\x04":
@@ -165,7 +162,6 @@ class ZipFiles:
         return _CentralDirectory(count, size, offset)
 
     def _find_list64(self, end: int) -> _CentralDirectory:
-        """Locate the central directory from the ZIP64 records before offset `end`. Raises `Unreadable`."""
         self._file.seek(max(0, end - _LOCATOR.size))
         locator = self._file.read(_LOCATOR.size)
         if len(locator) < _LOCATOR.size or locator[:4] != b"PK\x06\x07":

@@ -25,7 +25,6 @@ class Electorate:
 
     @classmethod
     def of(cls, data: RoundData, rule: Rule) -> Electorate:
-        """Extract the voter count, integer costs and exclusive groups from `data` and `rule`."""
         unit = data.step
         groups = rule.groups()
         return cls(

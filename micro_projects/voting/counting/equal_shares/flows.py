@@ -24,7 +24,6 @@ class _Replay:
 
     @classmethod
     def of(cls, counted: Count) -> _Replay:
-        """Prepare the replay of a count; raises ValueError if its rule is not an Equal Shares rule."""
         trace = counted.allocation.trace
         if trace is None:
             raise ValueError(f"{counted.rule.name} is no rule of equal shares")

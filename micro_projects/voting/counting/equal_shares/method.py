@@ -75,7 +75,6 @@ class Method:
         )
 
     def ranks(self) -> list[int]:
-        """Return each project's rank under the tie-breaking rule, by project index."""
         scored = self.standing
         tie_keys = [
             scored.ties.key(project, project.cost, scored.votes[project.id], scored.places[project.id])
@@ -120,7 +119,6 @@ class Method:
         """Return a function that runs Equal Shares from a per-voter budget, breaking ties by `rank`."""
 
         def run(start: Fraction, lower: SharesRun | None = None, prove: bool = False) -> SharesRun | None:
-            """Run Equal Shares once from the per-voter budget `start`."""
             return self.shares.run(start, rank, lower, prove)
 
         return run
@@ -144,7 +142,6 @@ class Method:
         return spent <= budget or (spent <= budget + overshoot * budget and spent - costs[-1] <= budget)
 
     def _project(self, bought: RunPurchase) -> Project:
-        """Return the project that a purchase refers to."""
         return self.standing.data.projects[bought.project]
 
     def _purchases(self, shares_run: SharesRun) -> list[AllocationStep]:
@@ -280,7 +277,6 @@ def _build_trace(method: Method, outcome: Outcome) -> Trace:
     costs = [project.cost for project in method.standing.data.projects]
 
     def to_purchase(bought: RunPurchase) -> Purchase:
-        """Convert an internal purchase record to a `Purchase` in the round's own currency units."""
         cost = costs[bought.project]
         price = bought.price * unit
         name = method.standing.data.projects[bought.project].id

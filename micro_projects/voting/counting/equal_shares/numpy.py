@@ -106,7 +106,6 @@ class Shares:
         return cls(electorate, weights, backers, tuple(int(weights[rows].sum()) for rows in backers))
 
     def votes(self, project: int) -> int:
-        """Return the number of voters who support the project."""
         return self.voters[project]
 
     def run(
@@ -135,9 +134,6 @@ class _FloatRun(Run):
     """
 
     def __init__(self, shares: Shares, start: Fraction, rank: Sequence[int]) -> None:
-        """Set up a numpy Equal Shares run on the electorate in `shares`, with per-voter budget `start` and
-        tie-breaking order `rank`.
-        """
         super().__init__(start, shares.electorate.costs, rank, shares.electorate.groups)
         self.shares = shares
         count = len(shares.weights)
@@ -414,7 +410,6 @@ class _FloatRun(Run):
     # Replaying a run
 
     def together(self, project: int) -> Fraction:
-        """Return the exact combined balance of the project's supporters."""
         return Fraction(self.owned(self._living(project)[0][0]), self.denominator)
 
     def paid(self, project: int) -> list[Fraction]:

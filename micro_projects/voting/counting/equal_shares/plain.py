@@ -36,7 +36,6 @@ class Shares:
         return cls(electorate, tuple(times for _, times in data.ballots), tuple(map(tuple, backers)))
 
     def votes(self, project: int) -> int:
-        """Return the number of voters who support the project."""
         return sum(self.weights[row] for row in self.backers[project])
 
     def run(
@@ -64,9 +63,6 @@ class _ExactRun(Run):
     """A run with exact balances. `left` is the per-voter balance for each distinct ballot."""
 
     def __init__(self, shares: Shares, start: Fraction, rank: Sequence[int]) -> None:
-        """Set up an exact-fraction Equal Shares run on the electorate in `shares`, with per-voter budget `start`
-        and tie-breaking order `rank`.
-        """
         super().__init__(start, shares.electorate.costs, rank, shares.electorate.groups)
         self.shares = shares
         self.left = [start] * len(shares.weights)
@@ -136,7 +132,6 @@ class _ExactRun(Run):
         )
 
     def together(self, project: int) -> Fraction:
-        """Return the combined balance of the project's supporters."""
         return sum(
             (self.left[row] * self.shares.weights[row] for row in self.shares.backers[project]), Fraction(0)
         )

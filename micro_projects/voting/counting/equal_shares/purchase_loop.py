@@ -95,7 +95,6 @@ class SharesRun:
 
     @property
     def projects(self) -> list[int]:
-        """The indexes of the bought projects, in purchase order."""
         return [purchase.project for purchase in self.bought]
 
 
@@ -107,9 +106,6 @@ class CarriedBounds:
     """
 
     def __init__(self, lower: SharesRun, start: Fraction) -> None:
-        """Prepare to reuse the price bounds of `lower`, an Equal Shares run with a lower per-voter budget than
-        `start`.
-        """
         self.purchases = lower.bought
         self.number = 0
         self.rise = float(start - lower.start)
@@ -339,7 +335,6 @@ class Run(ABC):
                 yield choice
 
     def _exclude(self, project: int) -> None:
-        """Rule out the other members of the bought project's exclusive groups."""
         for group in self.groups.get(project, ()):
             self.taken[group] = project
             for other, names in self.groups.items():

@@ -46,9 +46,6 @@ class BalanceBounds(VoterBalances):
     """Upper bounds on each row's balance before each purchase, valid across a level. Not for exact sums."""
 
     def __init__(self, who: Supporters, start: Fraction, purchases: Sequence[Purchase]) -> None:
-        """Compute upper bounds on the balances of the voters `who` before each Equal Shares purchase, from the
-        per-voter budget `start`.
-        """
         self.who = who
         self.start = start
         self.has = np.full((len(purchases) + 1, len(who.weights)), float(start) * (1 + NEAR))
@@ -183,9 +180,6 @@ class Add1Recounter:
         return buys.first(buys.projects.index(index)) if index in buys.projects else buys
 
     def _starts(self, scored: ScoredRound) -> Add1StepRunner:
-        """Build the helper that runs Equal Shares on a modified round at chosen steps of a rising per-voter budget
-        (Add1).
-        """
         return Add1StepRunner(Method(scored, self._backing.shares(scored), rising=True, completed=False))
 
     def _may_buy(self, level: BudgetLevel, project: Project, extra_voters: int) -> bool:
@@ -236,7 +230,6 @@ class Add1StepRunner:
     """Evaluates one round at chosen Add1 steps, to find the step at which its count stops."""
 
     def __init__(self, method: Method) -> None:
-        """Prepare to run the Equal Shares variant `method` at chosen steps of its rising per-voter budget (Add1)."""
         self._shares = method.shares
         self._rank = method.ranks()
         self._run = method.runs(self._rank)
@@ -253,7 +246,6 @@ class Add1StepRunner:
         return ParallelRuns(self._shares, self._rank) if isinstance(self._shares, Shares) else None
 
     def _start(self, raises: int) -> Fraction:
-        """Return the Equal Shares per-voter budget after this many increments."""
         return self._starts[0] + raises * self._starts[1]
 
     def _rounded(self, raises: Sequence[int]) -> list[float]:
@@ -386,17 +378,11 @@ class LevelCache:
     """A lazy cache over an iterator of Add1 levels. `buys`: the purchases at each step found so far."""
 
     def __init__(self, levels: Iterator[BudgetLevel]) -> None:
-        """Create a lazy cache over `levels`, the ranges of per-voter budgets that give the same Equal Shares
-        purchases.
-        """
         self._levels = levels
         self._found = list[BudgetLevel]()
         self.buys = list[RunPurchases]()
 
     def __iter__(self) -> Iterator[BudgetLevel]:
-        """Yield the ranges of per-voter budgets with the same Equal Shares purchases, computing and caching them as
-        needed.
-        """
         for index in count():
             if index == len(self._found) and not self._find():
                 return
@@ -422,7 +408,6 @@ class LevelCache:
 
 
 def replace_project(old: ScoredRound, project: Project, instead: Project) -> ScoredRound:
-    """Return a copy of the scored round with `project` replaced by `instead`."""
     projects = tuple(instead if other.id == project.id else other for other in old.data.projects)
     return replace(old, data=replace(old.data, projects=projects))
 

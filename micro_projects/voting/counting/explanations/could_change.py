@@ -155,7 +155,6 @@ def _count_assignments(bounds: ScoreBounds) -> int:
 
 
 def _count_multisets(kinds: int, size: int) -> int:
-    """Return the number of multisets of `size` items drawn from `kinds` kinds."""
     return comb(kinds + size - 1, size) if kinds else int(size == 0)
 
 
@@ -177,7 +176,6 @@ def _get_max_choices(bounds: ScoreBounds) -> int:
 
 
 def _iter_all_assignments(bounds: ScoreBounds) -> Iterator[Assignment]:
-    """Yield every possible assignment of missing and surplus ballots."""
     possible_ballots = list(_iter_possible_ballots(bounds))
     ballot_counts = dict(bounds.data.ballots)
     for added_count, removed_count in product(range(bounds.missing + 1), range(bounds.surplus + 1)):
@@ -188,7 +186,6 @@ def _iter_all_assignments(bounds: ScoreBounds) -> Iterator[Assignment]:
 
 
 def _iter_possible_ballots(bounds: ScoreBounds) -> Iterator[Ballot]:
-    """Yield every valid non-empty ballot that could be cast in the round."""
     codes = [project.id for project in bounds.choosable]
     if bounds.data.form == "points":
         yield from _iter_points_ballots(codes, bounds.allowed.points)
@@ -263,7 +260,6 @@ def _iter_missing_ballot_sets(ballots: tuple[Ballot, ...], missing: int) -> Iter
 
 
 def _build_single_choice_ballot(bounds: ScoreBounds, project: Project) -> Ballot:
-    """Return a ballot that gives all its support to one project."""
     points = (bounds.allowed.points,) if bounds.data.form == "points" else ()
     return Ballot((project.id,), points)
 

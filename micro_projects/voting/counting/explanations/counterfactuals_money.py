@@ -27,7 +27,6 @@ class Supporters:
     """The supporters of each project, as indexes (rows) of distinct ballots. `weights`: the voters per row."""
 
     def __init__(self, data: RoundData) -> None:
-        """Index, for each project in a voting round, the distinct ballots that name it and those that support it."""
         self.weights: Rows = np.array([times for _, times in data.ballots], dtype=np.int64)
         naming_rows: dict[str, list[int]] = {project.id: [] for project in data.projects}
         supporting_rows: dict[str, list[int]] = {project.id: [] for project in data.projects}
@@ -52,9 +51,6 @@ class VoterBalances:
     """The balance of each distinct ballot (row) before purchase t; t = number of purchases means after the last."""
 
     def __init__(self, who: Supporters, start: Fraction, purchases: Sequence[Purchase]) -> None:
-        """Compute the balances of the voters `who` before each Equal Shares purchase, from the per-voter budget
-        `start`.
-        """
         self.who = who
         self.start = start
         self.prices = [purchase.price for purchase in purchases]
@@ -209,7 +205,6 @@ class VoterBalances:
         cache: dict[bytes, Fraction] = {}
 
         def get_balance(row: int) -> Fraction:
-            """Return a voter row's exact balance, cached by its pattern of purchases."""
             pattern = self._pattern(t, row)
             if pattern not in cache:
                 cache[pattern] = self.exact(t, row)

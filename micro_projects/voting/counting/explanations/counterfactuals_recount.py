@@ -121,7 +121,6 @@ class SharesRecounter:
         return Run(self.money, SharesWhatIf(self.standing, self.money, trace.purchases), completion)
 
     def _what_if(self, completion: Completion) -> WhatIf:
-        """Build the what-if analysis of the greedy completion phase."""
         return WhatIf(self.standing, completion.terms, completion.contest, completion.purses, choosing=True)
 
     def _completed(self, scored: ScoredRound, purchases: tuple[Purchase, ...]) -> WhatIf:
@@ -141,7 +140,6 @@ class SharesRecounter:
     # Recounts
 
     def at_cost(self, project: Project, cost: Number) -> Recount:
-        """Recount the round with `project` at `cost`."""
         repriced = replace(project, cost=cost)
         scored = replace_project(self._backing.standing, project, repriced)
         return self._again(scored, self._backing.shares(scored), repriced)
@@ -299,7 +297,6 @@ def _search_fewest_supporters(recounter: SharesRecounter, project: Project, run:
     available_voters = int(recounter.who.weights[recounter.who.free(project.id)].sum())
 
     def is_unfunded(voters: int) -> bool:
-        """Return whether the project is still unfunded with this many extra supporters."""
         return not recounter.with_voters(project, run, moment, voters).funded
 
     low = 0

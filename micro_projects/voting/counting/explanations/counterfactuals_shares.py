@@ -40,7 +40,6 @@ class SharesWhatIf:
     """Counterfactual queries on an Equal Shares run that lacks the project in question."""
 
     def __init__(self, standing: ScoredRound, money: VoterBalances, purchases: tuple[Purchase, ...]) -> None:
-        """Prepare what-if queries on an Equal Shares run, given its `purchases` and the voters' balances (`money`)."""
         self._standing = standing
         self._money = money
         self._purchases = purchases

@@ -27,7 +27,6 @@ def explain(
 
 
 def _explain_greedy(counted: Count, *_: object) -> dict[str, Explanation]:
-    """Explain each project's outcome under a greedy rule, ignoring the extra arguments of other explainers."""
     return explain_greedy(counted)
 
 

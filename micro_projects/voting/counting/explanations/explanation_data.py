@@ -49,7 +49,6 @@ def start_of(trace: Trace) -> VoterBudget:
 
 
 def plain_number(value: Fraction) -> Number:
-    """Return `value` as an int if it is integral, else unchanged."""
     return value.numerator if value.denominator == 1 else value
 
 

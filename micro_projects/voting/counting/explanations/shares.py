@@ -200,7 +200,6 @@ class _SharesExplainer:
 
 
 def _floor_to_hundredths(value: Fraction) -> Number:
-    """Round `value` down to hundredths."""
     return plain_number(Fraction(floor(value * 100), 100))
 
 

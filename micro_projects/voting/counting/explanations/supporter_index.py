@@ -25,9 +25,6 @@ class SupporterIndex:
     """
 
     def __init__(self, standing: ScoredRound, who: Supporters) -> None:
-        """Group the ballots of the scored round `standing` by the projects they support (`who`), for what-if
-        recounts.
-        """
         data = standing.data
         blank = ((Ballot(()), data.cast),) if data.cast else ()
         self.standing = replace(standing, data=replace(data, ballots=blank))

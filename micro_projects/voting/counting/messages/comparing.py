@@ -56,7 +56,6 @@ WHY = {
 
 
 def rule_name(rule: Rule, form: str, voice: Formatter) -> str:
-    """Return a counting rule's display name, including its threshold if it has one."""
     threshold = "" if rule.min_score is None else voice.figure(rule.min_score, form)
     msgid = STOPS_AT_LEAST if rule.name == "greedy_no_skip" and threshold else NAMES[rule.name]
     return voice.say(msgid if form == "approval" else IN_POINTS.get(msgid, msgid), least=threshold)

@@ -39,11 +39,9 @@ class Formatter:
     names: Mapping[str, str] | None = None
 
     def say(self, words: str, **facts: str) -> str:
-        """Translate the message id `words` and fill its placeholders from `facts`."""
         return self.translate(words) % facts
 
     def name(self, project: str) -> str:
-        """Return the project's display name, or its id if it has none."""
         return (self.names or {}).get(project) or project
 
     def list(self, projects: Iterable[str]) -> str:

@@ -64,7 +64,6 @@ class Method:
 
 
 def method(counted: Count) -> Method:
-    """Extract the rule and parameters from a count."""
     trace = counted.allocation.trace
     return Method(
         rule=counted.rule.name,

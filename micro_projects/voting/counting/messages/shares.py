@@ -137,9 +137,6 @@ def votes(value: Number) -> str:
 def _build_message_params(
     explanation: Explanation, shares: SharesFigures, formatter: Formatter
 ) -> dict[str, str]:
-    """Return the formatted names, amounts and counts that fill the sentences explaining a project's Equal Shares
-    result.
-    """
     amounts = {
         "cost": explanation.cost,
         "remaining": explanation.remaining,

@@ -117,7 +117,6 @@ Winners = Mapping[int, Explanation]
 
 
 def describe_projects(explanations: Iterable[Explanation], voice: Formatter) -> dict[str, list[str]]:
-    """Return the explanatory sentences for every project of a count, by project id."""
     all_explanations = list(explanations)
     winners = index_by_purchase(all_explanations)
     return {explanation.project: sentences(explanation, voice, winners) for explanation in all_explanations}
@@ -144,9 +143,6 @@ def sentences(plain: Explanation, voice: Formatter, winners: Winners = MappingPr
 
 
 def _build_message_params(explanation: Explanation, formatter: Formatter) -> dict[str, str]:
-    """Return the formatted name, rank, amounts and scores that fill the sentence on why a project was or was not
-    funded.
-    """
     amounts = {"cost": explanation.cost, "remaining": explanation.remaining}
     amounts |= {"shortfall": explanation.shortfall, "over_by": explanation.over_by}
     scores = {
@@ -170,7 +166,6 @@ def _build_message_params(explanation: Explanation, formatter: Formatter) -> dic
 
 
 def _describe_tie(explanation: Explanation, formatter: Formatter) -> list[str]:
-    """Return the sentence on the project's tie and how it was broken, or an empty list if it had none."""
     if not explanation.tied_with:
         return []
     msgid = TIE_OPEN if explanation.tie_open else TIE_DECIDED if explanation.tie_decided else TIED
@@ -181,7 +176,6 @@ def _describe_tie(explanation: Explanation, formatter: Formatter) -> list[str]:
 
 
 def _describe_higher_ranked(explanation: Explanation, formatter: Formatter) -> list[str]:
-    """Return the sentence naming the projects ranked above an unfunded one, or an empty list."""
     if explanation.funded or not explanation.above:
         return []
     return [formatter.say(ABOVE, projects=formatter.list(explanation.above))]

@@ -25,20 +25,13 @@ class _IrregularityCounter:
     """Counts of irregular ballots by kind, with the first line of each kind."""
 
     def __init__(self) -> None:
-        """Start an empty tally of the irregular ballots in a Pabulib file, by kind."""
         self.found: dict[str, tuple[int, int]] = {}
 
     def add(self, code: str, line: int) -> None:
-        """Count one more irregular ballot of kind `code` in a Pabulib file, remembering the first line of each
-        kind.
-        """
         times, first = self.found.get(code, (0, line))
         self.found[code] = (times + 1, first)
 
     def notes(self) -> list[Note]:
-        """Return one warning for each kind of irregular ballot found in a Pabulib file, with its count and first
-        line.
-        """
         return [note(code, ballots=count, line=line) for code, (count, line) in self.found.items()]
 
 
@@ -127,12 +120,10 @@ def _parse_ballot(table: Table, row: Row, form: Form, choices: list[str]) -> Bal
 
 
 def _split_items(cell: str) -> list[str]:
-    """Split a comma-separated cell into its non-empty, stripped items."""
     return [item.strip() for item in cell.split(",") if item.strip()]
 
 
 def _parse_points(line: int, text: str) -> Number:
-    """Parse a points value exactly; raises `Refused` with the line number if it is not a number."""
     try:
         return parse_exact(text)
     except ValueError:

@@ -11,7 +11,6 @@ _NEXT_STEP = N_("请改正该处后重新计票，格式说明见 pabulib.org。
 
 
 def _define_refusal(code: str, message: str) -> Refusal:
-    """Define a 422 refusal for an error in a Pabulib file."""
     return Refusal(f"pb_{code}", message, _NEXT_STEP, 422)
 
 
@@ -78,12 +77,10 @@ class Note:
     facts: dict[str, str]
 
     def say(self, translate: Callable[[str], str] = str) -> str:
-        """Return the warning as a translated sentence."""
         return translate(self.words) % self.facts
 
 
 def note(code: str, **facts: object) -> Note:
-    """Build a warning about a round file from the message registered under `code`, with `facts` as its parameters."""
     return Note(code, NOTES[code], {key: str(value) for key, value in facts.items()})
 
 

@@ -158,13 +158,11 @@ def _parse_amount(text: str, line: int, column: str, notes: list[Note]) -> Numbe
 
 
 def _parse_published_figure(table: Table, row: Row, column: str) -> Number | None:
-    """Return the published figure in a row's column, or None if the cell is empty."""
     text = table.cell(row, column)
     return _parse_number(text, row.line, column) if text else None
 
 
 def _parse_number(text: str, line: int, column: str) -> Number:
-    """Parse a number exactly; raises `Refused` with its line and column if it is not one."""
     try:
         return parse_exact(text)
     except ValueError:

@@ -31,12 +31,10 @@ class PlainRows(Sequence[Row]):
     """Rows without quoting, stored as raw lines and split on access."""
 
     def __init__(self, numbers: Sequence[int], lines: list[str]) -> None:
-        """Hold a Pabulib section's unquoted `lines`, to be split on access; `numbers` are their line numbers."""
         self.numbers = numbers
         self.lines = lines
 
     def __len__(self) -> int:
-        """Return the number of rows in this section of a Pabulib file."""
         return len(self.lines)
 
     @overload
@@ -56,7 +54,6 @@ class PlainRows(Sequence[Row]):
         return [line.split(";", at + 1)[at].strip() for line in self.lines]
 
     def have(self, columns: int) -> bool:
-        """Return whether every row has exactly this many columns."""
         return {line.count(";") for line in self.lines} <= {columns - 1}
 
 
@@ -77,12 +74,10 @@ class Table:
         return [row.cells[index] for row in self.rows]
 
     def cell(self, row: Row, column: str) -> str:
-        """Return the row's cell in `column`, or an empty string if the table has no such column."""
         index = self.columns.get(column)
         return "" if index is None else row.cells[index]
 
     def require_column(self, column: str) -> None:
-        """Raise `Refused` if the header lacks `column`."""
         require(
             column in self.columns, problems.NO_COLUMN, line=self.line + 1, section=self.name, column=column
         )
@@ -127,7 +122,6 @@ def _split_unquoted_votes(text: str) -> tuple[int, PlainRows] | None:
 
 
 def _has_title(text: str) -> bool:
-    """Return whether the text contains a section title."""
     uppercase = text.upper()
     return any(name in uppercase for name in SECTIONS) and _TITLE.search(text) is not None
 

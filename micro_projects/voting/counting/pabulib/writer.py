@@ -145,7 +145,6 @@ def _number_ballots(data: RoundData) -> list[BallotRecord]:
 def _compute_meta(
     result: Count, exported: ExportedFigures, meta: Mapping[str, str], ballots: int
 ) -> dict[str, str]:
-    """Return the META entries derived from the count."""
     data = result.data
     min_score = result.allocation.threshold
     computed = {"num_projects": str(len(data.projects)), "num_votes": str(ballots)}
@@ -213,7 +212,6 @@ def _check_lengths(meta: Mapping[str, str], records: list[BallotRecord]) -> None
 
 
 def _build_project_rows(result: Count, exported: ExportedFigures, columns: Columns) -> list[list[str]]:
-    """Return the PROJECTS rows: the header, then each project in file order."""
     for column, texts in columns.items():
         require_writable(column in PROJECT_COLUMNS and column not in OWN_COLUMNS, "column", column)
         is_filled = column in MAY_BE_EMPTY or all(texts.get(project, "").strip() for project in result.order)
