@@ -8,6 +8,7 @@ from flask import render_template, request, url_for
 from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places import queries as place_queries
+from micro_projects.kernel.garbage_collection import pause_collection
 from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.supervision.audits.blueprint import bp
 from micro_projects.supervision.audits.flags.audit_trail_queries import outermost
@@ -26,6 +27,7 @@ from micro_projects.web.form_handling import handle_form
 
 @bp.route("/audit/referred", methods=["GET", "POST"])
 @allow("audit.review_flag")
+@pause_collection()
 def review_leads() -> ResponseReturnValue:
     """List the leads on which the reviewer has not yet written, or take their note on the one named ``lead``."""
     actor = get_actor()
