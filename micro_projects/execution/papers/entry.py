@@ -123,7 +123,8 @@ class Entry:
         part = next((part for part in self.parts if part.kind == kind), None) or self.add_empty(kind)
         self.parts[:] = [part]
         part.is_printed, part.scans.flags.required = True, False
-        part.scans.label.text = _(ENCLOSURES.get(kind, part.scans.label.text))
+        if kind in ENCLOSURES:
+            part.scans.label.text = _(ENCLOSURES[kind])
         if kind == "payment":
             part.amount.label.text = _("本次申请付款的金额")
         elif kind == "reimbursement":

@@ -113,13 +113,13 @@ def in_english_for_script(msgid: str, file: str = "") -> str:
 
 @lru_cache(maxsize=8192)
 def _mentions_authority(message: str) -> bool:
-    return reword_chinese(message) != message
+    return reword_chinese(str(message)) != str(message)
 
 
 def adapt_chinese(message: str) -> str:
     """Return a message id in a standalone council's words. Other installations and user text are unaffected."""
     if sole_community.get().standalone and _mentions_authority(message) and in_english(message) != message:
-        return reword_chinese(message)
+        return reword_chinese(str(message))
     return message
 
 
@@ -132,6 +132,7 @@ class _StandaloneTranslations(NullTranslations):
     """The messages of either language in a standalone council's words."""
 
     def gettext(self, message: str) -> str:
+        message = str(message)  # it may be a lazy string
         if language() == "zh":
             return adapt_chinese(message)
         translated = in_english(message)
@@ -145,11 +146,12 @@ class _StandaloneTranslations(NullTranslations):
 
     def ngettext(self, msgid1: str, msgid2: str, n: int) -> str:
         if language() == "zh":
-            return reword_chinese(msgid1)
+            return reword_chinese(str(msgid1))
         translated = _get_english_catalogue().ngettext(msgid1, msgid2, n)
         return reword_english(translated) if _mentions_authority(msgid1) else translated
 
     def pgettext(self, context: str, message: str) -> str:
+        message = str(message)
         translated = (
             message if language() == "zh" else str(_get_english_catalogue().pgettext(context, message))
         )
