@@ -367,10 +367,7 @@ KINDS: Mapping[str, Callable[[str, datetime], ShareContent]] = {
 
 
 def load_share_content(kind: str, code: str, now: datetime) -> ShareContent:
-    """Return the shareable summary of one of the `KINDS`.
-
-    Raises `Refused` (404) if the kind or code is unknown.
-    """
+    """Return the shareable summary of one of the `KINDS`."""
     return require_found(KINDS.get(kind), NO_SUCH_KIND)(code, now)
 
 

@@ -27,9 +27,7 @@ _NOT_BY_RESIDENTS = ("urgent", "ratified", "not_ratified", "withdrawn")
 
 
 def is_ruleset_in_effect() -> ColumnElement[bool]:
-    """Build the SQL condition that the public notice of a cycle's rules has ended and released it, or needed no
-    period. This allows proposals.
-    """
+    """Match cycles whose rules notice has released them or needed no period, which allows proposals."""
     has_no_period = exists().where(
         Notice.id == NoticeSubject.notice_id, Notice.kind == "C1", Notice.ends_at.is_(None)
     )
@@ -53,9 +51,7 @@ def _is_before_proposals_notice() -> ColumnElement[bool]:
 
 
 def _is_proposing_blocked() -> ColumnElement[bool]:
-    """Build the SQL condition that the public notice of a cycle's rules (C1) still blocks proposals, or blocks them
-    again after a late-found objection.
-    """
+    """Match cycles whose rules notice (C1) still blocks proposals, or again after a late objection."""
     too_late = exists().where(
         Objection.notice_id == Notice.id, _IS_RULESET_NOTICE, Objection.entered_at >= Phase.ends_at
     )

@@ -103,10 +103,7 @@ def _has_procedure_proposals_in(
 
 
 def _select_phases_with_proposals(name: str, state: str) -> Select[Phase]:
-    """Build a query for the phase `name` of cycles that have proposals in `state`.
-
-    Uses a join, because an EXISTS would scan every cycle.
-    """
+    """This uses a join, because an EXISTS would scan every cycle."""
     query = select(Phase).join(ProposalCount, ProposalCount.cycle_id == Phase.cycle_id)
     return query.where(Phase.name == name, ProposalCount.in_state == state, SOME)
 
@@ -136,9 +133,7 @@ def appeals() -> list[WaitingProposal]:
 
 
 def office_limit() -> ScalarSelect[datetime | None]:
-    """Build a subquery for the sub-district's deadline to decide a `Proposal`'s appeal; NULL unless it was passed
-    to them.
-    """
+    """Select the sub-district's deadline to decide an appeal; NULL unless it was passed to them."""
     query: Select[datetime | None] = hookspecs.select_office_deadline("proposal.readmit", Proposal.id)
     return query.scalar_subquery()
 
@@ -156,9 +151,7 @@ def get_office_referral_deadlines(ids: Collection[int]) -> dict[int, datetime]:
 
 
 def select_referral_deadline() -> ColumnElement[datetime | None]:
-    """Build a SQL expression for the sub-district's deadline to refer a `Proposal`'s refusal to the district, or
-    NULL.
-    """
+    """Give the sub-district's deadline to refer a refusal to the district, or NULL."""
     limit: Select[datetime | None] = hookspecs.select_office_deadline("proposal.ask_district", Proposal.id)
     was_declined = exists().where(
         AuditEntry.subject_id == Proposal.id, AuditEntry.act == "proposal.not_ask_district"
@@ -172,10 +165,7 @@ def round_over(cycle_id: SQLColumnExpression[int], simplified: Simplified = Fals
 
 
 def _has_voted(cycle_id: SQLColumnExpression[int], simplified: Simplified) -> ColumnElement[bool]:
-    """Build the SQL condition that a cycle has a result or decided proposals, and none is on a ballot.
-
-    Mirrors `rules.round_over`.
-    """
+    """This mirrors `rules.round_over`: there is a result or a decision, and nothing is on a ballot."""
     repeated = _has_procedure_proposals_in(cycle_id, rules.UNDER_WAY, simplified) & _is_last_round_void(
         cycle_id, simplified
     )
@@ -321,9 +311,7 @@ def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
 
 
 def without_d1(now: datetime) -> list[tuple[int, datetime]]:
-    """Return (cycle id, ready since) for open cycles that have finished screening and have not yet posted their
-    notice of proposals (D1).
-    """
+    """Return (cycle id, ready since) for open cycles that finished screening but have no D1 notice."""
     return [(row[0], _get_latest(row[1], row[2])) for row in db.session.execute(select_without_d1(now))]
 
 
@@ -350,9 +338,7 @@ def select_without_d1(now: Moment) -> Select[int, datetime | None, datetime]:
 
 
 def d1_over(now: datetime) -> list[tuple[int, datetime]]:
-    """Return (cycle id, end time) for open cycles whose first notice of proposals (D1) has ended but whose
-    screening appeals are not closed yet.
-    """
+    """Return (cycle id, end time) where the first D1 has ended but screening appeals are still open."""
     return [(row[0], _get_latest(row[1])) for row in db.session.execute(select_d1_over(now))]
 
 
@@ -371,16 +357,12 @@ def select_d1_over(now: Moment) -> Select[int, datetime | None]:
 
 
 def select_appealable() -> Select[int]:
-    """Build a query for the ids of first notices of proposals (D1) that list no eligible proposal, under which
-    authors rejected at screening can still appeal.
-    """
+    """Select first D1 notices that list no eligible proposal, where rejected authors can still appeal."""
     return _select_first_proposal_notices().where(_has_only_appeals())
 
 
 def _select_first_proposal_notices() -> Select[int]:
-    """Build a query for the id of the first notice of proposals (D1) of each open cycle whose screening appeals are
-    not closed.
-    """
+    """Select the first D1 notice of each open cycle whose screening appeals are not closed."""
     appeals_closed = exists().where(DueWork.job == rules.APPEALS_CLOSED, DueWork.key == cast(Cycle.id, Text))
     return (
         select(Notice.id)
@@ -396,9 +378,7 @@ def _has_only_appeals() -> ColumnElement[bool]:
 
 
 def may_appeal(notice: Notice) -> set[int]:
-    """Return the ids of authors who have not appealed against screening and whose time to do so ends with this
-    notice.
-    """
+    """Return the authors who have not appealed and whose time to do so ends with this notice."""
     if (notice.kind, notice.number) != ("D1", 1):
         return set()
     query = select(Proposal.author_id).join(SubjectRow, SubjectRow.id == Proposal.id)
@@ -407,9 +387,7 @@ def may_appeal(notice: Notice) -> set[int]:
 
 
 def is_latest_open_rerun() -> ColumnElement[bool]:
-    """Build the SQL condition that a demand for a new proposal text (`Rerun`) is unmet and is its proposal's
-    newest, whose deadline applies.
-    """
+    """Match an unmet demand for a new text that is its proposal's newest, whose deadline applies."""
     later = get_alias(Rerun, "later")
     newer = exists().where(later.proposal_id == Rerun.proposal_id, later.id > Rerun.id).correlate(Rerun)
     return Rerun.settled_at.is_(None) & ~newer
@@ -460,9 +438,7 @@ def select_may_begin(now: Moment) -> Select[int, datetime | None, datetime]:
 
 
 def approvals() -> dict[str, WaitingProposal]:
-    """Return the proposals that won the vote and await the sub-district's approval after the result notice (D3),
-    keyed by their overdue-approval job key.
-    """
+    """Return the winners that await approval after notice D3, by their overdue-approval job key."""
     released = select_result_release_time()
     query = (
         select(Proposal.id, released, Cycle, approval_key())

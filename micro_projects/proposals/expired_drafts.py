@@ -35,10 +35,7 @@ def find_cycle_for_reuse(proposal: Proposal, now: datetime) -> Cycle | None:
 
 
 def page(words: Text, cycle: Cycle, now: datetime, kept: Proposal | None = None) -> tuple[str, int]:
-    """Render the 409 page for a draft sent too late, showing the unsaved text for copying.
-
-    `kept` is the stored draft, if any.
-    """
+    """Show the unsaved text for copying on a 409 page; `kept` is the stored draft, if any."""
     sections = [(_(field.label), getattr(words, name)) for name, field in FIELD_SPECS.items()]
     if words.estimate:
         sections.append((_("估算"), str(words.estimate)))

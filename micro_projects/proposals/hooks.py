@@ -162,10 +162,7 @@ def urgent_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> No
 
 
 def waits_for(subject_id: int, notice: Notice) -> bool:
-    """Return whether the proposal's next step waits for this notice.
-
-    False once it ended or went back, or its vote was voided.
-    """
+    """A proposal no longer waits for a notice once it ended or went back, or its vote was voided."""
     if notice.kind not in WAIT_FOR:
         return True
     proposal = queries.by_id(subject_id)
@@ -179,11 +176,7 @@ def waits_for(subject_id: int, notice: Notice) -> bool:
 
 
 def gate_opened(subject_id: int, notice_kind: str, by: Actor, now: datetime) -> None:
-    """Handle the end of a proposal's public notice.
-
-    After the notice of proposals (D1), start deliberation if due; after the result notice (D3), defer the cycle's
-    proposals that missed the vote.
-    """
+    """After D1, start deliberation if due; after D3, defer the proposals that missed the vote."""
     if notice_kind == "D1":
         proposal = queries.by_id(subject_id)
         if disclosure_actions.may_begin(proposal, now):
@@ -215,9 +208,7 @@ def _is_unfinished(cycle_id: int, simplified: bool, states: set[str]) -> bool:
 
 
 def cycle_ending(cycle: Cycle, by: Actor, now: datetime) -> bool:
-    """Lapse one batch of an ending cycle's leftover proposals if there are too many for one transaction; return
-    whether it did.
-    """
+    """Lapse one batch of leftovers if there are too many for one transaction; return whether it did."""
     leftovers = queries.of_cycle(cycle.id, rules.BEFORE_BALLOT)
     batch = leftovers[:LAPSE_AT_ONCE] if len(leftovers) > LAPSE_AT_ONCE else []
     for proposal in batch:

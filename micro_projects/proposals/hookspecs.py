@@ -98,9 +98,7 @@ def draft_upcoming_motions(earliest: Mapping[Proposal, datetime | None], /) -> l
 
 @Hook
 def check_minuted_in_other_cycle(proposal: Proposal, /) -> bool:
-    """Return whether the open council session deciding a proposal belongs to another cycle, in which case the
-    decision needs its own public log entry.
-    """
+    """If the deciding session belongs to another cycle, the decision needs its own public log entry."""
 
 
 @Hook

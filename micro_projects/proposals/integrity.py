@@ -64,9 +64,7 @@ def seconds() -> Iterator[Finding]:
 
 
 def gates() -> Iterator[Finding]:
-    """Yield a data check finding for each proposal step taken before the public notice it waits for (D1 proposals,
-    D2 deliberation, D3 result) had ended.
-    """
+    """Report each step taken before the notice that it waits for (D1, D2 or D3) had ended."""
     yield from disclosure_integrity.check_actions_during_holds(
         BEHIND, votes=VOTES, reviews=("reconsidering",)
     )
@@ -83,9 +81,7 @@ def versions() -> Iterator[Finding]:
 
 
 def texts() -> Iterator[Finding]:
-    """Yield a data check finding for each proposal whose current text differs from that in its latest deliberation
-    (D2) or result (D3) notice.
-    """
+    """Report each proposal whose text differs from that in its latest D2 or D3 notice."""
     for kind, states in RESOLVED.items():
         newest = (
             select(func.max(DisclosedText.notice_id))

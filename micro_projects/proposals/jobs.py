@@ -108,10 +108,7 @@ def appeals_over(now: datetime) -> Iterator[Due]:
 
 
 def close_appeals(due: Due, now: datetime) -> None:
-    """Close screening appeals for the cycle named by `due`.
-
-    Ending the cycle later checks this job's completion record.
-    """
+    """Ending the cycle later checks this job's completion record."""
     cycle = cycle_queries.by_id(int(due.key))
     notice = queries.first_notice(int(due.key), "D1")
     require_due(notice and due.due_at in (notice.ends_at, notice.gate_unconfirmed_at))
@@ -121,10 +118,7 @@ def close_appeals(due: Due, now: datetime) -> None:
 
 
 def ready_to_begin(now: datetime) -> Iterator[Due]:
-    """Yield a job item for each proposal ready for deliberation (P6).
-
-    The key includes the time, as this can recur.
-    """
+    """Yield the proposals ready for deliberation (P6). The key includes the time, as this can recur."""
     for proposal_id, since in due_queries.may_begin(now):
         yield Due(f"{proposal_id}:{since.isoformat()}", since)
 
@@ -134,9 +128,7 @@ def begin(due: Due, now: datetime) -> None:
 
 
 def version_owed(now: datetime) -> Iterator[Due]:
-    """Yield a scheduled job item for each proposal whose author has three working days or fewer left to write the
-    new text demanded by an upheld objection.
-    """
+    """Yield the proposals with at most three working days left for the text an objection demands."""
     owed = due_queries.list_open_reruns()
     sent = queries.done_keys("proposal.remind_version") if owed else set()
     working_days = calendar()
@@ -147,18 +139,12 @@ def version_owed(now: datetime) -> Iterator[Due]:
 
 
 def remind_version(due: Due, now: datetime) -> None:
-    """Remind a proposal's author to write the new text demanded by an upheld objection.
-
-    `due` carries the id of that demand.
-    """
+    """`due` carries the id of the upheld objection's demand for a new text."""
     rerun_actions.remind(CLOCK_ACTOR, queries.by_id(queries.rerun(int(due.key)).proposal_id), now)
 
 
 def versions_late(now: datetime) -> Iterator[Due]:
-    """Yield a scheduled job item for each proposal whose new text, demanded by an upheld objection, is overdue.
-
-    The key includes the deadline, which can be extended.
-    """
+    """The key includes the deadline for the demanded text, because it can be extended."""
     owed = due_queries.list_open_reruns()
     working_days = calendar()
     ends = {row: add_working_days(row.at, rules.RERUN_DAYS, working_days) for row in owed}
@@ -196,9 +182,7 @@ def note_approval(due: Due, now: datetime) -> None:
 
 
 def refusals_over(now: datetime) -> Iterator[Due]:
-    """Yield a scheduled job item for each refused proposal that neither the council nor the sub-district referred
-    to the district for review in time (P14).
-    """
+    """Yield the refused proposals that nobody referred to the district for review in time (P14)."""
     working_days = calendar()
     refused = due_queries.in_state("refused")
     passed_on = due_queries.get_office_referral_deadlines([refusal.id for refusal in refused])

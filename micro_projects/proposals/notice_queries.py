@@ -30,9 +30,7 @@ from micro_projects.proposals.proposal.models import Proposal
 
 
 def has_full_notice(kind: str) -> ColumnElement[bool]:
-    """Build the SQL condition that a full public notice of `kind` was posted since a `Proposal` entered its current
-    state.
-    """
+    """Match a `Proposal` with a full notice of `kind` since it entered its current state."""
     return (
         select_full_notice_times(kind, Proposal.id).where(Notice.posted_at >= Proposal.state_since).exists()
     )
@@ -118,9 +116,7 @@ def select_result_release_time() -> ScalarSelect[datetime | None]:
 
 
 def get_result_release_time(proposal_id: int) -> datetime | None:
-    """Return when the result notice (D3) ended for the proposal, which starts its approval deadline; None if it has
-    not.
-    """
+    """The end of notice D3 starts the approval deadline; return None if it has not ended."""
     return db.session.scalar(*_select_release_time_by_id(proposal_id))
 
 

@@ -134,10 +134,7 @@ class Draft:
         totals: Collection[int] = (),
         note: str = "",
     ) -> None:
-        """Append a table, or say that it is empty.
-
-        `widths` are relative. The columns in `figures` align right and never wrap; the rows in `totals` are shaded.
-        """
+        """`widths` are relative; `figures` columns align right and never wrap; `totals` rows are shaded."""
         from docx.oxml import OxmlElement
         from docx.oxml.ns import qn
 

@@ -85,10 +85,7 @@ class ClockCheckedWork:
         self.stopped = False
 
     def __call__(self) -> None:
-        """Run the scheduler's work once, unless the system clock has jumped.
-
-        Exceptions are logged, and the next call retries.
-        """
+        """Run once, unless the system clock has jumped. Exceptions are logged, and the next call retries."""
         detector: ClockJumpDetector | None = self.app.extensions.get("steady")
         jump = measure_clock_jump(self.app)
         if jump is not None and not self.stopped:
@@ -147,10 +144,7 @@ def tick(app: Flask, alive: Callable[[], None] = lambda: None, pace: float = PAC
 
 
 def tick_from_cli(app: Flask) -> int:
-    """Run one scheduler pass from the CLI and return the number of work items done.
-
-    If uptime is in doubt, first probe the server and record any outage.
-    """
+    """Run one pass and return the items done; if uptime is in doubt, first probe for an outage."""
     with app.app_context():
         in_doubt = uptime_actions.may_be_down(now())
     if in_doubt:
@@ -173,9 +167,7 @@ class _TickState:
     unasked: dict[str, Exception] = field(default_factory=dict)
 
     def show_life(self) -> bool:
-        """During a long scheduler pass, end the read transaction and call the heartbeat callback if its interval
-        has passed; return whether it was called.
-        """
+        """End the read transaction and send a heartbeat if it is due; return whether one was sent."""
         if time.monotonic() - self.seen < self.pace:
             return False
         db.session.rollback()
@@ -184,9 +176,7 @@ class _TickState:
         return True
 
     def pause(self, job: Job) -> None:
-        """While the slow `job` is pausing, run a nested scheduler pass for the other jobs, if the heartbeat
-        interval has passed.
-        """
+        """While the slow `job` pauses, run the other jobs if the heartbeat interval has passed."""
         if self.show_life() and not self.without and measure_clock_jump(self.app) is None:
             self.done += _run_due_items(
                 _TickState(self.app, self.alive, self.pace, job.name, unasked=self.unasked)
@@ -242,10 +232,7 @@ def _run_due_items(tick_state: _TickState) -> int:
 
 
 def _list_next_round(previous: Pending, list_pending: Callable[[set[str] | None], Pending]) -> Pending:
-    """Return the pending items after the oldest ones in `previous` were tried.
-
-    Between a job's batches only the affected jobs (`Job.affects`) are asked. Every job is asked before another runs.
-    """
+    """Between a job's batches only `Job.affects` are asked; every job is asked before another runs."""
     tried = [job for _, job in _select_oldest(previous)]
     if not tried or any(job.affects is None for job in tried):
         return list_pending(None)
@@ -322,9 +309,7 @@ def _must_wait(job: Job) -> bool:
 
 
 def due_of(job: Job, at: datetime, read: Read | None = None) -> list[Due]:
-    """Return a scheduled job's due work items, skipping the query if none were due last time and neither the value
-    it watches (`turns_on`) nor the hour changed.
-    """
+    """Skip the query if none were due last time and neither `turns_on` nor the hour has changed."""
     if job.turns_on is None:
         return list(job.due(at))
     read = {} if read is None else read
@@ -382,9 +367,7 @@ def _get_precondition_sort_key(precondition: Exists) -> tuple[bool, bool, int]:
 
 
 def _run_item(job: Job, due: Due) -> bool:
-    """Run one due item of a scheduled job: its incremental steps, its slow preparation, then its write transaction.
-    Return False if it was refused, failed (logged) or was already done.
-    """
+    """Run the steps, preparation and write; return False if refused, failed or already done."""
     tick_state = _current_tick.get()
     try:
         while _run_incremental_step(job, due):
@@ -415,9 +398,7 @@ def _is_done(job: Job, due: Due) -> bool:
 
 
 def _run_incremental_step(job: Job, due: Due) -> bool:
-    """Run one incremental step (`piece`) of a large scheduled job in its own transaction; return whether it did any
-    work.
-    """
+    """Run one `piece` in its own transaction; return whether it did any work."""
     if job.piece is None:
         return False
     with begin_write() as at:

@@ -60,10 +60,7 @@ def add_ods_details(marks: RowMarks, table: bytes, *, with_formats: bool) -> Non
 
 
 def _iter_ods_cells(table: bytes) -> Iterator[tuple[tuple[int, int], Mapping[bytes, bytes], bytes]]:
-    """Yield the position, attributes and content of each cell that has text.
-
-    Raises `ValueError` if repetition makes far more cells than a file of this size has.
-    """
+    """Yield cells with text; raise `ValueError` if repetition makes far too many for the file's size."""
     top = count = 0
     for row, cells in iter_elements(table, b"table-row"):
         bottom = top + int(row.get(b"number-rows-repeated", 1))

@@ -107,10 +107,7 @@ def is_like_date(typed: str) -> bool:
 
 
 def _read_identifier_text(value: Value, column_format: ColumnFormat) -> tuple[str, bool]:
-    """Return an identifier cell as text, and whether it was certainly stored as text.
-
-    Raises `CellError` if a spreadsheet turned it into a date or scientific notation.
-    """
+    """Return (text, certainly stored as text); a date or scientific notation raises `CellError`."""
     if isinstance(value, date):
         raise CellError(BECAME_DATE, _format_date(value))
     if isinstance(value, int | float) and abs(value) >= 1e15:
@@ -143,9 +140,7 @@ def _parse_id_number(value: Value, column_format: ColumnFormat) -> str:
 
 
 def telephone(typed: str) -> str:
-    """Normalise a phone number (11 digits for a mobile, a dash after a landline's area code); return "" if it is
-    invalid.
-    """
+    """A mobile gets 11 digits and a landline a dash after its area code; an invalid one is empty."""
     stripped = typed.removesuffix(".0")
     digits = re.sub(r"[\-()]", "", stripped)
     mobile = _MOBILE.fullmatch(digits)
@@ -189,9 +184,7 @@ def _parse_date(value: Value, _: ColumnFormat) -> date:
 
 
 def choose_date_error(typed: str, which: str, counted: str, other: str) -> str:
-    """Choose the error for an invalid date: `which` if day and month are ambiguous, `counted` for a serial date,
-    else `other`.
-    """
+    """Choose `which` if day and month are ambiguous, `counted` for a serial date, else `other`."""
     return which if _YEAR_LAST.fullmatch(typed) else counted if _SERIAL_DATE.fullmatch(typed) else other
 
 
@@ -207,10 +200,7 @@ def _parse_optional_date(
 
 
 def money(value: Value, heading: str = "") -> Money | None:
-    """Parse a possibly negative amount in the unit named by the cell, else by `heading`.
-
-    Returns None for a placeholder such as a dash or slash; raises `CellError` if it is invalid.
-    """
+    """Parse a signed amount in the cell's unit, else the heading's; a placeholder gives None."""
     cell_text = compact(value)
     if _NO_AMOUNT.fullmatch(cell_text):
         return None
@@ -237,10 +227,7 @@ def _require_single_number(value: Value, message: str) -> None:
 
 
 def _get_yuan_multiplier(cell_text: str, heading: str) -> int:
-    """Return the multiplier to yuan from the cell's unit, else the heading's.
-
-    Raises `CellError` for an unsupported unit.
-    """  # zh only
+    """Use the cell's unit, else the heading's. Raises `CellError` for an unsupported unit."""
     if unsupported_unit := other_unit(heading):
         raise CellError(OTHER_UNIT, unsupported_unit)
     if cell_text.endswith(("万", "元")):  # zh only
@@ -308,10 +295,7 @@ def _normalize_choice(word: Value, ignored_chars: str) -> str:
 
 
 def choice(choices: Mapping[str, Any], blank: Any = None, without: str = "") -> Kind:
-    """Return a cell type that maps the words in `choices` to their values, ignoring the characters in `without`.
-
-    The first word for each value is its display label.
-    """
+    """Map words to values, ignoring the characters in `without`; a value's first word is its label."""
     labels: dict[Any, str] = {}
     for word, value in choices.items():
         labels.setdefault(value, word)

@@ -70,10 +70,7 @@ class CellError(Exception):
 
 @dataclass(frozen=True, slots=True)
 class Column:
-    """An expected column: `key` names it in code, `heading` in the template, and `aliases` lists other headings.
-
-    Aliases are ordered best match first and may be one space-separated string.
-    """
+    """`key` names it in code, `heading` in the template; `aliases` are other headings, best first."""
 
     key: str
     heading: str
@@ -134,10 +131,7 @@ class Table:
 
 
 def other_unit(heading: str) -> str:
-    """Return the unsupported unit or currency named in a heading, or "".
-
-    The denominator of a unit price is ignored.
-    """
+    """Return a heading's unsupported unit or currency, if any, ignoring a unit price's denominator."""
     found = _OTHER_UNIT.search(re.sub("(?<=元)[/／].*", "", heading))  # zh only
     return found[1] if found else ""
 

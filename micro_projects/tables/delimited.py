@@ -44,9 +44,7 @@ def decoded(data: bytes) -> str:
 
 
 def detect_delimiters(text: str) -> list[str]:
-    """Return the candidate delimiters, most frequent first: only the declared one after ``sep=``, a comma if none
-    occurs.
-    """
+    """List the most frequent first; `sep=` declares the only one, and a comma is the fallback."""
     declaration = _SEP_DECLARATION.match(text)
     if declaration:
         return [declaration[1]]
@@ -55,10 +53,7 @@ def detect_delimiters(text: str) -> list[str]:
 
 
 def split_rows(text: str, mark: str) -> list[list[str]]:
-    """Split text into rows at the delimiter `mark`, keeping empty rows so that row numbers match a spreadsheet's.
-
-    Raises `Refused` (422) for an unclosed quote.
-    """
+    """Split at `mark`, keeping empty rows so that row numbers match a spreadsheet's."""
     declaration = _SEP_DECLARATION.match(text)
     return list(_parse_rows(text[declaration.end() :] if declaration else text, mark))
 

@@ -89,9 +89,7 @@ RIVAL_COLUMN = Refusal(
 
 @dataclass(frozen=True, slots=True)
 class Headings:
-    """A located heading row. `places` maps column keys to indexes; `written` maps indexes to all headings, known or
-    not.
-    """
+    """`places` maps column keys to indexes; `written` maps indexes to all headings, known or not."""
 
     sheet: Sheet
     first: int
@@ -379,9 +377,7 @@ def _merge_unit_row(headings: Headings) -> Headings:
 
 
 def with_unit(found: Headings, place: int) -> str:
-    """Return the heading of column `place` with its money unit: its own, else the group heading's, else the
-    table's.
-    """
+    """Add the column's money unit: its own, else the group heading's, else the table's."""
     name = found.written[place]
     rows = found.sheet.rows[: found.below]
     above = rows[:-2] if rows and is_units(rows[-1]) else rows[:-1]
@@ -399,9 +395,7 @@ def with_unit(found: Headings, place: int) -> str:
 
 
 def is_in_yuan(sheet: Sheet, row: int, place: int) -> bool:
-    """Return whether the column headed at (`row`, `place`) is in yuan, that is, no other unit is named in or near
-    the heading.
-    """  # zh only
+    """A column is in yuan if no other unit is named in or near its heading."""
     headings = _merge_unit_row(
         Headings(sheet, row, row + 1, {}, {place: _get_cell_text(sheet.rows[row], place)})
     )
@@ -511,10 +505,7 @@ def _match_single_row(sheet: Sheet, row_index: int, names: Mapping[str, tuple[st
 
 
 def _match_double_row(sheet: Sheet, row_index: int, names: Mapping[str, tuple[str, int]]) -> Headings | None:
-    """Read rows `row_index` and `at + 1` as a two-row heading, or return None if they cannot be one.
-
-    An upper cell applies to all the columns it spans, as a prefix or a suffix of their headings.
-    """
+    """An upper cell is a prefix or suffix of all the headings it spans; None if it is no heading."""
     if row_index + 1 >= len(sheet.rows):
         return None
     above = sheet.rows[row_index]
@@ -542,10 +533,7 @@ def _match_double_row(sheet: Sheet, row_index: int, names: Mapping[str, tuple[st
 
 
 def _find_third_party_columns(sheet: Sheet, row_index: int) -> dict[int, tuple[str]]:
-    """Return combined headings, by column index, for personal data that row `row_index` attributes to another person.
-
-    For example, a spouse's name must not be matched as the resident's own.
-    """
+    """Find another person's data, so that a spouse's name is not matched as the resident's own."""
     if not 0 <= row_index < len(sheet.rows) - 1:
         return {}
     above = sheet.rows[row_index]
@@ -606,9 +594,7 @@ def _match_columns(
     cells: Mapping[int, tuple[str, ...]],
     names: Mapping[str, tuple[str, int]],
 ) -> Headings:
-    """Match candidate headings to columns, choosing the best-ranked heading for each column and recording
-    duplicates.
-    """
+    """Choose the best-ranked heading for each column, and record duplicates."""
     ranks: dict[str, tuple[int, int]] = {}
     duplicates: list[tuple[int, int]] = []
     heading_texts: dict[int, str] = {}

@@ -35,10 +35,7 @@ def is_markup(text: str) -> bool:
 
 
 def sheets(text: str) -> tuple[Sheet, ...]:
-    """Return each non-empty table in the markup as a sheet.
-
-    Raises `Refused` if there is none (422) or it is too big (413).
-    """
+    """Return each non-empty table in the markup as a sheet."""
     reader = _TableParser()
     # In HTML a style holds plain text; in SpreadsheetML it holds elements.
     reader.feed(text.replace("<Style ss:", "<ss:Style ss:"))

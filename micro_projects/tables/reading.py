@@ -131,10 +131,7 @@ def read(book: Workbook, table: Table, told: Mapping[str, str] | None = None) ->
 def read_below(
     at: Headings, table: Table, defaults: Mapping[int, Mapping[str, Value] | None] | None = None
 ) -> ParsedTable:
-    """Parse the rows below located headings, like `read`.
-
-    `defaults` gives zero-based rows their values for empty cells by column key, or None if the caller reads the row.
-    """
+    """`defaults` gives zero-based rows values for empty cells by key, or None if the caller reads one."""
     defaults = defaults or {}
     last = len(at.sheet.rows)
     while last > at.below and not any(at.sheet.rows[last - 1]):
@@ -150,10 +147,7 @@ def read_below(
 
 
 def read_records(at: Headings, table: Table, records: Mapping[int, Mapping[str, Value]]) -> ParsedTable:
-    """Parse the zero-based rows that the caller knows to be records; none is taken for a total or a remark.
-
-    `records` gives each row's values for empty cells and missing columns, by column key.
-    """
+    """No row is taken for a total or remark; `records` gives zero-based rows their default values."""
     reader = _RowParser(at, table)
     for number, defaults in records.items():
         reader.add_record(number, at.sheet.rows[number], defaults)
@@ -376,11 +370,7 @@ class _RowParser:
     def _is_beside_the_point(
         self, number: int, row: Sequence[Value], filled: Sequence[int], has_single_error: bool
     ) -> bool:
-        """Return whether a spreadsheet row that failed to parse is a total, signature, remark or merged title, and
-        so can be skipped.
-
-        `has_single_error` means only one cell was invalid.
-        """
+        """Return whether a failed row is a total, signature, remark or merged title, and can be skipped."""
         first_cells = (next(cell for cell in row if cell != ""), row[filled[0]])
         like_a_row = has_single_error and not any(is_foot(row[position]) for position in filled[1:])
         if any(is_foot(cell, like_a_row=like_a_row) for cell in first_cells):
@@ -429,10 +419,7 @@ class _RowParser:
                     self.noted.setdefault((REMARKED, remark[0]), []).append(number + 1)
 
     def result(self) -> ParsedTable:
-        """Return the parsed table with its notes.
-
-        Raises `Refused` (422) for conflicting duplicate columns, or unknown columns in a strict table.
-        """
+        """Refuse conflicting duplicate columns, and unknown columns in a strict table."""
         for first, second in self.at.twice:
             if any(
                 _get_cell(row, first) != _get_cell(row, second) != ""
@@ -476,17 +463,12 @@ def _get_cell(row: Sequence[Value], position: int) -> Value:
 
 
 def is_foot(cell: Value, *, like_a_row: bool = False) -> bool:
-    """Return whether a cell starts a footer line (total, signature or remark).
-
-    With `like_a_row`, the line otherwise resembles data, so only unambiguous words count.
-    """
+    """Detect a total, signature or remark; with `like_a_row`, only unambiguous words count."""
     return (_CERTAIN_FOOTER if like_a_row else _FOOTER).match(str(cell).strip()) is not None
 
 
 def _is_certain_footer(cells: Sequence[Value]) -> bool:
-    """Return whether the cells are clearly a total or a labelled signature or remark, even if they would parse as
-    data.
-    """
+    """Detect a clear total or a labelled signature or remark, even if it would parse as data."""
     if any(_ONLY_TOTAL.fullmatch(str(cell)) for cell in cells[:2]):
         return True
     if not _LABEL.match(str(cells[0])):

@@ -18,10 +18,7 @@ WIDEST = 48
 
 
 def as_csv(headings: Sequence[str], rows: Iterable[Sequence[Cell]], encoding: str = "gb18030") -> bytes:
-    """Return the rows as CSV with formulas escaped, by default in GB18030, which Chinese software expects.
-
-    Long numbers get a leading tab so that spreadsheets treat them as text.
-    """
+    """Escape formulas; Chinese software expects GB18030, and a tab keeps long numbers as text."""
     out = io.StringIO(newline="")
     writer = csv.writer(out)
     writer.writerow(headings)

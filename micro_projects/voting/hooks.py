@@ -135,10 +135,7 @@ def results_due(place_id: int, now: datetime) -> list[AgendaDue]:
 
 
 def result_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
-    """Adopt the round's result if the motion carried. Otherwise it stays counted and may be moved again.
-
-    The council never substitutes projects.
-    """
+    """A result not adopted stays counted and may be moved again. The council never swaps projects."""
     if choice == "carry":
         result_actions.adopt(by, queries.by_id(subject_id), now)
 
@@ -168,10 +165,7 @@ def void_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None
 
 
 def proposals_due(place_id: int, now: datetime) -> list[AgendaDue]:
-    """Return a motion for each proposal that the council decides itself (by the cycle rules, or after low turnout).
-
-    One that lacks a condition is in no round, so it can only be voted down.
-    """
+    """The council decides these itself. One that lacks a condition can only be voted down."""
     motions = _draft_resolutions(dict.fromkeys(list_lacking_conditions(place_id)))
     for round_ in queries.of_place(place_id, "frozen", "reconciled"):
         if round_.resolve_by != "council":
@@ -248,10 +242,7 @@ def proposal_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> 
 
 
 def objection_upheld(subject_id: int, notice: Notice, outcome: str, by: Actor, now: datetime) -> None:
-    """Apply an upheld objection to an adopted round's result notice (D3).
-
-    A procedural fault voids the round, a substantive one defers its winners, and a factual one reposts the notice.
-    """
+    """On D3, a fault of procedure voids the round, of substance defers winners, and of fact reposts."""
     round_ = queries.by_id(subject_id)
     if round_.state != "adopted":
         return
@@ -287,9 +278,7 @@ def reopen_resolution(proposal_id: int, by: Actor, now: datetime) -> bool:
 
 
 def round_void(proposal_id: int, notice: Notice, by: Actor, now: datetime) -> None:
-    """Void the voting round whose result notice (D3) had a procedural objection upheld against one of its
-    proposals.
-    """
+    """Void the round whose D3 had a procedural objection upheld against one of its proposals."""
     round_id = queries.noticed_by(proposal_id, notice.id)
     if round_id is not None:
         objection_upheld(round_id, notice, "procedure", by, now)
@@ -314,9 +303,7 @@ def resolved_cost(proposal_id: int) -> Money | None:
 
 
 def proposal_life(proposal_id: int) -> dict[str, str] | None:
-    """Return the voting entry for a proposal's history, with rank and reason once counted; None if never on a
-    ballot.
-    """
+    """Return the history entry, with rank and reason once counted; None if never on a ballot."""
     row = queries.on_ballot_of(proposal_id)
     if row is None:
         return None
@@ -346,9 +333,7 @@ def proposal_life(proposal_id: int) -> dict[str, str] | None:
 
 
 def _describe_after_void(round_: Round, proposal: Proposal) -> dict[str, str]:
-    """Return ``{"now": reason}`` if a proposal from a void round is not voted on again, or not yet; else an empty
-    dict.
-    """
+    """Give the reason under `now` if the proposal is not voted on again, or not yet; else no keys."""
     if proposal.state == "on_ballot" and (until := roll_until(round_)) and context.now() < until:
         return {
             "now": _(

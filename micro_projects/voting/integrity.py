@@ -46,9 +46,7 @@ OF_GROUPS = ("ballot.group", "ballot.ungroup")
 
 
 def texts() -> Iterator[Finding]:
-    """Yield a finding for each proposal whose text on its latest ballot is not its current, publicly posted
-    version.
-    """
+    """Report proposals whose text on their latest ballot is not the current, publicly posted one."""
     newest = (
         select(func.max(RoundProject.round_id))
         .where(RoundProject.proposal_id == Proposal.id)
@@ -76,9 +74,7 @@ def texts() -> Iterator[Finding]:
 
 
 def one_ballot() -> Iterator[Finding]:
-    """Yield a finding for each voting round whose roll size, ballot count or Merkle root of who voted disagrees
-    with its stored rows, and for each person on a roll twice.
-    """
+    """Report a roll size, ballot count or voter root at odds with the rows, and anyone listed twice."""
     voter_counts = _count_rows_by_round(RoundVoter) + Counter(enrolment.waiting())
     record_counts = _count_rows_by_round(CastVoteRecord)
     for round_, code in _list_rounds():
@@ -180,10 +176,7 @@ def _load_published_results() -> dict[int, list[Any]]:
 
 
 def _iter_logged_facts(kind: str) -> Iterator[tuple[int, Any, Any]]:
-    """Yield (round id, time, facts) for each public log entry of this kind; facts is None if redacted.
-
-    Unparsable entries are skipped.
-    """
+    """Yield (round id, time, facts), with None for redacted facts; unparsable entries are skipped."""
     query = (
         select(LogEntry.subject_id, LogEntry.issued_at, ContentPart.body)
         .join(ContentPart, and_(ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index))
@@ -198,9 +191,7 @@ def _iter_logged_facts(kind: str) -> Iterator[tuple[int, Any, Any]]:
 
 
 def roots() -> Iterator[Finding]:
-    """Yield a finding for each voting round whose Merkle roots (of who voted, and of the encrypted ballots) were
-    not in the public log before the ballots were decrypted.
-    """
+    """Report rounds whose Merkle roots were not in the public log before the ballots were decrypted."""
     logged = {round_id: (at, facts) for round_id, at, facts in _iter_logged_facts("round.closed")}
     for round_, code in _list_rounds():
         if round_.imported or round_.opened_at is None:
@@ -221,9 +212,7 @@ def roots() -> Iterator[Finding]:
 
 
 def keys() -> Iterator[Finding]:
-    """Report sealed ballots left after decryption, destroyed keys that still exist, and running rounds with a lost
-    key.
-    """
+    """Report sealed ballots left after decryption, surviving destroyed keys, and lost keys in use."""
     boxes = set(db.session.scalars(select(BoxPart.subject_id).distinct()))
     for round_, code in _list_rounds():
         if round_.id in boxes and _is_done_with_sealed_ballots(round_):
@@ -242,19 +231,14 @@ def keys() -> Iterator[Finding]:
 
 
 def _is_done_with_sealed_ballots(round_: Round) -> bool:
-    """Return whether the round should have no sealed ballots left.
-
-    If many voted in a round that ended without decryption, the scheduler deletes the ballots later, before the key.
-    """
+    """After a large round ends undecrypted, the scheduler deletes its ballots later, before the key."""
     if round_.opened_at is not None or round_.key_destroyed_at is not None:
         return True
     return round_.state in ("adopted", "void") and few_voted(round_)
 
 
 def check_ballot_secrecy() -> Iterator[Finding]:
-    """Report audit entries, notifications and log entries that reveal a vote, and cast-vote records with extra
-    keys.
-    """
+    """Report audit entries, notifications and log entries that reveal a vote, and extra record keys."""
     for label, query in _iter_leak_queries():
         for row_id in db.session.scalars(query):
             yield Finding(SECRECY, f"{label} {row_id} may reveal a ballot")

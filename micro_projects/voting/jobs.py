@@ -93,9 +93,7 @@ def _read_roll(due: Due) -> enrolment.RollSnapshot:
 
 
 def freeze(due: Due, now: datetime, roll: enrolment.RollSnapshot | None = None) -> None:
-    """Run a scheduled job that finalises (freezes) a cycle's ballot or, depending on the job's key, ends proposals
-    that are unfunded, excluded or not ready.
-    """
+    """Freeze the ballot or, depending on the job's key, end unfunded, excluded or unready proposals."""
     cycle_id, action, *_ = due.key.split(":")
     cycle = cycle_queries.by_id(int(cycle_id))
     simplified = due.key.endswith(SIMPLIFIED)
@@ -189,9 +187,7 @@ def _get_decryption_time(round_: Round) -> datetime | None:
 
 
 def _get_ballot_cleanup_time(round_: Round) -> datetime | None:
-    """Return when to finish deleting the encrypted ballots of a round whose decrypted records are already stored,
-    or None if that is not pending.
-    """
+    """Return when to finish deleting encrypted ballots whose records are stored; None if not pending."""
     return round_.state_since if round_.ballots is not None and round_.opened_at is None else None
 
 

@@ -78,9 +78,7 @@ def _select_pending_state(round_id: int) -> Select[VoidRequest, int, bool]:
 
 
 def after_void(round_: Round) -> tuple[list[str], bool]:
-    """For a void round, return the titles approved before it was voided and whether any proposal will be voted on
-    again.
-    """
+    """Return the titles approved before the voiding, and whether any proposal is voted on again."""
     if round_.state != "void":
         return [], False
     proposals = queries.proposals_of(round_.id)
@@ -95,9 +93,7 @@ def after_void(round_: Round) -> tuple[list[str], bool]:
 
 
 def roll_awaited(round_: Round) -> datetime | None:
-    """Return the deadline for correcting the roll after this void round; None if there is none or the cycle has
-    ended.
-    """
+    """Return the deadline for correcting the roll; None if there is none or the cycle has ended."""
     until = roll_until(round_)
     return until if until and db.session.get_one(Cycle, round_.cycle_id).state == "open" else None
 

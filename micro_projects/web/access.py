@@ -80,10 +80,7 @@ def register_permissions(acts: Mapping[str, Allowed]) -> None:
 
 
 def permit(by: Actor, act: str, place_id: int, path: str) -> None:
-    """Raise `Refused` (403) unless `by` has the permission `act` in the area with this id and path.
-
-    Every action calls this first.
-    """
+    """Raise `Refused` (403) unless `by` may do `act` in the area. Every action calls this first."""
     allowed = TABLE[act]
     if allowed.who == "anyone":
         return
@@ -103,10 +100,7 @@ def permit(by: Actor, act: str, place_id: int, path: str) -> None:
 
 
 def may(by: Actor | None, act: str, place_id: int, path: str) -> bool:
-    """Return whether `permit` would allow `by` (None if anonymous).
-
-    Use it to show or hide controls, never to enforce.
-    """
+    """Use this to show or hide controls, never to enforce; `by` is None if anonymous."""
     from micro_projects.kernel.refusal import Refused
 
     if by is None:
@@ -139,9 +133,7 @@ def allow(act: str, *, first: Callable[..., Any] | None = None) -> Callable[[Vie
     def decorate(view: View) -> View:
         @wraps(view)
         def guarded(*args: Any, **kwargs: Any) -> object:
-            """Try the fast path, if any; otherwise redirect anonymous users to sign in, raise `Refused` (403)
-            without the permission, or call the view.
-            """
+            """Try any fast path first; otherwise require sign-in and the permission before calling the view."""
             if first and (response := first(*args, **kwargs)) is not None:
                 return response
             allowed = TABLE[act]

@@ -12,10 +12,7 @@ class Application(Flask):
     """Flask, with `url_for` available to scheduled jobs and commands."""
 
     def create_jinja_environment(self) -> Environment:
-        """Cache all templates (there are more than Jinja's default of 400).
-
-        Constants are not folded at compile time: the result of a filter may depend on the reader's language.
-        """
+        """Cache all templates (over Jinja's 400), and fold no constants, as filters depend on language."""
         self.jinja_options = {"cache_size": -1, "optimized": False, **self.jinja_options}
         return super().create_jinja_environment()
 

@@ -62,19 +62,12 @@ class SlotHoldingStream:
         self._own = Context()  # isolates the generator's context variables from whoever iterates or closes it
 
     def sit(self) -> None:
-        """Acquire a concurrency slot for slow work before the response starts streaming.
-
-        Raises `Refused` (503) if none is free.
-        """
+        """Acquire a slot before the response starts streaming, or raise `Refused` (503)."""
         _acquire_or_refuse()
         self._seated = True
 
     def sit_for(self, answer: Response) -> None:
-        """Acquire a concurrency slot for streaming `answer` if it is a 200 to a GET; raises `Refused` (503) if none
-        is free.
-
-        Any other status has its body emptied, since a 412 would stream it.
-        """
+        """Only a 200 to a GET takes a slot. Other statuses lose their body, since a 412 would stream it."""
         if answer.status_code != 200:
             answer.set_data(b"")
         elif request.method == "GET":

@@ -24,9 +24,7 @@ def now() -> datetime:
 
 
 def real_now() -> datetime:
-    """Return the real time, ignoring any demo offset, for external parties such as authenticator apps and
-    witnesses.
-    """
+    """Ignore any demo offset, for external parties such as authenticator apps and witnesses."""
     return real_time(current_app.extensions["clock"])
 
 

@@ -12,10 +12,7 @@ _UNSAFE_CHARS = re.compile(r'[^ -~]|["%\\]')
 
 
 def save_as(answer: Response, name: str, *, inline: bool = False) -> None:
-    """Set the response's download file name (RFC 6266), encoded as ASCII.
-
-    With `inline`, the browser displays the file.
-    """
+    """Set the file name in ASCII encoding (RFC 6266). With `inline`, the browser displays the file."""
     ascii_name = _UNSAFE_CHARS.sub("_", name)
     utf8_parameter = "" if ascii_name == name else f"; filename*=UTF-8''{quote(name, safe='')}"
     answer.headers["Content-Disposition"] = (

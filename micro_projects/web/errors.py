@@ -201,9 +201,7 @@ def init(app: Flask) -> None:
 
     @app.errorhandler(Refused)
     def refused(error: Refused) -> ResponseReturnValue:
-        """Render a `Refused` as an error response (with Retry-After for a 503), or treat it as a duplicate if the
-        same form already succeeded.
-        """
+        """Render the refusal, or treat it as a duplicate if the same form already succeeded."""
         if error.refusal.status < 500 and ACTED not in request.environ and was_done(now()):
             return sent_before(error)
         response = render_refusal(error.refusal, error.facts)
@@ -211,9 +209,7 @@ def init(app: Flask) -> None:
 
     @app.errorhandler(DuplicateSubmission)
     def sent_before(error: Exception) -> ResponseReturnValue:
-        """Handle a duplicate form submission: redirect to where the first one led, or say that it was already
-        processed.
-        """
+        """Redirect a duplicate submission to where the first one led, or say that it was processed."""
         request.environ[ACTED] = True
         redirect_url = get_original_redirect()
         return redirect(redirect_url, 303) if redirect_url else render_refusal(DONE_BEFORE)
@@ -243,9 +239,7 @@ def init(app: Flask) -> None:
 
     @app.errorhandler(Exception)
     def broken(error: Exception) -> ResponseReturnValue:
-        """Log an unexpected exception and render a 500, or a 503 if the database or disk is unavailable; in tests,
-        re-raise all but database errors.
-        """
+        """Log it and answer 500, or 503 if storage is unavailable; tests re-raise all but database errors."""
         from sqlalchemy.exc import DBAPIError
 
         app.logger.exception("unexpected error (request %s)", get_request_id(), extra={"path": request.path})
@@ -272,9 +266,7 @@ def _choose_refusal(error: Exception, fallback: Refusal) -> Refusal:
 
 
 def is_unavailable(error: Exception) -> bool:
-    """Return whether the error means that the database or disk is unavailable; the error page must then not load
-    the user.
-    """
+    """If the database or disk is unavailable, the error page must not load the user."""
     from sqlalchemy.exc import DBAPIError, OperationalError
     from sqlalchemy.exc import TimeoutError as NoConnectionFree
 
@@ -286,9 +278,7 @@ def is_unavailable(error: Exception) -> bool:
 
 
 def to_operator_error(error: Exception) -> Refused | None:
-    """Convert a database, disk, path or key failure to a one-line `Refused` for operators; return None for other
-    errors.
-    """
+    """Convert a database, disk, path or key failure to a one-line `Refused`; others give None."""
     if isinstance(error, InvalidTag):
         return Refused(OTHER_KEY)
     if isinstance(error, FileNotFoundError | NotADirectoryError | IsADirectoryError) and error.filename:

@@ -102,10 +102,7 @@ def handle_form(
 def _redisplay(
     render_page: Callable[[], ResponseReturnValue], status: int, reasons: list[str], error_lines: list[str]
 ) -> Response:
-    """Redisplay the page with `status`.
-
-    If it no longer shows the error (a concurrent change removed the form), insert it.
-    """
+    """If the page no longer shows the error, because a concurrent change removed the form, insert it."""
     response = make_response(render_page())
     if response.status_code != 303:
         _insert_errors_and_lost_text(response, reasons, error_lines)
@@ -116,9 +113,7 @@ def _redisplay(
 def _insert_errors_and_lost_text(
     response: Response, reasons: Sequence[str] = (), error_lines: Sequence[str] = ()
 ) -> None:
-    """Insert into an HTML response the error lines `error_lines` (unless it already shows one of `reasons`) and any
-    submitted long texts it lacks, so that nothing typed is lost.
-    """
+    """Insert `error_lines` unless one of `reasons` shows, and any missing long texts, to lose nothing."""
     if response.mimetype != "text/html" or response.is_streamed:
         return
     before, marker, after = response.get_data(as_text=True).rpartition(_FEEDBACK_MARKER)
@@ -149,9 +144,7 @@ def _remove_whitespace(text: str) -> str:
 
 
 def _iter_submitted_long_texts() -> Iterator[tuple[str, str]]:
-    """Yield (label, text) for each submitted long text; the label is "" if no form of this request defines the
-    field.
-    """
+    """Yield (label, text); the label is empty if no form of this request defines the field."""
     long_fields = g.get("long_texts", {})
     long_field_names = set() if long_fields else list_long_text_names()
     for name, value in request.form.items():
@@ -177,9 +170,7 @@ def _would_lose_text() -> bool:
 def init(app: Flask) -> None:
     @app.after_request
     def give_back(response: Response) -> Response:
-        """Add the submitted long texts to an error page, first replacing a sign-in redirect with such a page if it
-        would lose them.
-        """
+        """Add submitted long texts to an error page, replacing a sign-in redirect that would lose them."""
         if "signed_out" in g and _would_lose_text():
             response = make_response(render_refusal(SIGNED_OUT))
         if response.status_code >= 400 and (g.get("csrf_valid") or g.get("own_expired")):

@@ -44,9 +44,7 @@ class Form(FlaskForm):  # type: ignore[misc]  # the library has no types
     """Names of date fields exempt from `YEARS_AHEAD`."""
 
     class Meta(FlaskForm.Meta):  # type: ignore[misc]
-        """Cleans text fields on binding, and records the long texts to redisplay after an error (not pasted rows or
-        secrets).
-        """
+        """Clean text fields, and record long texts (not pasted rows or secrets) for redisplay on error."""
 
         def get_translations(self, form: Any) -> Any:
             """Return cached translations; Flask-WTF would reload its file on every request."""
@@ -103,9 +101,7 @@ def _is_redisplayed_long_text(field: UnboundField) -> bool:
 
 
 def list_long_text_names(kind: type[Form] = Form) -> set[str]:
-    """Return the names of redisplayable long text fields in `kind` and its subclasses, for requests that built no
-    form. A name that any of them uses for a secret is left out.
-    """
+    """This serves requests that built no form. A name that any subclass uses for a secret is left out."""
     fields = list(_iter_declared_fields(kind))
     secret_names = {name for name, field in fields if _is_secret_text(field)}
     return {name for name, field in fields if _is_redisplayed_long_text(field)} - secret_names
@@ -221,9 +217,7 @@ def reject_personal_numbers(_form: Any, field: Field) -> None:
 
 
 def between(field: Field, first: datetime, last: datetime, if_earlier: str = "") -> None:
-    """Add a validator that the field's date is between `first` and `last`, as a wrong year would stay in the public
-    log. `if_earlier` says what to do about a true date before `first`.
-    """
+    """A wrong year would stay in the public log; `if_earlier` advises on a true date before `first`."""
     since, until = (at.astimezone(formatting.ZONE).date() for at in (first, last))
 
     def check_date_range(_form: Any, typed: Field) -> None:
@@ -264,9 +258,7 @@ __all__ = ["Form", "MoneyField", "StopValidation", "ValidationError", "at_most",
 
 
 class FileOrRows:
-    """Validator that requires a file unless rows were pasted (`pasted_rows`) or a `token` refers to an earlier
-    upload.
-    """
+    """Require a file unless rows were pasted (`pasted_rows`) or a `token` names an earlier upload."""
 
     def __init__(self, message: Any) -> None:
         self.message = message

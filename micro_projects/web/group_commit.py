@@ -44,18 +44,13 @@ class WriteQueue:
     _crowded: bool = False
 
     def join(self, wish: _QueuedWrite) -> bool:
-        """Queue a write for the next group commit; return whether it is first, which makes its thread the one that
-        commits the batch.
-        """
+        """Queue a write; return whether it is first, which makes its thread commit the batch."""
         with self._counting:
             self.wishes.append(wish)
             return len(self.wishes) == 1
 
     def take(self) -> list[_QueuedWrite]:
-        """Remove and return all writes queued for a group commit.
-
-        After a batch of several, first wait until no more are arriving.
-        """
+        """Take all queued writes. After a batch of several, first wait until no more are arriving."""
         queue_length = 0
         while self._crowded and queue_length < len(self.wishes):
             queue_length = len(self.wishes)
@@ -101,10 +96,7 @@ def write_in_group(
 def _commit_batch(
     writes: list[_QueuedWrite], write_batch: Callable[[Sequence[Any], datetime], Sequence[Any]]
 ) -> None:
-    """Write a batch in one transaction and wake its callers.
-
-    If `write_batch` raises, retry each request alone to isolate the failure.
-    """
+    """If `write_batch` raises, retry each request alone to isolate the failure."""
     is_writing = False
     try:
         with begin_write(shared=True) as at:

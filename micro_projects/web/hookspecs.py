@@ -15,10 +15,7 @@ from micro_projects.web.pending_disclosure import WouldPublish
 
 @KindHook
 def list_desk_items(actor: Actor, now: datetime, /) -> list[TaskItem]:
-    """Return the actor's open tasks, in at most three SQL statements.
-
-    The kind names a section of the desk.
-    """
+    """Return the actor's open tasks in at most three queries. The kind names a section of the desk."""
 
 
 @Hook

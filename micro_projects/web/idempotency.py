@@ -91,16 +91,12 @@ def was_done(now: datetime) -> bool:
 
 
 def forget_submissions() -> None:
-    """Reset this session's detection of forms resubmitted with identical data, so that a removed record can be
-    added again.
-    """
+    """Reset this session's duplicate detection, so that a removed record can be added again."""
     session[_ANEW] = secrets.token_urlsafe(6)
 
 
 def _is_duplicate(mode: str, now: datetime) -> bool:
-    """Return whether this form was already processed: from the same rendered page (`mode` is `PAGE`), or recently
-    with the same data (`WORDS`). Stores its digest in ``g.sent``.
-    """
+    """Compare by rendered page (`PAGE`) or by recent data (`WORDS`), and store the digest in `g.sent`."""
     digest = _hash_submission(mode)
     g.sent = digest.hex()
     submitted_at = db.session.connection().execute(*_select_submitted_at(digest)).scalar()
@@ -131,9 +127,7 @@ def _build_cleanup(sent: bytes, before: datetime) -> Delete:
 
 
 def _hash_submission(mode: str) -> bytes:
-    """Return the hash that identifies duplicate form submissions: of the path, data and files, with the page token
-    if `mode` is `PAGE`, else the session.
-    """
+    """Hash the path, data and files, with the page token if `mode` is `PAGE`, else with the session."""
     if mode == PAGE and re.fullmatch("[0-9a-f]{64}", request.form.get(FIRST, "")):
         return bytes.fromhex(request.form[FIRST])
     internal_fields = {"csrf_token", ONCE}
@@ -167,18 +161,14 @@ def get_original_redirect() -> str:
 def init(app: Flask) -> None:
     @app.template_global("page_number")
     def page_number() -> str:
-        """Return the random token of the page being rendered, which its forms submit so that duplicates can be
-        detected.
-        """
+        """Return the page's random token, which its forms submit so that duplicates can be detected."""
         if "page_number" not in g:
             g.page_number = get_sign_out_prefix() + secrets.token_urlsafe(9)
         return str(g.page_number)
 
     @app.after_request
     def led(response: Response) -> Response:
-        """Remember in the session where a submitted form redirected, so that a duplicate submission can go there
-        too.
-        """
+        """Remember where a form redirected, so that a duplicate submission can go there too."""
         if "sent" in g and response.status_code == 303 and session.get(_LED, ("",))[0] != g.sent:
             session[_LED] = [g.sent, response.location]
         return response

@@ -46,10 +46,7 @@ def build_preview(
     said: Mapping[str, str] | None = None,
     faults: Sequence[Fault] | None = None,
 ) -> ImportPreview:
-    """Return the first rows, notes and column questions of a parsed table; `said` holds the user's choices.
-
-    `faults` replaces the table's own, if the importer found more.
-    """
+    """`said` holds the user's choices; `faults` replaces the table's own if the importer found more."""
     columns = [column for column in table.columns if column.key in read.written]
     rows = [
         (row.line, [_format_cell(row.cells[column.key], column.kind) for column in columns])

@@ -26,10 +26,7 @@ def load_choices(table: Table, place: str = "") -> dict[str, Choices]:
 
 
 def remember_choices(table: Table, choices: Choices, layouts: Sequence[Layout] = (), place: str = "") -> None:
-    """Store the choices of a finished import, in a transaction of its own.
-
-    Without `layouts`, the file's heading signatures come from the confirming form.
-    """
+    """Use a transaction of its own. Without `layouts`, heading signatures come from the form."""
     if layouts:
         choices = layouts[0].choices
         signatures = [layout.signature for layout in layouts]

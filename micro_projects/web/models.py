@@ -8,10 +8,7 @@ from micro_projects.extensions import Base
 
 
 class SentForm(Base):
-    """The digest of a processed form submission, which cannot be computed without the form.
-
-    Deleted after some days.
-    """
+    """The digest of a processed form, which cannot be computed without it; deleted after some days."""
 
     __tablename__ = "sent_form"
 

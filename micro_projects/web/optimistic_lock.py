@@ -45,17 +45,12 @@ def record_version(what: int | str) -> None:
 
 
 def is_unchanged(what: int | str) -> bool:
-    """Return whether the submitted form was rendered from the record version `what` (optimistic locking); true if
-    it carries no version hash.
-    """
+    """Return whether the form was rendered from version `what`; true if it carries no version hash."""
     return SHOWN not in request.form or _split_token()[0] == hash_version(what)
 
 
 def require_unchanged(what: int | str) -> None:
-    """Raise `Refused` (409) if the form was rendered from a version other than `what`.
-
-    Call inside the write transaction.
-    """
+    """Refuse a form rendered from a version other than `what`. Call this inside the write transaction."""
     unchanged = is_unchanged(what)
     if not unchanged:
         g.told_of_change = True
@@ -105,10 +100,7 @@ def guard_edit(
 
 
 def _require_same_values(form: Form, values: Values, labels: Mapping[str, str]) -> None:
-    """Refuse if a value has changed to something other than what was typed.
-
-    The page then lists those values, and puts them into the fields that the user left alone.
-    """
+    """Refuse if a value changed to something not typed; the page then refills the untouched fields."""
     stored = flatten_values(values)
     submitted_hashes = _split_token()[1].partition(".")[2].split("-")
     shown = dict(zip(sorted(stored), submitted_hashes, strict=False))
@@ -171,11 +163,7 @@ def init(app: Flask) -> None:
 
     @app.template_global("page_shown")
     def page_shown(action: str = "") -> str:
-        """Return the optimistic-locking token to embed in a form posting to `action`; "" if the page recorded
-        nothing.
-
-        A form redisplayed for an unrelated error keeps the token it submitted.
-        """
+        """Return the form's lock token, if any. One redisplayed for an unrelated error keeps its token."""
         version_hash: str = g.get("shown", "")
         is_submitted = _is_submitted_form(action)
         if version_hash and is_submitted and "told_of_change" not in g:

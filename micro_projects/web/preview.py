@@ -58,10 +58,7 @@ class PreviewRequired(Exception):  # noqa: N818 - an answer, not an error
     """The action was rolled back because the user has not yet confirmed its disclosures; shows the preview page."""
 
     def __init__(self, would: tuple[WouldPublish, ...], digest: str, changed: bool) -> None:
-        """Signal that an action needs a preview: `would` is what it would publish and `digest` the hash of that.
-
-        `changed` means that the user already confirmed a preview that no longer matches.
-        """
+        """`digest` hashes what it `would` publish; `changed` means a confirmed preview no longer matches."""
         super().__init__(digest)
         self.would = would
         self.digest = digest
@@ -76,19 +73,14 @@ _collected: ContextVar[list[WouldPublish] | None] = ContextVar("would_publish", 
 
 
 def collect_disclosure(one: WouldPublish) -> None:
-    """Collect a public log entry that the current action would write, for the confirmation preview; does nothing if
-    no preview is being collected.
-    """
+    """Collect an entry that the action would publish; do nothing unless a preview is being collected."""
     collected = _collected.get()
     if collected is not None:
         collected.append(one)
 
 
 def show_page(kind: str, build: Callable[[], PublicPage]) -> None:
-    """Have the action's disclosure of this kind previewed as its own page shows it.
-
-    `build` runs only if the preview is shown, before the action is rolled back.
-    """
+    """Preview this kind as its own page shows it; `build` runs only if shown, before the rollback."""
     if is_collecting():
         g.setdefault("preview_pages", {})[kind] = build
 
@@ -162,10 +154,7 @@ def publish(
 
 
 def ask_first(consequence: str) -> Callable[[View], View]:
-    """Decorate a one-button view that cannot be undone, so that its page has `consequence` confirmed first.
-
-    Unlike `publish`, it makes no trial run, and so cannot reveal anything sealed.
-    """
+    """Confirm `consequence` first. Unlike `publish`, it has no trial run, so reveals nothing sealed."""
 
     def decorate(view: View) -> View:
         @wraps(view)
@@ -237,9 +226,7 @@ def get_upload_hidden_field(field: str) -> tuple[str, str] | None:
 
 
 def load_carried_upload(field: str) -> dict[str, Any] | None:
-    """Return the details of the upload carried for `field`; None if the token is absent, expired, or for another
-    user or URL.
-    """
+    """Return None if the token is absent, expired, or for another user or URL."""
     token = request.form.get(field + KEPT)
     if not token:
         return None

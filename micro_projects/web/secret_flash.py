@@ -22,9 +22,7 @@ _WHICH = "n"
 
 
 def store_secret(at: str, value: Any, now: datetime) -> str:
-    """Encrypt `value` into the session for the page at path `at`; return a URL that shows this secret but no later
-    one.
-    """
+    """Encrypt `value` into the session for path `at`; return a URL that shows it but no later secret."""
     plaintext = json.dumps([at, now.timestamp(), value], ensure_ascii=False).encode()
     session[_KEY] = _build_cipher().encrypt(plaintext, encoder=URLSafeBase64Encoder).decode()
     return f"{at}?{_WHICH}={session[_KEY][:8]}"  # the ciphertext starts with its nonce

@@ -73,10 +73,7 @@ def init(app: Flask, base_url: str) -> None:
 
 
 def referring_path() -> str:
-    """Return the Referer as a local path, or "" if it is absent or on another site.
-
-    BASE_URL is matched too, because a reverse proxy may forward the host without its port.
-    """
+    """Return a local path, if any. BASE_URL matches too, as a proxy may forward the host with no port."""
     referrer = request.referrer or ""
     site_prefixes = (f"{current_app.extensions['settings'].base_url}/", request.host_url)
     return next(

@@ -23,10 +23,7 @@ class _TemplateCache(FileSystemBytecodeCache):
 
 
 def init(app: Flask, home: Path) -> None:
-    """Use this release's folder in `home`, and delete those of other releases.
-
-    Only for the server: a command may run as root, and must not run code from a folder that the service can write.
-    """
+    """Only for the server: a command may run as root, and must not run code the service can write."""
     folder = home / FOLDER / f"{__version__}-{version('jinja2')}"
     with suppress(OSError):
         folder.mkdir(mode=0o700, parents=True, exist_ok=True)

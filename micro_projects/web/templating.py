@@ -57,10 +57,7 @@ def _escape_message(message: str) -> Markup:
 
 
 def sent_to(endpoint: str, **view_args: object) -> Mapping[str, str]:
-    """Return the submitted form data if this request is for `endpoint` with the view arguments `where`, else {}.
-
-    Templates use it to refill hand-written fields.
-    """
+    """Return the form data if it was sent to `endpoint` with `where`, to refill hand-written fields."""
     is_target = request.endpoint == endpoint and view_args.items() <= (request.view_args or {}).items()
     return request.form if is_target else {}
 

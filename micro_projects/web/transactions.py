@@ -52,9 +52,7 @@ def begin_write(*, shared: bool = False, once: str = "", seconds: float = LOCK_S
 
 
 def begin_create() -> AbstractContextManager[datetime]:
-    """Open a write transaction for a form that creates a record; the same data from the same session is written
-    once.
-    """
+    """Open a write transaction in which the same data from the same session is written only once."""
     return begin_write(once=WORDS)
 
 

@@ -14,10 +14,7 @@ def is_wechat() -> bool:
 
 
 def explain_download(response: Response) -> Response:
-    """Replace a download with instructions at the same URL, so that "Open in browser" fetches the file.
-
-    The answer to a form is left alone: it may hold codes that cannot be fetched again.
-    """
+    """Answer a download with instructions, but not a form's reply, whose codes cannot be refetched."""
     if (
         not is_wechat()
         or request.method != "GET"

@@ -53,9 +53,7 @@ class Promise:
 
 
 def record_promise(by: Actor, proposal: Proposal, given: Promise, now: datetime) -> WrittenPromise:
-    """Store and return a site owner's written consent or a maintenance commitment for the proposal's current
-    version, and publish it without signatures.
-    """
+    """Store a site consent or maintenance commitment, and publish it without signatures."""
     permit(by, "proposal.condition", proposal.place_id, proposal.path)
     require(condition_rules.can_record(proposal.state), condition_rules.CONDITIONS_FIXED)
     _require_complete_promise(given, now)
@@ -106,9 +104,7 @@ def record_not_applicable(
 
 
 def withdraw_promise(by: Actor, proposal: Proposal, row: WrittenPromise, reason: str, now: datetime) -> None:
-    """Revoke a proposal's site consent or maintenance commitment before the ballot is frozen, publish the reason
-    and notify the author.
-    """
+    """Revoke a consent or commitment before the ballot is frozen, and publish the reason."""
     permit(by, "proposal.withdraw_condition", proposal.place_id, proposal.path)
     require(condition_rules.can_record(proposal.state), condition_rules.CONDITIONS_FIXED)
     require(row.withdrawn_at is None, condition_rules.WITHDRAWN)

@@ -37,10 +37,7 @@ class RiskAssessment(Base):
 
 
 def _redact_risk_column(text: Any, assessment_id: Any) -> ColumnElement[str]:
-    """Build the redacted form of a risk text column.
-
-    Redactions apply across the proposal's assessments, since confirmations copy text.
-    """
+    """Redactions apply across the proposal's assessments, since confirmations copy text."""
     proposal_id = redacted_columns.select_by_id(RiskAssessment.proposal_id, assessment_id)
     return redacted_columns.redact_column(text, "proposal", proposal_id, "risk.assessed", "said")
 
@@ -178,9 +175,7 @@ _LAWFUL = (
 
 
 def _build_promise_condition(kind: str) -> str:
-    """Return trigger SQL that is true if a proposal's newest site consent or maintenance commitment (`kind`) is
-    unrevoked and covers its current version.
-    """
+    """The trigger SQL is true if the newest promise of `kind` is unrevoked and for the current text."""
     return (
         "EXISTS (SELECT 1 FROM written_promise w WHERE w.version = NEW.version AND w.withdrawn_at IS NULL "  # noqa: S608 # nosec B608 - ours
         f"AND w.id = (SELECT MAX(n.id) FROM written_promise n WHERE n.proposal_id = NEW.id AND n.kind = '{kind}'))"

@@ -52,9 +52,7 @@ def unmet(proposal: Proposal) -> list[str]:
 
 
 def risk_stands(proposal: Proposal) -> bool:
-    """Return whether the proposal's current text has a valid risk assessment, with a hearing if the risk is high
-    (P14).
-    """
+    """The current text needs a valid risk assessment, with a hearing if the risk is high (P14)."""
     return all(line.met for line in load_conditions([proposal])[proposal.id] if line.kind == "risk")
 
 
@@ -64,10 +62,7 @@ def freeze_by(cycle: Cycle) -> datetime | None:
 
 
 def find_deadline(cycle: Cycle, simplified: bool) -> datetime | None:
-    """Return when the conditions of one procedure's proposals are due, or None before its deliberation notice.
-
-    Simplified proposals can be decided as soon as that notice ends.
-    """
+    """Return None before the deliberation notice. Simplified proposals can be decided once it ends."""
     query = select(Notice).filter_by(cycle_id=cycle.id, kind="D2", simplified=simplified)
     notice = db.session.scalar(query.order_by(Notice.id.desc() if simplified else Notice.id).limit(1))
     if notice is None:
@@ -140,7 +135,5 @@ def maintainer(proposal_id: int) -> str:
 
 
 def interested(proposal: Proposal, person_id: int) -> bool:
-    """Return whether the person has a conflict of interest: they wrote or entered the proposal, or share an
-    author's household.
-    """
+    """Return whether the person wrote or entered the proposal, or shares an author's household."""
     return person_id in page_queries.find_interested_ids([proposal])[proposal.id]

@@ -66,9 +66,7 @@ def _list_awaiting_ballot() -> list[_AwaitingBallot]:
 
 
 def find_due_reminders(now: datetime) -> Iterator[Due]:
-    """Yield a scheduled job item for each proposal awaiting the ballot whose author is due a reminder about missing
-    signed documents. If both reminder days were missed, only the later counts.
-    """
+    """Authors are reminded of missing signed documents; of two missed days, only the later counts."""
     waiting = _list_awaiting_ballot()
     done_keys = queries.done_keys(JOB_NAME) if waiting else set()
     working_days = calendar()

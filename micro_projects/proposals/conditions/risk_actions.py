@@ -39,10 +39,7 @@ HEARING = N_(
 def assess_risk(
     by: Actor, proposal: Proposal, who: str, aspects: Iterable[Aspect], now: datetime
 ) -> RiskAssessment:
-    """Store, publish and return a risk assessment of the proposal's current version.
-
-    Raises `Refused` if an aspect is incomplete.
-    """
+    """Store and publish a risk assessment of the proposal's current version."""
     permit(by, "proposal.assess_risk", proposal.place_id, proposal.path)
     _require_can_assess(by, proposal)
     cleaned = [_clean_aspect(aspect) for aspect in aspects]

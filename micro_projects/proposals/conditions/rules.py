@@ -266,9 +266,7 @@ def state(known: ConditionRecord | None, version: int) -> str:
 
 
 def list_statuses(known: Mapping[str, ConditionRecord], version: int) -> list[ConditionStatus]:
-    """Return the status of a proposal's four ballot conditions (risk, legality, site consent, maintainer) for a
-    text version, given the newest record of each.
-    """
+    """Return the status of the four ballot conditions: risk, legality, site consent and maintainer."""
     return [ConditionStatus(kind, state(known.get(kind), version), known.get(kind)) for kind in CONDITIONS]
 
 

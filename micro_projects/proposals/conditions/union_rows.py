@@ -48,9 +48,7 @@ _DEFAULTS: dict[str, Any] = {
 
 
 def columns(proposal_id: Any, kind: Any, **given: Any) -> list[ColumnElement[Any]]:
-    """Return the labelled columns for one branch of the UNION that loads proposals' ballot conditions, with
-    defaults for those not `given`.
-    """
+    """Return the labelled columns of one UNION branch, with defaults for those not `given`."""
     all_columns = {"proposal_id": proposal_id, "kind": kind, **_DEFAULTS, **given}
     return [all_columns[name].label(name) for name in Row._fields]
 
@@ -61,9 +59,7 @@ def amount(column: Any) -> ColumnElement[int]:
 
 
 def risks(ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
-    """Build a query for each proposal's newest risk assessment, with its top score and the top score its version
-    ever had.
-    """
+    """Select each newest assessment, with its top score and the top score its version ever had."""
     newest = select(func.max(RiskAssessment.id)).where(RiskAssessment.proposal_id.in_(ids))
     worst = get_alias(RiskAspect, "worst")
     other = get_alias(RiskAssessment, "of that version")

@@ -61,9 +61,7 @@ def _select_names(ids: Sequence[int]) -> Select[int, str, str]:
 
 
 def derived() -> dict[type[Base], Select[*tuple[Any, ...]]]:
-    """Return, for each trigger-maintained table of proposal numbers and counts, a query that computes the rows it
-    should contain.
-    """
+    """Return, for each trigger-maintained table, a query for the rows that it should contain."""
     submitted = select(SubjectRow.cycle_id).join(Proposal, Proposal.id == SubjectRow.id)
     submitted = submitted.where(Proposal.number.is_not(None), SubjectRow.cycle_id.is_not(None))
     by_state = submitted.group_by(SubjectRow.cycle_id, Proposal.state)

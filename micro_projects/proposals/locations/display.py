@@ -21,10 +21,7 @@ class Row(NamedTuple):
 
 
 class MapDisplay(NamedTuple):
-    """Data for the `build_map_display` macro in _parts/place_map.html.
-
-    `parts` are (grid name, rows), with unplaced rows last.
-    """
+    """Data for _parts/place_map.html; `parts` are (grid name, rows), with unplaced rows last."""
 
     map: Edition
     dots: list[Dot]
@@ -32,9 +29,7 @@ class MapDisplay(NamedTuple):
 
 
 def build_map_display(rows: Sequence[Row], points: Mapping[str, Point]) -> MapDisplay | None:
-    """Return the map with numbered markers and per-grid lists for the proposals in `rows`, or None if none has a
-    position in `points`.
-    """
+    """Return None if none of the proposals in `rows` has a position in `points`."""
     placed = [(row, points[row.code]) for row in rows if row.code in points]
     if not placed:
         return None

@@ -15,10 +15,7 @@ from micro_projects.proposals.locations.rules import STATES
 
 
 class ProposalPoint(Base):
-    """A map position of a proposal; the newest counts.
-
-    With neither point nor grid, it removes the proposal from the map.
-    """
+    """The newest position counts. With neither point nor grid, it removes the proposal from the map."""
 
     __tablename__ = "proposal_point"
     __table_args__ = (

@@ -16,10 +16,7 @@ from micro_projects.proposals.locations.models import ProposalPoint
 
 
 class Point(NamedTuple):
-    """A proposal's position on its community's current map.
-
-    `lon` and `lat` are None if only the grid is known; `grid` may be empty.
-    """
+    """`lon` and `lat` are None if only the grid is known; `grid` may be empty."""
 
     code: str
     map_id: int
@@ -70,10 +67,7 @@ def _select_by_codes(codes: Sequence[str]) -> Located:
 
 
 def _select_latest_points() -> Located:
-    """Build the base query for each proposal's newest map position.
-
-    Selects proposal code, current map id, longitude, latitude, grid code and the id of the map it was set on.
-    """
+    """Select (proposal code, current map id, longitude, latitude, grid code, original map id)."""
     last = (
         select(func.max(ProposalPoint.id))
         .where(ProposalPoint.proposal_id == SubjectRow.id)

@@ -40,10 +40,7 @@ class Location(NamedTuple):
 
 
 def find_timing_refusal(state: str, author: bool) -> Refusal | None:
-    """Return the reason a proposal's map position cannot be set in `state`, or None if it can.
-
-    `author` is false for a community worker.
-    """
+    """Return why the position cannot be set in `state`, or None; `author` is false for a worker."""
     if state not in STATES:
         return TOO_LATE
     return AUTHOR_TOO_LATE if author and state not in BY_AUTHOR else None

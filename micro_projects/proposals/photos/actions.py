@@ -55,10 +55,7 @@ def publish_photos(proposal: Proposal) -> None:
 
 
 def copies(by: Actor, proposal: Proposal) -> list[tuple[StoredUpload, str]]:
-    """Return (prepared copy, alt text) of a proposal's photos for carrying it over.
-
-    Slow: call before taking the write lock.
-    """
+    """Return (prepared copy, alt text) pairs. This is slow, so call it before taking the write lock."""
     permit(by, "proposal.carry", proposal.place_id, proposal.path)
     require_author(by, proposal)
     prepared_copies = []

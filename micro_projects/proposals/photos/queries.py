@@ -25,9 +25,7 @@ def list_photos(proposal_id: int) -> Sequence[tuple[int, File]]:
 
 
 def is_authors(by: Actor, file: File) -> bool | None:
-    """Return whether the actor wrote the proposal that this photo belongs to; None if the file is not a proposal
-    photo.
-    """
+    """Return whether the actor wrote the photo's proposal; None if it is not a proposal photo."""
     conditions = (ProposalPhoto.proposal_id == Proposal.id, ProposalPhoto.file_id == file.id)
     return db.session.scalar(select(Proposal.author_id == by.person_id).where(*conditions))
 

@@ -27,10 +27,7 @@ PASSED_OVER = N_(
 
 
 def admit_proposal(by: Actor, proposal: Proposal, cycle: Cycle, now: datetime) -> None:
-    """Move a pooled proposal into a batch with its support, comments and photos.
-
-    If the batch's cost cap or limit per resident excludes it, it stays in the pool and its author is notified.
-    """
+    """A proposal that the batch's cost cap or per-resident limit excludes stays in the pool."""
     permit(by, "proposal.admit", proposal.place_id, proposal.path)
     MACHINE.target(proposal.state, "admit")
     author = [proposal.author_id]

@@ -349,10 +349,7 @@ def carry(
 
 
 def validate_text(proposal: Proposal, words: Text) -> Text:
-    """Validate and return the normalised text for a proposal's new version.
-
-    Raises `Refused` if it is incomplete, over the cost cap or lacks a required survey.
-    """
+    """Return the normalised text, which must be complete, within the cap and have any needed survey."""
     words = words.clean()
     require(not hidden_text.is_masked(words), hidden_text.PLACEHOLDER_LEFT)
     emptied = set(rules.list_open_fields(words)) - set(rules.list_open_fields(proposal))
@@ -376,10 +373,7 @@ def require_no_contact(words: Text) -> None:
 def add_version(
     proposal: Proposal, words: Text, made_by: int, now: datetime, *, is_change: bool = True
 ) -> ProposalVersion:
-    """Store and return the proposal's next text version, reindex it, and tell its supporters of a change.
-
-    Raises `Refused` if it contains a personal number.
-    """
+    """Store the next version, reindex it and tell supporters. Personal numbers are refused."""
     require_no_contact(words)
     if is_change:
         notifications.tell_supporters(proposal, notifications.CHANGED, now)
@@ -423,10 +417,7 @@ def _unmask_unchanged(proposal: Proposal, words: Text) -> Text:
 
 
 def _resolve_author_id(by: Actor, cycle: Cycle, entry: RollEntry | None) -> int:
-    """Return the author's person id: the actor or the resident of `entry`.
-
-    Raises `Refused` unless they are on the roll.
-    """
+    """The author is the actor or the resident of `entry`, and must be on the roll."""
     if entry is None:
         require(by.roll_entry(cycle.place_id) is not None, rules.NOT_LISTED)
         return by.id

@@ -23,9 +23,7 @@ def newest(column: Any) -> ScalarSelect[Any]:
 
 
 def objected() -> ScalarSelect[Any]:
-    """Build a subquery for the objections to the deliberation notice (D2) that blocked a `Proposal` when it was
-    deferred, as space-separated ``id:code`` pairs, or NULL.
-    """
+    """Select the D2 objections that blocked it at deferral, as space-separated `id:code`, or NULL."""
     pair = cast(Objection.id, Text).concat(inline_literal(":")).concat(Objection.code)
     holds_query = holds.select_at(Proposal.id, inline_literal("D2"), newest(AuditEntry.at))
     return (
@@ -40,9 +38,7 @@ def codes(objections: str) -> list[str]:
 
 
 def select_notice_released() -> ScalarSelect[Any]:
-    """Build a subquery for whether the deliberation notice (D2) had ended for a `Proposal` by the time it was
-    deferred. A notice older than the last council vote does not count.
-    """
+    """Select whether D2 had ended by the deferral; one before the last council vote does not count."""
     voted_since = exists().where(
         AuditEntry.subject_id == Proposal.id,
         AuditEntry.act == inline_literal("proposal.advance"),

@@ -407,10 +407,7 @@ def _filter_still_deferred(proposals: Sequence[Proposal]) -> list[Proposal]:
 
 
 def _demand_new_versions(proposals: Sequence[Proposal], notice: Notice, by: Actor, now: datetime) -> None:
-    """Record that these proposals need a new text version, and notify their authors.
-
-    One already on the ballot cannot comply and is disqualified.
-    """
+    """One already on the ballot cannot comply with the demand, and is disqualified."""
     at = bulk.encode_instant(now)
     owing = _filter_by_state(proposals, *rules.MAY_OWE, *rules.MAY_BE_APPROVED)
     rows = [(proposal.id, notice.id, notice.kind, proposal.version, at) for proposal in owing]
@@ -438,10 +435,7 @@ def _notify_authors(proposals: Sequence[Proposal], msgid: str, now: datetime) ->
 
 
 def settle_rerun(by: Actor, proposal: Proposal, now: datetime) -> None:
-    """Mark the demands of upheld objections for a new proposal text as met by the current version.
-
-    Posts a supplementary notice if one was against the notice of proposals (D1).
-    """
+    """Mark demands for a new text as met, posting a supplement if one arose from notice D1."""
     owed = [rerun for rerun in queries.pending_reruns(proposal.id) if rerun.version < proposal.version]
     if not owed:
         return

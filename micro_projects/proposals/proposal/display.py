@@ -161,9 +161,7 @@ def get_state_label(proposal: Any, life: Sequence[dict[str, Any]]) -> str:
 
 
 def _reword_for_decider(text: str, timeline: Sequence[dict[str, Any]]) -> str:
-    """Return a proposal's status `text`, reworded if its timeline `timeline` shows that the council or sub-district
-    decided instead of a residents' vote.
-    """
+    """Reword the status if the council or sub-district decided instead of a residents' vote."""
     deciding = [row["act"] for row in timeline if row.get("act", "").startswith(DECIDING)]
     if text in BY_OFFICE and deciding and deciding[-1].endswith(OFFICE):
         return BY_OFFICE[text]
@@ -171,9 +169,7 @@ def _reword_for_decider(text: str, timeline: Sequence[dict[str, Any]]) -> str:
 
 
 def find_status_entry(life: Sequence[dict[str, Any]]) -> dict[str, Any]:
-    """Return the first entry of a proposal's timeline `build_timeline` that carries a current status under the key
-    ``now``, or an empty dict.
-    """
+    """Return the first timeline entry with a status under the key `now`, or an empty dict."""
     return next((row for row in life if "now" in row), {})
 
 
@@ -238,9 +234,7 @@ def list_available_actions(
 
 
 def _may_appeal(details: ProposalPage, now: datetime) -> bool:
-    """Return whether an appeal against a proposal's screening is still possible: until the first notice of
-    proposals (D1) ends, including outage extensions.
-    """
+    """Screening can be appealed until the first D1 notice ends, including outage extensions."""
     return details.d1_ends is None or now < details.d1_ends or is_appeal_extended(details, now)
 
 
@@ -294,9 +288,7 @@ def deadline(sheet: ProposalPage) -> datetime | None:
 
 
 def _compute_deadline(details: ProposalPage, start: datetime, days: int) -> datetime:
-    """Return a proposal's deadline, `days` working days after `start`, or its extension after an outage if that is
-    later.
-    """
+    """Count `days` working days after `start`, or use the extension after an outage if it is later."""
     until = add_working_days(start, days, place_queries.edition(str(details.calendar or 0)))
     return max(until, outage_extensions.until_in(details.extended)) if details.extended else until
 
@@ -332,10 +324,7 @@ def describe_provisional(proposal: Proposal, life: Sequence[dict[str, Any]]) -> 
 def first_sentence(
     sheet: ProposalPage, until: datetime | None, now: datetime, life: Sequence[dict[str, Any]] = ()
 ) -> str:
-    """Return the translated status sentence for the top of a proposal's page.
-
-    A status in `build_timeline` from another package takes precedence.
-    """
+    """Return the status sentence for the top of the page; another package's status takes precedence."""
     default_text = ANSWERS_NOW[sheet.proposal.state]
     if (status_entry := find_status_entry(life)) and status_entry["now"] != _(default_text):
         return str(status_entry["now"])

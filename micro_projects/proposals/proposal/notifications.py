@@ -144,10 +144,7 @@ def tell_supporters(proposal: Proposal, msgid: str, now: datetime) -> None:
 
 
 def pass_on(proposals: Sequence[Proposal], msgid: str, now: datetime, **facts: object) -> None:
-    """Ask community workers to relay `msgid` to those authors whom notifications cannot reach.
-
-    All proposals must be of one community.
-    """
+    """Ask workers to relay `msgid` to unreachable authors. All proposals must be of one community."""
     authors = [proposal.author_id for proposal in proposals]
     if authors and (entries := offline_residents.unreached(authors, proposals[0].place_id)):
         place = db.session.get_one(Place, proposals[0].place_id)

@@ -422,10 +422,7 @@ def decided_by_office(ids: Sequence[int]) -> set[int]:
 
 
 def two_versions(proposal_id: int, number: int) -> tuple[ProposalVersion, ProposalVersion | None]:
-    """Return a proposal's version `number` and its predecessor, or None for that.
-
-    Raises `Refused` (404) if it is missing.
-    """
+    """Return version `number` and its predecessor, which may be None."""
     query = select(ProposalVersion).where(
         ProposalVersion.proposal_id == proposal_id, ProposalVersion.number.in_((number, number - 1))
     )

@@ -211,10 +211,7 @@ def entry(code: str, place_id: int) -> RollEntry:
 
 
 def entry_typed(typed: str, place_id: int, by: Actor | None = None) -> RollEntry:
-    """Return the roll entry matching a typed roll code, national ID or phone number, or a name typed by staff.
-
-    Raises `Refused` if there is none.
-    """
+    """Match a roll code, national ID or phone number, or a name if staff typed it."""
     if found := search.by_number(place_id, typed):
         return found
     return entry(directory.resolve_roll_code(by, place_id, typed) if by else typed, place_id)
@@ -356,9 +353,7 @@ def may_yet_be_carried(proposal: Proposal, now: datetime) -> bool:
 
 
 def carry_until(place_id: Any, year: Any, batch: Any = 1) -> ScalarSelect[datetime | None]:
-    """Build a subquery for the end of the proposal period of a community's first cycle after this batch; NULL until one
-    opens.
-    """
+    """Select the end of proposing in the community's next cycle; NULL until one opens."""
     later_cycle = get_alias(Cycle, "carry")
     subject = get_alias(SubjectRow, "carry")
     phase = get_alias(Phase, "carry")

@@ -52,10 +52,7 @@ def redact_version_and_reason(
 
 
 def list_redacted_strings(versions: Sequence[ProposalVersion]) -> list[Collection[str]]:
-    """Return, for each proposal version, the strings by its author that were redacted from public notices.
-
-    Runs no query if the community has no redactions.
-    """
+    """Return each version's author's redacted strings; this runs no query if there are no redactions."""
     ids = [version.proposal_id for version in versions if version.any_withheld]
     proposals = queries.by_ids(ids) if ids else ()
     places = {
@@ -66,9 +63,7 @@ def list_redacted_strings(versions: Sequence[ProposalVersion]) -> list[Collectio
 
 
 def redact_text(text: Text, gone: Collection[str]) -> Text:
-    """Return the proposal text with each free-text field whose value is in `gone` (redacted strings) replaced by a
-    "withheld" placeholder.
-    """
+    """Replace each free-text field whose value is in `gone` with the placeholder for withheld text."""
     replacements: dict[str, Any] = {name: WITHHELD for name in OWN_WORDS if getattr(text, name) in gone}
     return replace(text, **replacements) if replacements else text
 
@@ -94,9 +89,7 @@ def withheld_words(place_id: int, states: Sequence[str] = IN_FORCE) -> dict[int,
 def _iter_field_references(
     facts: Mapping[str, Any], part: Mapping[str, str]
 ) -> Iterator[tuple[str, int, str]]:
-    """Yield (proposal code, version number, field name) for each field in a public notice's JSON facts that refers
-    to the redacted text `part`.
-    """
+    """Yield (proposal code, version number, field name) for each reference to the redacted `part`."""
     for proposal_facts in [{**facts, "text": facts}] if "wish" in facts else facts.get("proposals", ()):
         fields = {**proposal_facts.get("text", {}), "reason": proposal_facts.get("reason")}
         for name in (*OWN_WORDS, "reason"):
@@ -105,10 +98,7 @@ def _iter_field_references(
 
 
 def _load_field_texts(references: Sequence[tuple[str, int, str]]) -> list[tuple[int, str]]:
-    """Look up each (proposal code, version number, field name) and return its (author id, text).
-
-    The field ``reason`` is the screening reason.
-    """
+    """Return (author id, text) per (code, version, field); the field `reason` is the screening reason."""
     if not references:
         return []
     row_key = cast(ProposalVersion.proposal_id, String) + " " + cast(ProposalVersion.number, String)
@@ -129,9 +119,7 @@ def _load_field_texts(references: Sequence[tuple[str, int, str]]) -> list[tuple[
 
 
 def _infer_redacted_texts(notice: Notice) -> list[tuple[int, str]]:
-    """Return the (author id, text) pairs of proposal text redacted from a public notice whose facts were destroyed.
-    They are inferred from the byte sizes of its stored texts and those that remain.
-    """
+    """The facts were destroyed, so infer (author id, text) from byte sizes and the remaining texts."""
     sizes, surviving = redaction_queries.load_user_texts(notice.log_id, notice.log_index)
     texts = _list_published_versions(notice)
     screened = [version.proposal_id for _, version in texts] if notice.kind == "D1" else []
@@ -150,10 +138,7 @@ def _infer_redacted_texts(notice: Notice) -> list[tuple[int, str]]:
 
 
 def _list_published_versions(notice: Notice) -> list[tuple[int, ProposalVersion]]:
-    """Return (author id, proposal version) for each text that a public notice printed.
-
-    The first notice of proposals (D1) includes those rejected at screening.
-    """
+    """Return (author id, version) for each printed text; the first D1 includes rejected ones."""
     listed = select(SubjectRow).join(NoticeSubject, NoticeSubject.subject_id == SubjectRow.id)
     subjects = db.session.scalars(listed.where(NoticeSubject.notice_id == notice.id)).all()
     if any(subject.kind == "round" for subject in subjects):  # a result prints titles alone

@@ -262,10 +262,7 @@ def unfinished(
     result: bool = False,
     void: bool = False,
 ) -> bool:
-    """Return whether proposals in these states stop their cycle from ending (C3).
-
-    Once voting is finished, those that never reached the ballot do not count: they lapse with the cycle.
-    """
+    """After voting, those that never reached the ballot do not count: they lapse with the cycle (C3)."""
     present_states = set(states)
     if not disclosed or not appeals_closed or appeal_open or present_states & set(UNFINISHED):
         return True

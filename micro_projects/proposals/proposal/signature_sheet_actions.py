@@ -19,10 +19,7 @@ from micro_projects.web.access import permit
 
 
 def second_sheet(by: Actor, proposal: Proposal, entries: Sequence[RollEntry], now: datetime) -> None:
-    """Record a second for each resident on a signature sheet.
-
-    Raises `Refused`, saving nothing, if any may not second.
-    """
+    """Record a second for each resident on the sheet, or none at all if any may not second."""
     permit(by, "proposal.second", proposal.place_id, proposal.path)
     require(is_worker(by, proposal.path), rules.NOT_AUTHOR)
     cycle = queries.cycle_of(proposal)

@@ -70,9 +70,7 @@ def transition_proposal(proposal: Proposal, act: str, *, by: Actor, at: datetime
 
 
 def who_decides(proposal: Proposal, now: datetime) -> dict[str, Any]:
-    """Return ``{"by_office": True}`` if the sub-district is deciding this proposal in the council's place, else an
-    empty dict.
-    """
+    """Return `by_office` as True if the sub-district decides in the council's place, else no keys."""
     return {"by_office": True} if proposal_hookspecs.check_decided_by_office(proposal.id, now) else {}
 
 
@@ -100,9 +98,7 @@ def transition_all(proposals: Sequence[Proposal], act: str, *, by: Actor, at: da
 def transition_each(
     proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime, **facts: Any
 ) -> None:
-    """Apply state transition `act` to proposals that may be in different states, batching their log entries and
-    notifications.
-    """
+    """The proposals may be in different states; their log entries and notifications are batched."""
     if not proposals:
         return
     by_state: dict[str, list[Proposal]] = {}
@@ -118,9 +114,7 @@ def transition_each(
 
 
 def disclose_not_voted_again(proposals: Sequence[Proposal], at: datetime, *, excluded: bool = False) -> None:
-    """Log publicly that proposals get no new vote after a void round, because their text cannot be approved or they
-    are `excluded`.
-    """
+    """After a void round, publish which proposals get no new vote, being unapprovable or `excluded`."""
     with (
         batch_log_writes(),
         batch_notifications(),
@@ -151,10 +145,7 @@ def is_worker(by: Actor, path: str) -> bool:
 
 
 def require_author(by: Actor, proposal: Proposal) -> int | None:
-    """Raise `Refused` (403) unless the actor is the author or a local worker.
-
-    Return the author's id for a worker, else None.
-    """
+    """Allow the author or a local worker; return the author's id for a worker, else None."""
     if authorship.is_author(by, proposal):
         return None
     require(is_worker(by, proposal.path), rules.NOT_AUTHOR)
@@ -162,9 +153,7 @@ def require_author(by: Actor, proposal: Proposal) -> int | None:
 
 
 def require_no_interest(by: Actor, proposal: Proposal) -> None:
-    """Raise `Refused` (403) if the actor has a conflict of interest: author, co-author, their household or the
-    entering worker.
-    """
+    """Refuse the author, a co-author, their households and the worker who entered the proposal."""
     require(not interested(proposal, by.id), rules.OWN_INTEREST)
 
 

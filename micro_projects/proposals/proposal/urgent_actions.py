@@ -111,9 +111,7 @@ def _list_worker_ids(proposal: Proposal, now: datetime) -> list[int]:
 
 
 def may_be_ratified(proposal: Proposal, now: datetime) -> bool:
-    """Return whether an urgent order's notice has ended with no open objection, even if it could not be released
-    for lack of money.
-    """
+    """The notice must have ended with no open objection, even if lack of money kept it unreleased."""
     notice, listed = require_found(log_queries.newest(proposal.id, "E8"), rules.NO_PROPOSAL)
     past_gate = (notice.gate_unconfirmed_at or now) <= now
     has_ended = listed.released_at is not None or (past_gate and not gains_days(notice, now))

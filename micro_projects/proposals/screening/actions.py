@@ -64,10 +64,7 @@ def screen(
     kind: str = "",
     estimate: Money | None = None,
 ) -> None:
-    """Record the screening decision and notify the author (P4).
-
-    The district may decide only once the officer is overdue.
-    """
+    """Record the decision (P4). The district may decide only once the officer is overdue."""
     permit(by, "proposal.screen", proposal.place_id, proposal.path)
     require(proposal.state == "seconded", WRONG_STATE)
     cycle = queries.cycle_of(proposal)
@@ -96,9 +93,7 @@ def screen(
 
 
 def require_turn(by: Actor, proposal: Proposal, until: datetime, now: datetime) -> None:
-    """Raise `Refused` (403) unless the actor may decide on the proposal yet: the sub-district officer always, the
-    district only after the deadline `until`.
-    """
+    """The sub-district officer may always decide, and the district only after `until`."""
     require(by.holds(rules.get_deciding_roles(until, now), proposal.path), rules.NOT_YET_OVERDUE, until=until)
 
 
@@ -125,10 +120,7 @@ def appeal(by: Actor, proposal: Proposal, words: str, now: datetime) -> None:
 
 
 def appeal_decided(proposal_id: int, carried: bool, by: Actor, now: datetime) -> None:
-    """Record the decision on a screening appeal (P4).
-
-    If `carried`, readmit the proposal and supplement any D1 notice.
-    """
+    """If the appeal is `carried`, readmit the proposal and supplement any D1 notice (P4)."""
     proposal = queries.by_id(proposal_id)
     row = queries.appeal(proposal_id)
     require(row is not None and row.decided_at is None, WRONG_STATE)

@@ -41,9 +41,7 @@ def find_due_reminders(now: datetime) -> Iterator[Due]:
 
 
 def late(now: datetime) -> Iterator[Due]:
-    """Yield a job item for each overdue screening appeal: once for the council, and once more if it passes to the
-    sub-district.
-    """
+    """Yield each overdue appeal once for the council, and again if it passes to the sub-district."""
     waiting = due_queries.appeals()
     done_keys = queries.done_keys(OVERDUE) if waiting else set()
     passed_on = due_queries.get_office_appeal_deadlines([appeal.id for appeal in waiting])

@@ -85,10 +85,7 @@ class Ruling:
 
 
 def decide(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Decision:
-    """Approve a selected proposal or refuse it on a legal ground, and return the decision (P14).
-
-    The district may act only once the officer is overdue.
-    """
+    """Approve, or refuse on a legal ground (P14). The district may act once the officer is overdue."""
     permit(by, "proposal.decide", proposal.place_id, proposal.path)
     require(proposal.state == "selected", WRONG_STATE)
     require(notice_queries.was_notice_posted(proposal.id, "D3"), NO_NOTICE)
@@ -126,10 +123,7 @@ def decide(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Deci
 
 
 def record_referral_vote(proposal_id: int, carried: bool, by: Actor, now: datetime) -> None:
-    """Record the council's vote on referring a refusal to the district (P14).
-
-    If not `carried`, the refusal becomes final at its deadline.
-    """
+    """If the referral is not `carried`, the refusal becomes final at its deadline (P14)."""
     proposal = queries.by_id(proposal_id)
     by_office = who_decides(proposal, now)
     if carried:
@@ -198,9 +192,7 @@ def decide_finally(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime)
 
 
 def refusal_stands(by: Actor, proposal: Proposal, now: datetime) -> None:
-    """Make a refusal final once its referral deadline has passed, or first extend that deadline after an outage
-    (P14).
-    """
+    """Make a refusal final after its referral deadline, or first extend that after an outage (P14)."""
     permit(by, "proposal.lapse", proposal.place_id, proposal.path)
     until = get_referral_deadline(proposal)
     require(proposal.state == "refused" and now >= until, rules.NOT_YET_OVERDUE, until=until)
@@ -221,9 +213,7 @@ def refusal_stands(by: Actor, proposal: Proposal, now: datetime) -> None:
 
 
 def hashes(proposal: Proposal) -> list[bytes | None]:
-    """Return the hashes of a proposal's text that must match for approval: current version, deliberation notice
-    (D2), result notice (D3) and the ballot if any. A missing notice gives None.
-    """
+    """Return the hashes that must match: current text, D2, D3 and any ballot; None for no notice."""
     chain = [
         queries.text_hash(proposal.id, proposal.version),
         queries.hash_in_notice(proposal.id, "D2"),
@@ -236,9 +226,7 @@ def hashes(proposal: Proposal) -> list[bytes | None]:
 
 
 def _require_not_held(proposal: Proposal) -> None:
-    """Raise `Refused` while an objection to the proposal's first (D1) or deliberation (D2) notice is open, or
-    its meeting is disputed; upholding either after approval would have no effect.
-    """
+    """An open D1 or D2 objection or a disputed meeting blocks, as upholding it later would do nothing."""
     open_count = log_queries.open_objections(proposal.id, "D1") + log_queries.open_objections(
         proposal.id, "D2"
     )
@@ -248,9 +236,7 @@ def _require_not_held(proposal: Proposal) -> None:
 
 
 def _require_valid_ruling(by: Actor, proposal: Proposal, ruling: Ruling) -> None:
-    """Raise `Refused` unless the ruling is complete, the actor is impartial, the text is unchanged and approval
-    conditions hold.
-    """
+    """It must be complete and impartial, with the text unchanged and the approval conditions met."""
     require_no_interest(by, proposal)
     require(ruling.meeting_number.strip() or sole_community.get().standalone, rules.MEETING_NEEDED)
     require(ruling.approved or ruling.ground in LEGAL_GROUNDS, rules.GROUND_NEEDED)

@@ -35,10 +35,7 @@ def rows_of(proposal_id: int, place_id: int, title: str, problem: str) -> list[d
 
 
 def index_all() -> int:
-    """Rebuild the similarity index for every proposal and return their number.
-
-    Needed for data older than the index.
-    """
+    """Rebuild the index and return the number of proposals; data older than the index needs this."""
     query = select(Proposal, ProposalVersion).join(
         ProposalVersion,
         (ProposalVersion.proposal_id == Proposal.id) & (ProposalVersion.number == Proposal.version),

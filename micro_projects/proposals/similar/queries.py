@@ -57,10 +57,7 @@ def _build_term_selector(place_id: int) -> Having:
 
 
 def frequencies(having: Having, terms: Sequence[str]) -> dict[str, int]:
-    """Return how many indexed texts contain each search term, capped at `RARE`.
-
-    `having` builds the query for the texts that contain a term.
-    """
+    """Count the texts per term, capped at `RARE`; `having` builds the query for a term's texts."""
     if not terms:
         return {}
     counts = []
@@ -71,10 +68,7 @@ def frequencies(having: Having, terms: Sequence[str]) -> dict[str, int]:
 
 
 def candidates(having: Having, terms: Sequence[str]) -> list[int]:
-    """Return the ids of the indexed texts that contain the most search `terms`, newest first on ties.
-
-    `having` builds the query for the texts that contain a term.
-    """
+    """Rank texts by terms matched, then newest first; `having` builds the query for a term's texts."""
     if not terms:
         return []
     shared = []
@@ -114,9 +108,7 @@ def _load_candidates(ids: Collection[int]) -> list[tuple[Similar, str]]:
 
 
 def versions(found: Collection[Similar], entry_id: int = 0) -> dict[str, int]:
-    """Return the current version number by proposal code, omitting proposals the resident of `entry_id` has
-    seconded.
-    """
+    """Return current version numbers by code, omitting proposals that `entry_id` has seconded."""
     codes = {proposal.id: proposal.code for proposal in found}
     query = select(Proposal.id, Proposal.version).where(Proposal.id.in_(codes), ~seconded_by(entry_id))
     return {codes[key]: version for key, version in db.session.execute(query)} if codes else {}

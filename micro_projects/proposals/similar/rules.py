@@ -92,9 +92,7 @@ class Text(NamedTuple):
 def most_alike(
     mine: Mapping[str, float], others: Iterable[Text], common: Iterable[str] = (), most: int = SHOWN
 ) -> list[int]:
-    """Return the keys of up to `most` proposal texts similar enough to the weighted search terms `mine`, best first
-    and newest first on ties.
-    """
+    """Return up to `most` keys close enough to the weighted terms `mine`, best first, then newest."""
     return [key for score, key in ranked(mine, list(others), frozenset(common)) if score >= LEAST][:most]
 
 

@@ -24,10 +24,7 @@ from micro_projects.web.access import permit
 
 
 def correct(by: Actor, proposal: Proposal, words: Text, now: datetime) -> None:
-    """Store a corrected text as a new version.
-
-    Once seconded, only small typo fixes are allowed, counted cumulatively.
-    """
+    """Once a proposal is seconded, only small typo fixes are allowed, counted cumulatively."""
     permit(by, "proposal.correct", proposal.place_id, proposal.path)
     behalf = require_author(by, proposal)
     require(proposal.state in rules.STATES, rules.TOO_LATE)

@@ -31,9 +31,7 @@ def remind(by: Actor, proposal: Proposal, now: datetime) -> None:
 
 
 def expire(by: Actor, proposal: Proposal, now: datetime) -> None:
-    """End a proposal whose demanded new version is overdue (invariant 14), or first extend the deadline after an
-    outage.
-    """
+    """End a proposal whose new version is overdue (invariant 14), or first extend after an outage."""
     permit(by, "proposal.expire", proposal.place_id, proposal.path)
     owed = queries.pending_reruns(proposal.id)
     require(owed and proposal.state in STATES and queries.rerun_until(owed[-1]) <= now, NOT_OWED)

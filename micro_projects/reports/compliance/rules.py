@@ -187,10 +187,7 @@ def check_delivery(
     project_url: str,
     now: datetime,
 ) -> Cell:
-    """Check a project's own notices, given by kind.
-
-    `required` has the kinds that must exist by now, each with the time of any step that had to wait for it.
-    """
+    """`required` has the kinds that must exist by now, each with the time of any step that waited."""
     parts = []
     for kind, published in notices.items():
         name = KINDS[kind].name

@@ -25,10 +25,7 @@ from micro_projects.web.formatting import ZONE
 def open_audit(
     by: Actor, place: Place, title: str, questions: str, since: date, until: date, ends: date, now: datetime
 ) -> Audit:
-    """Open and return an audit of the days `since` to `until`, running until `ends`.
-
-    Its scope and term are published and the audited staff notified.
-    """
+    """Open an audit of the days `since` to `until`, running until `ends`, and publish its scope."""
     permit(by, "audit.open", place.id, place.path)
     require_independent(by, place.path)
     today = now.astimezone(ZONE).date()
@@ -65,15 +62,11 @@ def open_audit(
 
 
 def secret_of(code: str) -> bytes:
-    """Return the audit's sampling secret.
-
-    It is derived from the code so that the preview and the real transaction agree.
-    """
+    """The sampling secret derives from the code, so that the preview and the real transaction agree."""
     return vault().index("audit", code)
 
 
 def extend(by: Actor, audit: Audit, ends: date, now: datetime) -> None:
-    """Extend a running audit to the later day `ends` and publish the change."""
     permit(by, "audit.extend", audit.place_id, audit.path)
     require_independent(by, audit.path)
     require(audit.state in queries.RUNNING, rules.NOT_RUNNING)
@@ -86,10 +79,7 @@ def extend(by: Actor, audit: Audit, ends: date, now: datetime) -> None:
 
 
 def send_draft_for_comment(by: Actor, audit: Audit, draft: str, now: datetime) -> None:
-    """Send the draft report to the audited staff for comment.
-
-    Raises `Refused` if a sampled item has no working paper.
-    """
+    """Every sampled item needs a working paper before the audited staff get the draft."""
     permit(by, "audit.hear", audit.place_id, audit.path)
     require_independent(by, audit.path)
     require(draft.strip(), rules.SAYS_NOTHING)
@@ -103,7 +93,6 @@ def send_draft_for_comment(by: Actor, audit: Audit, draft: str, now: datetime) -
 
 
 def resume(by: Actor, audit: Audit, now: datetime) -> None:
-    """Withdraw the draft report to continue auditing, and notify the audited staff."""
     permit(by, "audit.resume", audit.place_id, audit.path)
     require_independent(by, audit.path)
     audit_trail.apply_transition(audit, AUDIT, "resume", by=by, at=now)
@@ -111,10 +100,7 @@ def resume(by: Actor, audit: Audit, now: datetime) -> None:
 
 
 def respond(by: Actor, audit: Audit, text: str, now: datetime) -> None:
-    """Record an audited staff member's response to the draft report and notify the auditors.
-
-    Raises `Refused` outside the hearing period.
-    """
+    """Record an audited staff member's response to the draft, within the hearing period."""
     office = require_found(queries.find_auditee_role(by, audit), NOT_ALLOWED)
     permit(by, "audit.respond", office.place_id, office.path)
     require(audit.state == "hearing", rules.NO_DRAFT)
@@ -129,10 +115,7 @@ def respond(by: Actor, audit: Audit, text: str, now: datetime) -> None:
 
 
 def report(by: Actor, audit: Audit, text: str, now: datetime) -> None:
-    """Publish the final report with its samples, findings, responses and unmasking count.
-
-    Raises `Refused` while the hearing period runs, unless the audit covers one community and has a response.
-    """
+    """Publish the report after the hearing period, or earlier once a sole community has responded."""
     permit(by, "audit.report", audit.place_id, audit.path)
     require_independent(by, audit.path)
     require(text.strip(), rules.SAYS_NOTHING)
@@ -150,18 +133,14 @@ def report(by: Actor, audit: Audit, text: str, now: datetime) -> None:
 
 
 def _require_hearing_over(audit: Audit, refusal: Refusal, now: datetime) -> None:
-    """Raise `Refused` with `refusal` unless the period for commenting on the audit's draft report is over, counting
-    outage days that the scheduler has yet to add.
-    """
+    """The comment period includes outage days that the scheduler has yet to add."""
     require(rules.is_hearing_complete(0, audit.hear_until, now), refusal, until=audit.hear_until)
     new_end = _find_extended_deadline(audit, now)
     require(new_end is None, refusal, until=new_end)
 
 
 def _find_extended_deadline(audit: Audit, now: datetime) -> datetime | None:
-    """Return the deadline for commenting on the audit's draft report, extended for system outages; None if no
-    extension is owed.
-    """
+    """Return the comment deadline extended for outages, or None if no extension is owed."""
     since = audit.state_since
     return outage_deadlines.later_end(since, place_queries.due_after(since, rules.HEARING_DAYS), now)
 

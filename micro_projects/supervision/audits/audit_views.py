@@ -40,7 +40,6 @@ from micro_projects.web.preview import publish
 @bp.get("/audits")
 @allow("audits.read")
 def audits() -> str:
-    """Show the public list of audits."""
     rows = queries.listed("", paging.after_id(), paging.SIZE + 1)
     page = paging.page(rows, lambda row: row.audit.id)
     return render_template(
@@ -56,12 +55,10 @@ def audits() -> str:
 @bp.get("/audits/new")
 @allow("audit.open")
 def new() -> ResponseReturnValue:
-    """Show the form for opening an audit."""
     return _render_new_page(_build_open_form())
 
 
 def _build_open_form() -> forms.OpenAuditForm:
-    """Build the form for opening an audit, offering the areas that the current user audits."""
     areas = queries.places_below(audit_trail_queries.list_audited_paths(get_actor()))
     return forms.OpenAuditForm(places=list(place_queries.choices(areas, get_place_name).items()))
 
@@ -69,7 +66,6 @@ def _build_open_form() -> forms.OpenAuditForm:
 def _render_new_page(
     form: forms.OpenAuditForm, refused: Refused | None = None, status: int = 200
 ) -> ResponseReturnValue:
-    """Return the new-audit page with any error, and the HTTP status."""
     return render_template(
         "supervision/audits/new.html", form=form, extra=format_refusal_lines(refused)
     ), status
@@ -78,7 +74,6 @@ def _render_new_page(
 @bp.post("/audits/new")
 @allow("audit.open")
 def open_audit() -> ResponseReturnValue:
-    """Open an audit from the submitted form, after previewing what will be published."""
     form = _build_open_form()
     return handle_form(
         form,
@@ -101,7 +96,6 @@ def open_audit() -> ResponseReturnValue:
 @bp.get("/audits/<code>")
 @allow("audits.read")
 def audit(code: str) -> ResponseReturnValue:
-    """Show an audit's page."""
     return _render_audit_page(queries.audit(code))
 
 
@@ -127,10 +121,7 @@ KINDS = {
 def _render_audit_page(
     audit_row: Audit, *, form: Any = None, refused: Refused | None = None, status: int = 200
 ) -> ResponseReturnValue:
-    """Return an audit's page with the forms the current user may use, and the HTTP status.
-
-    `form` and `refused` redisplay a failed submission.
-    """
+    """Return the page and its status; `form` and `refused` redisplay a failed submission."""
     actor = get_actor_or_none()
     is_auditor = queries.is_independent_auditor(actor, audit_row)
     is_auditee = (
@@ -193,9 +184,7 @@ def _render_audit_page(
 
 
 def _get_form_name(form: Any) -> str:
-    """Return the name of a submitted audit form, or ``page`` if it is not one, to decide where its error is
-    displayed.
-    """
+    """The name decides where an error is displayed; anything but an audit form gives `page`."""
     return next((name for name, kind in KINDS.items() if type(form) is kind), "page")
 
 
@@ -206,14 +195,11 @@ def _list_sample_options(audit_row: Audit) -> list[tuple[str, int, int]]:
 
 
 def _build_blank_form(name: str, audit_row: Audit) -> Any:
-    """Build the unsubmitted audit form `name`, prefilled with the draft report."""
     return KINDS[name](formdata=None, data={"report": audit_row.draft, "draft": audit_row.draft})
 
 
 def _build_follow_up_forms(audit_row: Audit, form: Any, is_auditor: bool) -> dict[str, Any]:
-    """Return the forms for scheduling and recording follow-up checks of an audit's findings, by name, reusing the
-    submitted `form`. Empty unless the user is its auditor (`is_auditor`).
-    """
+    """Return the forms by name, reusing the submitted `form`; there are none unless `is_auditor`."""
     if not is_auditor:
         return {}
     return {
@@ -223,7 +209,6 @@ def _build_follow_up_forms(audit_row: Audit, form: Any, is_auditor: bool) -> dic
 
 
 def _handle_audit_form(code: str, form: Any, action: Callable[[Audit, datetime], Any]) -> ResponseReturnValue:
-    """Process a form by running `action` on the audit, previewing anything it publishes, then redirect to the audit."""
     audit_row = queries.audit(code)
     return handle_form(
         form,
@@ -235,13 +220,9 @@ def _handle_audit_form(code: str, form: Any, action: Callable[[Audit, datetime],
 
 
 def _handle_draft_form(code: str, form: Any, action: Callable[[Audit, datetime], Any]) -> ResponseReturnValue:
-    """Process a form by running `action` on the audit with this code and redirect to it.
-
-    Rejects the submission if the draft report changed after the page was shown.
-    """
+    """Reject the submission if the draft report changed after the page was shown."""
 
     def run_if_unchanged(audit_row: Audit, at: datetime) -> None:
-        """Run `work` if the draft report is unchanged."""
         require_unchanged(audit_row.draft or "")
         action(audit_row, at)
 
@@ -251,7 +232,6 @@ def _handle_draft_form(code: str, form: Any, action: Callable[[Audit, datetime],
 @bp.post("/audits/<code>/extend")
 @allow("audit.extend")
 def extend(code: str) -> ResponseReturnValue:
-    """Process the form that extends an audit's term."""
     form = forms.Extend()
     return _handle_audit_form(
         code, form, lambda audit_row, at: actions.extend(get_actor(), audit_row, form.ends.data, at)
@@ -278,7 +258,6 @@ def draw(code: str) -> ResponseReturnValue:
 @bp.post("/audits/<code>/hear")
 @allow("audit.hear")
 def hear(code: str) -> ResponseReturnValue:
-    """Process the form that sends the draft report for comment."""
     form = forms.DraftReportForm()
     return _handle_audit_form(
         code,
@@ -290,14 +269,12 @@ def hear(code: str) -> ResponseReturnValue:
 @bp.post("/audits/<code>/resume")
 @allow("audit.resume")
 def resume(code: str) -> ResponseReturnValue:
-    """Withdraw the audit's draft report and reopen the audit."""
     return _handle_draft_form(code, None, lambda audit_row, at: actions.resume(get_actor(), audit_row, at))
 
 
 @bp.post("/audits/<code>/respond")
 @allow("audit.respond")
 def respond(code: str) -> ResponseReturnValue:
-    """Process an audited staff member's response to the draft report."""
     form = forms.Respond()
     return _handle_draft_form(
         code, form, lambda audit_row, at: actions.respond(get_actor(), audit_row, form.text.data, at)
@@ -307,7 +284,6 @@ def respond(code: str) -> ResponseReturnValue:
 @bp.post("/audits/<code>/report")
 @allow("audit.report")
 def report(code: str) -> ResponseReturnValue:
-    """Process the form that publishes the audit report."""
     form = forms.Report()
     return _handle_draft_form(
         code, form, lambda audit_row, at: actions.report(get_actor(), audit_row, form.report.data, at)
@@ -317,7 +293,6 @@ def report(code: str) -> ResponseReturnValue:
 @bp.post("/audits/<code>/end")
 @allow("audit.end")
 def end(code: str) -> ResponseReturnValue:
-    """Process the form that ends an audit without a report."""
     form = forms.End()
     return _handle_audit_form(
         code, form, lambda audit_row, at: actions.end(get_actor(), audit_row, form.reason.data, at)
@@ -327,7 +302,6 @@ def end(code: str) -> ResponseReturnValue:
 @bp.post("/audits/<code>/follow-ups/<finding>")
 @allow("audit.set_follow_up")
 def set_follow_up(code: str, finding: str) -> ResponseReturnValue:
-    """Process the form that schedules a follow-up check of a closed finding."""
     form = forms.SetFollowUp()
 
     def schedule_follow_up(audit_row: Audit, at: datetime) -> None:
@@ -341,11 +315,9 @@ def set_follow_up(code: str, finding: str) -> ResponseReturnValue:
 @bp.post("/audits/<code>/looks/<int:look>")
 @allow("audit.follow_up")
 def look(code: str, look: int) -> ResponseReturnValue:
-    """Process the form that records the result of a follow-up check."""
     form = forms.FollowUpResultForm()
 
     def record_result(audit_row: Audit, at: datetime) -> None:
-        """Record the submitted result. Raises `Refused` (404) if the follow-up is not this audit's."""
         row = next(
             (follow_up for follow_up in queries.follow_ups(audit_row.id) if follow_up.id == look), None
         )

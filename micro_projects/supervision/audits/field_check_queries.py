@@ -80,7 +80,6 @@ def list_board_photos(place_id: int, span: tuple[datetime, datetime]) -> Sequenc
 
 
 def list_covered_projects(place_id: int, today: date) -> Sequence[Project]:
-    """Return the projects whose warranty still runs."""
     query = select(Project).where(SubjectRow.id == Project.id, SubjectRow.place_id == place_id)
     query = query.where(Project.in_use_on.is_not(None), Project.retention_until > today)
     return db.session.scalars(query.order_by(Project.id)).all()

@@ -28,10 +28,7 @@ def link_finding_to_audit(finding: Finding, by: Actor, now: datetime) -> None:
 
 
 def set_follow_up(by: Actor, audit: Audit, finding: Finding, due: date, now: datetime) -> FollowUp:
-    """Schedule and return a follow-up check of a closed finding.
-
-    Raises `Refused` if the date is not in the future or one is pending.
-    """
+    """Schedule a follow-up check of a closed finding."""
     permit(by, "audit.set_follow_up", audit.place_id, audit.path)
     require_independent(by, audit.path)
     require(finding.state == "closed", rules.OPEN_ITEM)
@@ -57,9 +54,7 @@ def set_follow_up(by: Actor, audit: Audit, finding: Finding, due: date, now: dat
 
 
 def follow_up(by: Actor, audit: Audit, look: FollowUp, outcome: str, text: str, now: datetime) -> None:
-    """Record and publish the result of an audit's follow-up check: the fix still holds (``kept``) or not
-    (``relapsed``). Raises `Refused` if the check is not due or already done.
-    """
+    """Publish whether the fix still holds (`kept`) or not (`relapsed`)."""
     permit(by, "audit.follow_up", audit.place_id, audit.path)
     require_independent(by, audit.path)
     require(look.done_at is None, rules.FOLLOWED)
@@ -76,7 +71,6 @@ def follow_up(by: Actor, audit: Audit, look: FollowUp, outcome: str, text: str, 
 
 
 def remind_follow_up(by: Actor, look: FollowUp, now: datetime) -> None:
-    """Notify the auditors that a follow-up check is due."""
     audit = db.session.get_one(Audit, look.audit_id)
     permit(by, "audit.remind", audit.place_id, audit.path)
     look.reminded_at = now

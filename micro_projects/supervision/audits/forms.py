@@ -25,8 +25,6 @@ from micro_projects.web.forms import (
 
 
 class OpenAuditForm(Form):
-    """The form for opening an audit with its public scope and term."""
-
     place = SelectField(_l("审计对象"), [require_choice()], choices=[])
     title = StringField(_l("审计名称"), [required(), at_most(80)])
     questions = TextAreaField(
@@ -53,14 +51,10 @@ class OpenAuditForm(Form):
 
 
 class Extend(Form):
-    """The form for extending an audit."""
-
     ends = DateField(_l("延长至"), [required(_l("请填写日期。"))])
 
 
 class Sample(Form):
-    """The form for choosing a sample's population and size."""
-
     what = RadioField(
         _l("抽样类别"),
         [require_choice()],
@@ -74,16 +68,12 @@ class Sample(Form):
 
 
 class Paper(Form):
-    """The form for a general working paper."""
-
     title = StringField(_l("标题"), [required(), at_most(120)])
     text = TextAreaField(_l("检查内容及结果"), [required(), at_most(10_000)], description=_l("底稿不公开。"))
     document = UploadField(_l("附件"))
 
 
 class ItemPaper(Paper):
-    """The form for a working paper about a sampled item."""
-
     outcome = RadioField(
         _l("结论"),
         [require_choice()],
@@ -92,8 +82,6 @@ class ItemPaper(Paper):
 
 
 class DraftReportForm(Form):
-    """The form for sending the draft report for comment."""
-
     draft = TextAreaField(
         _l("报告草稿"),
         [required(), at_most(30_000)],
@@ -102,8 +90,6 @@ class DraftReportForm(Form):
 
 
 class Respond(Form):
-    """The form for responding to the draft report."""
-
     text = TextAreaField(
         _l("书面意见"),
         [required(), at_most(10_000), reject_personal_numbers],
@@ -112,8 +98,6 @@ class Respond(Form):
 
 
 class Report(Form):
-    """The form for publishing the final report."""
-
     report = TextAreaField(
         _l("审计报告"),
         [required(), at_most(30_000), reject_personal_numbers],
@@ -122,8 +106,6 @@ class Report(Form):
 
 
 class End(Form):
-    """The form for ending an audit without a report."""
-
     reason = TextAreaField(
         _l("终止原因"),
         [required(), at_most(1000), reject_personal_numbers],
@@ -132,14 +114,10 @@ class End(Form):
 
 
 class SetFollowUp(Form):
-    """The form for scheduling a follow-up check."""
-
     due = DateField(_l("后续检查日期"), [required(_l("请填写日期。"))])
 
 
 class FollowUpResultForm(Form):
-    """The form for a follow-up check's result."""
-
     outcome = RadioField(
         _l("后续检查的结果"),
         [require_choice()],
@@ -153,8 +131,6 @@ class FollowUpResultForm(Form):
 
 
 class Filter(Form):
-    """The audit-trail filter, submitted by GET."""
-
     OPEN_ENDED = ("since", "until")
 
     class Meta(Form.Meta):
@@ -177,8 +153,6 @@ class Filter(Form):
 
 
 class Unmask(Form):
-    """The form for the reason for an unmasking."""
-
     reason = StringField(
         _l("查看理由"),
         [required(_l("请写明与哪项审计有关。")), at_most(300)],

@@ -35,7 +35,6 @@ from micro_projects.web import hookspecs as web_hookspecs
 
 
 def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
-    """Return the title and URL of each audit, by id."""
     rows = db.session.scalars(select(Audit).where(Audit.id.in_(ids)))
     return {
         audit.id: SubjectLink(_("审计%(code)s", code=audit.code), f"/audits/{audit.code}") for audit in rows
@@ -52,15 +51,12 @@ def is_auditing(path: str) -> bool:
 
 
 def covers(by: Actor, path: str, now: datetime) -> bool:
-    """Return whether the actor is an independent auditor with a running audit covering the area, and so may see
-    non-public content.
-    """
+    """An independent auditor with a running audit of the area may see its non-public content."""
     is_independent = rules.independent(path, [(holding.role, holding.path) for holding in by.bound_by])
     return is_independent and queries.covering(by, path, now) is not None
 
 
 def get_start_page(who: Actor) -> str:
-    """Return the dashboard's URL as the start page of a user who is only an auditor; otherwise an empty string."""
     return url_for("audits.desk") if who.roles == {"auditor"} else ""
 
 

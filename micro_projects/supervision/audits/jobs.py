@@ -15,27 +15,23 @@ from micro_projects.web.formatting import ZONE
 
 
 def find_ended_hearings(now: datetime) -> Iterator[Due]:
-    """Yield a due job for each audit whose hearing period has ended without a reminder."""
     for audit in queries.list_ended_hearings(now):
         assert audit.hear_until is not None
         yield Due(f"{audit.id}:{audit.hear_until.isoformat()}", audit.hear_until)
 
 
 def remind_heard(due: Due, now: datetime) -> None:
-    """Notify the auditors that the due audit's hearing is over, or extend it after an outage."""
     audit = db.session.get_one(Audit, int(due.key.split(":")[0]))
     require_due(audit.state == "hearing" and audit.hear_until == due.due_at)
     actions.remind_heard(CLOCK_ACTOR, audit, now)
 
 
 def find_due_follow_ups(now: datetime) -> Iterator[Due]:
-    """Yield a scheduled job item for each follow-up check of an audit finding that is due and has had no reminder."""
     for follow_up in queries.list_due_follow_ups(now.astimezone(ZONE).date()):
         yield Due(str(follow_up.id), midnight(follow_up.due_on, ZONE))
 
 
 def remind_follow_up(due: Due, now: datetime) -> None:
-    """Remind the auditors of the due follow-up check."""
     follow_up_actions.remind_follow_up(CLOCK_ACTOR, db.session.get_one(FollowUp, int(due.key)), now)
 
 

@@ -29,7 +29,6 @@ RELAPSED = N_("审计%(code)s对发现事项%(finding)s做了后续检查：问�
 
 
 def opened(audit: Audit, place: Place, now: datetime) -> None:
-    """Publish a new audit's scope, term, questions and sampling commitment."""
     message = build_message(
         OPENED,
         code=audit.code,
@@ -55,7 +54,6 @@ def _compute_commitment(audit: Audit) -> str | None:
 
 
 def extended(audit: Audit, now: datetime) -> None:
-    """Publish an audit's new end date."""
     message = build_message(EXTENDED, code=audit.code, ends=audit.ends_at)
     _disclose_audit(audit, "audit.extended", message, now, {"ends_at": audit.ends_at.isoformat()})
 
@@ -133,14 +131,12 @@ def _build_sample_facts(audit: Audit, outcomes: dict[tuple[int, int], str]) -> l
 
 
 def ended(audit: Audit, reason: str, now: datetime) -> None:
-    """Publish that an audit ended without a report, with the reason and the unmasking count."""
     unmasked = queries.unmaskings(audit.id)
     message = build_message(ENDED, code=audit.code, title=audit.title, unmasked=unmasked)
     _disclose_audit(audit, "audit.ended", message, now, {"unmasked": unmasked}, {"reason": reason})
 
 
 def followed_up(audit: Audit, finding: Finding, outcome: str, text: str, now: datetime) -> None:
-    """Publish the result of a follow-up check on a finding."""
     message = build_message(KEPT if outcome == "kept" else RELAPSED, code=audit.code, finding=finding.code)
     facts = {"finding": finding.code, "outcome": outcome}
     _disclose_audit(audit, "audit.followed_up", message, now, facts, {"words": text})
@@ -154,7 +150,6 @@ def _disclose_audit(
     facts: dict[str, Any],
     texts: dict[str, str] | None = None,
 ) -> None:
-    """Append a public log entry about the audit, attaching each of `texts` as a separate part."""
     disclose_about(
         audit,
         kind,

@@ -62,10 +62,7 @@ class AuditResponse(Base):
 
 
 class AuditSample(Base):
-    """A random sample that anyone can reproduce once the report is published.
-
-    Its size and digest are public immediately.
-    """
+    """Anyone can reproduce the sample once the report is out; its size and digest are public at once."""
 
     __tablename__ = "audit_sample"
     __table_args__ = (CheckConstraint("size > 0 AND size <= population", name="size"),)

@@ -39,7 +39,6 @@ label_task("audit.respond", NC_("task", "反馈审计意见"), Button.WRITE)
 
 
 def list_steps(scope: Scope) -> list[NextStep]:
-    """Return the steps of auditors, and of the staff who are heard on a draft report."""
     if scope.viewer and not scope.viewer.roles:
         return []
     respondents: dict[tuple[Audit, int], set[int]] = defaultdict(set)

@@ -32,7 +32,6 @@ def to_audited(audit: Audit, msgid: str, now: datetime, *, by: Actor, **facts: A
 
 
 def to_auditors(audit: Audit, msgid: str, now: datetime) -> None:
-    """Notify the area's current auditors who are independent of it."""
     auditors = {holder.person_id for holder in holders(audit.path, now, ("auditor",))}
     people = {
         person_id for person_id in auditors if queries.is_independent_auditor(actor(person_id, now), audit)
@@ -41,5 +40,4 @@ def to_auditors(audit: Audit, msgid: str, now: datetime) -> None:
 
 
 def url(audit: Audit) -> str:
-    """Return the path of the audit's page."""
     return f"/audits/{audit.code}"

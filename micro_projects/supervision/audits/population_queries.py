@@ -25,8 +25,6 @@ from micro_projects.voting.rounds.models import Round
 
 @dataclass(frozen=True, slots=True)
 class PopulationItem:
-    """An item that can be sampled."""
-
     code: str
     title: str
     url: str
@@ -34,9 +32,7 @@ class PopulationItem:
 
 @dataclass(frozen=True, slots=True)
 class Population:
-    """A sampling population: `query` selects rows, `when` and `where` are its date and path columns, and `thing`
-    converts a row.
-    """
+    """`query` selects rows, `when` and `where` are its date and path columns, `thing` converts a row."""
 
     name: str
     query: Any
@@ -46,7 +42,6 @@ class Population:
 
 
 def _select_with_subject_code(model: Any) -> Any:
-    """Build a query for (subject code, `model` row)."""
     return select(SubjectRow.code, model).join(SubjectRow, SubjectRow.id == model.id)
 
 
@@ -118,9 +113,7 @@ POPULATIONS: Mapping[str, Population] = {
 
 
 def counts(path: str, since: datetime, until: datetime) -> list[tuple[str, int]]:
-    """Return (kind, number of items) for each kind of record that an audit can sample, such as proposals or
-    payments, in an area and period.
-    """
+    """Return (kind, number of items) for each kind of record that an audit can sample."""
     branches = [
         select(literal(kind), func.count()).select_from(
             _select_in_scope(population, path, since, until).subquery()
@@ -132,18 +125,13 @@ def counts(path: str, since: datetime, until: datetime) -> list[tuple[str, int]]
 
 
 def _select_in_scope(population: Population, path: str, since: datetime, until: datetime) -> Any:
-    """Return the query for one kind of record that an audit can sample, restricted to an area and the period
-    [`since`, `until`).
-    """
     return population.query.where(
         population.where.startswith(path, autoescape=True), population.when >= since, population.when < until
     )
 
 
 def list_items(what: str, path: str, since: datetime, until: datetime) -> list[PopulationItem]:
-    """Return all records of kind `what` (such as proposals or payments) that an audit can sample in an area and
-    period, sorted by unique code.
-    """
+    """Return all records of kind `what` that an audit can sample, sorted by unique code."""
     population = POPULATIONS[what]
     rows = db.session.execute(_select_in_scope(population, path, since, until))
     items = []

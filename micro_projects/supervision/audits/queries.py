@@ -36,7 +36,6 @@ RUNNING = ("open", "hearing")
 
 
 def audit(code: str) -> Audit:
-    """Return the audit with this code. Raises `Refused` (404) if there is none."""
     query = select(Audit).join(SubjectRow, SubjectRow.id == Audit.id)
     return require_found(
         db.session.scalar(query.where(SubjectRow.kind == "audit", SubjectRow.code == code)), rules.NO_AUDIT
@@ -44,12 +43,10 @@ def audit(code: str) -> Audit:
 
 
 def place_of(audit: Audit) -> Place:
-    """Return the audited area."""
     return db.session.get_one(Place, audit.place_id)
 
 
 def next_number(place_id: int, year: int) -> int:
-    """Return the sequence number of the area's next audit in the year."""
     prefix = select(func.count()).select_from(SubjectRow)
     query = prefix.where(
         SubjectRow.kind == "audit",
@@ -74,8 +71,6 @@ def covering(by: Actor, path: str, now: datetime) -> Audit | None:
 
 
 class AuditWithPlace(NamedTuple):
-    """An audit with its area."""
-
     audit: Audit
     place: Place
 
@@ -103,9 +98,7 @@ def places_below(paths: Sequence[str]) -> Sequence[Place]:
 
 
 def get_auditee_ids(audit: Audit, today: date) -> set[int]:
-    """Return the person ids of the staff entitled to comment on the audit's draft report: those in its area and in
-    the areas above and below.
-    """
+    """The staff in, above and below the audit's area may comment on its draft report."""
     place_ids = select(Place.id).where(overlapping(Place.path, [audit.path]))
     query = select(RoleHolding.person_id).where(RoleHolding.place_id.in_(place_ids), in_force(today))
     return set(db.session.scalars(query.where(RoleHolding.role.in_(rules.HEARD_ARE))))
@@ -118,20 +111,16 @@ def find_auditee_role(by: Actor, audit: Audit) -> Holding | None:
 
 
 def is_independent_auditor(by: Actor | None, audit: Audit) -> bool:
-    """Return whether the actor is an independent auditor of the audit's area, and so may read its samples and
-    papers.
-    """
+    """An independent auditor of the audit's area may read its samples and papers."""
     return independence.audits(by, audit.path)
 
 
 def samples(audit_id: int) -> Sequence[AuditSample]:
-    """Return an audit's samples in order."""
     query = select(AuditSample).where(AuditSample.audit_id == audit_id)
     return db.session.scalars(query.order_by(AuditSample.number)).all()
 
 
 def items(audit_id: int, number: int | None = None) -> Sequence[AuditItem]:
-    """Return an audit's sampled items in draw order, optionally for one sample `number`."""
     query = select(AuditItem).where(AuditItem.audit_id == audit_id)
     if number is not None:
         query = query.where(AuditItem.sample == number)
@@ -139,24 +128,18 @@ def items(audit_id: int, number: int | None = None) -> Sequence[AuditItem]:
 
 
 def attachment_only_for() -> ScalarSelect[int]:
-    """Return a subquery for the author of the working paper to which a `File` is attached.
-
-    Others can open it only by unmasking.
-    """
+    """Select the author of the file's working paper. Others can open it only by unmasking."""
     attached = (AuditPaper.audit_id == File.subject_id, AuditPaper.file_id == File.id)
     return select(AuditPaper.by_id).where(*attached).scalar_subquery()
 
 
 def papers(audit_id: int) -> Sequence[AuditPaper]:
-    """Return an audit's working papers in order, including replaced ones."""
     query = select(AuditPaper).where(AuditPaper.audit_id == audit_id)
     return db.session.scalars(query.order_by(AuditPaper.number)).all()
 
 
 def outcomes(written: Sequence[AuditPaper]) -> dict[tuple[int, int], str]:
-    """Return the auditors' outcome for each sampled item, keyed by (sample number, rank), from the working papers
-    that have not been replaced.
-    """
+    """Return the outcomes by (sample number, rank), from the papers that have not been replaced."""
     replaced = {paper.replaces for paper in written}
     return {
         (paper.sample, paper.rank): paper.outcome
@@ -169,8 +152,6 @@ def outcomes(written: Sequence[AuditPaper]) -> dict[tuple[int, int], str]:
 
 
 class ResponseWithAuthor(NamedTuple):
-    """A response to the draft report, with its author's public name."""
-
     response: AuditResponse
     by: str
 
@@ -190,13 +171,11 @@ def responses(audit_id: int) -> list[ResponseWithAuthor]:
 
 
 def findings(audit_id: int) -> Sequence[Finding]:
-    """Return the findings raised during an audit, in order."""
     query = select(Finding).join(AuditFinding, AuditFinding.finding_id == Finding.id)
     return db.session.scalars(query.where(AuditFinding.audit_id == audit_id).order_by(Finding.id)).all()
 
 
 def finding_of(audit_id: int, code: str) -> Finding:
-    """Return an audit's finding by code. Raises `Refused` (404) if the audit has no such finding."""
     query = (
         select(Finding)
         .join(AuditFinding, AuditFinding.finding_id == Finding.id)
@@ -207,13 +186,11 @@ def finding_of(audit_id: int, code: str) -> Finding:
 
 
 def follow_ups(audit_id: int) -> Sequence[FollowUp]:
-    """Return an audit's follow-up checks, earliest due first."""
     query = select(FollowUp).where(FollowUp.audit_id == audit_id)
     return db.session.scalars(query.order_by(FollowUp.due_on, FollowUp.id)).all()
 
 
 def unmaskings(audit_id: int) -> int:
-    """Return the number of unmaskings during an audit."""
     query = select(func.count()).select_from(Unmasking).where(Unmasking.audit_id == audit_id)
     return db.session.scalar(query) or 0
 
@@ -233,7 +210,6 @@ def why_ended(audit: Audit) -> str:
 
 
 def list_ended_hearings(now: datetime) -> Sequence[Audit]:
-    """Return the audits whose hearing period is over and whose auditors have not been reminded."""
     query = select(Audit).where(
         Audit.state == "hearing", Audit.hear_until <= now, Audit.reminded_at.is_(None)
     )
@@ -241,7 +217,6 @@ def list_ended_hearings(now: datetime) -> Sequence[Audit]:
 
 
 def list_due_follow_ups(today: date) -> Sequence[FollowUp]:
-    """Return the pending follow-up checks that are due and have had no reminder."""
     query = select(FollowUp).where(
         FollowUp.done_at.is_(None), FollowUp.reminded_at.is_(None), FollowUp.due_on <= today
     )

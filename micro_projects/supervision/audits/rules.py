@@ -97,33 +97,24 @@ NO_PERSON = Refusal("no_person", N_("该记录没有可查看的人员信息。"
 
 
 def scope_ok(since: date, until: date, today: date) -> bool:
-    """Return whether the audited period is in order and ends no later than today."""
     return since <= until <= today
 
 
 def term_ok(ends: date, today: date) -> bool:
-    """Return whether an audit's end date `ends` is after today and at most a year (`LONGEST_TERM`) ahead."""
     return today < ends <= today + LONGEST_TERM
 
 
 def covers_several_communities(path: str) -> bool:
-    """Return whether the audited area at `path` is above community level, so that one response to the draft report
-    does not end the comment period for the others.
-    """
+    """Above community level, one response must not end the comment period for the others."""
     return path.count("/") < 3 and "-" not in path  # only communities and grids have hyphenated codes
 
 
 def is_hearing_complete(responses: int, hear_until: datetime | None, now: datetime) -> bool:
-    """Return whether the comment period on an audit's draft report is complete: there is a response, or the
-    deadline has passed.
-    """
     return responses > 0 or (hear_until is not None and now >= hear_until)
 
 
 def offered_size(population: int) -> int:
-    """Return the smallest sample size that detects a `TOLERABLE` exception rate with `CONFIDENCE` (exact
-    hypergeometric).
-    """
+    """Return the least sample that detects a `TOLERABLE` rate with `CONFIDENCE` (hypergeometric)."""
     good = population - max(1, -(-population * TOLERABLE // 100))
     # the probability of no exception so far, as a fraction
     numerator = 1
@@ -165,7 +156,5 @@ def drawn_with(secret: bytes | None, log_root: bytes) -> bytes:
 
 
 def sample_digest(salt: bytes, population: bytes, seed: bytes, codes: Sequence[str]) -> bytes:
-    """Return a sample's public commitment: SHA-256(salt ‖ population hash ‖ seed ‖ canonical JSON of the drawn
-    codes).
-    """
+    """Commit to SHA-256(salt ‖ population hash ‖ seed ‖ canonical JSON of the drawn codes)."""
     return sha256(salt + population + seed + canonical.dump(list(codes))).digest()

@@ -21,7 +21,6 @@ from micro_projects.web.transactions import begin_create
 @bp.get("/audits/<code>/papers/new")
 @allow("audit.write_paper")
 def paper(code: str) -> ResponseReturnValue:
-    """Show the working paper form; ``?sample=&rank=`` selects a sampled item."""
     return _render_paper_page(queries.audit(code), _build_paper_form())
 
 
@@ -32,15 +31,11 @@ def _read_sampled_item() -> tuple[int, int] | None:
 
 
 def _build_paper_form() -> forms.Paper:
-    """Build the working paper form, with an outcome field if a sampled item is selected."""
     return forms.ItemPaper() if _read_sampled_item() else forms.Paper()
 
 
 def _render_paper_page(audit: Audit, form: forms.Paper, refused: Refused | None = None) -> str:
-    """Render the working paper form with the item's earlier papers.
-
-    Raises `Refused` (404) for a non-auditor or an unknown item.
-    """
+    """Show the item's earlier papers too. A non-auditor gets a 404."""
     require_found(audit if queries.is_independent_auditor(get_actor(), audit) else None, rules.NOT_IN_SCOPE)
     item_key = _read_sampled_item()
     drawn = (
@@ -70,7 +65,6 @@ def _render_paper_page(audit: Audit, form: forms.Paper, refused: Refused | None 
 @bp.post("/audits/<code>/papers/new")
 @allow("audit.write_paper")
 def write_paper(code: str) -> ResponseReturnValue:
-    """Save a submitted working paper and redirect to the audit."""
     form = _build_paper_form()
     audit = queries.audit(code)
     return handle_form(
@@ -94,7 +88,6 @@ def write_paper(code: str) -> ResponseReturnValue:
 @bp.get("/audits/<code>/papers")
 @allow("audit.read")
 def papers(code: str) -> str:
-    """Show all of an audit's working papers to an auditor, for printing."""
     audit = queries.audit(code)
     require_found(audit if queries.is_independent_auditor(get_actor(), audit) else None, rules.NOT_IN_SCOPE)
     working_papers = queries.papers(audit.id)

@@ -70,10 +70,7 @@ RESULT_FEW = N_(
 
 
 class PopulationSnapshot(NamedTuple):
-    """A snapshot of the residents eligible for the draw and their grids.
-
-    `since` is the last audit-trail id at the time.
-    """
+    """The eligible residents and their grids; `since` is the last audit-trail id at the time."""
 
     since: int
     codes: Population
@@ -81,10 +78,7 @@ class PopulationSnapshot(NamedTuple):
 
 
 def snapshot_population(project: Project) -> PopulationSnapshot:
-    """Snapshot the residents eligible to evaluate a project.
-
-    This is slow for a large roll, so call it before taking the write lock.
-    """
+    """This is slow for a large roll, so call it before taking the write lock."""
     since = change_detection.get_last_audit_id()
     eligible = queries.population(project, get_ruleset(project).evaluation_asked)
     return PopulationSnapshot(since, Population.of(eligible.people), eligible.grids)
@@ -145,10 +139,7 @@ def drawn(lot: RandomDraw, now: datetime) -> None:
 
 
 def begin(by: Actor, project: Project, draw: EvaluationDraw, now: datetime) -> Evaluation:
-    """Open and return an evaluation, inviting the first residents in the draw.
-
-    Those who left the roll are skipped, and this is published.
-    """
+    """Invite the first residents in the draw. Those who left the roll are skipped, which is published."""
     permit(by, "evaluation.begin", project.place_id, project.path)
     chosen, skipped = _choose_invitees(draw, project.place_id, get_ruleset(project).evaluation_asked)
     evaluation = _open_evaluation(by, project, draw.number, chosen, now)
@@ -285,10 +276,7 @@ def _store_invitations(made: Evaluation, chosen: list[queries.DrawnResident]) ->
 
 
 def remind(by: Actor, project: Project, made: Evaluation, now: datetime) -> None:
-    """Send the single reminder to invited residents who have not answered.
-
-    A whole roll is not reminded once there are enough answers for a verdict.
-    """
+    """Send the single reminder; a whole roll gets none once there are enough answers for a verdict."""
     permit(by, "evaluation.remind", project.place_id, project.path)
     made.reminded_at = now
     min_answers = compute_min_answers(get_ruleset(project), made.asked)
@@ -302,10 +290,7 @@ def remind(by: Actor, project: Project, made: Evaluation, now: datetime) -> None
 
 
 def close(by: Actor, project: Project, made: Evaluation, now: datetime) -> None:
-    """Count an evaluation's answers and publish the result (E5).
-
-    The first evaluation closes the project; an unsolved result emits `project_judged_unsolved`.
-    """
+    """Publish the result (E5); the first closes the project. Unsolved emits `project_judged_unsolved`."""
     permit(by, "evaluation.close", project.place_id, project.path)
     ruleset = get_ruleset(project)
     findings = parties.open_findings(project)
@@ -383,9 +368,7 @@ def _store_staff_figures(evaluation: Evaluation, verdicts: list[bool]) -> None:
 
 
 def _build_result_facts(evaluation: Evaluation) -> dict[str, object]:
-    """Return an evaluation's publishable figures with their confidence interval, omitting those based on too few
-    answers.
-    """
+    """Return the figures with their confidence interval, omitting those based on too few answers."""
     facts = _build_group_facts(evaluation.answers, evaluation.yes, evaluation.satisfaction)
     facts |= {
         "asked": evaluation.asked,
@@ -403,9 +386,7 @@ def _build_result_facts(evaluation: Evaluation) -> dict[str, object]:
 
 
 def _build_group_facts(answers: int | None, yes: int | None, marks: int | None) -> dict[str, object]:
-    """Return the publishable figures of one group of an evaluation's respondents: answers, "solved" answers, total
-    and mean satisfaction. Only the number of answers if the rest is suppressed.
-    """
+    """Return a group's publishable figures, or only its number of answers if the rest is suppressed."""
     if not answers or yes is None or marks is None:
         return {"answers": answers or 0}
     return {"answers": answers, "marks": marks, "satisfaction": rules.tenths(marks, answers), "yes": yes}

@@ -39,10 +39,7 @@ class Answers(NamedTuple):
 
 
 def answer(by: Actor, project: Project, said: Answers, now: datetime) -> None:
-    """Record a resident's own online answer to the project's evaluation (X10).
-
-    Raises `Refused` if it is closed or they already answered.
-    """
+    """Record a resident's own online answer to the project's evaluation (X10)."""
     permit(by, "evaluation.answer", project.place_id, project.path)
     entry = by.roll_entry(project.place_id)
     assert entry is not None
@@ -52,10 +49,7 @@ def answer(by: Actor, project: Project, said: Answers, now: datetime) -> None:
 
 
 def record(by: Actor, project: Project, who: str, said: Answers, now: datetime) -> None:
-    """Record an answer entered by staff.
-
-    `who` is a paper questionnaire's code or, at the counter, the resident's id, phone or roll number.
-    """
+    """`who` is a paper questionnaire's code or, at the counter, an ID, phone or roll number."""
     permit(by, "evaluation.record", project.place_id, project.path)
     require_no_conflict_of_interest(by, project)
     evaluation = _require_open_evaluation(project, now)
@@ -101,10 +95,7 @@ def print_slips(by: Actor, project: Project, made: Evaluation, slips: int, now: 
 
 
 def give_call(by: Actor, project: Project, now: datetime) -> EvaluationInvitation:
-    """Assign and return the next invited resident for a staff member to phone, auditing the access.
-
-    Raises `Refused` if there is nobody to call.
-    """
+    """Assign the next invited resident for a staff member to phone, auditing the access."""
     permit(by, "evaluation.record", project.place_id, project.path)
     require_no_conflict_of_interest(by, project)
     evaluation = _require_open_evaluation(project, now)
@@ -193,10 +184,7 @@ def _store_answer(
     channel: str,
     now: datetime,
 ) -> None:
-    """Store that a resident answered and, separately, the anonymous answer; notify them if staff entered it.
-
-    Raises `Refused` if they already answered.
-    """
+    """Store who answered apart from the anonymous answer, and notify them if staff entered it."""
     require(answers.satisfaction in rules.MARKS, rules.WRONG_ANSWER)
     require(not queries.has_answered(evaluation.id, entry_id), rules.ANSWERED)
     invitation = queries.find_invitation(evaluation.id, entry_id) or _invite_newcomer(

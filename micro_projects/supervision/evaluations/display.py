@@ -61,10 +61,7 @@ def describe_round(one: EvaluationRound, now: datetime) -> RoundDisplay:
 
 
 def _describe_result_without_draw(evaluation: Evaluation) -> str:
-    """Return the result sentence for an evaluation without a draw.
-
-    Respondents chose themselves, so it gives no estimate.
-    """
+    """The respondents chose themselves, so the sentence gives no estimate."""
     return str(
         _(
             "该次评价未抽签，社区名册上的%(asked)d位居民均可参加。共%(answers)d人回答，其中%(yes)d人认为问题已解决。",

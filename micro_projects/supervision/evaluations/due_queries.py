@@ -67,9 +67,7 @@ def _select_to_draw() -> Executable:
 
 
 def compute_opening_time(in_use_on: date | None, pack_json: str, number: int) -> datetime:
-    """Return when evaluation `number` opens: 09:00 local time, the cycle rules' number of days after the project
-    came into use.
-    """
+    """It opens at 09:00 local time, the cycle's number of days after the project came into use."""
     assert in_use_on is not None
     ruleset = Ruleset.thawed(pack_json.encode())
     days = ruleset.evaluate_after_days if number == 1 else ruleset.evaluate_again_days
@@ -84,9 +82,7 @@ def compute_min_answers(ruleset: Ruleset, invited: int) -> int:
 
 
 def _is_prepared(number: int) -> ColumnElement[bool]:
-    """Return the SQL condition that a project's evaluation `number` has a draw, or already exists from before draws
-    were used.
-    """
+    """Match an evaluation that has a draw, or already exists from before draws were used."""
     draw = EvaluationDraw
     evaluation = Evaluation
     drawn = select(draw.lot_id).where(draw.project_id == Project.id, draw.number == number)
@@ -113,10 +109,7 @@ def to_begin(now: datetime) -> Sequence[tuple[EvaluationDraw, datetime]]:
 
 @built_once
 def _select_to_begin(now: datetime) -> Executable:
-    """Build the query for completed random draws whose project evaluation is due but has not started.
-
-    Selects the draw, its time, the project's first day of use and the cycle rules.
-    """
+    """Select (draw, its time, first day of use, cycle rules) where a due evaluation has not started."""
     waiting = select(EvaluationDraw.project_id).where(~_has_begun()).correlate(None)
     return (
         select(EvaluationDraw, RandomDraw.drawn_at, Project.in_use_on, Cycle.pack_json)
@@ -136,9 +129,7 @@ def _select_to_begin(now: datetime) -> Executable:
 
 
 def without_number(now: datetime) -> Sequence[EvaluationDraw]:
-    """Return the due random draws of project evaluations whose seeding lottery number is available but has not been
-    entered, and that have no task for it yet.
-    """
+    """Return due draws whose lottery number is available but not entered, and that have no task yet."""
     return db.session.scalars(*_select_without_number(now)).all()
 
 

@@ -23,9 +23,7 @@ RECOUNT = "5 recount"
 
 
 def answers() -> Iterator[Finding]:
-    """Yield a finding where an evaluation's answers and respondents differ in number, or its figures differ from a
-    recount.
-    """
+    """Report answers and respondents that differ in number, and figures that differ from a recount."""
     marks = _select_row_count(EvaluationMark)
     answers_query = _select_row_count(EvaluationAnswer)
     query = select(SubjectRow.code, Evaluation, marks, answers_query)

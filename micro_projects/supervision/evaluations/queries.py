@@ -152,9 +152,7 @@ def draw_of(lot_id: int) -> EvaluationDraw | None:
 
 
 def entries_like(entry_id: int) -> Select[int]:
-    """Build the query for ids of all roll entries of this entry's person, who gets a new one if removed and
-    re-added.
-    """
+    """Select all the person's roll entries, as they get a new one if removed and re-added."""
     given_entry = get_alias(RollEntry, "this")
     any_entry = get_alias(RollEntry, "every")
     return (
@@ -200,9 +198,7 @@ class InviteeRow(NamedTuple):
 
 
 def list_invitees(evaluation_id: int) -> list[InviteeRow]:
-    """Return the residents invited to a project evaluation in draw order, each with masked name, household, grid
-    and the channel they answered by, if any.
-    """
+    """Return the invitees in draw order, with masked names and the channel they answered by, if any."""
     return [InviteeRow(*row) for row in db.session.execute(*_select_invitees_cached(evaluation_id))]
 
 
@@ -312,10 +308,7 @@ def count_staff_answers(evaluation_id: int) -> int:
 
 
 class EvaluationRound(NamedTuple):
-    """One evaluation round: its draw and, once it has started, the evaluation.
-
-    A small project's evaluation may have no draw, like those from before draws were used.
-    """
+    """A round's draw and, once started, its evaluation. Small projects and old rounds may lack a draw."""
 
     draw: EvaluationDraw | None
     lot: RandomDraw | None
@@ -374,9 +367,7 @@ def get_resident_status(course: EvaluationRound, person_id: int, entry_id: int) 
 
 
 def next_to_call(evaluation_id: int, before: datetime) -> EvaluationInvitation | None:
-    """Return the least-called outstanding invitee who has a phone number and was not called since `before`, or
-    None.
-    """
+    """Return the least-called outstanding invitee with a phone who was not called since `before`."""
     has_phone = (
         select(PersonSecret.id)
         .join(RollEntry, RollEntry.person_id == PersonSecret.person_id)

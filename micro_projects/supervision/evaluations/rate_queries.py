@@ -58,9 +58,7 @@ GROUPS: dict[str, tuple[Any, Any]] = {
 
 
 def rates(by: str, limit: int | None = MOST) -> list[Rate]:
-    """Return the rates at which residents judged projects to have solved their problem, grouped by ``kind``,
-    ``place``, ``contractor`` or ``year``, most projects first.
-    """
+    """Group the solved rates by `kind`, `place`, `contractor` or `year`, most projects first."""
     key, name = GROUPS[by]
     first = Evaluation.number == FIRST
     second = Evaluation.number == AGAIN

@@ -87,9 +87,7 @@ def needs_public_draw(
 
 
 def number_due(now: datetime) -> datetime:
-    """Return when the next first-of-the-month lottery number is available, for a population frozen at local time
-    `now`.
-    """
+    """Return when the next first-of-the-month lottery number is available after local time `now`."""
     for months in (0, 1):
         year, month = divmod(now.year * 12 + now.month - 1 + months, 12)
         first = date(year, month + 1, 1)
@@ -99,17 +97,12 @@ def number_due(now: datetime) -> datetime:
 
 
 def number_source(due: datetime) -> str:
-    """Return the Chinese description of the lottery number that seeds draws due then.
-
-    It allows for lottery holidays.
-    """
+    """Describe in Chinese the lottery number that seeds these draws, allowing for lottery holidays."""
     return f"福利彩票 3D {due.year}年{due.month}月1日起第一期开奖号码"  # zh only
 
 
 def solved(tally: Tally, share: int, least: int) -> bool | None:
-    """Return whether an evaluation's "problem solved" answers reach `share` basis points of all answers; None if
-    there are fewer than `least` answers.
-    """
+    """Return whether they reach `share` basis points; None if there are fewer than `least` answers."""
     if tally.answers < max(least, 1):
         return None
     return tally.yes * 10_000 >= tally.answers * share

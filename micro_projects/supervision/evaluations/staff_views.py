@@ -40,10 +40,7 @@ def _read_page_ranks(evaluation: Evaluation) -> range:
 
 
 def _load_permitted_evaluation(code: str) -> tuple[Project, Evaluation]:
-    """Return the project and its newest evaluation.
-
-    Raises `Refused` if there is none or the current user may not record its answers.
-    """
+    """Return the project and its newest evaluation, if the user may record its answers."""
     project = project_queries.project(code)
     permit(get_actor(), "evaluation.record", project.place_id, project.path)
     require_no_conflict_of_interest(get_actor(), project)

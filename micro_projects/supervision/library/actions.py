@@ -112,10 +112,7 @@ def record_verdict(made: Evaluation) -> None:
 
 
 def enter_missing(now: datetime) -> int:
-    """Add settled projects that lack a library entry and return how many.
-
-    Used when upgrading from releases without the library.
-    """
+    """Add settled projects that lack an entry and count them, for upgrades from before the library."""
     missing = queries.unlisted()
     for project_id in missing:
         enter(project_id, now)
@@ -144,9 +141,7 @@ def write_lesson(by: Actor, project: Project, lesson: str, measure: Measure | No
 
 
 def copy(by: Actor, past: PastProject, cycle: Cycle, now: datetime) -> Proposal:
-    """Create and return a draft proposal from a past project's text and actual cost (capped), leaving location and
-    beneficiaries blank.
-    """
+    """Draft from a past project's text and capped actual cost, without location or beneficiaries."""
     permit(by, "library.copy", cycle.place_id, cycle.path)
     source = queries.source(past.project_id)
     text = redact_version(source.text) if source.text else None

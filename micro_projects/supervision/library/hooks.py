@@ -23,9 +23,7 @@ from micro_projects.web.i18n.messages import Sentence
 
 
 def disclosed(ref: Subject, kind: str, sentence: Sentence, at: datetime) -> None:
-    """Add a library entry when a final account (E4) is published, and update its verdict on an evaluation result
-    (E5).
-    """
+    """Add an entry on a final account (E4), and update its verdict on an evaluation result (E5)."""
     if kind == "notice.E4":
         actions.enter(ref.id, at)
     elif kind == "notice.E5":

@@ -107,9 +107,7 @@ def _multiply_price(price: Money, thousandths: int) -> Money:
 
 
 def guidance(found: Sequence[PastPrice], text: str) -> Guidance | None:
-    """Compute price guidance for a proposal's `text` from similar projects, most similar first; None if there are
-    none.
-    """
+    """Compute price guidance from similar projects, most similar first; None if there are none."""
     if not found:
         return None
     past = found[:SHOWN]

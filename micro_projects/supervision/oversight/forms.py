@@ -189,10 +189,7 @@ class Raise(AttachmentForm):
     )
 
     def __init__(self, *args: Any, severities: tuple[str, ...], holds: bool, **kwargs: Any) -> None:
-        """Build the form for raising a supervision finding with one of `severities`.
-
-        `holds` offers the option to suspend the project's next payment.
-        """
+        """`holds` offers the option to suspend the project's next payment."""
         super().__init__(*args, **kwargs)
         self.severity.choices = [
             SelectChoice(

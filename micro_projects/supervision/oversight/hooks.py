@@ -186,9 +186,7 @@ def drawn(lot: RandomDraw, members: Sequence[int], by: Actor, now: datetime) -> 
 
 
 def silent(project_id: int, what: str, by: Actor, now: datetime) -> None:
-    """Replace supervisors who missed the deadline for task `what`, as far as reserves allow, and any who are
-    recused (X8).
-    """
+    """Replace supervisors who missed the task `what`, as reserves allow, and any recused ones (X8)."""
     began = [wait.since for wait in project_queries.list_overdue_tasks(project_id, now) if wait.what == what]
     project = project_queries.by_id(project_id)
     impartial = queries.serving(project_id) - list_recused_people(project_id)

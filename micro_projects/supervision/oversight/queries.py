@@ -115,9 +115,7 @@ def list_barred_by_role(path: str, now: datetime) -> set[int]:
 
 
 def candidates(lot_id: int) -> dict[int, str]:
-    """Return, by person id, the tier of each participant in a supervisor draw: ``resident``, ``council`` or
-    ``neighbour`` (a neighbouring council).
-    """
+    """Return each person's tier by id: `resident`, `council` or `neighbour` (a neighbouring council)."""
     query = select(Candidate.person_id, Candidate.tier).where(Candidate.lot_id == lot_id)
     return {row[0]: row[1] for row in db.session.execute(query)}
 
@@ -149,10 +147,7 @@ def _select_serving(project_id: int) -> Select[int]:
 
 
 def may_supervise(project_id: int, person_id: int) -> bool:
-    """Return whether the person serves on the project without a conflict of interest.
-
-    Used to decide which buttons to show.
-    """
+    """Return whether the person serves without a conflict; this decides which buttons to show."""
     return db.session.scalar(*_select_unrecused_seat(project_id, person_id)) is not None
 
 
@@ -220,9 +215,7 @@ def _select_named_seats(project_id: int) -> Executable:
 
 
 def overdue_lots(now: datetime) -> Sequence[Supervision]:
-    """Return the calls for supervisors of unfinished projects whose random draw is overdue and not yet published as
-    such.
-    """
+    """Return the unfinished projects' calls whose draw is overdue and not yet published as such."""
     query = select(Supervision).where(Supervision.lot_due_at <= now, Supervision.overdue_at.is_(None))
     query = query.join(Project, Project.id == Supervision.project_id).where(Project.state.not_in(FINISHED))
     return db.session.scalars(query.order_by(Supervision.lot_due_at)).all()

@@ -251,19 +251,14 @@ def hold_ends(answers: int) -> bool:
 
 
 def office_of(by: Actor, path: str) -> str:
-    """Return ``auditor`` (if independent) or ``affairs`` if the actor holds that role in the area, otherwise an
-    empty string.
-    """
+    """Return the role held there: `auditor` (if independent), `affairs` or an empty string."""
     if independence.audits(by, path):
         return "auditor"
     return "affairs" if by.holds(frozenset({"affairs"}), path) else ""
 
 
 def raises_as(by: Actor, path: str) -> str:
-    """Return the role in which the actor raises findings in an area, defaulting to ``supervisor``.
-
-    Raises `Refused` for an auditor who is not independent.
-    """
+    """The role defaults to `supervisor`. An auditor who is not independent is refused."""
     office = office_of(by, path)
     require(office or not by.holds(frozenset({"auditor"}), path), independence.NOT_INDEPENDENT)
     return office or "supervisor"

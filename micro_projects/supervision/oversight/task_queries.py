@@ -62,10 +62,7 @@ def own_projects(actor: Actor, now: datetime) -> Sequence[ProjectSupervision]:
 
 @built_once
 def _select_own_projects(actor: Actor, now: datetime) -> Executable:
-    """Build the query for projects that the actor supervises or can still volunteer to supervise.
-
-    Selects code, title, the call for supervisors and whether they serve.
-    """
+    """Select the projects that the actor supervises or can still volunteer to supervise."""
     serves = select(Supervisor.id).where(
         Supervisor.project_id == Supervision.project_id,
         Supervisor.person_id == actor.id,

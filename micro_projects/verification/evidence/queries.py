@@ -166,9 +166,7 @@ def _get_checkpoint_or_empty(log: Log, checkpoint: LogCheckpoint | None) -> LogC
 
 
 def _is_listed_by_successor(head: LogHead, successor: Log) -> bool:
-    """Return whether the log in `head` has entries beyond its last checkpoint whose hashes its direct successor,
-    `successor`, lists.
-    """
+    """Return whether `successor` lists the hashes of entries beyond this log's last checkpoint."""
     if head.log.size == head.size:
         return False
     next_log_id = db.session.scalar(select(func.min(Log.id)).where(Log.id > head.log.id))
@@ -187,9 +185,7 @@ def last_redaction() -> int:
 
 
 def require_no_later_redaction(newest: LogHead) -> None:
-    """Raise `Refused` if a redaction followed `newest`, since the bundle could then lack a part without
-    explanation.
-    """
+    """After a redaction later than `newest`, the bundle could lack a part without explanation."""
     require(_find_last_redaction() < (newest.log.id, newest.checkpoint.size), WITHHELD_MEANWHILE)
 
 
@@ -229,9 +225,7 @@ def match_scope(about: Scope) -> ColumnElement[bool]:
 
 
 def match_bundle_entries(about: Scope, head: LogHead) -> ColumnElement[bool]:
-    """Return the SQL condition for one log's entries in an evidence bundle: those in its scope or from related
-    council sessions, up to the provable size.
-    """
+    """Match the entries in scope or from related council sessions, up to the provable size."""
     return and_(or_(match_scope(about), match_related_sessions(about, head)), LogEntry.index < head.size)
 
 
@@ -273,9 +267,7 @@ def indices(about: Scope, head: LogHead) -> list[int]:
 
 
 def files(about: Scope, head: LogHead, texts: Sequence[str]) -> Iterator[ContentPart]:
-    """Yield the unredacted attachments of a log's entries in an evidence bundle, in path order: the content parts
-    whose media type is not in `texts`.
-    """
+    """Yield, in path order, the unredacted parts whose media type is not in `texts`."""
     on_entry = and_(LogEntry.log_id == ContentPart.log_id, LogEntry.index == ContentPart.index)
     query = (
         select(ContentPart)

@@ -11,17 +11,13 @@ _PLAIN_FORMATS = ("prose", "count", "flag")
 
 
 def find_changes() -> dict[str, str]:
-    """Return the application's current labels and formats that are missing or different in the stored vocabulary of
-    the evidence bundle's page. Needs an application context.
-    """
+    """Return labels and formats that are missing or different in the vocabulary; needs an app context."""
     stored = load_vocabulary(len(load_revisions()))
     return {key: text for key, text in sorted(_collect_entries().items()) if stored.get(key) != text}
 
 
 def _collect_entries() -> dict[str, str]:
-    """Return the application's current labels, formats and sort ranks for log entries, keyed as in the vocabulary
-    of the evidence bundle's page.
-    """
+    """Return the current labels, formats and sort ranks, keyed as in the bundle page's vocabulary."""
     entries = {f"kind:{kind.code}": kind.name for kind in disclosure_kinds}
     entries |= {f"code:{key}:{code}": name for key, code, name in disclosure_codes}
     entries |= {f"label:{key}": label for key, label in disclosure_facts.labels.items()}

@@ -172,16 +172,11 @@ class VerificationRun:
         return list(self.logs).index(entry.log), entry.index
 
     def rotated(self, log: Log) -> bool:
-        """Return whether a log has an entry announcing a new signing key.
-
-        This is not proof of a rotation: any signer can add one.
-        """
+        """An entry announcing a new key is not proof of a rotation: any signer can add one."""
         return any(kind == "log.key_added" for kind, _ in log.subjects.values())
 
     def untold(self, *kinds: str) -> list[Entry]:
-        """Return the log entries of these kinds whose facts are redacted or fail their hash, and so cannot be
-        verified.
-        """
+        """Return the entries whose facts are redacted or fail their hash, and so cannot be verified."""
         return [entry for entry in self.of(*kinds) if entry.facts is None]
 
     def of(self, *kinds: str) -> Iterator[Entry]:

@@ -38,9 +38,7 @@ def load(case: VerificationRun, report: Report, progress: Progress) -> None:
 
 
 def _load_entry(case: VerificationRun, log: Log, report: Report, raw_entry: RawEntry) -> int:
-    """Verify one log entry's leaf and content hashes, adding to `report`, and keep it on `log` if later checks need
-    it. Return how many bytes are retained.
-    """
+    """Verify an entry's hashes, keep it if later checks need it, and return the bytes retained."""
     if isinstance(raw_entry.raw, Fault):
         report.add("leaf", [raw_entry.raw])
         return 0

@@ -32,9 +32,7 @@ class Result:
 
 
 def ballots_of(records: bytes, frozen: dict[str, Any]) -> tuple[list[Ballot], str]:
-    """Parse a voting round's published ballots (`records.csv`) and validate them against its frozen rules; return
-    (ballots, fault code or empty string).
-    """
+    """Check `records.csv` against the frozen rules; return (ballots, fault code or empty string)."""
     try:
         rows = list(csv.reader(io.StringIO(records.decode("utf-8"), newline=""), strict=True))
     except (UnicodeDecodeError, csv.Error):

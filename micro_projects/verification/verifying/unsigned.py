@@ -31,9 +31,7 @@ def add_unsigned_leaves(case: VerificationRun, log: Log) -> None:
 
 
 def _get_unsigned_range(first_entry: Entry) -> tuple[int, int]:
-    """Return the index range (first, end) of the previous log's unsigned entries whose hashes a successor's
-    `log.begun` entry lists. Raises `Malformed` if the list is invalid.
-    """
+    """Return the (first, end) of the unsigned entries that `log.begun` lists, or raise `Malformed`."""
     held_size = strict_json.number(first_entry.facts, "held_size")
     (count, rest) = divmod(len(first_entry.leaves), HASH)
     if rest or count > held_size or (count and held_size > MOST_LEAVES):

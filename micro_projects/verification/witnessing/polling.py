@@ -70,10 +70,7 @@ class Fetcher:
 
 
 def split_log_url(address: str) -> tuple[str, str]:
-    """Split a URL into (base URL, log code).
-
-    The code is empty, meaning the current log, unless it is `/log/<code>`.
-    """
+    """Return (base URL, log code); without `/log/<code>`, the code is empty, for the current log."""
     parts = urlsplit(address)
     base = f"{parts.scheme}://{parts.netloc}"
     path = [part for part in parts.path.split("/") if part]
@@ -156,9 +153,7 @@ def _load_log_keys(fetcher: Fetcher, code: str, key_line: str) -> list[note.Veri
 
 
 def _has_unknown_signers(raw: str, keys: list[note.Verifier]) -> bool:
-    """Return whether a signed checkpoint has a signature in the log's name from a key that is not in `keys`, which
-    suggests a key rotation.
-    """
+    """A signature in the log's name from a key that is not in `keys` suggests a key rotation."""
     with suppress(note.BadNote):
         signer_hashes = {
             signer.key_hash for signer in note.split(raw)[1] if raw.startswith(f"{signer.name}\n")

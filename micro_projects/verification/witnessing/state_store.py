@@ -52,9 +52,7 @@ class WitnessState:
 
     @contextmanager
     def alone(self) -> Iterator[None]:
-        """Hold an exclusive cross-process lock, so that two checkpoints are never compared with the same previous
-        one.
-        """
+        """Lock across processes, so that two checkpoints are never compared with the same previous one."""
         with (self.folder / "lock").open("a", encoding="utf-8") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             yield
@@ -85,9 +83,7 @@ class WitnessState:
     def learn(
         self, log: LogState, read: note.Note, told: Sequence[note.Verifier], shown: Sequence[Any] = ()
     ) -> None:
-        """Make the witness trust a log's new signing keys: those in `told` that signed the checkpoint note `read`
-        and that the key rotation proofs `shown` vouch for.
-        """
+        """Trust the keys in `told` that signed the note `read` and that the proofs `shown` vouch for."""
         proven_keys = handovers.follow(log.keys, shown, log.since)
         signatures = {
             (signature.name, signature.key_hash): signature.signature for signature in read.signatures
@@ -103,23 +99,17 @@ class WitnessState:
             self.knows_keys(log, 1 + max(proven_keys[key] for key in new_keys))
 
     def knows_keys(self, log: LogState, size: int) -> None:
-        """Save that the witness has seen all signing keys announced in the log's first `size` entries, so that
-        retired ones cannot be trusted again.
-        """
+        """Save that all keys in the first `size` entries were seen, so retired ones stay untrusted."""
         log.since = size
         _write_file(log.folder / "since", str(size))
 
     def retire(self, log: LogState, read: note.Note) -> None:
-        """Finish a log's key rotation for the witness: if the oldest trusted key did not sign the accepted
-        checkpoint `read`, trust only the keys that did.
-        """
+        """If the oldest trusted key did not sign the checkpoint `read`, trust only the keys that did."""
         if log.keys[0] not in read.keys:
             _save_trusted_keys(log, [key for key in log.keys if key in read.keys])
 
     def stays(self, address: str, origin: str) -> bool:
-        """Return whether the log at `address` still has the origin first seen there, recording it on the first
-        call.
-        """
+        """Return whether the log still has the origin first seen at `address`; the first call records it."""
         path = self.folder / f"address-{sha256(address.encode()).hexdigest()[:16]}"
         if not path.exists():
             _write_file(path, origin)

@@ -34,9 +34,7 @@ WORD = 60
 
 @dataclass(frozen=True, slots=True)
 class BallotPageState:
-    """The ballot page's fields other than the ticked choices: typed ranks or points, list order, filter,
-    comparison.
-    """
+    """The ballot page's fields besides the ticks: ranks or points, list order, filter and comparison."""
 
     beside: Mapping[str, str] = field(default_factory=dict)
     """Project code → the rank or points typed for it (ranked and points ballots)."""
@@ -55,10 +53,7 @@ class BallotPageState:
 
 
 def _parse_page_state(form_data: Any) -> BallotPageState:
-    """Parse a submitted ballot's ranks or points, list order, filter and comparison fields.
-
-    Project codes are validated later, by the ballot rules.
-    """
+    """Project codes are validated later, by the ballot rules."""
     ranks_or_points = {name[len(BESIDE) :]: form_data[name] for name in form_data if name.startswith(BESIDE)}
     fields = {
         name: text.clean_line(form_data.get(name, ""))
@@ -97,10 +92,7 @@ class SubmittedBallot:
         return Ballot(self.choices)
 
     def own_word(self) -> str:
-        """Return the optional word the voter chose for recognising their ballot.
-
-        Raises `Refused` if it is too long.
-        """
+        """Return the optional word that the voter chose for recognising their ballot."""
         require(len(self.word) <= WORD, ballot_rules.LONG_WORD, most=WORD)
         return self.word
 
@@ -132,10 +124,7 @@ class BallotForm(Form):
         return self._sent().ballot(form)
 
     def own_word(self) -> str:
-        """Return the optional word the voter chose for recognising their ballot.
-
-        Raises `Refused` if it is too long.
-        """
+        """Return the optional word that the voter chose for recognising their ballot."""
         return self._sent().own_word()
 
     def _sent(self) -> SubmittedBallot:

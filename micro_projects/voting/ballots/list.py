@@ -114,9 +114,7 @@ def build_filter_options(place_id: int, lines: Sequence[BallotLine]) -> FilterOp
 
 
 def order(said: str, lines: Sequence[BallotLine], chance: Random) -> list[BallotLine]:
-    """Return the ballot's projects in the order of the space-separated positions in `said`, or shuffled if it is
-    empty or invalid. No random seed is stored.
-    """
+    """Use the space-separated positions in `said`, or shuffle if it is invalid; no seed is stored."""
     by_position = {str(line.place): line for line in lines}
     positions = said.split()
     if len(positions) == len(lines) and set(positions) == by_position.keys():
@@ -141,9 +139,7 @@ class FilteredProjects(NamedTuple):
 def filter_projects(
     lines: Sequence[BallotLine], form: BallotForm, ballot_form: str, sought_: ProjectFilter
 ) -> FilteredProjects:
-    """Return the ballot's list items, with what the voter ticked or typed: those matching the filter, and chosen
-    ones that do not match but stay visible.
-    """
+    """Chosen projects stay visible even if they do not match the filter."""
     chosen_codes = set(form.named(ballot_form))
     ranks_or_points = form.page.data.beside
     rivals = _map_exclusive_rivals(lines)

@@ -14,9 +14,7 @@ from micro_projects.voting.rounds.models import RoundProject
 
 
 def on_ballot(listed: FilteredProjects) -> tuple[FilteredProjects, MapDisplay | None]:
-    """Return the ballot's project list with map marker numbers and grid names added, and the map (None if there is
-    none to show). One query.
-    """
+    """Return the project list with marker numbers and grid names, and the map or None, in one query."""
     items = [*listed.items, *listed.kept]
     points = location_queries.by_codes([item.code for item in items])
     rows = [Row(number, item.code, item.title, f"#p-{item.code}") for number, item in enumerate(items, 1)]
@@ -31,17 +29,12 @@ def on_ballot(listed: FilteredProjects) -> tuple[FilteredProjects, MapDisplay | 
 
 
 def _add_map_marker(item: BallotItem, number: int, grid: str) -> BallotItem:
-    """Return a ballot list item with its map marker number, and with its grid's name unless the location text
-    already has it.
-    """
+    """Also add the grid's name, unless the location text already has it."""
     return item._replace(number=number, grid=grid if grid and not mentions_grid(item.location, grid) else "")
 
 
 def on_page(projects: Sequence[RoundProject]) -> MapDisplay | None:
-    """Return the map of a round's projects, marked with proposal numbers, or None.
-
-    Imported projects are omitted. One query.
-    """
+    """Return the map marked with proposal numbers, or None. Imported projects are omitted."""
     with_proposals = [line for line in projects if line.proposal_id is not None]
     rows = [
         Row(

@@ -95,9 +95,7 @@ def load_redacted_texts(round_id: int, codes: Sequence[str]) -> dict[str, Projec
 
 
 def load_texts(round_id: int) -> dict[str, ProjectText]:
-    """Return `load_redacted_texts` for all of a round's projects, loading whole versions only if there are
-    redactions.
-    """
+    """Return the round's redacted texts, loading whole versions only if there are redactions."""
     version = ProposalVersion
     query = select(
         RoundProject.code, version.problem, version.wish, version.beneficiaries, version.any_withheld
@@ -109,8 +107,6 @@ def load_texts(round_id: int) -> dict[str, ProjectText]:
 
 
 def terms_of(round_: Round, shown: Sequence[BallotLine]) -> Terms:
-    """Build the ballot's validation terms (form, costs, limits, budget) from already loaded projects, without a
-    query.
-    """
+    """Build the validation terms from projects that are already loaded, without a query."""
     costs = {line.code: line.cost.fen for line in shown}
     return Terms(round_.form, costs, round_.most, round_.points, round_.budget.fen)

@@ -37,8 +37,6 @@ def store_receipt(
 
 
 def load_receipt(at: str, now: datetime, life: timedelta | None = LIFE) -> StoredReceipt | None:
-    """Return the ballot receipt stored in the session for the page at URL `at`, or None if it was replaced or has
-    expired.
-    """
+    """Return the session's receipt for the page at URL `at`, unless it was replaced or has expired."""
     stored = read_secret(at, now, life)
     return StoredReceipt(*stored) if stored and len(stored) == len(StoredReceipt._fields) else None

@@ -33,10 +33,7 @@ TAKEN_BACK = N_("%(round)s原定%(starts)s开放的投票点（%(venue)s）取�
 def open_shift(
     by: Actor, round_: Round, venue: str, starts: datetime, ends: datetime, now: datetime
 ) -> BoothShift:
-    """Create and publish a booth shift.
-
-    Raises `Refused` if the round has no booths, is over, or the hours are invalid.
-    """
+    """Create and publish a booth shift."""
     permit(by, "booth.open", round_.place_id, round_.path)
     require("booth" in round_.channels.split() and not round_.without_vote, code_rules.NO_BOOTHS)
     require(round_.state != "void", rules.ROUND_VOID)
@@ -61,10 +58,7 @@ def open_shift(
 
 
 def close_shift(by: Actor, round_: Round, shift: BoothShift, now: datetime) -> None:
-    """Close a booth shift early, or cancel one that has not begun, and publish that.
-
-    No further codes are accepted, but a voter already at the tablet may finish.
-    """
+    """End or cancel a shift: no more codes are accepted, but a voter at the tablet may finish."""
     permit(by, "booth.close", round_.place_id, round_.path)
     db.session.refresh(shift)
     require(not shift.taken_back, code_rules.BOOTH_TAKEN_BACK)

@@ -89,9 +89,7 @@ def tablet_typed(token: str) -> ResponseReturnValue:
 
 
 def _load_ballot_context(token: str, *, is_casting: bool = False) -> CodeBallotContext | None:
-    """Return the ballot context for this tablet request, or None if no code was typed or it has expired or been
-    used. A used code may still send its ballot again, for the receipt.
-    """
+    """Return None without a valid code, but a used one may send its ballot again, for the receipt."""
     shift = booth_queries.tablet_or_404(token)
     proof = code_ticket.current("booth", _build_start_url(shift), now())
     checkin, name = find_named_checkin(proof.id) if proof else (None, "")

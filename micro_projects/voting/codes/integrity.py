@@ -21,9 +21,7 @@ ONE_BALLOT = "4 one ballot"
 
 
 def codes() -> Iterator[Finding]:
-    """Yield a finding for each print run of voting letters whose stored codes differ from those published, and one
-    if the codes' key is missing while codes are active.
-    """
+    """Report print runs whose codes differ from those published, and a missing key for active codes."""
     macs: dict[int, list[bytes]] = defaultdict(list)
     for run_id, mac in db.session.execute(select(VotingCode.run_id, VotingCode.mac)):
         macs[run_id].append(mac)
@@ -54,9 +52,7 @@ def codes() -> Iterator[Finding]:
 
 
 def _iter_published_runs() -> Iterator[tuple[tuple[int, int], tuple[int, str]]]:
-    """Yield ((round id, run number), (letter count, Merkle root)) for each readable public log entry about a print
-    run of voting letters.
-    """
+    """Yield ((round id, run number), (letter count, Merkle root)) for each readable log entry."""
     query = (
         select(LogEntry.subject_id, ContentPart.body)
         .join(ContentPart, and_(ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index))
@@ -74,9 +70,7 @@ def _iter_published_runs() -> Iterator[tuple[tuple[int, int], tuple[int, str]]]:
 
 
 def marks() -> Iterator[Finding]:
-    """Yield a finding where voters are recorded as voting by letter or at a booth without a used code, and for
-    booth check-ins outside their shift's hours.
-    """
+    """Report letter or booth votes without a used code, and check-ins outside their shift's hours."""
     has_used_letter = exists().where(
         VotingCode.round_id == RollMark.round_id, VotingCode.entry_id == RollMark.entry_id, VotingCode.used
     )

@@ -25,10 +25,7 @@ def _get_key_path() -> Path:
 
 
 def make() -> None:
-    """Create the voting codes' HMAC key file if it is missing.
-
-    Call within a write transaction, so that it is created only once.
-    """
+    """Create the HMAC key file if missing. Call this in a write transaction, so it is made only once."""
     path = _get_key_path()
     if not path.exists():
         path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)

@@ -79,9 +79,7 @@ def print_letters(code: str) -> ResponseReturnValue:
 @bp.post("/rounds/<code>/letters/<int:number>/again")
 @allow("code.issue")
 def print_again(code: str, number: int) -> ResponseReturnValue:
-    """Reprint a batch of voting letters whose PDF was not received: its voters get new codes and the old ones are
-    cancelled.
-    """
+    """If a batch's PDF was not received, its voters get new codes and the old ones are cancelled."""
     round_ = _require_letter_round(code)
     form = Letters()
     try:
@@ -117,18 +115,13 @@ def print_one(code: str) -> ResponseReturnValue:
 
 
 def _require_no_newer_run(round_: Round, form: Letters) -> None:
-    """Raise `Refused` if a batch of voting letters was printed since the form was rendered, so that a double click
-    prints only once.
-    """
+    """Refuse if a batch was printed since the form was rendered, so that a double click prints once."""
     newest = code_queries.next_number(CodeRun, round_.id) - 1
     require(form.seen.data == str(newest), rules.LETTER_AGAIN)
 
 
 def _issue_and_print(round_: Round, recipients: Sequence[Recipient], *, is_reprint: bool) -> Response:
-    """Generate codes, typeset the letters, activate the codes and return the PDF.
-
-    Typesetting is slow, so it happens before the write transaction.
-    """
+    """Typesetting is slow, so it happens before the write transaction that activates the codes."""
     actions.require_printable(round_, now())
     require(recipients, rules.NOTHING_TO_PRINT)
     codes = {recipient.entry_id: base32.generate_code(LETTER_LENGTH) for recipient in recipients}

@@ -41,10 +41,7 @@ class CodeRun(Base):
 
 
 class VotingCode(Base):
-    """A voting letter's code (投票码), stored only as an HMAC.
-
-    A voter has at most one active code; it is never reassigned.
-    """
+    """A code (投票码) is stored only as an HMAC and never reassigned; a voter has at most one active."""
 
     __tablename__ = "voting_code"
     __table_args__ = (

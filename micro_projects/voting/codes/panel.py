@@ -16,10 +16,7 @@ from micro_projects.web.access import may
 
 
 def without_account(round_: Round, actor: Actor | None, now: datetime) -> Markup | None:
-    """Render the letters and booths panel, or return None if residents cannot vote that way in this round.
-
-    Two queries; one after closing.
-    """
+    """Render the letters and booths panel, or return None if this round allows neither."""
     channels = {"letter_code", "booth"} & set(round_.channels.split())
     if round_.imported or round_.resolve_by != "residents" or round_.state == "void" or not channels:
         return None

@@ -49,10 +49,7 @@ _LIVE = and_(VotingCode.round_id == RoundVoter.round_id, VotingCode.entry_id == 
 
 
 def _build_exists_condition(query: Select[int], *tables: Any) -> ColumnElement[bool]:
-    """Return an EXISTS-like condition written as a correlated scalar subquery, as in `channel_of`.
-
-    PostgreSQL would turn a real EXISTS into a join planned from stale statistics.
-    """
+    """Use a scalar subquery: PostgreSQL would turn EXISTS into a join planned from stale statistics."""
     return query.correlate_except(*tables).scalar_subquery().is_not(None)
 
 
@@ -76,10 +73,7 @@ TO_PRINT = and_(
 
 
 def count_codes(round_id: int, now: datetime | None = None) -> CodeAccount:
-    """Count a round's letter and booth codes by status, in one query.
-
-    Without `now`, all unused booth codes count as lapsed.
-    """
+    """Count the codes by status in one query. Without `now`, all unused booth codes count as lapsed."""
     return CodeAccount(*db.session.execute(*_select_code_counts(round_id, now, closed=now is None)).one())
 
 
@@ -131,9 +125,7 @@ class Recipient(NamedTuple):
 
 
 def to_print(round_id: int, grid_id: int | None, limit: int) -> list[Recipient]:
-    """Return up to `limit` voters still due a voting letter in a grid (None: voters in no grid), in door-number
-    order.
-    """
+    """Return the voters still due a letter in a grid (None for no grid), in door-number order."""
     query = _select_recipients(round_id).where(
         TO_PRINT, RollEntry.grid_id == grid_id, match_round_community(round_id)
     )
@@ -141,9 +133,7 @@ def to_print(round_id: int, grid_id: int | None, limit: int) -> list[Recipient]:
 
 
 def list_run_recipients(run: CodeRun) -> list[Recipient]:
-    """Return the voters whose voting letter from this print run is still valid and who have not voted on paper, for
-    a reprint.
-    """
+    """For a reprint, return the voters whose letter is still valid and who have not voted on paper."""
     has_active_code = exists().where(_LIVE, VotingCode.run_id == run.id, VotingCode.cancelled_at.is_(None))
     return _readdress_to_residents(
         run.round_id, _fetch_in_door_order(_select_recipients(run.round_id).where(has_active_code, ~ON_PAPER))
@@ -156,10 +146,7 @@ def _fetch_in_door_order(query: Select[*tuple[Any, ...]]) -> list[Recipient]:
 
 
 def _readdress_to_residents(round_id: int, addressees: list[Recipient]) -> list[Recipient]:
-    """In a household round, readdress each letter to a member who still lives there.
-
-    The member under whom the household votes may have moved, left or died.
-    """
+    """The member under whom a household votes may have moved, left or died, so address another."""
     if db.session.get_one(Round, round_id).unit != "household":
         return addressees
     remaining_members = find_remaining_members(round_id, [addressee.entry_id for addressee in addressees])
@@ -173,20 +160,14 @@ def _readdress_to_residents(round_id: int, addressees: list[Recipient]) -> list[
 
 
 def recipient(round_id: int, entry_code: str) -> Recipient:
-    """Return the letter recipient for a roll entry's public code.
-
-    Raises `Refused` if the entry has no vote in the round.
-    """
+    """Look up by a roll entry's public code; the entry must have a vote in the round."""
     query = _select_recipients(round_id, row_of(round_id, RollEntry.id))
     row = db.session.execute(query.where(RollEntry.code == entry_code)).first()
     return Recipient(*require_found(row, rules.NO_VOTER))
 
 
 def _select_recipients(round_id: int, voter: ColumnElement[int] | None = None) -> Select[*tuple[Any, ...]]:
-    """Build the query for a round's voting letter addressees: entry id, person id, household and grid name.
-
-    `voter` maps a roll entry to the entry it votes under (default: itself).
-    """
+    """`voter` maps a roll entry to the entry that it votes under, by default itself."""
     grid = aliased(Place)
     return (
         select(RoundVoter.entry_id, RollEntry.person_id, RollEntry.household, grid.name)
@@ -242,9 +223,7 @@ class PrintRunSummary(NamedTuple):
 
 
 def runs(round_id: int) -> list[PrintRunSummary]:
-    """Return a round's recent print runs of voting letters, plus older multi-letter runs with an active code,
-    newest first. Each has the printing worker's name and its number of active codes.
-    """
+    """Return the recent runs, plus older multi-letter runs with an active code, newest first."""
     return [PrintRunSummary(*row) for row in db.session.execute(*_select_runs(round_id))]
 
 

@@ -163,9 +163,7 @@ def require_letters(channels: str, state: str, closes_at: datetime, now: datetim
 def require_hours(
     starts: datetime, ends: datetime, opens_at: datetime, closes_at: datetime, now: datetime
 ) -> None:
-    """Raise `Refused` unless a booth shift lies within the voting period, is not over, and began at most ten
-    minutes ago.
-    """
+    """A shift must lie within the voting period, not be over, and have begun at most ten minutes ago."""
     in_voting_period = opens_at <= starts < ends <= closes_at
     require(
         in_voting_period and starts >= now - LATE_ENTRY and ends > now,
@@ -217,7 +215,5 @@ class CodeAccount:
 
 
 def root_lines(macs: Collection[bytes]) -> list[bytes]:
-    """Return the HMACs of a print run's voting codes in Merkle leaf order: sorted, so that the order reveals
-    nothing.
-    """
+    """Return the codes' HMACs as Merkle leaves, sorted so that the order reveals nothing."""
     return sorted(macs)

@@ -19,9 +19,7 @@ COOKIE = "ballot-ticket"
 
 
 def begin(answer: Response, proof: VerifiedCode, path: str, now: datetime) -> None:
-    """Set a short-lived signed cookie that records a verified voting code and admits its holder to the ballot under
-    `path`.
-    """
+    """Set a short-lived signed cookie that admits a verified code's holder to the ballot at `path`."""
     answer.set_cookie(
         COOKIE,
         str(_build_signer().dumps([proof.kind, proof.id, secrets.token_urlsafe(9), path, now.timestamp()])),
@@ -34,9 +32,7 @@ def begin(answer: Response, proof: VerifiedCode, path: str, now: datetime) -> No
 
 
 def current(kind: Kind, path: str, now: datetime) -> VerifiedCode | None:
-    """Return the verified voting code (channel and row id) recorded in this request's signed cookie, or None if the
-    cookie is missing, invalid, expired or for another path or channel.
-    """
+    """Return the cookie's (channel, row id), or None unless it is valid for this path and channel."""
     try:
         ticket_kind, id_, visit, ticket_path, issued_at = _build_signer().loads(
             request.cookies.get(COOKIE, "")
@@ -59,8 +55,5 @@ def end(answer: Response, path: str) -> None:
 
 
 def _build_signer() -> URLSafeSerializer:
-    """Return the serializer that signs the cookie admitting a voting code's holder to the ballot.
-
-    Signing out changes its salt.
-    """
+    """Signing out changes the salt of the cookie that admits a code's holder to the ballot."""
     return URLSafeSerializer(str(current_app.secret_key), salt=f"ballot-ticket{get_sign_out_prefix()}")

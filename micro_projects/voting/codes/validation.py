@@ -47,10 +47,7 @@ def letter(typed: str, address: str) -> VotingCode:
 
 
 def booth(shift: BoothShift, typed: str) -> BoothCheckin:
-    """Return the check-in for a code typed on the shift's tablet.
-
-    Raises `Refused` if the code is mistyped, unknown, used or lapsed, or its voter cannot cast now.
-    """
+    """Return the check-in for a code typed on the shift's tablet."""
     code = code_rules.require_typed(typed, code_rules.BOOTH_LENGTH)
     row = booth_queries.find_checkin_by_code(shift, code)
     if row is None:
@@ -64,20 +61,14 @@ def booth(shift: BoothShift, typed: str) -> BoothCheckin:
 
 
 def _require_can_vote(round_id: int, entry_id: int) -> None:
-    """Raise `Refused` if the round is not open or the entry has no vote.
-
-    Only casting tells whether the voter has voted, so that nobody can pick out idle codes for free.
-    """
+    """Only casting tells whether the voter has voted, so nobody can pick out idle codes for free."""
     round_ = queries.by_id(round_id)
     require_in_time(round_, now())
     require(queries.get_entry_status(round_id, entry_id).voter, code_rules.JOINED)
 
 
 def _record_failed_attempt(limits: Mapping[str, int]) -> Refused:
-    """Record an unknown code under each rate-limit key and return the error to raise.
-
-    Once a limit is reached nothing is recorded and the error asks the user to wait.
-    """
+    """Return the error to raise. Once a limit is reached, nothing is recorded and the user must wait."""
     keys = {people_queries.vault().index("code_attempt", key): limit for key, limit in limits.items()}
     minutes = max(_get_wait_minutes(key, limit, now()) for key, limit in keys.items())
     if minutes:

@@ -38,10 +38,7 @@ PATH = "/vote"
 @bp.get(PATH)
 @allow("ballot.cast_by_code")
 def code_start() -> ResponseReturnValue:
-    """Show the code entry page.
-
-    The letter's QR code passes the code in the URL fragment, which is not sent to the server.
-    """
+    """The letter's QR code passes the code in the URL fragment, which is not sent to the server."""
     forget_letter_holder()
     return _render_code_form(LetterCode(formdata=None))
 
@@ -62,9 +59,7 @@ def code_typed() -> ResponseReturnValue:
 
 
 def to_ballot(letter: VotingCode) -> Response:
-    """Set the cookie that admits a verified voting letter's holder to the ballot, clear the previous voter's
-    receipt and redirect to the ballot.
-    """
+    """Set the admission cookie and clear the previous voter's receipt before redirecting."""
     clear_secret(url_for("voting.code_cast"), now())
     response = build_private_response(redirect(url_for("voting.code_ballot"), 303))
     ticket.begin(response, VerifiedCode("letter_code", letter.id), PATH, now())
@@ -86,10 +81,7 @@ class CodeBallotContext(NamedTuple):
 
 
 def _load_ballot_context() -> CodeBallotContext:
-    """Return the verified code, round and page URLs for a voter using a voting letter.
-
-    Raises `Refused` if their admission cookie is missing, expired or for another letter.
-    """
+    """Return the verified code, round and page URLs, if the admission cookie is valid for the letter."""
     proof = require_found(ticket.current("letter_code", PATH, now()), rules.TICKET_OVER)
     require(is_unchanged(proof.visit), rules.OTHER_LETTER)
     record_version(proof.visit)

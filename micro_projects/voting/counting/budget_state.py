@@ -79,9 +79,7 @@ class BudgetState:
     taken: Mapping[str, str] = field(default_factory=dict)
 
     def look(self, terms: Terms, project: str, cost: Number) -> AllocationStep:
-        """Return what a greedy count would do with `project` at `cost` given the remaining budget (funded, too
-        expensive, excluded and so on), without changing the state.
-        """
+        """Return what a greedy count would do with `project` at `cost`, without changing the state."""
         if self.stopped_by:
             return AllocationStep(project, "after_stop", self.remaining, by=self.stopped_by)
         for group in terms.groups.get(project, ()):
@@ -109,10 +107,7 @@ class BudgetState:
 def spend(
     purse: BudgetState, terms: Terms, projects: Iterable[Project]
 ) -> tuple[list[AllocationStep], list[BudgetState]]:
-    """Run a greedy pass over `projects`; return each one's step and the budget states, starting with `purse`.
-
-    There is one more state than there are steps.
-    """
+    """Return each project's step and the budget states from `purse` on, one more than the steps."""
     steps: list[AllocationStep] = []
     states = [purse]
     for project in projects:

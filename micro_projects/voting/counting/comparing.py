@@ -76,9 +76,7 @@ class Difference:
 
 
 def variants(base: Rule, thresholds: Sequence[Number]) -> list[Rule]:
-    """Return the counting rules to compare: `base`, then every other rule; ``greedy_threshold`` appears once for
-    each of `thresholds`.
-    """
+    """Return `base`, then every other rule, with `greedy_threshold` once for each of `thresholds`."""
     rules = [base]
     for name in RULES:
         min_scores: Sequence[Number | None] = thresholds if name == "greedy_threshold" else (None,)

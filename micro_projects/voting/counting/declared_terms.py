@@ -75,10 +75,7 @@ def comment(told: DeclaredTerms) -> str:
 
 
 def from_comment(text: str, line: int) -> DeclaredTerms | None:
-    """Parse the counting parameters in a ``.pb`` comment; None if it has none.
-
-    Raises `Refused` if they are malformed.
-    """
+    """Parse the counting parameters in a `.pb` comment; return None if it has none."""
     _, mark, rest = text.partition(MARK)
     if not mark:
         return None
@@ -90,10 +87,7 @@ def from_comment(text: str, line: int) -> DeclaredTerms | None:
 
 
 def parse_terms(value: Any, line: int) -> DeclaredTerms:
-    """Parse a round file's JSON counting parameters: the rule, its settings and tie-breaking.
-
-    Raises `Refused`, naming the key, if one is unknown or invalid.
-    """
+    """Parse the rule, its settings and tie-breaking; a refusal names the unknown or invalid key."""
     require(isinstance(value, dict) and isinstance(value.get("rule"), str), BAD_TERMS, line=line, what="rule")
     for key in value:
         require(key in _KNOWN_KEYS, BAD_TERMS, line=line, what=key[:40])
@@ -139,9 +133,7 @@ class _TermsReader:
         require(condition, BAD_TERMS, line=self.line, what=key)
 
     def figure(self, key: str, default: Number | None) -> Number | None:
-        """Parse the string under `key` (``7/2``, ``12.5``) as an exact number; return `default` if the key is
-        absent.
-        """
+        """Parse a string such as `7/2` or `12.5` exactly; return `default` if `key` is absent."""
         if key not in self.value:
             return default
         return self._exact(self.value[key], key)

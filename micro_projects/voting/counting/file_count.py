@@ -112,10 +112,7 @@ def _choose_tie_rule(file: RoundFile, requested: str | None, rule: Rule) -> Ties
 
 
 def _choose_rule(file: RoundFile, requested: str | None, notes: list[Note]) -> Rule:
-    """Return the rule asked for, else the file's, else ``greedy`` with a warning added to `notes`.
-
-    Parameters come from the file.
-    """
+    """Use the rule asked for, else the file's, else `greedy` with a warning; the file sets its terms."""
     file_rule = file.meta.get("rule", "")
     name = META_RULES.get(requested, requested) if requested else META_RULES.get(file_rule, file_rule)
     declared = file.told.rule if file.told is not None else None

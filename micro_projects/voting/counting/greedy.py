@@ -15,10 +15,7 @@ from micro_projects.voting.counting.rule_types import Allocation, ScoredRound
 
 
 def allocate(standing: ScoredRound, *, no_skip: bool, threshold: bool) -> Allocation:
-    """Allocate the budget by a greedy rule and report the ties that affected the winners.
-
-    `no_skip`: stop at the first project that does not fit. `threshold`: apply the rule's `min_score`.
-    """
+    """`no_skip` stops at the first project that does not fit; `threshold` applies `min_score`."""
     min_score = standing.rule.min_score if threshold else None
     ranked = standing.ranked()
     candidates = [

@@ -70,9 +70,7 @@ def _find_ties_for_draw(
 def _iter_alternative_orders(
     budget_state: BudgetState, terms: Terms, group: list[Project], funded: list[Project]
 ) -> Iterator[AlternativeOrder]:
-    """Yield (order, funded projects) for each move of a tied project to the front or back of `group` that funds a
-    different set than `funded`.
-    """
+    """Move each tied project to the front or back; yield (order, funded) if it differs from `funded`."""
     all_fit = budget_state.remaining >= sum(project.cost for project in funded)
     if all_fit and len(funded) == len(group):
         return  # The budget covers them all, in any order.

@@ -75,9 +75,7 @@ class RoundData:
 
     @property
     def step(self) -> Number:
-        """The unit that divides the budget and every cost: 1 if all are integers, else 1 over their common
-        denominator.
-        """
+        """The unit that divides the budget and every cost: 1 over their common denominator."""
         amounts = [self.budget, *(project.cost for project in self.projects)]
         denominator = lcm(*(amount.denominator for amount in amounts))
         return 1 if denominator == 1 else Fraction(1, denominator)

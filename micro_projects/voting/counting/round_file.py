@@ -12,10 +12,7 @@ from micro_projects.voting.counting.round_data import Ballot, Form, Number, Proj
 
 @dataclass(frozen=True, slots=True)
 class PublishedProject:
-    """A project as published. `votes` and `score` are the official figures, or None if absent.
-
-    `selected` is the official flag: "1" for a winner, "2" and "3" for special cases, "" if absent.
-    """
+    """The figures are official, or None; `selected` is 1 for a winner, 2 or 3 for special cases."""
 
     project: Project
     votes: Number | None

@@ -193,10 +193,7 @@ class _JsonValidator:
         return self._text.count("\n", 0, max(index, 0)) + 1
 
     def need(self, condition: object, where: str, refusal: Refusal, mark: str = "") -> None:
-        """Raise `refusal` for the JSON path `where` unless `condition` holds.
-
-        `mark` is text that locates the line.
-        """
+        """`where` is the JSON path, and `mark` is text that locates the line."""
         if condition:
             return
         line = self.line(mark or f'"{where.split(".")[0].split("[")[0]}"')

@@ -40,9 +40,7 @@ def proven_same(reach: ScoreBounds, rule: Rule, winners: frozenset[str], no_skip
 
 
 def _may_be_funded(bounds: ScoreBounds, terms: Terms, funded: list[Project], project: Project) -> bool:
-    """Return whether a project might still be funded: the winners certainly ranked ahead of it leave enough budget,
-    and none is in its exclusive group.
-    """
+    """The winners certainly ranked ahead must leave enough budget, and none be in its group."""
     remaining: Number = bounds.data.budget
     for winner in funded:
         if bounds.ahead(winner, project):
@@ -102,9 +100,7 @@ class _RankingSearch:
         ]
 
     def all_same(self) -> bool:
-        """Return True if every project ranking that missing or surplus ballots could produce gives the same
-        winners; False if one differs or the search grows too large.
-        """
+        """Return True if all possible rankings agree on the winners; False if not, or too many to search."""
         winner_mask = sum(
             1 << index for index, project in enumerate(self.contest) if project.id in self.winners
         )

@@ -9,10 +9,7 @@ from micro_projects.voting.counting.round_data import Ballot, Number, RoundData
 
 
 def votes(data: RoundData) -> dict[str, int]:
-    """Return the number of ballots naming each project, in file order.
-
-    A ballot that names a project twice counts twice, as in the 22 published files that have such ballots.
-    """
+    """A ballot that names a project twice counts twice, as in the 22 published files that do so."""
     totals = dict.fromkeys((project.id for project in data.projects), 0)
     single_ballots = (ballot.projects for ballot, times in data.ballots if times == 1)
     totals.update(Counter(chain.from_iterable(single_ballots)))

@@ -70,10 +70,7 @@ class DecryptedBallots:
 
 
 def decrypt_ballots(round_: Round) -> list[Content]:
-    """Decrypt and return the round's sealed ballots.
-
-    They are immutable after reconciliation, so no lock is needed.
-    """
+    """The sealed ballots are immutable after reconciliation, so no lock is needed."""
     require(round_.state == "reconciled" and round_.sealed_root is not None, rules.NOT_COUNTED)
     key = round_keys.private(round_.code)
     return [
@@ -83,9 +80,7 @@ def decrypt_ballots(round_: Round) -> list[Content]:
 
 
 def prepare_records(round_: Round, sealed: Sequence[Content] | None = None) -> DecryptedBallots:
-    """Combine the decrypted ballots (`sealed`, else decrypted here) and the paper ballots into shuffled cast-vote
-    records.
-    """
+    """Shuffle the paper and decrypted ballots (`sealed`, else decrypted here) into cast-vote records."""
     rows = list(decrypt_ballots(round_) if sealed is None else sealed)
     count = len(rows)
     invalid = round_.invalid
@@ -120,10 +115,7 @@ def unseal(
 
 
 def delete_sealed_batch(round_: Round) -> bool:
-    """Delete one batch of a round's encrypted ballots that are no longer needed; return whether any were deleted.
-
-    Nothing is deleted if they are still needed or at most one batch remains.
-    """
+    """Return whether a batch was deleted; none is while they are needed or at most one batch remains."""
     unneeded = round_.ballots is not None or round_.state == "void" or round_.resolve_by == "council"
     surplus = queries.sealed_count(round_.id) - AT_ONCE if unneeded else 0
     if surplus > 0:
@@ -191,10 +183,7 @@ def count_round(by: Actor, round_: Round, now: datetime, ahead: PreparedCount | 
 
 
 def lot_drawn(round_: Round, by: Actor, now: datetime) -> None:
-    """Recount a small greedy round immediately after its tie-breaking draw.
-
-    Other rounds are left to the scheduler.
-    """
+    """Recount a small greedy round right after its draw; other rounds are left to the scheduler."""
     is_small = (round_.ballots or 0) <= COUNTED_AT_ONCE and round_.rule.startswith("greedy")
     if round_.state == "reconciled" and is_small:
         _count_and_publish(by, round_, now)
@@ -209,10 +198,7 @@ def _is_count_current(prepared: PreparedCount, round_: Round) -> bool:
 def _count_and_publish(
     by: Actor, round_: Round, now: datetime, prepared: PreparedCount | None = None
 ) -> None:
-    """Count the round, store and publish the result and update its proposals.
-
-    If a tie needs a random draw, prepare the draw instead. `prepared` is a precomputed count, used if still valid.
-    """
+    """If a tie needs a draw, prepare that instead. `prepared` is a count to reuse if still valid."""
     require(round_.state == "reconciled" and round_.opened_at is not None, rules.NOT_COUNTED)
     result = (
         prepared if prepared is not None and _is_count_current(prepared, round_) else prepare_count(round_)
@@ -288,10 +274,7 @@ def recounted(round_: Round) -> Mapping[str, int]:
 
 
 def check(round_: Round, ahead: Mapping[str, int] | None = None) -> None:
-    """Raise RuntimeError if the stored votes differ from a direct recount (invariant 5).
-
-    `ahead` is a precomputed recount.
-    """
+    """The stored votes must equal a direct recount (invariant 5); `ahead` is a precomputed one."""
     votes = recounted(round_) if ahead is None else ahead
     for line in queries.result(round_.id):
         if line.tally is None or line.tally.votes != votes.get(line.project.code, 0):
@@ -325,9 +308,7 @@ def as_disclosed(counted: Count, *, in_points: bool = False) -> dict[str, Any]:
 
 
 def _prepare_tie_draw(by: Actor, round_: Round, now: datetime) -> RandomDraw:
-    """Prepare the tie-breaking draw over all projects and publish their draw codes before the random number is
-    known.
-    """
+    """Draw over all projects, and publish their codes before the random number is known."""
     lines = queries.projects(round_.id)
     by_id = {line.id: line.code for line in lines}
     due = rules.number_due(now, place_queries.calendar().zone)

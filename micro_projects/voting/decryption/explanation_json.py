@@ -24,9 +24,7 @@ _FIGURES = frozenset(
 
 
 def serialize(explanation: Explanation) -> str:
-    """Serialise the explanation of why a project was or was not funded as JSON with sorted keys; fractions become
-    ``"p/q"`` strings.
-    """
+    """Write JSON with sorted keys; fractions become `p/q` strings."""
     value = as_plain(explanation, _serialize_number)
     return json.dumps(value, ensure_ascii=False, sort_keys=True, separators=(",", ":"))
 

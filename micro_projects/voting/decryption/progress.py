@@ -14,16 +14,11 @@ from micro_projects.voting.counting.explanations.explain import ProgressCallback
 
 @contextmanager
 def track(code: str) -> Iterator[ProgressCallback]:
-    """Yield a progress callback for round `code` that writes the progress file and lets other scheduled jobs run.
-
-    The file is removed on exit.
-    """
+    """Yield a callback that writes the progress file and lets other jobs run; exit removes the file."""
     file = _get_progress_path(code)
 
     def report_progress(done: int, many: int) -> None:
-        """Write how many of the round's projects have been explained to its progress file, then let other scheduled
-        jobs run.
-        """
+        """Write how many projects have been explained, then let other scheduled jobs run."""
         file.parent.mkdir(exist_ok=True)
         file.write_text(f"{done} {many}", encoding="utf-8")
         pause()

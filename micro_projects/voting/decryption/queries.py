@@ -30,9 +30,7 @@ _TIES: dict[str, TieRule] = {"lot": "lot", "file": "file", "cost": "cost", "id":
 
 
 def uncounted() -> list[tuple[int, datetime]]:
-    """Return (round id, ready since) for decrypted rounds that can be counted: since decryption or the tie-breaking
-    draw.
-    """
+    """Return (round id, ready since), where a round is ready from decryption or its tie draw."""
     tie = and_(
         RandomDraw.subject_id == Round.id, RandomDraw.subject_kind == "round", RandomDraw.purpose == "tie"
     )
@@ -57,9 +55,7 @@ def counted(round_: Round) -> Count:
 
 
 def could_change(round_: Round, missing: int, surplus: int) -> Verdict:
-    """Decide whether `missing` extra or `surplus` fewer ballots, whatever they say, could change the round's
-    winners.
-    """
+    """Decide whether any `missing` extra or `surplus` fewer ballots could change the winners."""
     data, rule, ties = what_is_counted(round_)
     ties = replace(ties, joint=round_.state != "adopted")
     limits = BallotLimits(round_.most, round_.points, round_.form == "budgeted")
@@ -100,9 +96,7 @@ def what_is_counted(round_: Round) -> tuple[RoundData, Rule, Ties]:
 
 
 def _get_borda_top(round_: Round) -> int | None:
-    """Return the Borda score of a first preference: the ranking limit or, for an imported round, the file's value
-    if any.
-    """
+    """A first preference scores the ranking limit or, in an imported round, the file's value if any."""
     if not round_.imported or round_.form != "ranked":
         return freezing_terms.borda_top(round_.form, round_.most)
     top: int | None = json.loads(round_.frozen_json).get("borda_top")

@@ -51,10 +51,7 @@ class Recount:
 
 
 def recount_round(round_: Round) -> Recount:
-    """Recount the round and compare with its stored result.
-
-    Raises `Refused` if no residents' ballots have been counted.
-    """
+    """Recount the residents' ballots and compare with the stored result."""
     require(round_.state in rules.COUNTED and round_.ballots is not None, rules.NOT_COUNTED)
     result = decryption_queries.counted(round_)
     lines = queries.result(round_.id)

@@ -60,9 +60,7 @@ def enter_file(by: Actor, round_: Round, lines: Sequence[tuple[str, Marks]], now
 
 
 def write_file(by: Actor, round_: Round, lines: Sequence[tuple[str, Marks]], now: datetime) -> PaperPass:
-    """Store an uploaded file of paper ballots as one finished data entry session and return it, without validation
-    or an audit entry.
-    """
+    """Store the file as one finished data entry session, without validation or an audit entry."""
     entry_pass = _begin_pass(by, round_, "file", now)
     at = bulk.encode_instant(now)
     common_values = (round_.id, entry_pass.id, by.id, at)
@@ -83,11 +81,7 @@ def _begin_pass(by: Actor, round_: Round, input_method: str, now: datetime) -> P
 def _store_entry(
     by: Actor, round_: Round, entry_pass: PaperPass, serial: str, marks: Marks, now: datetime
 ) -> PaperEntry:
-    """Store and return one reading of a paper ballot.
-
-    Raises `Refused` if its serial number is unknown or cancelled, or it was already entered by this worker or by
-    two people.
-    """
+    """A paper ballot is entered at most twice, by different workers."""
     formatted_serial = paper_numbers.serial(serial)
     sheet = require_found(queries.serial(round_.id, serial), paper_rules.NO_SERIAL, serial=formatted_serial)
     require(not sheet.cancelled, paper_rules.CANCELLED, serial=formatted_serial)
@@ -130,10 +124,7 @@ def undo(by: Actor, round_: Round, now: datetime, *, shown: str = "") -> str:
 
 
 def finish_pass(by: Actor, round_: Round, now: datetime) -> int:
-    """Finish the worker's open session of entering paper ballots and return its ballot count.
-
-    Its entries are then compared with the second worker's and cannot be undone.
-    """
+    """Return the ballot count. The entries are then compared with the second worker's, and are final."""
     permit(by, "paper.enter", round_.place_id, round_.path)
     _require_entering(round_)
     entry_pass = require_found(queries.open_pass(round_.id, by.id), paper_rules.NOTHING_ENTERED)
@@ -145,10 +136,7 @@ def finish_pass(by: Actor, round_: Round, now: datetime) -> int:
 
 
 def close_pass(by: Actor, round_: Round, person_id: int, now: datetime) -> None:
-    """Finish another worker's open session of entering paper ballots in their absence.
-
-    Its entries stand, and each still needs a second entry.
-    """
+    """Finish an absent worker's session. Its entries stand, and each still needs a second entry."""
     permit(by, "paper.close_pass", round_.place_id, round_.path)
     _require_entering(round_)
     worker_ids = {progress.person_id for progress in queries.progress(round_.id)}
@@ -161,10 +149,7 @@ def close_pass(by: Actor, round_: Round, person_id: int, now: datetime) -> None:
 
 
 def settle(by: Actor, round_: Round, serial: str, marks: Marks, now: datetime) -> None:
-    """Record a third person's ruling on a paper ballot that two workers entered differently.
-
-    Raises `Refused` if there is no open difference or `by` made one of the two entries.
-    """
+    """A third person rules on a paper ballot that two workers entered differently."""
     permit(by, "paper.settle", round_.place_id, round_.path)
     _require_entering(round_)
     _require_uninvolved(by, round_)

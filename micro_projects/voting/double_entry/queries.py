@@ -23,10 +23,7 @@ from micro_projects.voting.rounds.models import Round
 
 
 def deadline(round_: Round, working_days: Calendar | None = None) -> datetime:
-    """Return the deadline for entering paper ballots: `entering_days` working days after the last voting day.
-
-    Pass `working_days` to avoid loading the calendar for each of several rounds.
-    """
+    """Count `entering_days` working days from the last voting day; `working_days` saves a query."""
     last_day = (
         round_.closes_at - timedelta.resolution
     )  # A round that closes at midnight ends on the previous day.
@@ -45,9 +42,7 @@ def numbers(round_id: int) -> dict[int, str]:
 
 
 def serial(round_id: int, digits: str) -> PaperSerial | None:
-    """Return the record of the round's paper ballot serial number `digits`, or None if it is unknown or its print
-    run is not yet counted.
-    """
+    """Return None if the serial number is unknown or its print run is not yet counted."""
     row = db.session.get(PaperSerial, (round_id, digits))
     return row if row is not None and row.run_id is None else None
 
@@ -96,9 +91,7 @@ class SerialSets(NamedTuple):
 
 
 def sheets(round_id: int, person_id: int, but: PaperPass | None = None) -> SerialSets:
-    """Return the round's paper ballot serial numbers as four sets: all issued, cancelled, entered by this worker,
-    and entered twice. Entries of the pass `but` are left out. One query.
-    """
+    """Return the serials issued, cancelled, entered by this worker and entered twice, bar pass `but`."""
     counted = select(PaperSerial.serial).where(PaperSerial.round_id == round_id, PaperSerial.run_id.is_(None))
     entered = select(PaperEntry.serial).where(PaperEntry.round_id == round_id, PaperEntry.undone_at.is_(None))
     if but is not None:
@@ -211,10 +204,7 @@ def _select_all_differences(round_ids: Sequence[int]) -> Executable:
 
 
 def _select_differing_entries(round_ids: Sequence[int], digits: str | None) -> Executable:
-    """Build the query for pairs of differing readings from finished passes, with who entered them and any ruling.
-
-    `digits` limits it to one serial number.
-    """
+    """Select differing readings from finished passes; `digits` limits them to one serial number."""
     first = aliased(PaperEntry)
     second = aliased(PaperEntry)
     first_pass = aliased(PaperPass)

@@ -46,9 +46,7 @@ IN_DOUBT = N_(
 
 
 class AmbiguousMark(str):
-    """A lone 1 to 4 in a non-text cell: either a project number or an invalid-ballot code 01 to 04 without its
-    zero.
-    """
+    """A lone 1 to 4 in a non-text cell may be a project number, or an invalid-ballot code 01 to 04."""
 
     __slots__ = ()
 
@@ -115,10 +113,7 @@ SAMPLE = BALLOTS.sample
 
 
 def table(data: bytes, told: Mapping[str, str] | None = None) -> ParsedTable:
-    """Parse an uploaded ballot table. `told` holds the user's mapping of headings to columns.
-
-    Raises `Refused` if the file is too large, is not a table or has an unrecognised column.
-    """
+    """`told` holds the user's mapping of headings to columns."""
     require(len(data) <= LARGEST, TOO_BIG)
     try:
         return read(read_workbook(data), BALLOTS, told)

@@ -16,10 +16,7 @@ from micro_projects.web.access import permit
 
 
 def make(by: Actor, cycle: Cycle, reason: str, codes: Sequence[str], now: datetime) -> ExclusiveGroup:
-    """Create an exclusive group of the proposals with these codes.
-
-    Raises `Refused` if the round is already frozen.
-    """
+    """Create an exclusive group of these proposals, before the round is frozen."""
     permit(by, "ballot.group", cycle.place_id, cycle.path)
     require(not queries.is_frozen(cycle.id), rules.FROZEN)
     ungrouped = {proposal.code: proposal.id for proposal in queries.list_ungrouped_proposals(cycle.id)}

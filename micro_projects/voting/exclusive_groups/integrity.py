@@ -33,9 +33,7 @@ def one_of_each() -> Iterator[Finding]:
 
 
 def as_frozen() -> Iterator[Finding]:
-    """Yield a finding for each round whose groups of mutually exclusive projects differ from those published before
-    voting.
-    """
+    """Report rounds whose exclusive groups differ from those published before voting."""
     query = select(Round).where(Round.imported.is_(False)).order_by(Round.id)
     for round_ in db.session.scalars(query).all():
         groups_query = select(RoundProject.code, RoundProject.exclusive_group).where(

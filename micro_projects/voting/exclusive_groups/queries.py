@@ -49,9 +49,7 @@ def _select_active_groups(cycle_id: int) -> Select[ExclusiveGroup, Proposal]:
 
 
 def place_taken() -> ColumnElement[bool]:
-    """Return a SQL condition on `Proposal`: another member of its mutually exclusive group is approved, or was
-    refused and may still be approved on review.
-    """
+    """Match a proposal whose exclusive rival is approved, or refused but still open to review."""
     own_member = get_alias(ExclusiveMember, "own")
     other_member = get_alias(ExclusiveMember, "other")
     rival = get_alias(Proposal, "rival")

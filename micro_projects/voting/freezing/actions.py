@@ -159,11 +159,7 @@ def leave_unfunded(by: Actor, cycle: Cycle, now: datetime, *, simplified: bool =
 
 
 def leave_excluded(by: Actor, cycle: Cycle, now: datetime, *, simplified: bool = False) -> None:
-    """End proposals that an earlier release returned to the ballot although their exclusive group already has a
-    winner.
-
-    This applies even if no further round follows.
-    """
+    """End proposals that an earlier release put back on the ballot although their group has a winner."""
     permit(by, "round.freeze", cycle.place_id, cycle.path)
     excluded = [
         candidate
@@ -177,9 +173,7 @@ def leave_excluded(by: Actor, cycle: Cycle, now: datetime, *, simplified: bool =
 def list_unready_past_deadline(
     cycle: Cycle, candidates: Sequence[Candidate], now: datetime
 ) -> list[Candidate]:
-    """Return the council-approved proposals that did not become ready for the ballot within `freeze_days` working
-    days of their deliberation notice (D2); empty if any proposal is ready.
-    """
+    """Return those not ready within `freeze_days` working days of D2; empty if any proposal is ready."""
     if any(candidate.standing.ready for candidate in candidates):
         return []
     released = [
@@ -321,11 +315,7 @@ def freeze(
 def _leave_off_ballot(
     by: Actor, candidates: Sequence[Candidate], now: datetime, *, no_list: bool = False
 ) -> None:
-    """Defer the advanced proposals left off the ballot, end excluded ones from a void round, and notify their
-    authors.
-
-    `no_list`: no new round is being frozen.
-    """
+    """Defer those left off and end those excluded; `no_list` means that no new round is being frozen."""
     facts = {"no_list": True} if no_list else {}
     advanced = [candidate for candidate in candidates if candidate.proposal.state == "advanced"]
     returned = [candidate.proposal for candidate in candidates if candidate.proposal.state == "on_ballot"]
@@ -356,9 +346,7 @@ def _build_ballot_row(
     group: str,
     opinion: opinion_queries.CurrentOpinions | None,
 ) -> RoundProject:
-    """Build a proposal's ballot row from its publicly posted text, costed at the expert opinion's price or else the
-    estimate.
-    """
+    """Use the publicly posted text, and the expert opinion's price or else the estimate."""
     return RoundProject(
         round_id=round_id,
         proposal_id=proposal.id,

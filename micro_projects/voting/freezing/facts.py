@@ -67,9 +67,7 @@ def frozen(
 
 
 def budget_of(cycle: Cycle) -> Money:
-    """Return the round's budget: the ledger's available funds, including later income, or else the cycle rules'
-    figure.
-    """
+    """Use the ledger's available funds, including later income, or else the cycle rules' figure."""
     if voting_hookspecs.get_round_budget.is_implemented():
         available: Money = voting_hookspecs.get_round_budget(cycle.id)
         return available
@@ -86,9 +84,7 @@ def compute_max_project_cost(cycle: Cycle) -> Money:
 
 
 def _compute_overshoot_allowance(cycle: Cycle, budget: Money) -> int:
-    """Return the overshoot allowance in basis points; 0 if it cannot apply, so that no urgent reserve is held for
-    it.
-    """
+    """Return basis points; 0 if it cannot apply, so that no urgent reserve is held for it."""
     if not rule_applies(cycle.pack, "overshoot"):
         return 0
     return rules.overshoot(cycle.pack.overshoot, budget, _get_urgent_reserve(cycle))

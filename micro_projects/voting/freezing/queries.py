@@ -62,9 +62,7 @@ def without_round(before: datetime, simplified: bool = False) -> Sequence[CycleD
 
 
 def find_join_deadline(cycle: Cycle) -> datetime | None:
-    """Return the earliest time at which the roll of the cycle's next residents' vote can be frozen; None if no such
-    vote is in sight.
-    """
+    """Return the earliest time the next vote's roll can be frozen; None if no vote is in sight."""
     procedures = (
         select(Proposal.simplified)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
@@ -152,10 +150,7 @@ def roll_until(round_: Round) -> datetime | None:
 
 
 def review_until(void: Round, now: datetime, states: Sequence[str] = UNDER_REVIEW) -> datetime | None:
-    """Return until when the round after `void` waits for money, or None if it does not.
-
-    It waits if the remaining funds cover no proposal while a refused proposal under review may release more.
-    """
+    """The next round waits if the funds cover no proposal and a refusal under review may free more."""
     until = repeat_by(void.state_since, ZONE)
     refused = select(Proposal.id).join(SubjectRow, SubjectRow.id == Proposal.id)
     refused = refused.where(SubjectRow.cycle_id == void.cycle_id, Proposal.state.in_(states))
@@ -298,9 +293,7 @@ def _select_with_d2(cycle_ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
 
 
 def _find_unchanged_texts(proposal_ids: Sequence[int]) -> set[int]:
-    """Return the ids of proposals whose current text is the one in their latest deliberation notice (D2), with no
-    rewrite outstanding.
-    """
+    """Return the ids of those whose text is that of their latest D2, with no rewrite outstanding."""
     return set(db.session.scalars(*_select_same_text(proposal_ids)))
 
 
@@ -332,9 +325,7 @@ def _select_same_text(proposal_ids: Sequence[int]) -> Select[int]:
 
 
 def never_rewritten(proposal_ids: Sequence[int]) -> set[int]:
-    """Return the ids of proposals that still owe a new version after an upheld objection, and so cannot be
-    approved.
-    """
+    """Proposals that still owe a new version after an upheld objection cannot be approved."""
     query = select(Rerun.proposal_id).where(Rerun.proposal_id.in_(proposal_ids), Rerun.settled_at.is_(None))
     return set(db.session.scalars(query))
 

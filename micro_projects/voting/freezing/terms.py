@@ -37,11 +37,7 @@ def borda_top(form: str, most: int) -> int | None:
 def counting_rule(
     name: str, least: Number | None, groups: Iterable[tuple[str, str]], overshoot: int, add_step: int
 ) -> Rule:
-    """Build a counting `Rule` from a round's frozen terms.
-
-    `groups` pairs each project with its exclusive group's label, or "". `overshoot` is in basis points of the
-    budget and `add_step` in fen.
-    """
+    """`groups` pairs projects with group labels; `overshoot` is in basis points, `add_step` in fen."""
     exclusive: dict[str, frozenset[str]] = {}
     for project, group in groups:
         if group:

@@ -27,9 +27,7 @@ _UNTIL_RECONCILED = ("frozen", "open", "closed", "entering")
 def hand_out(
     by: Actor, round_: Round, first: int, last: int, purpose: str, to_id: int, now: datetime
 ) -> PaperIssue:
-    """Hand the sheets with stubs `first` to `last` to the community worker `to_id`, who is then accountable for
-    them.
-    """
+    """The worker `to_id` becomes accountable for the sheets with stubs `first` to `last`."""
     permit(by, "paper.hand_out", round_.place_id, round_.path)
     require(round_.state != "void", paper_rules.VOID)
     require(round_.state in ("frozen", "open"), paper_rules.TOO_LATE_TO_PRINT)
@@ -105,10 +103,7 @@ def deny_at_counter(by: Actor, round_: Round, entry: RollEntry, number: int, now
 
 
 def spoil(by: Actor, round_: Round, number: int, serial: str, now: datetime) -> None:
-    """Record the sheet with stub `number` as spoiled.
-
-    Its `serial`, if given, is cancelled so that it cannot be entered.
-    """
+    """`number` is the stub. The `serial`, if given, is cancelled so that it cannot be entered."""
     permit(by, "paper.account", round_.place_id, round_.path)
     require(round_.state != "void", paper_rules.VOID)
     require(round_.state in _UNTIL_RECONCILED, paper_rules.RECONCILED)
@@ -122,9 +117,7 @@ def spoil(by: Actor, round_: Round, number: int, serial: str, now: datetime) -> 
 
 
 def take_back(by: Actor, round_: Round, first: int, last: int, now: datetime) -> int:
-    """Record the outstanding sheets with stubs `first` to `last` as returned unused, and return how many there
-    were.
-    """
+    """Record the outstanding stubs `first` to `last` as returned unused, and return how many."""
     permit(by, "paper.account", round_.place_id, round_.path)
     require(round_.state != "void", paper_rules.VOID)
     require(round_.state in _UNTIL_RECONCILED, paper_rules.RECONCILED)

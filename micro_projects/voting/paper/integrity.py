@@ -23,9 +23,7 @@ PAPER = "4 paper"
 
 
 def stubs() -> Iterator[Finding]:
-    """Yield a finding for each round where the used paper ballot stubs and the voters recorded as voting on paper
-    differ in number, or the stubs and serial numbers do.
-    """
+    """Report rounds where used stubs and paper voters, or stubs and serial numbers, differ in number."""
     marks = _count_rows_by(RollMark.round_id, RollMark.channel == "paper")
     used = _count_rows_by(PaperStub.round_id, PaperStub.ended == "used")
     for round_id in sorted(marks.keys() | used.keys()):
@@ -42,9 +40,7 @@ def stubs() -> Iterator[Finding]:
 
 
 def fingerprints() -> Iterator[Finding]:
-    """Yield a finding for each round whose paper ballot serial numbers do not match the hash published when its
-    latest print run was counted.
-    """
+    """Report serial numbers that do not match the hash published when the latest run was counted."""
     newest = select(func.max(PaperRun.counted_at)).group_by(PaperRun.round_id)
     for run in db.session.scalars(select(PaperRun).where(PaperRun.counted_at.in_(newest))):
         computed_hash = serials_hash(run.salt or b"", sheet_queries.serials(run.round_id))
@@ -64,9 +60,7 @@ def fingerprints() -> Iterator[Finding]:
 
 
 def readings() -> Iterator[Finding]:
-    """Yield a finding for each paper ballot entered twice by one person or ruled on by someone who entered it, and
-    for each wrong count of invalid ballots.
-    """
+    """Report ballots entered twice by one person or ruled on by an enterer, and wrong invalid counts."""
     query = (
         select(PaperSettlement.round_id, PaperSettlement.serial)
         .join(
@@ -119,11 +113,7 @@ def _count_rows_by(column: Any, condition: ColumnElement[bool]) -> Counter[int]:
 
 
 def _load_published_hashes(round_id: int) -> set[str]:
-    """Return the hashes of paper ballot serial numbers published in the round's public log since the last redacted
-    entry.
-
-    Unparsable entries are skipped; the log's own check reports them.
-    """
+    """Read back to the last redacted entry. Unparsable entries are left to the log's own check."""
     query = (
         select(ContentPart.body)
         .join(LogEntry, and_(LogEntry.log_id == ContentPart.log_id, LogEntry.index == ContentPart.index))

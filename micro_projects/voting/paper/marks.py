@@ -31,10 +31,7 @@ class Marks:
 
 
 def read(typed: str, terms: Terms, by_place: Mapping[int, str]) -> Marks:
-    """Parse a worker's input as a ballot under the round's `terms`. `by_place` maps project numbers to codes.
-
-    Raises `Refused` if it is neither a valid ballot nor an invalid-ballot code.
-    """
+    """Parse a ballot or an invalid-ballot code; `by_place` maps project numbers to codes."""
     normalized = typed.translate(_TO_ASCII).strip()[:LONGEST]
     if normalized in rules.BY_KEY:
         return Marks("", rules.BY_KEY[normalized])

@@ -39,10 +39,7 @@ MARK = {"approval": N_("选"), "budgeted": N_("选"), "ranked": N_("位次"), "p
 
 
 def printed(round_: Round, run: PaperRun, serials: Sequence[str], dated: datetime) -> bytes:
-    """Return a print run's PDF, assigning `serials` to stubs at random.
-
-    Slow: never call it within a write transaction.
-    """
+    """Assign `serials` to stubs at random. This is slow, so never call it in a write transaction."""
     with force_chinese():
         data = _build_template_data(round_, run, serials, dated)
     with acquire_slot():

@@ -86,10 +86,7 @@ def entered(round_id: int, *, shown: bool = False) -> EntryTotals:
 
 @built_once
 def _select_entry_totals(round_id: int, *, shown: bool) -> Select[int, int, int]:
-    """Build the query counting twice-entered paper ballots: all, valid and invalid.
-
-    With `shown`, only entries from finished passes count.
-    """
+    """Count all, valid and invalid twice-entered ballots; with `shown`, only from finished passes."""
     query = _select_final_readings(round_id)
     if shown:
         query = query.join(PaperPass, PaperPass.id == PaperEntry.pass_id)

@@ -25,10 +25,7 @@ PRINTED = N_("%(round)s的纸质选票印好第%(run)d批，%(sheets)d张，累�
 
 
 def order(by: Actor, round_: Round, sheets: int, now: datetime) -> list[PaperRun]:
-    """Order ballot sheets and return the new print runs, of at most 100 each.
-
-    Raises `Refused` above the round's limit.
-    """
+    """Order ballot sheets and return the new print runs, of at most 100 each."""
     permit(by, "paper.print", round_.place_id, round_.path)
     _require_before_closing(round_)
     runs = sheet_queries.runs(round_.id)

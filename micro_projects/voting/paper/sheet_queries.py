@@ -154,9 +154,7 @@ class VoterMatch(NamedTuple):
 
 
 def find_voters(round_: Round, typed: str) -> list[VoterMatch]:
-    """Search the community's roll by name, ID number, mobile number, household or entry code; at most `MOST_FOUND`
-    results.
-    """
+    """Search by name, ID number, mobile, household or entry code, for at most `MOST_FOUND` results."""
     enrolment.require_whole(round_)
     grid = get_alias(Place, "grid")
     person = get_alias(Person, "person")

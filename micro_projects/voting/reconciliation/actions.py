@@ -106,10 +106,7 @@ def reconcile(by: Actor, round_: Round, now: datetime) -> None:
 
 
 def _leave_to_council(by: Actor, round_: Round, msgid: str, voted: int, now: datetime) -> None:
-    """Hand the round's decision to the council and publish why.
-
-    If few people voted, also delete the encrypted ballots now; otherwise the scheduler does.
-    """
+    """If few people voted, also delete the encrypted ballots now; otherwise the scheduler does."""
     round_.resolve_by = "council"
     audit_trail.write_audit_entry(by, "round.too_few", round_.ref, now, voted=voted, roll=round_.roll_size)
     if few_voted(round_):
@@ -132,9 +129,7 @@ def note_difference(by: Actor, round_: Round, now: datetime) -> None:
 
 
 def extend_explanation_deadline(by: Actor, round_: Round, now: datetime) -> bool:
-    """Extend the deadline for explaining a round's ballot count discrepancy by any days lost to an outage and
-    publish it again; return whether it was extended.
-    """
+    """Extend the deadline by any days lost to an outage and republish it; return whether it moved."""
     permit(by, "round.run", round_.place_id, round_.path)
     first_difference = reconciliation_queries.first_found(round_.id)
     if new_deadline := outage_deadlines.later_end(first_difference.opened_at, first_difference.due_at, now):
@@ -205,9 +200,7 @@ def explain(by: Actor, round_: Round, words: Mapping[str, str], now: datetime) -
 
 
 def note_overdue(by: Actor, round_: Round, step: str, until: datetime, now: datetime) -> None:
-    """Publish that a round missed its deadline `until` for entering paper ballots (`step` "entering") or explaining
-    a count discrepancy ("explaining"), and notify the responsible staff.
-    """
+    """Publish a missed deadline and notify staff; `step` is `entering` or `explaining`."""
     permit(by, "round.run", round_.place_id, round_.path)
     if step == "explaining":
         for row in reconciliation_queries.in_force(round_.id):
@@ -221,10 +214,7 @@ def note_overdue(by: Actor, round_: Round, step: str, until: datetime, now: date
 
 
 def assess_discrepancy(round_: Round) -> Verdict:
-    """Decide whether the round's missing or surplus ballots could change a winner. Its inputs are immutable.
-
-    With no valid ballot, a change can never be ruled out.
-    """
+    """Its inputs are immutable. With no valid ballot, a change of winner can never be ruled out."""
     if round_.ballots == 0:
         return Verdict(could=True, exact=False)
     missing, surplus = count_missing_and_surplus(reconciliation_queries.account(round_.id))
@@ -273,9 +263,7 @@ def _get_verdict_message(verdict: Verdict) -> str:
 
 
 def _serialize_example(assignment: Assignment | None) -> dict[str, Any] | None:
-    """Convert an example of how missing or surplus ballots could change the winners to its public dict: the
-    supposed ballots, the number removed and the winners. None stays None.
-    """
+    """Return the supposed ballots, the number removed and the winners; None stays None."""
     if assignment is None:
         return None
     return {

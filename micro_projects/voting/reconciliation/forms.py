@@ -42,7 +42,5 @@ class ExplainForm(Form):
         return form
 
     def words(self) -> dict[str, str]:
-        """Return the entered explanations of ballot count discrepancies, keyed by the count concerned (``sealed``,
-        ``paper`` or ``sheets``).
-        """
+        """Return the explanations, keyed by the count concerned (`sealed`, `paper` or `sheets`)."""
         return {name: field.data for name, field in self._fields.items() if name in PILES}

@@ -43,10 +43,7 @@ def to_reconcile(now: datetime) -> Iterator[Due]:
 
 
 def _are_explained(round_: Round, differences: Sequence[RoundDifference]) -> bool:
-    """Return whether the `differences` differences are all explained and still match the current counts.
-
-    The counts are queried only once everything is explained, to keep each scheduler run cheap.
-    """
+    """The counts are rechecked only once everything is explained, to keep each scheduler run cheap."""
     if not reconciliation_queries.explained(differences):
         return False
     return reconciliation_queries.matches_recorded(differences, reconciliation_queries.lines(round_))

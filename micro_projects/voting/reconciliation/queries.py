@@ -37,17 +37,12 @@ def too_few(round_: Round) -> bool:
 
 
 def _is_turnout_too_low(round_: Round, voted: int | None) -> bool:
-    """Return whether `voted` is below the minimum turnout.
-
-    `voted` is None, giving False, if voting was not extended.
-    """
+    """`voted` is None, which gives False, if voting was not extended."""
     return voted is not None and not rules.enough(voted, round_.roll_size, round_.min_turnout)
 
 
 def lines(round_: Round) -> list[PileCount]:
-    """Compute the expected and actual number of electronic ballots and, if used, of paper ballots and blank sheets,
-    for a closed round that is not yet decrypted.
-    """
+    """Compute the expected and actual counts for a closed round that is not yet decrypted."""
     marks = queries.turnout(round_.id)
     on_paper = marks.pop("paper", 0)
     piles = [PileCount("sealed", sum(marks.values()), queries.sealed_count(round_.id))]
@@ -67,25 +62,18 @@ def none_valid(round_: Round, found: Sequence[PileCount]) -> bool:
 
 
 def account(round_id: int) -> list[PileCount]:
-    """Return the expected and actual numbers of the round's electronic ballots, paper ballots and blank sheets, as
-    stored at reconciliation; empty before it.
-    """
+    """Return the expected and actual counts as stored at reconciliation; empty before it."""
     query = select(RoundAccount).where(RoundAccount.round_id == round_id).order_by(RoundAccount.pile.desc())
     return [PileCount(row.pile, row.expected, row.actual) for row in db.session.scalars(query)]
 
 
 def in_force(round_id: int) -> Sequence[RoundDifference]:
-    """Return the round's recorded discrepancies between expected and actual ballot counts, excluding superseded
-    ones.
-    """
+    """Return the recorded discrepancies, excluding superseded ones."""
     return load_differences([round_id])[round_id]
 
 
 def first_due(round_id: int) -> datetime | None:
-    """Return the deadline for explaining the round's first ballot count discrepancy, or None.
-
-    Later discrepancies get no extra time.
-    """
+    """Return the deadline for explaining the first discrepancy; later ones get no extra time."""
     return db.session.scalar(
         select(func.min(RoundDifference.due_at)).where(RoundDifference.round_id == round_id)
     )
@@ -99,18 +87,13 @@ def last_due(round_id: int) -> datetime | None:
 
 
 def first_found(round_id: int) -> RoundDifference:
-    """Return the round's first recorded ballot count discrepancy, which started the period for explaining.
-
-    It must exist.
-    """
+    """Return the first discrepancy, which started the period for explaining. It must exist."""
     query = select(RoundDifference).where(RoundDifference.round_id == round_id)
     return db.session.scalars(query.order_by(RoundDifference.id).limit(1)).one()
 
 
 def was_overdue(round_id: int) -> bool:
-    """Return whether the explanation of a ballot count discrepancy was published as overdue; the round can then
-    only be voided.
-    """
+    """Once an explanation was published as overdue, the round can only be voided."""
     return bool(db.session.scalar(select(_match_overdue_difference(round_id))))
 
 
@@ -119,9 +102,7 @@ def _match_overdue_difference(round_id: object) -> Exists:
 
 
 def matches_recorded(rows: Sequence[RoundDifference], found: Sequence[PileCount]) -> bool:
-    """Return whether the recorded ballot count discrepancies `rows` are exactly those in the current counts
-    `found`.
-    """
+    """Return whether the recorded discrepancies `rows` are exactly those in the counts `found`."""
     recorded = {(row.pile, row.expected, row.actual) for row in rows}
     return recorded == {(line.pile, line.expected, line.actual) for line in differing(found)}
 
@@ -159,9 +140,7 @@ def entering_until(round_: Round) -> datetime:
 
 
 def sheets_awaited(round_: Round, now: datetime) -> bool:
-    """Return whether outstanding blank sheets may still be returned: entry is unfinished and its deadline has not
-    passed.
-    """
+    """Blank sheets may still be returned while entry is unfinished and its deadline has not passed."""
     return (
         paper_queries.account(round_.id).missing > 0
         and paper_queries.finish(round_.id) is None
@@ -237,9 +216,7 @@ def list_rounds_to_void() -> Sequence[tuple[Round, int]]:
 
 
 def keyless(now: datetime) -> Sequence[tuple[Round, int]]:
-    """Return (round, number of earlier motions) for rounds past closing with a lost key and no pending motion to
-    void.
-    """
+    """Return (round, earlier motions) for rounds past closing with a lost key and no void motion open."""
     past_closing = _list_without_void_motion(
         Round.state.in_(("open", "entering", "reconciled")), Round.closes_at <= now
     )

@@ -86,10 +86,7 @@ def differing(lines: Collection[PileCount]) -> list[PileCount]:
 
 
 def count_missing_and_surplus(lines: Collection[PileCount]) -> tuple[int, int]:
-    """Return upper bounds (missing, surplus) on the ballots absent from, or wrongly included in, the count.
-
-    A sheet that is unaccounted for counts as a missing ballot.
-    """
+    """Return upper bounds (missing, surplus); a sheet unaccounted for counts as a missing ballot."""
     return sum(line.missing for line in lines), sum(line.surplus for line in lines)
 
 

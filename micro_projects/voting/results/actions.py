@@ -129,10 +129,7 @@ def _total_funded_projects(round_: Round) -> tuple[int, Money]:
 
 
 def resolve_one(by: Actor, proposal_id: int, carried: bool, now: datetime) -> None:
-    """Record the council's vote on one proposal; the last vote adopts the round.
-
-    The proposal is funded if the vote carried, it fits the remaining budget and its exclusive group is free.
-    """
+    """The last vote adopts the round. A carried proposal is funded if it fits and its group is free."""
     row = queries.on_ballot_of(proposal_id)
     require(row is not None, rules.NO_ROUND)
     assert row is not None
@@ -174,10 +171,7 @@ def _count_decided_by_office(round_: Round) -> int:
 
 
 def ask_void(by: Actor, round_: Round, ground: str, reason: str, now: datetime) -> VoidRequest:
-    """File a motion to void the round on a procedural ground.
-
-    Raises `Refused` if one is pending or the round is over.
-    """
+    """File a motion to void the round on a procedural ground."""
     permit(by, "round.ask_void", round_.place_id, round_.path)
     require(ground in rules.GROUNDS and ground != rules.UPHELD, rules.UNKNOWN_GROUND)
     require(round_.state in rules.RUNNING and not round_.imported, rules.ROUND_OVER)
@@ -199,10 +193,7 @@ def consent_void(by: Actor, round_: Round, request: VoidRequest, now: datetime) 
 
 
 def void_decided(by: Actor, round_: Round, carried: bool, now: datetime) -> None:
-    """Record the council's decision on the pending motion to void, and void the round if it carried.
-
-    Raises `Refused` once the result is adopted; only an objection against D3 can void it then.
-    """
+    """Once the result is adopted, no motion can void the round; only an objection against D3 can."""
     require(round_.state in rules.RUNNING, rules.ROUND_OVER)
     request = void_queries.open_void_request(round_.id)
     require(request is not None, rules.UNKNOWN_GROUND)
@@ -251,10 +242,7 @@ def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
 
 
 def _return_proposals_to_ballot(by: Actor, round_: Round, now: datetime) -> tuple[str, list[Proposal]]:
-    """Return a void round's proposals to the ballot and notify their authors.
-
-    Returns the message id for the log entry, and the proposals ended instead because they cannot be approved.
-    """
+    """Return the log entry's message id, and the proposals ended because they cannot be approved."""
     proposals = queries.proposals_of(round_.id)
     excluded = exclusive_group_queries.excluded(
         [candidate.id for candidate in proposals if candidate.state == "not_funded"]
@@ -287,10 +275,7 @@ def _return_proposals_to_ballot(by: Actor, round_: Round, now: datetime) -> tupl
 
 
 def not_approvable(proposals: Sequence[Proposal], by: Actor, now: datetime) -> None:
-    """End those of `proposals`, disqualified by an upheld objection, that were waiting for a repeat round.
-
-    If no proposal is left, publish and announce that the round is not repeated.
-    """
+    """End disqualified proposals awaiting a repeat round, and call it off if no proposal is left."""
     on_live_ballot = filter_in_non_void_round([proposal.id for proposal in proposals])
     if waiting := [proposal for proposal in proposals if proposal.id not in on_live_ballot]:
         _mark_not_funded(by, waiting, now)
@@ -306,9 +291,7 @@ def not_approvable(proposals: Sequence[Proposal], by: Actor, now: datetime) -> N
 
 
 def _mark_not_funded(by: Actor, unrewritten: Sequence[Proposal], now: datetime) -> None:
-    """Mark as not funded the proposals that were never rewritten after an upheld objection, and notify their
-    authors.
-    """
+    """These proposals were never rewritten after an upheld objection; their authors are notified."""
     with batch_notifications():
         transition_each(unrewritten, "not_fund", by=by, at=now, holder=rules.COUNT)
         for proposal in unrewritten:
@@ -316,16 +299,12 @@ def _mark_not_funded(by: Actor, unrewritten: Sequence[Proposal], now: datetime) 
 
 
 def lacks_roots(round_: Round) -> bool:
-    """Return whether residents could vote in the round and the Merkle roots of its voters and encrypted ballots are
-    not yet stored.
-    """
+    """Return whether residents could vote and the round's Merkle roots are not yet stored."""
     return round_.public_key is not None and round_.sealed_root is None
 
 
 def fix_void(by: Actor, round_: Round, now: datetime, ahead: Roots | None = None) -> None:
-    """Compute, store and publish the Merkle roots of who voted and of the encrypted ballots, for a round that was
-    voided with too many ballots to do so at once.
-    """
+    """Store and publish the Merkle roots of a round voided with too many ballots to do so at once."""
     permit(by, "round.run", round_.place_id, round_.path)
     require(round_.state == "void" and lacks_roots(round_), rules.NOT_ROUND_YET)
     fix_roots(round_, ahead)

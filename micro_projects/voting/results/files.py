@@ -35,9 +35,7 @@ DENIED = N_("议事会应到不足五人，由街道代为决定：不同意。"
 
 
 def records_public(round_: Round) -> bool:
-    """Return whether individual cast-vote records are published: the round is counted and large enough for
-    anonymity.
-    """
+    """Cast-vote records are published once the round is counted, if it is large enough for anonymity."""
     return round_.state in rules.COUNTED and (round_.ballots or 0) >= round_.records_from
 
 
@@ -66,10 +64,7 @@ def records_csv(round_: Round) -> str:
 
 
 def records_pb(round_: Round, counted: Count | None = None) -> str:
-    """Return the round as a Pabulib file, reusing `counted` if given.
-
-    Raises `Refused` if the format cannot express it.
-    """
+    """Return the round as a Pabulib file, reusing `counted` if given."""
     require_records(round_)
     records = [
         BallotRecord(id_, record_content.ballot(content)) for id_, content in queries.records(round_.id)
@@ -83,9 +78,7 @@ def records_pb(round_: Round, counted: Count | None = None) -> str:
 
 
 def round_json(round_: Round, counted: Count | None = None) -> str:
-    """Return the round as JSON (frozen terms, every record, the result), which ``micro-projects tally`` can
-    recount.
-    """
+    """Return the frozen terms, records and result as JSON that `micro-projects tally` can recount."""
     require_records(round_)
     records = []
     for id_, content in queries.records(round_.id):
@@ -143,10 +136,7 @@ def explanations(lines: Sequence[queries.ResultRow], said: Formatter) -> dict[st
 def explain_council_outcomes(
     round_: Round, lines: Sequence[queries.ResultRow], said: Formatter
 ) -> dict[str, str]:
-    """Return the reason for each project's outcome in a council-decided round, by project code.
-
-    A project that could not be funded anyway gets that reason, whatever the vote.
-    """
+    """Return reasons by code. A project that could not be funded gets that reason, whatever the vote."""
     reasons = {}
     remaining = round_.budget.fen
     winner_by_group: dict[str, str] = {}
@@ -196,9 +186,7 @@ ATTACHED = ("explanations", "result.json", "records.csv", "round.json", "records
 
 
 def attachments(round_: Round) -> Attachments:
-    """Build the files attached to a round's result notice (D3), as name → (media type, content): always the
-    explanations, and the anonymous ballots if there are enough to publish.
-    """
+    """Return D3's files by name: the explanations, and the anonymous ballots if there are enough."""
     if round_.ballots is None:
         lines = queries.result(round_.id)
         reasons = explain_council_outcomes(round_, lines, build_formatter(str, lines))
@@ -227,10 +215,7 @@ def attached_to(notice: Notice) -> Attachments | None:
 
 
 def export(round_: Round, format_: str) -> str:
-    """Return a counted round as ``pb``, ``csv``, ``round`` (complete JSON) or ``json`` (result only).
-
-    Raises `Refused` for an unknown format, or if that file is redacted in the round's notice.
-    """
+    """The format is `pb`, `csv`, `round` (complete JSON) or `json` (result only), unless redacted."""
     require(format_ in FORMATS, rules.NO_FORMAT, format=format_)
     notice_queries.require_public(round_, _PARTS[format_])
     return FORMATS[format_](round_)

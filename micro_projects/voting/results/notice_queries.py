@@ -27,11 +27,7 @@ class ResultNotice(NamedTuple):
 
 
 def load_result_notice(round_: Round) -> ResultNotice:
-    """Return the round's latest result notice (D3), the names of its redacted attachments and any system outages
-    not yet made up for.
-
-    One query; empty, with no query, unless the result is adopted.
-    """
+    """Return the latest D3, its redacted attachments and outages owed; empty unless it is adopted."""
     rows = db.session.execute(*_select_result_notices(round_.id)).all() if round_.state == "adopted" else []
     withheld = {name for _notice, name, _outage in rows if name}
     outages = frozenset(outage for _notice, _name, outage in rows if outage)
@@ -40,9 +36,7 @@ def load_result_notice(round_: Round) -> ResultNotice:
 
 @built_once
 def _select_result_notices(round_id: int) -> Select[Notice, str | None, Outage | None]:
-    """Build the query for a round's result notices (D3), newest first, with the names of redacted attachments and
-    system outages not yet made up for.
-    """
+    """Select the D3 notices, newest first, with redacted attachments and outages not yet made up for."""
     on_entry = and_(ContentPart.log_id == Notice.log_id, ContentPart.index == Notice.log_index)
     return (
         select(Notice, Nullable(ContentPart.name), Nullable(Outage))

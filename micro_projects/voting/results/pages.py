@@ -44,10 +44,7 @@ class Bar:
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """One project in the result.
-
-    `why` and `rest` are its explanation; `official` is an imported file's winner flag.
-    """
+    """`why` and `rest` are the project's explanation; `official` is an imported file's winner flag."""
 
     rank: int
     code: str

@@ -32,9 +32,7 @@ class Participation(NamedTuple):
 
 
 def list_participation(person_id: int) -> Sequence[Participation]:
-    """Return (round, community name, channel of their ballot or None) for the latest 100 rounds in which this
-    person could vote. One query.
-    """
+    """Return (round, community name, ballot channel or None) for their latest 100 eligible rounds."""
     query = (
         select(Round, Place.name, channel_of(Round.id, RoundVoter.entry_id))
         .join(RoundVoter, RoundVoter.round_id == Round.id)

@@ -61,9 +61,7 @@ def look_up(code: str) -> ResponseReturnValue:
 
 
 def _describe_ballot(round_: Round, record: tuple[str, str] | None) -> dict[str, Any]:
-    """Return the template data for a ballot looked up by its receipt: the record id (empty if none was found) and
-    the chosen titles with points.
-    """
+    """Return the record id (empty if none was found) and the chosen titles with their points."""
     if record is None:
         return {"id": "", "lines": []}
     id_, content = record

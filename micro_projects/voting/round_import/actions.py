@@ -44,10 +44,7 @@ _MOST_CENTS = 10**14
 
 
 def read(path: str | Path) -> FileCount:
-    """Read and count a round file; raises `Refused` if it is unreadable.
-
-    Slow for large files: call outside a transaction.
-    """
+    """Read and count a round file. This is slow for large files, so call it outside a transaction."""
     try:
         source = Path(path).read_bytes()
     except OSError:
@@ -65,10 +62,7 @@ class PreparedImport:
 
 
 def prepare_import(counted: FileCount, report: ProgressCallback = lambda done, of: None) -> PreparedImport:
-    """Recount and explain the file's round as it will be stored, before any transaction.
-
-    `report` receives (done, total).
-    """
+    """Recount and explain the round before any transaction; `report` receives (done, total)."""
     rows = _sort_projects(counted)
     rule = counted.count.rule
     for row in rows:
@@ -104,10 +98,7 @@ def prepare_import(counted: FileCount, report: ProgressCallback = lambda done, o
 
 
 def begin(place: Place, counted: FileCount, now: datetime) -> Round:
-    """Create and return the round for an imported file, with its projects but no ballots.
-
-    It stays hidden until the import is complete.
-    """
+    """Create the round with its projects but no ballots; it stays hidden until the import is complete."""
     round_ = _build_round(place, counted, now)
     db.session.add(round_)
     db.session.flush()
@@ -194,11 +185,7 @@ def _get_ballot_form(file_count: FileCount) -> str:
 
 
 def _get_overshoot_basis_points(rule: Rule) -> int:
-    """Return the rule's overshoot allowance in basis points.
-
-    Raises `Refused` if it is not a whole number of them, or if Add1 rounds the per-voter budget differently from
-    this system.
-    """
+    """The allowance must be whole basis points, and Add1 must round budgets as this system does."""
     points = rule.overshoot * 10_000
     require(points.denominator == 1, rules.NOT_OUR_TERMS, what="overshoot")
     is_supported = not rule.name.startswith("mes_add1") or rule.whole == 1
@@ -207,9 +194,7 @@ def _get_overshoot_basis_points(rule: Rule) -> int:
 
 
 def _get_add1_step(rule: Rule) -> Money:
-    """Return the amount by which an Equal Shares rule raises the per-voter budget at each step, as `Money`; by
-    default one currency unit.
-    """
+    """Return Add1's raise of the per-voter budget, by default one currency unit."""
     return _to_money(1 if rule.step is None else rule.step)
 
 
@@ -218,9 +203,7 @@ def _get_project_title(row: PublishedProject) -> str:
 
 
 def _get_tie_rule(file_count: FileCount) -> TieRule:
-    """Return the tie-breaking rule to store for an imported round; a random draw becomes ``file``, because its
-    projects are stored in drawn order.
-    """
+    """A random draw becomes `file`, because its projects are stored in drawn order."""
     rule = file_count.count.standing.ties.rule
     return "file" if rule == "lot" else rule
 
@@ -264,10 +247,7 @@ def _store_projects(round_: Round, file_count: FileCount) -> None:
 
 
 def _to_money(amount: Number) -> Money:
-    """Convert an amount to `Money`, in hundredths of the file's currency.
-
-    Raises `Refused` if it is too precise or large.
-    """
+    """Convert to hundredths of the file's currency, refusing an amount that is too precise or large."""
     cents = Fraction(amount) * 100
     require(cents.denominator == 1, rules.FRACTION_OF_FEN, value=decimal(amount))
     require(cents < _MOST_CENTS, rules.NOT_OUR_TERMS, what=str(amount))
@@ -283,18 +263,14 @@ def _get_max_choices(meta: dict[str, str], projects: int) -> int:
 
 
 def _parse_dates(meta: dict[str, str]) -> tuple[datetime, datetime]:
-    """Return (opens, closes) from META: the start of the first day and the end of the last; 1970 if there are no
-    dates.
-    """
+    """Return the start of the first day and the end of the last; 1970 if META has no dates."""
     first = _parse_date(meta.get("date_begin", ""), last=False)
     last = max(first, _parse_date(meta.get("date_end", "") or meta.get("date_begin", ""), last=True))
     return midnight(first, ZONE).astimezone(UTC), midnight(last, ZONE, 1).astimezone(UTC)
 
 
 def _parse_date(date_text: str, *, last: bool) -> date:
-    """Parse a Pabulib date. A bare year becomes its first day, or its last if `last`; unrecognised text becomes
-    1970-01-01.
-    """
+    """A bare year becomes its first day, or its last if `last`; unrecognised text becomes 1970-01-01."""
     match = _DAY.fullmatch(date_text)
     if match is None:
         return date(1970, 1, 1)

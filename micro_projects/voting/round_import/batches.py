@@ -37,10 +37,7 @@ def import_round(
     found: PreparedImport,
     report: ProgressCallback = lambda done, of: None,
 ) -> Round:
-    """Store a counted file as a round of `place`, in batches, and return it.
-
-    `report` receives (ballots stored, total).
-    """
+    """Store a counted file in batches; `report` receives (ballots stored, total)."""
     round_id = _begin_or_resume(by, place, counted)
     missing = _list_unstored_ballots(round_id, counted)
     total = counted.count.data.cast

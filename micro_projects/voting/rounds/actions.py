@@ -173,9 +173,7 @@ def close_round(by: Actor, round_: Round, now: datetime, ahead: Roots | None = N
 
 
 def fix_roots(round_: Round, ahead: Roots | None = None) -> None:
-    """Store on the round the Merkle roots of who voted and of the encrypted ballots, before any ballot is
-    decrypted. `ahead` is reused if still current.
-    """
+    """Store the Merkle roots before any ballot is decrypted; `ahead` is reused if still current."""
     current_roots = refresh_roots(round_, ahead)
     round_.mark_root = current_roots.marks
     round_.sealed_root = current_roots.ballots
@@ -183,9 +181,7 @@ def fix_roots(round_: Round, ahead: Roots | None = None) -> None:
 
 
 def roots(round_: Round) -> dict[str, str]:
-    """Return the round's Merkle roots of who voted (``mark_root``) and of the encrypted ballots (``sealed_root``)
-    in hex, for publication.
-    """
+    """Return the hex roots of who voted (`mark_root`) and of the encrypted ballots (`sealed_root`)."""
     assert round_.mark_root is not None
     assert round_.sealed_root is not None
     return {"mark_root": round_.mark_root.hex(), "sealed_root": round_.sealed_root.hex()}
@@ -198,9 +194,7 @@ def enter(by: Actor, round_: Round, now: datetime) -> None:
 
 
 def few_voted(round_: Round) -> bool:
-    """Return whether at most 500 people voted, so that ending the round can delete its ballots at once instead of
-    leaving that to the scheduler.
-    """
+    """With at most 500 voters, ending the round deletes its ballots at once, without the scheduler."""
     return sum(queries.turnout(round_.id).values()) <= FEW
 
 
@@ -218,10 +212,7 @@ def disclose_step(
     /,
     **facts: Any,
 ) -> None:
-    """Write a public log entry about the round: the message `msgid` filled from `facts`, and the facts as data.
-
-    `machine` adds to or overrides the machine-readable facts.
-    """
+    """`facts` fill `msgid` and are logged as data, which `machine` adds to or overrides."""
     message_params = {name: value for name, value in facts.items() if not isinstance(value, dict)}
     msgid = IN_HOUSEHOLDS.get(msgid, msgid) if round_.unit == "household" else msgid
     serialized = {name: _serialize_fact(value) for name, value in facts.items()}

@@ -54,11 +54,7 @@ LONG_WORD = Refusal("long_word", N_("校验词过长，选票未提交。"), N_(
 
 @dataclass(frozen=True, slots=True)
 class Terms:
-    """The frozen limits on a ballot.
-
-    `costs`: project code → fen. `most`: the maximum number of choices. `points`: the total points allowed (form
-    ``points``). `budget`: in fen (form ``budgeted``).
-    """
+    """`costs` and `budget` are in fen; `most` limits the choices, and `points` the total points."""
 
     form: str
     costs: Mapping[str, int]
@@ -68,10 +64,7 @@ class Terms:
 
 
 def require_ballot(terms: Terms, ballot: Ballot) -> Ballot:
-    """Validate a ballot against the round's terms and return it normalised.
-
-    Raises `Refused` (422) if it is invalid.
-    """
+    """Validate a ballot against the round's terms and return it normalised."""
     require(ballot.projects, NOTHING_CHOSEN)
     require(terms.costs.keys() >= set(ballot.projects), NOT_ON_BALLOT)
     return FORMS[terms.form](terms, ballot)
@@ -110,10 +103,7 @@ def _validate_points(terms: Terms, ballot: Ballot) -> Ballot:
 
 
 def ranked_as_typed(typed: Mapping[str, str]) -> Ballot:
-    """Build a ranked ballot from project code → typed rank, skipping blanks and allowing gaps.
-
-    Raises `Refused` for an invalid or repeated rank.
-    """
+    """Build a ranked ballot from typed ranks by project code, skipping blanks and allowing gaps."""
     ranks = {code: _parse_integer(text) for code, text in typed.items() if text.strip()}
     invalid = [typed[code] for code, rank in ranks.items() if not rank]
     require(not invalid, WRONG_PLACE, typed=invalid[0].strip()[:20] if invalid else "")

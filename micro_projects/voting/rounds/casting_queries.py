@@ -75,10 +75,7 @@ def terms(round_: Round | CastingRound) -> Terms:
 
 @lru_cache(maxsize=64)
 def _load_frozen_costs(round_id: int, frozen_hash: bytes) -> Mapping[str, int]:
-    """Return project code → cost from the frozen JSON.
-
-    The hash in the cache key prevents stale hits across databases.
-    """
+    """Return costs by project code. The hash in the cache key prevents stale hits across databases."""
     frozen_json = db.session.scalars(select(Round.frozen_json).where(Round.id == round_id)).one()
     frozen: Any = canonical.load(frozen_json.encode())
     return MappingProxyType({project["code"]: project["cost"] for project in frozen["projects"]})
@@ -98,10 +95,7 @@ NOBODY = VoterStatus(False, None)
 
 
 def get_entry_status(round_id: int, entry_id: int) -> VoterStatus:
-    """Return whether a roll entry may vote in the round, and the channel of its recorded ballot, if any.
-
-    One query.
-    """
+    """Return whether the entry may vote, and the channel of its recorded ballot, if any."""
     return _fetch_voter_status(_STATUS_BY_ENTRY, {"round_id": round_id, "entry_id": entry_id})
 
 
@@ -124,9 +118,7 @@ def get_voter_statuses(round_id: int, person_ids: Iterable[int]) -> dict[int, Vo
 
 
 def voter_of(round_id: int, person_id: int) -> int | None:
-    """Return the id of the roll entry under which the person votes (their household's, in a household round), or
-    None.
-    """
+    """Return the entry id under which the person votes (their household's, in such a round), or None."""
     return get_voter_status(round_id, person_id).entry_id
 
 

@@ -70,9 +70,7 @@ def _count_voters(entries: str) -> int:
 
 
 def store_snapshot(round_: Round, roll: RollSnapshot) -> None:
-    """Store the snapshot of eligible voters as the round's roll; for a small roll, write the individual voter rows
-    immediately.
-    """
+    """Store the snapshot as the round's roll; for a small roll, write the voter rows immediately."""
     bulk.insert_rows(
         RoundEnrolment, "round_id part entries", [(round_.id, *part) for part in roll.parts.items()]
     )

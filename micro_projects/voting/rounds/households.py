@@ -34,10 +34,7 @@ def row_of(round_id: Any, entry_id: Any) -> ColumnElement[int]:
 
 
 def channel_of(round_id: Any, voter_id: Any) -> ColumnElement[str]:
-    """Return a SQL expression for the channel of a voter's ballot; NULL if they have not voted.
-
-    It is a per-row lookup, because a join is as fast only while PostgreSQL's statistics are current.
-    """
+    """Look up per row (NULL if no vote): a join is as fast only with current PostgreSQL statistics."""
     query = select(RollMark.channel).where(RollMark.round_id == round_id, RollMark.entry_id == voter_id)
     return query.correlate_except(RollMark).scalar_subquery()
 
@@ -57,9 +54,7 @@ def match_round_community(round_id: int) -> ColumnElement[bool]:
 
 
 def people_of(round_id: int, entry_ids: Iterable[int]) -> list[int]:
-    """Return the ids of everyone who may cast these voters' ballots, including household members, for
-    notifications.
-    """
+    """Return everyone who may cast these voters' ballots, household members included."""
     entries = list(entry_ids)
     voter_id = row_of(round_id, RollEntry.id)
     people: dict[int, int] = {}
@@ -80,9 +75,7 @@ def people_of(round_id: int, entry_ids: Iterable[int]) -> list[int]:
 
 
 def find_remaining_members(round_id: int, voter_ids: Collection[int]) -> dict[int, RollEntry]:
-    """Return, by voter id, the household's first member still on the roll, preferring one who has not moved since
-    freezing.
-    """
+    """Return each household's first member still on the roll, preferring one who has not moved."""
     query = (
         select(RoundMember.voter_id, RollEntry)
         .join(RollEntry, RollEntry.id == RoundMember.entry_id)
@@ -101,9 +94,7 @@ def find_remaining_members(round_id: int, voter_ids: Collection[int]) -> dict[in
 
 
 def _moved_since_freezing(round_id: int) -> set[int]:
-    """Return the ids of roll entries whose household changed since freezing, from the audit trail; the roll has no
-    history.
-    """
+    """The roll has no history, so changes of household come from the audit trail."""
     conditions = (AuditEntry.subject_id == round_id, AuditEntry.subject_kind == "round")
     freeze_audit_id = (
         db.session.scalar(select(AuditEntry.id).where(*conditions).order_by(AuditEntry.id).limit(1)) or 0

@@ -56,9 +56,7 @@ def note_end(round_: Round) -> None:
 
 
 def is_lost(round_: Round) -> bool:
-    """Return whether the round's ballots cannot be decrypted: its key is missing, or already ended with other
-    ballots.
-    """
+    """Return whether the round's key is missing, or already ended with other ballots."""
     if round_.public_key is None or round_.resolve_by != "residents" or round_.ballots is not None:
         return False
     if round_.keepers:
@@ -73,10 +71,7 @@ def is_lost(round_: Round) -> bool:
 
 
 def _may_hold_key(file: Path, public_key: bytes) -> bool:
-    """Return whether the file may hold the private key for `public_key`.
-
-    An unreadable file does not count as lost.
-    """
+    """An unreadable file may hold the private key, so it does not count as lost."""
     try:
         key_bytes = file.read_bytes()
     except FileNotFoundError:

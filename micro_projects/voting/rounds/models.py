@@ -130,9 +130,7 @@ class Round(IsSubject, HasState, Base):
 
     @property
     def without_vote(self) -> bool:
-        """Whether the cycle rules have the council decide, so that no residents' vote was ever held (unlike low
-        turnout).
-        """
+        """Whether the rules have the council decide, so no vote was ever held (unlike low turnout)."""
         return self.resolve_by == "council" and self.public_key is None
 
     @declared_attr

@@ -160,10 +160,7 @@ def counted(proposals: Sequence[Proposal], round_: Round, now: datetime) -> None
 
 
 def resolved(proposal: Proposal, round_: Round, now: datetime, *, by_office: bool = False) -> None:
-    """Notify the author if their proposal was not selected; good news comes with the notice.
-
-    `by_office`: the sub-district decided for the council.
-    """
+    """Notify only of rejection, as the notice brings good news; `by_office` means the sub-district."""
     if proposal.state == "selected":
         return
     send_notification(
@@ -178,10 +175,7 @@ def resolved(proposal: Proposal, round_: Round, now: datetime, *, by_office: boo
 
 
 def again(proposal: Proposal, round_: Round, now: datetime, *, in_doubt: bool = False) -> None:
-    """Notify the author that the round is void and will be repeated.
-
-    `in_doubt`: there may be no money to repeat it.
-    """
+    """Tell the author that the round will be repeated; `in_doubt` means there may be no money for it."""
     text = build_message(
         IN_DOUBT if in_doubt else _choose_message_variant(AGAIN, round_),
         round=round_.code,

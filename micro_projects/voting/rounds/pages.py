@@ -54,9 +54,7 @@ def state_of(round_: Round) -> str:
 
 
 def waits_for_review(until: datetime) -> str:
-    """Return the sentence explaining that a repeat round is waiting, until `until`, for a review that may release
-    money.
-    """
+    """Explain that a repeat round waits, until `until`, for a review that may release money."""
     text = _(
         "剩余资金不足以实施任何提案。是否重新表决，将在未通过审定的提案复议结束后确定。"
         "如截至%(until)s资金仍不足，则不再表决。",

@@ -180,9 +180,7 @@ def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
 
 
 def next_number(place_id: int, cycle_id: int | None) -> int:
-    """Return the number of the cycle's next round or, if `cycle_id` is None, of the community's next imported
-    round.
-    """
+    """Number the cycle's next round or, if `cycle_id` is None, the community's next imported round."""
     query = select(func.max(Round.number)).join(SubjectRow, SubjectRow.id == Round.id)
     same_cycle = SubjectRow.cycle_id.is_(None) if cycle_id is None else SubjectRow.cycle_id == cycle_id
     return (db.session.scalar(query.where(SubjectRow.place_id == place_id, same_cycle)) or 0) + 1
@@ -224,9 +222,7 @@ def proposals_of(round_id: int) -> Sequence[Proposal]:
 
 
 def marks_for_root(round_id: int) -> Sequence[tuple[str, str, bytes]]:
-    """Return (roll entry's random code, channel, salt) for each voter recorded as having voted: the input to the
-    round's published Merkle root.
-    """
+    """Return (entry's random code, channel, salt) for each who voted: the published root's input."""
     query = select(RollEntry.code, RollMark.channel, RollMark.salt)
     query = query.join(RollEntry, RollEntry.id == RollMark.entry_id).where(RollMark.round_id == round_id)
     return [(row[0], row[1], row[2]) for row in db.session.execute(query)]
@@ -360,9 +356,7 @@ def _select_result_notice(round_id: int) -> Select[Notice]:
 
 
 def noticed_by(proposal_id: int, notice_id: int) -> int | None:
-    """Return the id of the round that a result notice (D3) concerns: the proposal's latest round posted by then, or
-    None.
-    """
+    """Return the id of the proposal's latest round posted by the time of this D3 notice, or None."""
     return db.session.scalar(*_select_noticed_by(proposal_id, notice_id))
 
 

@@ -30,18 +30,13 @@ class Receipt:
 
 
 def new(word: str, code: str = "") -> Receipt:
-    """Create a ballot receipt: the code shown to the voter, and its hash with their optional check `word`.
-
-    The code is random unless `code` is given.
-    """
+    """Return the code (random unless given) and its hash with the voter's optional check `word`."""
     raw_code = code or base32.generate_code(LENGTH)
     return Receipt(base32.grouped(raw_code, 4), hash_of(raw_code, word))
 
 
 def derive_code(key: str, *parts: object) -> str:
-    """Derive a receipt code deterministically from `key` and `said`, so that a ballot submitted twice has one
-    receipt.
-    """
+    """The code is deterministic, so that a ballot submitted twice has one receipt."""
     message = "\x00".join(str(part) for part in parts).encode()
     for attempt in range(1000):
         digest = hmac.digest(key.encode(), _TAG + bytes([attempt >> 8, attempt & 255]) + message, "sha256")
@@ -60,11 +55,7 @@ def is_well_formed(code: str) -> bool:
 
 
 def hash_of(code: str, word: str) -> str:
-    """Return the hex hash of a ballot receipt code and the voter's check word, by which their published ballot is
-    found.
-
-    Spaces, dashes and case in the code are ignored.
-    """
+    """The published ballot is found by this hash. Spaces, dashes and case in the code are ignored."""
     normalized = base32.normalize_code(code)
     normalized_word = unicodedata.normalize("NFC", word.strip())
     return hashlib.sha256(_TAG + normalized.encode() + b"\x00" + normalized_word.encode()).hexdigest()

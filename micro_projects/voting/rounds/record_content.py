@@ -25,10 +25,7 @@ class Content:
 
 
 def payload(round_hash: bytes, content: Content) -> bytes:
-    """Return the plaintext to encrypt.
-
-    It includes the round's hash, so that a ballot cannot be moved to another round.
-    """
+    """The plaintext includes the round's hash, so that a ballot cannot be moved to another round."""
     return canonical.dump(_serialize_content(content) | {"round": round_hash.hex()})
 
 

@@ -196,9 +196,7 @@ ON_TIME = timedelta(minutes=15)
 
 
 def extended_until(closes_at: datetime, days: int, now: datetime) -> datetime:
-    """Return the closing time after a low-turnout extension: `days` after `closes_at`, or after `now` if the job
-    ran late.
-    """
+    """Extend for low turnout by `days` after `closes_at`, or after `now` if the job ran late."""
     return (closes_at if now - closes_at <= ON_TIME else now) + timedelta(days=days)
 
 
@@ -269,9 +267,7 @@ class EveryDay(Calendar):
 
 
 def repeat_by(voided: datetime, zone: ZoneInfo) -> datetime:
-    """Return the latest time to freeze the repeat of a round voided at `voided`, so that it opens within
-    `REPEAT_DAYS`.
-    """
+    """Return the latest time to freeze the repeat, so that it opens within `REPEAT_DAYS` of `voided`."""
     return midnight(voided.astimezone(zone).date(), zone, REPEAT_DAYS - 1).astimezone(UTC)
 
 

@@ -34,9 +34,7 @@ def voided_before(cycle_id: int | None) -> int:
 
 
 def needs_consent(round_: Round, request: VoidRequest) -> bool:
-    """Return whether a motion to void still needs the district's consent, because the cycle already has a void
-    round.
-    """
+    """A motion to void needs the district's consent if the cycle already has a void round."""
     return request.consented_at is None and voided_before(round_.cycle_id) > 0
 
 

@@ -136,9 +136,7 @@ def answer(by: Actor, round_: Round, given: str, now: datetime) -> None:
 
 
 def record(by: Actor, round_: Round, number: int, rank: int, given: str, now: datetime) -> None:
-    """Record the answer that the auditor obtained, in person or by phone, from the voter at `rank` in sample
-    `number`.
-    """
+    """Record what the voter at `rank` in sample `number` told the auditor, in person or by phone."""
     sample = for_auditor(by, round_, number)
     rows = {row.rank: row for row in sample_queries.asked(sample.id)}
     record_answer(by, round_, sample, require_found(rows.get(rank), rules.NO_SAMPLE), given, now)

@@ -81,10 +81,7 @@ def call_checkers(_by: Actor, round_: Round, now: datetime, told: Collection[int
 
 
 def record_answers(by: Actor, round_: Round, answers: Mapping[int, str], now: datetime) -> None:
-    """Record, by rank, what voters told the actor: a key of `rules.ANSWERS` or, after a denial, of `rules.REVIEWS`.
-
-    The first denial that holds raises a finding.
-    """
+    """Take keys of `rules.ANSWERS` or `rules.REVIEWS`; the first denial that holds raises a finding."""
     permit(by, "sample.check", round_.place_id, round_.path)
     require(answers, rules.NO_ANSWERS)
     check = require_found(check_queries.find_check(round_), rules.NO_SAMPLE)

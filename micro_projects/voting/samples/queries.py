@@ -23,10 +23,7 @@ from micro_projects.voting.samples.rules import NO_SAMPLE
 
 
 def fingerprints(round_id: int) -> dict[str, int]:
-    """Map the salted hash (hex) of each record that a voter voted to their roll entry id.
-
-    These are the leaves of the Merkle root published at closing.
-    """
+    """Map each who-voted hash, a leaf of the Merkle root published at closing, to its roll entry id."""
     query = select(RollEntry.code, RollMark.channel, RollMark.salt, RollMark.entry_id)
     query = query.join(RollEntry, RollEntry.id == RollMark.entry_id).where(RollMark.round_id == round_id)
     return {fingerprint(row[0], row[1], row[2]): row[3] for row in db.session.execute(query)}
@@ -118,9 +115,7 @@ def drawn(sample: MarkSample) -> list[SampledVoter]:
 
 
 def living_apart(sample: MarkSample) -> dict[int, list[tuple[str, str]]]:
-    """Return, by rank, the (name, household) of members who share a sampled ballot but now live in another
-    household.
-    """
+    """Return, by rank, the (name, household) of those who share a sampled ballot but have moved out."""
     sampled_entry = get_alias(RollEntry, "listed")
     shares_ballot = (RoundMember.round_id == sample.round_id) & (RoundMember.voter_id == MarkAsked.entry_id)
     query = (
@@ -144,10 +139,7 @@ def can_answer(sample: MarkSample, asked: MarkAsked) -> bool:
 
 
 def asked_of(round_id: int, person_id: int) -> Sequence[tuple[MarkSample, MarkAsked, str]]:
-    """Return (sample, row, marked channel) for each sample that drew the person or their household.
-
-    Those awaiting an answer come first, then the newest.
-    """
+    """Return (sample, row, marked channel) for them or their household: unanswered first, then newest."""
     query = (
         select(MarkSample, MarkAsked, RollMark.channel)
         .join(MarkAsked, MarkAsked.sample_id == MarkSample.id)

@@ -109,27 +109,20 @@ class Source:
 
 
 def require_may_simulate(by: Actor, place_id: int, path: str) -> None:
-    """Raise `Refused` if the actor may not compare counting rules here, or a round of the community is between the
-    start of voting and the count.
-    """
+    """Comparing rules is refused from the start of voting in the community until the count."""
     permit(by, "round.simulate", place_id, path)
     running = queries.of_place(place_id, *UNDER_WAY)
     require(not running, ROUND_UNDER_WAY, round=running[0].code if running else "")
 
 
 def choices(place_id: int) -> list[Round]:
-    """Return the community's counted rounds with public records, which can be simulated: its own, then imported
-    ones.
-    """
+    """Return the counted rounds with public records: the community's own, then imported ones."""
     rounds = [*queries.of_place(place_id, *rules.COUNTED), *queries.imported(place_id)]
     return [round_ for round_ in rounds if round_.ballots and result_files.records_public(round_)]
 
 
 def of_round(place_id: int, code: str, cycle: Cycle) -> Source:
-    """Load a community's counted round as input for comparing counting rules.
-
-    Raises `Refused` unless it is counted and its ballots are public.
-    """
+    """The round must be counted, and its ballots public."""
     round_ = next((candidate for candidate in choices(place_id) if candidate.code == code), None)
     require(round_ is not None, NOT_OF_HERE)
     assert round_ is not None
@@ -189,10 +182,7 @@ def require_bounded(data: RoundData) -> None:
 
 
 def simulate(source: Source, thresholds: Sequence[Number] = (), budget: Money | None = None) -> list[Outcome]:
-    """Count a round's ballots under every counting rule and return each rule's outcome.
-
-    `thresholds` and `budget`, if given, replace the source's own.
-    """
+    """Count under every rule; `thresholds` and `budget`, if given, replace the source's own."""
     data = source.data
     if budget is not None:
         amount = Fraction(budget.fen * source.unit, result_files.FEN)
@@ -202,9 +192,6 @@ def simulate(source: Source, thresholds: Sequence[Number] = (), budget: Money | 
 
 
 def record_simulation(by: Actor, cycle: Cycle, source: str, now: datetime) -> None:
-    """Write an audit entry that the actor compared counting rules on `source`, a round code or "file".
-
-    Raises `Refused` if a vote is under way.
-    """
+    """Audit the comparison, unless a vote is under way; `source` is a round code or `file`."""
     require_may_simulate(by, cycle.place_id, cycle.path)
     audit_trail.write_audit_entry(by, "round.simulate", cycle.ref, now, source=source)

@@ -64,9 +64,7 @@ def simulation_sample(place: str, year: Slug) -> Response:
 
 
 def _run_simulation(cycle: Cycle, form: SimulationForm) -> tuple[simulation_pages.ComparisonPage, str]:
-    """Run the simulation outside any write transaction; return the comparison and its source (a round code or
-    "file").
-    """
+    """Run outside any write transaction; return the comparison and its source (round code or `file`)."""
     upload = form.file.data
     with concurrency_limit.acquire_slot():
         if upload and upload.filename:

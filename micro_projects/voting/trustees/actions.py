@@ -119,9 +119,7 @@ def _require_own_share(by: Actor, shares: Sequence[KeyShare]) -> KeyShare:
 
 
 def delete_confirmed_share(round_: Round, seat: str) -> None:
-    """Delete the server's copy of a key share that its trustee has confirmed; after the third confirmation, destroy
-    the round's private key too. Call after the commit.
-    """
+    """Call this after the commit. The third confirmation also destroys the round's private key."""
     files.forget(round_.code, seat)
     confirmed = [share for share in queries.shares(round_.id) if share.confirmed_at]
     if rules.are_all_confirmed(confirmed) and round_.state == "frozen":
@@ -247,9 +245,7 @@ def report_late_trustees(by: Actor, round_: Round, step: str, now: datetime) -> 
 
 
 def _find_pending_trustees(round_: Round, step: str, now: datetime) -> dict[str, list[int]]:
-    """Map each key trustee seat that has not completed `step` ("take" or "return" its share) to the ids of the
-    people to remind.
-    """
+    """Map each seat that has not done `step` (`take` or `return`) to the ids of the people to remind."""
     shares = _get_valid_shares(round_, now)
     pending: dict[str, list[int]] = {}
     for seat in rules.SEATS:

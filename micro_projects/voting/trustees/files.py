@@ -34,10 +34,7 @@ def split(code: str) -> dict[str, Share]:
 
 
 def read_unconfirmed_share(code: str, seat: str) -> Share:
-    """Read from the server's key folder the key share that a trustee has yet to confirm.
-
-    Raises `Refused` if its file is missing.
-    """
+    """Read the share from the server's key folder."""
     return _read_share(code, seat, WAITING)
 
 
@@ -60,10 +57,7 @@ def is_back(code: str, seat: str) -> bool:
 
 
 def restore(code: str, seats: list[str], public_key: bytes) -> None:
-    """Rebuild the round's private key from the returned shares of `seats`, then shred the share files.
-
-    Raises ValueError if it does not match `public_key`, and `Refused` if too few files remain.
-    """
+    """Rebuild the private key from the shares of `seats`, check it, then shred the share files."""
     if not round_keys.has_private_key(code):
         shares = [_read_share(code, seat, RETURNED) for seat in seats if is_back(code, seat)]
         require(len(shares) >= mnemonics.NEEDED, GONE)

@@ -20,9 +20,7 @@ SECRECY = "6 secrecy"
 
 
 def keepers() -> Iterator[Finding]:
-    """Yield a finding for each round whose trustee-held ballot key stayed on the server, was restored by one
-    person, or had a share returned before closing.
-    """
+    """Report keys that stayed on the server, were restored by one person, or had a share back early."""
     splits = {split.round_id: split for split in db.session.scalars(select(KeySplit))}
     query = select(Round).where(Round.keepers.is_(True), Round.public_key.is_not(None)).order_by(Round.id)
     for round_ in db.session.scalars(query):
@@ -58,9 +56,7 @@ def keepers() -> Iterator[Finding]:
 
 
 def samples() -> Iterator[Finding]:
-    """Yield a finding for each audit sample of voters that was not drawn from everyone recorded as voting, or whose
-    contacted voters are not the first drawn.
-    """
+    """Report samples not drawn from all who voted, or whose contacted voters are not the first drawn."""
     for sample in db.session.scalars(select(MarkSample).order_by(MarkSample.id)):
         if sample.lot_id is None:  # the vote check
             continue

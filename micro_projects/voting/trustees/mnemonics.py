@@ -78,10 +78,7 @@ def fingerprint(share: Share) -> bytes:
 
 
 def read(typed: str) -> Share:
-    """Parse a typed key share (words or their numbers) into word-list indexes and verify its checksum.
-
-    Raises `Refused`, naming the wrong word if it can be located.
-    """
+    """Parse words or numbers into indexes and verify the checksum, naming a wrong word if possible."""
     tokens = [token for token in re.split(r"[\s,.;，。；、]+", typed) if token]
     share = tuple(read_word(token, position) for position, token in enumerate(tokens, start=1))
     require(len(share) == LENGTH, TOO_FEW_WORDS, length=LENGTH, typed=len(share))
@@ -93,10 +90,7 @@ def read(typed: str) -> Share:
 
 
 def read_word(typed: str, at: int) -> int:
-    """Return the word-list index of one word of a key share, typed in full, as a prefix or as its number (from 1).
-
-    Raises `Refused`, naming position `at`, if it is not in the list.
-    """
+    """Accept a word in full, as a prefix or as its number from 1; a refusal names position `at`."""
     normalized = normalize("NFKC", typed).strip().lower()
     if normalized.isascii() and normalized.isdigit() and 1 <= int(normalized[:5]) <= len(WORDLIST):
         return int(normalized) - 1
@@ -128,9 +122,7 @@ def _join_symbols(symbols: Sequence[int]) -> int:
 
 
 def _could_be_wrong_word(syndrome: int, position: int) -> bool:
-    """Return whether a single wrong word at index `position` of a typed key share could produce the checksum difference
-    `syndrome`.
-    """
+    """Return whether one wrong word at `position` could produce the checksum difference `syndrome`."""
     zero_syndrome = _compute_syndrome((0,) * LENGTH)
     basis: list[int] = []
     for bit in range(_SYMBOL_BITS):

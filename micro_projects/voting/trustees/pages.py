@@ -79,19 +79,14 @@ def _list_available_seats(round_: Round, actor: Actor | None, seats: list[Seat])
 
 
 def _filter_eligible_seats(round_: Round, actor: Actor, free_seats: Iterable[str]) -> list[str]:
-    """Return the `free_seats` key trustee seats that the actor may take: they hold the role and have seen no other
-    seat's share.
-    """
+    """The actor must hold the seat's role and have seen no other seat's share."""
     eligible = [seat for seat in free_seats if actor.holds_own(frozenset({seat}), round_.path)]
     barred = queries.find_barred([round_.id]) if eligible else {}
     return [seat for seat in eligible if actor.id not in barred[round_.id, seat]]
 
 
 def list_returned_shares(round_: Round, shares: Sequence[KeyShare]) -> list[KeyShare]:
-    """Return the key shares that trustees have given back.
-
-    If there are two and one's file was lost, omit it, so that the third trustee is asked.
-    """
+    """If two were returned and one's file was lost, omit it, so that the third trustee is asked."""
     returned = [share for share in shares if share.returned_at]
     if len(returned) != mnemonics.NEEDED:
         return returned

@@ -34,9 +34,7 @@ def shares(round_id: int) -> Sequence[KeyShare]:
 
 
 def filter_valid_shares(round_: Round, taken: Sequence[KeyShare], now: datetime) -> list[KeyShare]:
-    """Return the `taken` shares, omitting unconfirmed ones whose trustee has left the role; those seats are free
-    again.
-    """
+    """Omit unconfirmed shares whose trustee has left the role; those seats are free again."""
     if round_.state != "frozen" or all(share.confirmed_at for share in taken):
         return list(taken)
     return _filter_confirmed_or_in_office(taken, people_queries.holders(round_.path, now, tuple(SEATS)))
@@ -99,9 +97,7 @@ def seats(round_: Round, now: datetime) -> list[Seat]:
 
 
 def list_eligible_people(round_: Round, seat: str, now: datetime) -> list[int]:
-    """Return the ids of the people eligible for a key trustee seat: those holding its role in the round's community
-    or above it.
-    """
+    """Return the ids of those who hold the seat's role in the round's community or above it."""
     return [
         holder.person_id for holder in people_queries.holders(round_.path, now, (seat,)) if not holder.acting
     ]
@@ -114,10 +110,7 @@ def may_open(round_: Round) -> bool:
 
 
 def late_days(round_: Round, now: datetime | None = None) -> int:
-    """Return the days, rounded up, by which late trustees delayed opening.
-
-    With `now`, an ongoing delay counts too.
-    """
+    """Return the days, rounded up, that trustees delayed opening; with `now`, an ongoing delay too."""
     if not has_trustees(round_):
         return 0
     split = split_of(round_.id)

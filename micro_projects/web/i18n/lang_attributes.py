@@ -27,9 +27,7 @@ def mark_chinese_text(html: str) -> str:
 
 
 def _mark_fragment(match: re.Match[str]) -> str:
-    """Return one regex match of an HTML element or text with its Chinese marked ``lang="zh"``; scripts and already
-    marked elements are unchanged.
-    """
+    """Mark a match's Chinese with its language; scripts and already marked elements are unchanged."""
     skipped_element, tag, attributes, text = match.groups()
     if skipped_element or " lang=" in (attributes or ""):
         return match[0]

@@ -30,10 +30,7 @@ _PLACEHOLDER_OR_PLURAL = re.compile(r"%\((\w+)\)[ds]|\{([^{|}]*)\|([^{|}]*)\}")
 
 
 class PluralMessage(str):
-    """An English message with inline plurals: ``%(n)d {person has|people have}``.
-
-    Its plain value is the plural form.
-    """
+    """A message with inline plurals, `%(n)d {person has|people have}`; its plain value is the plural."""
 
     __slots__ = ("written",)
     written: str
@@ -52,9 +49,7 @@ def _resolve_plurals(template: str, values: Mapping[str, object]) -> str:
     is_singular = False
 
     def choose_form(match: re.Match[str]) -> str:
-        """Return the singular or plural of a ``{one|many}`` match; for a placeholder match, remember whether its
-        value is 1 and return it unchanged.
-        """
+        """Resolve a `{one|many}` match; for a placeholder, only remember whether its value is 1."""
         nonlocal is_singular
         if match[1]:
             is_singular = str(values.get(match[1])) == "1"
@@ -244,9 +239,7 @@ def catalogue() -> NullTranslations:
 
 
 def language() -> str:
-    """Return ``zh`` or ``en``: from the cookie, else Accept-Language, else the LOCALE setting; ``zh`` outside a
-    request.
-    """
+    """Use the cookie, else Accept-Language, else the LOCALE setting; `zh` outside a request."""
     if not has_request_context():
         return "zh"
     code: str | None = _g().get("language")
@@ -258,9 +251,7 @@ def language() -> str:
 
 
 def _negotiate_language() -> str:
-    """Return the first supported Accept-Language, ignoring regions; Werkzeug would prefer a later ``en`` to
-    ``zh-CN``.
-    """
+    """Take the first supported language, ignoring regions; Werkzeug prefers a later `en` to `zh-CN`."""
     requested = (re.split("[-_]", tag.lower())[0] for tag, quality in request.accept_languages if quality)
     default: str = current_app.extensions["settings"].locale
     return next((code for code in requested if code in LOCALES), default)

@@ -50,10 +50,7 @@ class AgendaDue(NamedTuple):
 
 
 def build_message(msgid: str, **facts: Any) -> Sentence:
-    """Return a `Sentence` for later rendering: ``build_message(N_("…%(title)s…"), title=…)``.
-
-    One that names the programme stores its present name, so that signed text survives a renaming.
-    """
+    """A message that names the programme stores its present name, so signed text survives a renaming."""
     if site_identity.SHORT_NAME in msgid and (identity := site_identity.get()).programme:
         facts["programme_zh"] = identity.programme
         facts["programme_en"] = identity.programme_en or identity.programme

@@ -22,10 +22,7 @@ own_process = False
 
 
 def run(job: Mapping[str, Any]) -> bytes:
-    """Call ``typst.compile(**job)`` with the packaged fonts and return the output.
-
-    Raises `RuntimeError` if the subprocess fails.
-    """
+    """Run `typst.compile(**job)` with the packaged fonts; a failed subprocess raises `RuntimeError`."""
     if not own_process:
         import typst
 

@@ -43,10 +43,7 @@ class Document:
 
 
 def send_pdf(document: Callable[[], Document], name: str) -> Response:
-    """Call `document` with the language set to Chinese and return it as the response ``<name>.pdf``.
-
-    Raises `Refused` (503) if the server is busy.
-    """
+    """Render `document` in Chinese as `<name>.pdf`. Raises `Refused` (503) if the server is busy."""
     with force_chinese():
         content = document()
     with acquire_slot():
@@ -77,10 +74,7 @@ def frame(title: str, office: str, mark: str) -> Data:
 
 
 def pdf(made: bytes, name: str, sha256: bytes | None = None) -> Response:
-    """Return PDF bytes as the inline response ``<name>.pdf``, with their hash as ETag.
-
-    Caches must revalidate every time, because the content may be redacted later.
-    """
+    """Caches must revalidate the ETag every time, because the content may be redacted later."""
     response = Response(made, mimetype="application/pdf")
     save_as(response, f"{name}.pdf", inline=True)
     response.set_etag((sha256 or hashlib.sha256(made).digest()).hex())

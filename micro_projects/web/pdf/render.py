@@ -150,9 +150,7 @@ def _iter_strings(data: Any) -> Iterator[str]:
 
 
 def _make_printable(data: Any) -> Any:
-    """Return nested `data` with every string adapted to the PDF fonts: invisible characters removed, missing ones
-    replaced and long words made breakable.
-    """
+    """Remove invisible characters, replace those the fonts lack, and make long words breakable."""
     if isinstance(data, str):
         return printable(data)
     if isinstance(data, Mapping):
@@ -220,18 +218,12 @@ def _is_unprintable(char: str) -> bool:
 
 @lru_cache(maxsize=16)  # all pages of a notice share one QR code
 def draw_qr_code(address: str, error: str = "m") -> str:
-    """Return an inline SVG QR code for a URL.
-
-    Error correction level M keeps long URLs compact but tolerates smudges.
-    """
+    """Return inline SVG. Error correction level M keeps long URLs compact but tolerates smudges."""
     return _render_qr_svg(segno.make(address, error=error, micro=False))
 
 
 def draw_secret_qr_code(address: str) -> str:
-    """Return an inline SVG QR code for a secret shown on screen.
-
-    It is not cached, and random data needs no mask selection.
-    """
+    """Return inline SVG for a secret. It is not cached, and random data needs no mask selection."""
     return _render_qr_svg(segno.make(address, error="m", micro=False, mask=0))
 
 

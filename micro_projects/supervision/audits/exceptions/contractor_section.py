@@ -14,7 +14,6 @@ from micro_projects.supervision.audits.exceptions.rows import ExceptionRecord
 
 
 def render_contractor_exceptions(contractor_id: int) -> Markup:
-    """Render the exceptions under a contractor's contracts, if there are any."""
     query = select(Contract, SubjectRow.path).join(SubjectRow, SubjectRow.id == Contract.project_id)
     contracts = db.session.execute(query.where(Contract.contractor_id == contractor_id)).all()
     rows = [

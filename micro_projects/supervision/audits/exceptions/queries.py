@@ -60,10 +60,7 @@ _ACTING = {
 def list_exceptions(
     *, project_ids: _Ids | None = None, cycle_ids: _Ids | None = None, paths: Sequence[str] | None = None
 ) -> list[ExceptionRecord]:
-    """Return the exceptions of projects, of batches or of areas, oldest first, in at most four queries.
-
-    Batches also get those of their community and calendar year that belong to no batch.
-    """
+    """Batches also get the exceptions of their community and calendar year that belong to no batch."""
     ids = cycle_ids if project_ids is None else project_ids
     if ids is None:
         return load_exceptions(paths or [])

@@ -20,7 +20,6 @@ from micro_projects.web.formatting import ZONE
 @bp.get("/audit/exceptions")
 @allow("audit.read")
 def list_exceptions() -> ResponseReturnValue:
-    """List the exceptions of a ``year``, by default the latest with any, narrowed by ``place`` and ``kind``."""
     selection = read_selection()
     by_year = queries.group_by_year(queries.list_exceptions(paths=selection.paths))
     year = request.args.get("year", max(by_year, default=now().astimezone(ZONE).year), type=int)

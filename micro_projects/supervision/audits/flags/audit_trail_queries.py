@@ -40,7 +40,6 @@ _OF_VISITORS = (
 
 
 def list_audited_paths(by: Actor) -> list[str]:
-    """Return the paths of the areas in which the actor is an auditor."""
     return sorted({holding.path for holding in by.holdings if holding.role == "auditor"})
 
 
@@ -82,7 +81,6 @@ class AuditTrailRow(NamedTuple):
 
     @property
     def unnamed(self) -> str:
-        """The label displayed in place of the actor's name when there is none."""
         if self.act == "ballot.cast_by_code":
             return N_("持码的居民")
         if self.act in _OF_VISITORS or (self.act == "people.lapsed_request" and self.facts.get("withdrawn")):
@@ -127,9 +125,7 @@ def list_entries(
 
 
 def _match_subject_code(code: str) -> ColumnElement[bool]:
-    """Return the SQL condition that an entry's subject has a code that starts with `code` or a title that has it,
-    using an id list if few subjects match.
-    """
+    """Match `code` at the start of a subject's code or in its title, by an id list if few match."""
     titles = _select_titles()
     titled = select(titles.c.id).where(match_words(code, titles.c.title))
     begins = SubjectRow.code.startswith(capitals(code), autoescape=True) | SubjectRow.id.in_(titled)
@@ -144,7 +140,6 @@ def _select_titles() -> Subquery:
 
 
 def load_titles(rows: Sequence[AuditTrailRow]) -> dict[str, str]:
-    """Return the titles of the entries' proposals and projects, by code."""
     titles = _select_titles()
     query = select(SubjectRow.code, titles.c.title).join(titles, titles.c.id == SubjectRow.id)
     query = query.where(SubjectRow.code.in_({row.code for row in rows})).order_by(SubjectRow.id)
@@ -152,17 +147,12 @@ def load_titles(rows: Sequence[AuditTrailRow]) -> dict[str, str]:
 
 
 def get_entry(paths: Sequence[str], number: int) -> AuditTrailRow:
-    """Return the audit-trail entry with id `number`. Raises `Refused` (404) if it is outside the audited areas."""
     row = db.session.execute(_select_entries(paths).where(AuditEntry.id == number)).first()
     return _build_entry_row(require_found(row, rules.NO_PERSON))
 
 
 def _select_entries(paths: Sequence[str]) -> Any:
-    """Build the base query for the areas' audit-trail entries.
-
-    Selects the entry, actor name, subject code, area id and whether the actor is an objector whose identity is
-    protected.
-    """
+    """Select (entry, actor name, subject code, area id, whether the actor is a protected objector)."""
     shielded = exists().where(
         Objection.id == AuditEntry.subject_id,
         Objection.person_id == AuditEntry.person_id,
@@ -186,17 +176,12 @@ def _select_entries(paths: Sequence[str]) -> Any:
 
 
 def _is_panel_draw(act: str, facts: Any) -> bool:
-    """Return whether an audit-trail entry prepares the random draw of an objection panel.
-
-    Its actor is often the objector, so the name is hidden.
-    """
+    """Whoever prepares an objection panel's draw is often the objector, so the name is hidden."""
     return act == "lot.prepare" and facts.get("purpose") == "panel"
 
 
 def _build_entry_row(row: Any) -> AuditTrailRow:
-    """Convert a query row to a `AuditTrailRow`, hiding shielded objectors and the names of people who reported
-    comments.
-    """
+    """Hide shielded objectors and the names of people who reported comments."""
     entry, name, code, place_id, shielded = row
     facts = canonical.load(entry.facts.encode())
     shielded = shielded or _is_panel_draw(entry.act, facts)
@@ -217,10 +202,7 @@ def _build_entry_row(row: Any) -> AuditTrailRow:
 def hidden_files(
     paths: Sequence[str], before: int, limit: int, *, handled: Sequence[str] = ()
 ) -> Sequence[File]:
-    """Return a page of the areas' non-public or redacted files, newest first, with ids below `before`.
-
-    Excludes files of audits of the areas `handled`, where the auditor has an operational role.
-    """
+    """Leave out the files of audits of the areas `handled`, where the auditor has an operational role."""
     query = select(File).where(or_(File.public.is_(False), File.sealed_alt != ""), within(File.path, paths))
     if handled:
         query = query.where(~(overlapping(File.path, handled) & exists().where(Audit.id == File.subject_id)))
@@ -230,9 +212,7 @@ def hidden_files(
 
 
 def map_service_request_codes(rows: Sequence[File]) -> dict[int, str]:
-    """Return subject id -> code for files attached to service requests, whose descriptions quote the reporter's
-    text.
-    """
+    """Return codes by subject id; the descriptions of these files quote the reporter's text."""
     query = select(SubjectRow.id, SubjectRow.kind, SubjectRow.code)
     subjects = db.session.execute(query.where(SubjectRow.id.in_({row.subject_id for row in rows})))
     return {subject: code for subject, kind, code in subjects if kind == "matter"}
@@ -261,6 +241,5 @@ def unmasked(path: str) -> UnmaskingCount:
 
 
 def unmasked_everywhere() -> UnmaskingCount:
-    """Return the public unmasking count for the whole district."""
     query = select(func.count(), func.max(Unmasking.at, type_=Unmasking.at.type))
     return UnmaskingCount(*db.session.execute(query).one())

@@ -328,7 +328,6 @@ def evaluate_flags(
 
 
 def _link_lead(lead: Lead, audited: Mapping[str, SubjectLocation]) -> Lead | None:
-    """Return the lead linked to its first audited subject, or None if it has none."""
     for code in lead.subjects:
         if location := audited.get(code):
             return (
@@ -413,7 +412,6 @@ def _apply_contract_rules(signed: list[Project], with_earlier_costs: list[Projec
 
 
 def _rewind_projects(projects: list[Project], rewind: Rewind) -> list[Project]:
-    """Return the rows with each project's earlier title, and the earlier terms of its newest contract."""
     newest = {row.code: row for row in projects if row.code in rewind.undone}
     return [
         row._replace(
@@ -440,9 +438,7 @@ _OF_CYCLE = ("-C1", "-D1", "-D2", "-D3", "-E8", "-E9")
 
 
 def subject(row: Any) -> dict[str, str]:
-    """Return the URL arguments that prefill an auditor's new finding about a red-flag row; empty if the row has no
-    subject.
-    """
+    """Return the URL arguments that prefill a finding about this row; empty if it has no subject."""
     if page := _PAGE.match(getattr(row, "url", "")):
         url_args = {"kind": page[1], "code": page[2]}
         return url_args | ({"payment": page[3]} if page[3] else {})

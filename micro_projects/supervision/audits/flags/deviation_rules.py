@@ -19,7 +19,6 @@ MIN_CASES = 3
 
 
 def group_by(rows: Iterable[T], key: Callable[[T], K]) -> dict[K, list[T]]:
-    """Group rows by a key, keeping their order."""
     groups = defaultdict(list)
     for row in rows:
         groups[key(row)].append(row)

@@ -32,9 +32,7 @@ def record_examination(
     finding_id: int | None = None,
     about: Collection[int | None] = (),
 ) -> None:
-    """Mark a row as examined, or reopen it. Raises `Refused` if the auditor also handles the area's affairs,
-    or would close a row that is `about` their own act.
-    """
+    """Auditors may not mark rows where they handle the area's affairs, nor close one about their act."""
     permit(by, "audit.examine_flag", place.id, place.path)
     require_independent(by, place.path)
     require(not examined or by.id not in about, _OWN_ACT)

@@ -28,7 +28,6 @@ class Entry(NamedTuple):
 
     @property
     def examined(self) -> bool:
-        """Whether the newest note marks the row as examined."""
         return bool(self.notes) and self.notes[-1][0].examined
 
 

@@ -26,7 +26,6 @@ class ScopeForm(Form):
     until = DateField(_l("结束日期"), [Optional()])
 
     def validate_until(self, field: DateField) -> None:
-        """Reject a period that ends before it starts."""
         if field.data and self.since.data and field.data < self.since.data:
             raise ValidationError(_("结束日期不能早于开始日期。"))
 
@@ -39,8 +38,6 @@ class ScopeForm(Form):
 
 
 class ExaminationForm(Form):
-    """The note that marks a lead as examined or reopens it."""
-
     note = TextAreaField(
         _l("核查说明"),
         [required(_l("请写明核查内容和结论。")), at_most(2000), reject_personal_numbers],

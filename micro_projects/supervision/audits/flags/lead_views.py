@@ -41,12 +41,10 @@ class Selection:
 
     @property
     def args(self) -> dict[str, Any]:
-        """The URL arguments that keep this selection."""
         return {field.name: str(field.data) for field in self.form if field.data}
 
     @property
     def context(self) -> dict[str, Any]:
-        """What the templates of leads need."""
         return {
             "url_args": self.args,
             "reader_id": get_actor().id,
@@ -72,9 +70,7 @@ def read_selection() -> Selection:
 @bp.route("/audit/flags/<flag>", methods=["GET", "POST"])
 @allow("audit.read")
 def show_flag(flag: str) -> ResponseReturnValue:
-    """List all of a flag's rows, examined or not; with ``lead``, show one row and take a note on it, or
-    with ``card`` on all the open leads of its card.
-    """
+    """List a flag's rows; `lead` takes a note on one, and `card` on all the open leads of its card."""
     if flag not in CHECKS:
         abort(404)
     selection = read_selection()
@@ -161,8 +157,6 @@ def _examine_case(
 
 
 def _examine_lead(lead: QueuedLead, selection: Selection, form: ExaminationForm) -> ResponseReturnValue:
-    """Show a lead with its figures and notes, or save a note."""
-
     def save_note(at: datetime) -> None:
         _file_note(lead, selection, form.note.data, at, examined="reopen" not in request.form)
 

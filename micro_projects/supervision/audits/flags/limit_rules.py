@@ -46,10 +46,7 @@ def find_split(part: Part, same_year: Sequence[Part]) -> LimitSplit | None:
 
 
 def _are_related(part: Part, other: Part) -> bool:
-    """Return whether two proposals have the same author and location, or similar titles.
-
-    A hidden location counts as the same, or hiding a proposal would also remove the warning.
-    """
+    """A hidden location counts as the same, or hiding a proposal would also remove the warning."""
     is_same_place = part.location == other.location or any(
         map(has_placeholder, (part.location, other.location))
     )

@@ -63,8 +63,6 @@ from micro_projects.web.formatting import ZONE
 
 
 class FinancialRows(NamedTuple):
-    """The input rows for the financial red flags."""
-
     bids: list[Bid]
     payments: list[PaymentTiming]
     lines: list[SuspiciousBankLine]
@@ -91,7 +89,6 @@ def load_financial_rows(paths: Sequence[str], now: datetime) -> FinancialRows:
 
 
 def list_bids() -> list[Bid]:
-    """Return the whole district's opened quotations."""
     return [
         Bid(code, place, tender, contractor_id, name, amount, bool(won))
         for _, code, place, tender, contractor_id, name, amount, won, *_ in db.session.execute(_select_bids())
@@ -160,9 +157,7 @@ def _select_money(below: Sequence[str], late: datetime, *, whole: bool) -> Execu
 
 
 def _select_union_branch(kind: str, *columns: Any) -> Select[*tuple[Any, ...]]:
-    """Build one branch of the financial red flags' UNION query: the row type `kind` and ten `columns` under common
-    labels.
-    """
+    """Select the row type `kind` and ten `columns` under common labels."""
     names = ("code", "place", "number", "other", "name", "amount", "flag", "first", "second", "third")
     labelled = [column.label(name) for column, name in zip(columns, names, strict=True)]
     return select(literal(kind).label("kind"), *labelled)
@@ -184,10 +179,7 @@ _DROPPED = (
 
 
 def _select_bids() -> Select[*tuple[Any, ...]]:
-    """Build the query for opened quotations and whether each won.
-
-    A contractor that signed and was replaced counts as a winner.
-    """
+    """A contractor that signed and was replaced counts as a winner."""
     signed = exists().where(Contract.project_id == Award.project_id, Contract.award_id == Award.id)
     won = exists().where(Award.quotation_id == Quotation.id, Award.cancelled_at.is_(None) | signed)
     columns = (
@@ -211,7 +203,6 @@ def _select_bids() -> Select[*tuple[Any, ...]]:
 
 
 def _select_payments() -> Select[*tuple[Any, ...]]:
-    """Build the query for released payments with their request, verification and release times."""
     request = PaymentRequest
     steps = (request.requested_at, request.verified_at, request.released_at)
     return (
@@ -234,10 +225,7 @@ def _select_payments() -> Select[*tuple[Any, ...]]:
 
 
 def _select_newest_cycle_code(day: SQLColumnExpression[Any] = BankLine.booked_on) -> ColumnElement[str]:
-    """Return the SQL expression for the code of a `Place`'s newest cycle, or else of the newest below it.
-
-    Those of the year of `day` come first.
-    """
+    """Use the area's newest cycle, else the newest below it; those of the year of `day` come first."""
     cycle = get_alias(SubjectRow, "newest cycle")
     last = select(cycle.code).where(cycle.kind == "cycle").order_by(cycle.id.desc()).limit(1)
     own = last.where(cycle.place_id == Place.id)
@@ -275,9 +263,7 @@ def _select_suspicious_lines(denied: ColumnElement[bool], late: datetime) -> Sel
 def _select_lines_matching_reversals(
     paths: Sequence[str], denied: ColumnElement[bool]
 ) -> Select[*tuple[Any, ...]]:
-    """Build the red-flag query for bank statement lines explained as unrelated to projects (`denied`) whose amount
-    equals a cancelled ledger posting, with that posting's time.
-    """
+    """Select the lines explained as unrelated to projects whose amount equals a cancelled posting."""
     reversals = select_struck().add_columns(SubjectRow.code, SubjectRow.path).subquery()
     accounts = select(PayingAccount.id).where(starts_with(reversals.c.path, PayingAccount.path))
     return (
@@ -320,10 +306,7 @@ def _select_lines_matching_dropped_orders(
 def _build_bank_line_row(
     cycle: str | None, place: str, statement: int, text: str, amount: Any, number: int
 ) -> SuspiciousBankLine:
-    """Build the red-flag row for a suspicious bank statement line.
-
-    `text` is the booking date followed by the payment codes in its memo.
-    """
+    """`text` is the booking date followed by the payment codes in the line's memo."""
     booked_on, _, names = text.partition(" ")
     url = f"/c/{place}/bank/statements/{statement}"
     return SuspiciousBankLine(

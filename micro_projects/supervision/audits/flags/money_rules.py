@@ -61,8 +61,6 @@ class BidRotation(NamedTuple):
 
 
 class PaymentTiming(NamedTuple):
-    """A payment with its request, verification and release times."""
-
     code: str
     number: int
     amount: Money
@@ -77,12 +75,10 @@ class PaymentTiming(NamedTuple):
 
     @property
     def url(self) -> str:
-        """The URL of the payment's page."""
         return f"/projects/{self.code}/payments/{self.number}"
 
     @property
     def minutes(self) -> int:
-        """The whole minutes from request to release."""
         return int((self.released_at - self.requested_at) / timedelta(minutes=1))
 
 
@@ -170,9 +166,7 @@ def same_ratio(bids: Iterable[Bid]) -> list[ConstantRatio]:
 
 
 def _find_constant_ratio_run(entries: Sequence[tuple[int, Bid, Bid]]) -> Sequence[tuple[int, Bid, Bid]]:
-    """Return the longest consecutive run of (price ratio, losing bid, winning bid) whose ratios lie within `SPREAD`
-    basis points, a sign of bid rigging. Scattered similar ratios occur by chance.
-    """
+    """Consecutive ratios within `SPREAD` suggest bid rigging; scattered ones occur by chance."""
     best: Sequence[tuple[int, Bid, Bid]] = ()
     first = 0
     ratios: Counter[int] = Counter()
@@ -187,9 +181,7 @@ def _find_constant_ratio_run(entries: Sequence[tuple[int, Bid, Bid]]) -> Sequenc
 
 
 def get_min_rotation_length(firms: int) -> int:
-    """Return how many tenders won in rotation are unlikely to be chance for this many bidders: 8 for two, 6 for
-    three to five.
-    """
+    """Return how many wins in rotation are unlikely by chance: 8 for two bidders, 6 for three to five."""
     run = firms
     while factorial(firms) * LUCK > firms**run:
         run += 1
@@ -197,9 +189,7 @@ def get_min_rotation_length(firms: int) -> int:
 
 
 def find_bid_rotations(bids: Iterable[Bid]) -> list[BidRotation]:
-    """Return the groups of bidders that quote together and win in rotation for longer than chance explains (see
-    `get_min_rotation_length`).
-    """
+    """Find bidders that quote together and win in rotation for longer than chance explains."""
     series: dict[tuple[str, frozenset[int]], list[Bid]] = defaultdict(list)
     for tender in invitations(bids):
         if len(tender) > 1:
@@ -232,7 +222,6 @@ def _find_longest_rotation(winners: Sequence[Bid], bidder_count: int) -> Sequenc
 
 
 def hasty(payments: Iterable[PaymentTiming]) -> list[PaymentTiming]:
-    """Return the payments released within `HASTE` of their request, newest first."""
     flagged = [payment for payment in payments if payment.released_at - payment.requested_at <= HASTE]
     return sorted(
         flagged, key=lambda payment: (payment.released_at, payment.code, payment.number), reverse=True
@@ -242,9 +231,7 @@ def hasty(payments: Iterable[PaymentTiming]) -> list[PaymentTiming]:
 def flag_late_posting(
     notice: str, owner: str, on_board_at: datetime | None, released_at: datetime | None
 ) -> LatePosting | None:
-    """Return an audit red-flag row if a public notice was on the notice board for less than a day (or never) before
-    the step it controls was allowed; otherwise None.
-    """
+    """Flag a notice that was on the board for under a day, or never, before its step was allowed."""
     if released_at is None:
         return None
     posted_for = released_at - (on_board_at or released_at)

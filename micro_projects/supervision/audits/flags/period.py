@@ -25,16 +25,13 @@ class Period(NamedTuple):
 
     @property
     def starts_at(self) -> datetime:
-        """Local midnight before the first day."""
         return midnight(self.since, ZONE)
 
     @property
     def ends_at(self) -> datetime:
-        """Local midnight after the last day."""
         return midnight(self.until, ZONE, 1)
 
     def includes(self, when: date) -> bool:
-        """Return whether a day or instant falls in the period."""
         return (
             self.since <= (when.astimezone(ZONE).date() if isinstance(when, datetime) else when) <= self.until
         )

@@ -76,7 +76,6 @@ def cycles(paths: Sequence[str]) -> tuple[dict[int, Ruleset], list[Window]]:
 
 @built_once
 def _select_cycles(below: Sequence[str]) -> Select[int, str, str, datetime | None]:
-    """Build the query for the cycles' ids, rules, codes and proposing deadlines."""
     return (
         select(Cycle.id, Cycle.pack_json, SubjectRow.code, Phase.ends_at)
         .join(SubjectRow, SubjectRow.id == Cycle.id)
@@ -89,9 +88,7 @@ def _select_cycles(below: Sequence[str]) -> Select[int, str, str, datetime | Non
 def load_projects_and_contracts(
     paths: Sequence[str], by_cycle: dict[int, Ruleset], on_paper: Mapping[str, PaperWork] = {}
 ) -> tuple[list[rows.Project], list[rows.Project], list[rows.Project]]:
-    """Return the areas' projects as three lists: with their current contract, with replaced contractors'
-    earnings added to it, and once per contract ever signed.
-    """
+    """Return three lists: by current contract, with replaced contractors' earnings, and per contract."""
     current: dict[str, rows.Project] = {}
     with_earlier_costs: dict[str, rows.Project] = {}
     signed = []
@@ -114,7 +111,6 @@ def load_projects_and_contracts(
 
 
 def _add_papers(project: rows.Project, work: PaperWork) -> rows.Project:
-    """Add a project's papers to what it did on screen."""
     passed = [paper.is_passed for paper in work.list_papers("acceptance")]
     if project.contract is None and work.order:
         project = project._replace(
@@ -131,9 +127,6 @@ def _add_papers(project: rows.Project, work: PaperWork) -> rows.Project:
 
 @built_once
 def _select_projects(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any, ...]]:
-    """Build the query for the projects, one row per contract, with variation, acceptance and evaluation
-    figures.
-    """
     varied = select(Variation.amount).where(
         Variation.project_id == Project.id,
         Variation.contract_id == Contract.id,
@@ -175,9 +168,7 @@ def _select_projects(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any,
 
 
 def _select_earlier_earnings() -> ScalarSelect[int]:
-    """Return a subquery for the fen earned under a project's ended contracts: verified milestones plus their share
-    of the advance.
-    """
+    """Sum the fen earned under ended contracts: verified milestones plus their share of the advance."""
     ended = get_alias(Contract, "ended")
     fen = cast(Milestone.amount, BigInteger) + cast(ended.advance, BigInteger) * Milestone.weight // 100
     # FILTER rather than WHERE, so that the contract index is used
@@ -187,9 +178,7 @@ def _select_earlier_earnings() -> ScalarSelect[int]:
 
 
 def _had_competing_quotation() -> Exists:
-    """Return the SQL condition that the contract's award (or, without a contract, the current award) had a
-    competing quotation.
-    """
+    """Check the contract's award or, without a contract, the current award."""
     loser = get_alias(Quotation, "loser")
     is_its_award = (Award.id == Contract.award_id) | (Contract.id.is_(None) & Award.cancelled_at.is_(None))
     return (
@@ -204,7 +193,6 @@ def _had_competing_quotation() -> Exists:
 
 
 def _build_project_row(row: Any, by_cycle: dict[int, Ruleset]) -> rows.Project:
-    """Convert a project query row to the red flags' `Project`, adding thresholds from its cycle's rules."""
     ruleset = by_cycle.get(row.cycle_id or 0) or Ruleset()
     answers = row.answers
     yes = row.yes
@@ -240,9 +228,7 @@ def _build_project_row(row: Any, by_cycle: dict[int, Ruleset]) -> rows.Project:
 
 
 def _select_channel_counts(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
-    """Build the query that counts voters by channel in the closed, non-void rounds open both online and in
-    person.
-    """
+    """Count voters by channel in the closed, non-void rounds open both online and in person."""
     has_channel = Round.channels.contains
     closed = select(Round.id).join(SubjectRow, SubjectRow.id == Round.id).correlate(None)
     closed = closed.where(within(SubjectRow.path, paths), Round.mark_root.is_not(None))
@@ -267,9 +253,7 @@ def _select_channel_counts(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
 def counts(
     paths: Sequence[str], windows: Sequence[Window]
 ) -> tuple[dict[str, dict[str, int]], list[LastMinute]]:
-    """Return two red-flag inputs for the areas: voter counts by round code and channel, and the cycles with a rush
-    of activity in the last hour of their proposal period (`windows`).
-    """
+    """Return voter counts by round and channel, and the cycles with a rush in proposing's last hour."""
     votes: dict[str, dict[str, int]] = {}
     steps: dict[str, int] = {}
     for code, last_hour_count, *marks in db.session.execute(
@@ -288,7 +272,6 @@ def counts(
 
 @built_once
 def _select_activity_counts(below: Sequence[str], *, windows: tuple[Window, ...]) -> Executable:
-    """Build the union query for voter counts by channel and last-hour proposing activity."""
     return union_all(select(_select_channel_counts(below).subquery()), _select_last_minute_activity(windows))
 
 
@@ -328,10 +311,7 @@ def find_late_postings(notices: Sequence[Any], now: datetime) -> tuple[list[Late
 
 @built_once
 def _select_postings(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any, ...]]:
-    """Build the query for the areas' public notices that have an end date.
-
-    Selects code, owner code, publication time, first posting on the board and first release.
-    """
+    """Select (code, owner code, publication, first posting, first release) of notices with an end."""
     first_posted_at = func.min(PostingReport.at, type_=PostingReport.at.type)
     first = select(first_posted_at).where(PostingReport.notice_id == Notice.id).scalar_subquery()
     step = func.min(NoticeSubject.released_at, type_=NoticeSubject.released_at.type)

@@ -23,10 +23,7 @@ class CombinedRoles(NamedTuple):
 
 
 def list_combined_roles(paths: Sequence[str]) -> list[CombinedRoles]:
-    """Return the incompatible role combinations in the areas, current ones first.
-
-    Ended ones stay listed so that resigning cannot hide them.
-    """
+    """Current combinations come first. Ended ones stay listed so that resigning cannot hide them."""
     return [
         CombinedRoles(
             conflict.first.name,

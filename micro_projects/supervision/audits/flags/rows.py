@@ -9,8 +9,6 @@ from micro_projects.kernel.money import Money
 
 
 class Project(NamedTuple):
-    """The project data that the red flags examine."""
-
     code: str
     title: str
     kind: str
@@ -46,7 +44,6 @@ class Project(NamedTuple):
 
     @property
     def url(self) -> str:
-        """The URL of the project's page."""
         return f"/projects/{self.code}"
 
 

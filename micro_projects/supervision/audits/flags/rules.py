@@ -73,7 +73,6 @@ MOST = 50
 
 
 def near_cap(amount: Money, cap: Money) -> bool:
-    """Return whether the amount is between `NEAR_CAP` percent of the cap and the cap itself."""
     return amount.fen * 100 >= cap.fen * NEAR_CAP and amount.fen <= cap.fen
 
 
@@ -89,9 +88,7 @@ def share(part: int, whole: int) -> str:
 
 
 def find_dominant_contractors(projects: Iterable[Project]) -> list[DominantContractor]:
-    """Return contractors with at least `SAME_FIRM` contracts and most of the contract value in a community, most
-    contracts first.
-    """
+    """Find those with at least `SAME_FIRM` contracts and most of a community's contract value."""
     groups: dict[tuple[int | str, str], list[Project]] = defaultdict(list)
     spent: dict[str, int] = defaultdict(int)
     for project in _deduplicate_contracts(projects):
@@ -163,9 +160,7 @@ def split(projects: Iterable[Project]) -> list[Split]:
 
 
 def _flag_split_run(run: Sequence[Project]) -> Split | None:
-    """Return a flag row if two or more contracts together reach the competitive-quotation threshold, otherwise
-    None.
-    """
+    """Flag two or more contracts that together reach the threshold for competitive quotations."""
     limit = Money(max(project.compared_from.fen for project in run))
     total = _sum_contracts(run)
     first = run[0]
@@ -225,16 +220,12 @@ def find_suspicious_variations(projects: Iterable[Project]) -> list[SuspiciousVa
 
 
 def _is_suspicious_variation(total: int, limit: int) -> bool:
-    """Return whether a contract's variations are suspicious: just under (90–100% of) the `limit` that needs council
-    approval, or at least three times it. `total` is pre-multiplied by 100.
-    """
+    """Flag 90–100% of the council's `limit`, or three times it or more; `total` is multiplied by 100."""
     return limit > 0 and (limit * VARIED <= total <= limit * 100 or total >= limit * MUCH)
 
 
 def find_expensive_projects(projects: Sequence[Project]) -> list[ExpensiveProject]:
-    """Return projects much more expensive than the median of at least `SIMILAR` similar ones, by unit price or else
-    total price.
-    """
+    """Compare with the median of at least `SIMILAR` similar projects, by unit price or else total."""
     index = NameIndex(
         (project.kind, project.title, (project.code, project.contract.fen, project.unit, project.quantity))
         for project in projects
@@ -292,17 +283,14 @@ def _list_comparable_prices(project: Project, similar: Sequence[_Price]) -> tupl
 
 
 def _index_title_bigrams(projects: Iterable[Project]) -> dict[str, frozenset[str]]:
-    """Return each project's title bigrams, by project code."""
     return {project.code: frozenset(bigrams(project.title)) for project in projects}
 
 
 def titles_alike(one: str, other: str) -> bool:
-    """Return whether two titles are similar, by the Dice coefficient of their bigrams."""
     return _are_similar(frozenset(bigrams(one)), frozenset(bigrams(other)))
 
 
 def _are_similar(terms: frozenset[str], other_terms: frozenset[str]) -> bool:
-    """Return whether two bigram sets have a Dice coefficient of at least `ALIKE` percent."""
     return 200 * len(terms & other_terms) >= ALIKE * (len(terms) + len(other_terms)) > 0
 
 
@@ -325,9 +313,7 @@ def find_accepted_but_unsolved(projects: Iterable[Project]) -> list[AcceptedButU
 
 
 def find_high_paper_shares(rounds: Mapping[str, Mapping[str, int]]) -> list[HighPaperShare]:
-    """Return red-flag rows for voting rounds whose share of paper and booth votes is at least twice that of the
-    others, or 40% for a sole round. `rounds` maps code -> channel -> votes.
-    """
+    """Flag a paper and booth share at least twice that of the other rounds, or 40% for a sole round."""
     counted = {
         code: (sum(by_channel.values()), by_channel.get("paper", 0) + by_channel.get("booth", 0))
         for code, by_channel in rounds.items()

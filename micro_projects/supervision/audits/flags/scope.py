@@ -14,7 +14,6 @@ from micro_projects.db.query_cache import get_alias
 
 
 def within(column: ColumnElement[str] | object, paths: Sequence[str]) -> ColumnElement[bool]:
-    """Return the SQL condition that a path column is in or below one of the areas."""
     return in_or_below(column, paths)
 
 
@@ -24,10 +23,7 @@ def is_district(paths: Sequence[str]) -> bool:
 
 
 def subjects(kind: str, paths: Sequence[str], whole: bool) -> ColumnElement[bool]:
-    """Return the SQL condition selecting the areas' subjects of one kind.
-
-    For part of the district it looks them up by area; for the `whole` district a newest-first scan is faster.
-    """
+    """Look up part of the district by area; for the `whole` district a newest-first scan is faster."""
     return within(SubjectRow.path, paths) if whole else SubjectRow.id.in_(subjects_below(kind, paths))
 
 

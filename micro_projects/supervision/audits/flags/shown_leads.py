@@ -26,7 +26,6 @@ class ShownLead(NamedTuple):
 
 
 def word_lead(check: Check, row: Any, concerned: Sequence[Proposal | Project]) -> ShownLead:
-    """Word a row of any check."""
     found = describe_lead(check, row)
     url = getattr(row, "url", "")
     return ShownLead(

@@ -23,10 +23,7 @@ from micro_projects.web.access import permit
 
 
 def unmask_person(by: Actor, place: Place, person_id: int, reason: str, now: datetime) -> str:
-    """Record an unmasking and return the person's real name.
-
-    The caller must have checked that the person belongs to `place`.
-    """
+    """Record it and return the real name. The caller has checked that the person belongs to `place`."""
     permit(by, "audit.unmask", place.id, place.path)
     require(reason.strip(), rules.NO_REASON)
     name = require_found(secret(person_id, "name"), rules.NO_PERSON)

@@ -29,7 +29,6 @@ REQUIRED_IN_STATES = {"E3": ("accepted", "settling", *_SETTLED), "E4": _SETTLED,
 
 
 def find_lapses(paths: Sequence[str], now: datetime, only: str = "") -> dict[str, list[Lapse]]:
-    """Return the areas' lapses by check, or those of the check `only`."""
     finders: dict[str, Callable[[], list[Lapse]]] = {
         "missing_notice": lambda: _find_missing_notices(paths),
         "overdue_step": lambda: _find_overdue_steps(paths) + _find_overdue_hidings(paths),

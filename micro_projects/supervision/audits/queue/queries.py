@@ -96,6 +96,5 @@ def _find_projects(codes: set[str]) -> dict[str, str]:
 
 
 def load_approved_amounts(paths: Sequence[str]) -> dict[str, Money]:
-    """Return the approved amount of each of the areas' projects, by code."""
     query = select(SubjectRow.code, Project.approved).join(Project, Project.id == SubjectRow.id)
     return {row[0]: row[1] for row in db.session.execute(query.where(within(SubjectRow.path, paths)))}

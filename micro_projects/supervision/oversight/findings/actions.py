@@ -218,10 +218,7 @@ def _attach_documents(
 
 
 def _require_raiser_role(by: Actor, subject: SubjectRow) -> str:
-    """Return the role in which the actor raises a finding: ``auditor``, ``affairs`` or ``supervisor``.
-
-    Raises `Refused` if none applies.
-    """
+    """Return `auditor`, `affairs` or `supervisor`."""
     if (office := rules.raises_as(by, subject.path)) != "supervisor":
         return office
     require(subject.kind == "project", rules.NOT_SERVING)
@@ -241,10 +238,7 @@ def answer(
     documents: Sequence[StoredUpload] = (),
     given_on: date | None = None,
 ) -> None:
-    """Record and publish the answer of one addressee, by default the actor's own. The last one starts the review.
-
-    Raises `Refused` if the actor raised it or is not responsible for its subject.
-    """
+    """Publish one addressee's answer, by default the actor's own; the last one starts the review."""
     permit(by, "finding.answer", finding.place_id, finding.path)
     require(by.id != finding.raised_by, rules.OWN_FINDING)
     roles = addressees.find_roles(by, finding)
@@ -323,9 +317,7 @@ def _replace_recused_supervisors(finding: Finding, now: datetime) -> None:
 
 
 def _build_takeover_params(finding: Finding, now: datetime) -> dict[str, Sentence]:
-    """Return ``{"holder": label}``, a message parameter naming the role that took over a finding's review; an empty
-    dict if the person who raised it still reviews.
-    """
+    """Return the `holder` message parameter if a role took over the review, else an empty dict."""
     reviewer_role = review_queries.get_reviewer_role(finding, now)
     return {} if reviewer_role == "raiser" else {"holder": build_message(rules.REVIEWERS[reviewer_role])}
 
@@ -358,10 +350,7 @@ def drop(by: Actor, finding: Finding, text: str, now: datetime) -> None:
 
 
 def _record_review(by: Actor, finding: Finding, act: str, text: str, now: datetime) -> None:
-    """Check and record the reviewer's decision `act` on a finding: ``close``, ``send_back`` or ``drop``.
-
-    Closing or dropping sends notifications and lifts any payment hold.
-    """
+    """`act` is `close`, `send_back` or `drop`; closing or dropping lifts any payment hold."""
     permit(by, "finding.review", finding.place_id, finding.path)
     require(by.id not in review_queries.list_recused_reviewers(finding), rules.INTERESTED)
     require(may_review(by, finding, now) and (act != "drop" or by.id == finding.raised_by), rules.NOT_RAISER)
@@ -389,10 +378,7 @@ def may_review(by: Actor | None, finding: Finding, now: datetime) -> bool:
 
 
 def hold_payments(by: Actor, finding: Finding, now: datetime) -> None:
-    """Hold a project's next payment on an open finding, as its supervisor (X7).
-
-    Raises `Refused` if the finding or the supervisor has used up its holds.
-    """
+    """A supervisor holds the next payment (X7); findings and supervisors have limited holds."""
     permit(by, "finding.hold", finding.place_id, finding.path)
     require(finding.about_kind == "project", rules.NOT_ON_PROJECT)
     require_serving(by, db.session.get_one(Project, finding.about_id))
@@ -421,10 +407,7 @@ def _lift_payment_hold(by: Actor, finding: Finding, now: datetime) -> None:
 
 
 def disclose_overdue(by: Actor, finding: Finding, now: datetime) -> None:
-    """Publish that a finding's answer or review is overdue and who is responsible.
-
-    An overdue review lifts the payment hold.
-    """
+    """Publish what is overdue and who is responsible. An overdue review lifts the payment hold."""
     permit(by, "finding.disclose_overdue", finding.place_id, finding.path)
     if finding.state == "answered":
         due = finding.due_at

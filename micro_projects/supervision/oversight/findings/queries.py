@@ -95,9 +95,7 @@ def open_rows(about_id: int) -> Sequence[Finding]:
 
 
 def last_chances(findings: Sequence[Finding]) -> dict[int, datetime]:
-    """Return, by finding id, when its second answer was rejected, after which the contractor's rectification period
-    no longer restarts. Other findings are omitted.
-    """
+    """Return when each second answer was rejected; the rectification period then no longer restarts."""
     keys = [(row.id, rules.MEND_ANEW * len(row.offices)) for row in findings if row.rounds >= rules.MEND_ANEW]
     query = select(FindingReview.finding_id, FindingReview.at).where(
         tuple_(FindingReview.finding_id, FindingReview.number).in_(keys), ~FindingReview.settled
@@ -117,9 +115,7 @@ def count_about(
 
 
 def below(path: str, limit: int, *, after: int = 0, open_only: bool = False) -> Sequence[FindingWithRaiser]:
-    """Return a page of (finding, raiser's name) in and below an area, newest first, with ids below `after` (0 for
-    the start).
-    """
+    """Return (finding, raiser's name) newest first, with ids below `after` (0 for the start)."""
     query = (
         select(Finding, Person.public_name)
         .join(SubjectRow, SubjectRow.id == Finding.id)

@@ -17,10 +17,7 @@ from micro_projects.web.i18n.messages import build_message
 
 @contextmanager
 def hand_over_reviews(project_id: int, now: datetime) -> Iterator[None]:
-    """Wrap a change of supervisors and notify new reviewers of the project's answered findings.
-
-    The deadline restarts if all reviewers changed.
-    """
+    """Wrap a change of supervisors to notify new reviewers; the deadline restarts if all changed."""
     waiting = [
         (answered_finding, review_queries.list_eligible_reviewers(answered_finding, now))
         for answered_finding in review_queries.answered(project_id)

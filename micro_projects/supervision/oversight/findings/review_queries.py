@@ -27,9 +27,7 @@ from micro_projects.web.formatting import ZONE
 
 
 def get_reviewer_role(finding: Finding, now: datetime) -> str:
-    """Return who is responsible for reviewing the answer to a finding: ``raiser``, ``supervisor``, ``auditor`` or
-    ``affairs`` (the supervisory committee).
-    """
+    """Return `raiser`, `supervisor`, `auditor` or `affairs` (the supervisory committee)."""
     return str(db.session.scalars(*_select_reviewer_role(finding.id, day(now))).one())
 
 
@@ -53,10 +51,7 @@ def reviewers(finding: Finding, now: datetime) -> set[int]:
 
 
 def list_recused_reviewers(finding: Finding) -> set[int]:
-    """Return the ids of people recused from reviewing a finding.
-
-    An auditor or committee member may still review their own.
-    """
+    """An auditor or committee member may still review their own finding."""
     people = list_recused_people(finding.about_id) if finding.about_kind == "project" else set()
     return people if finding.raised_as == "supervisor" else people - {finding.raised_by}
 
@@ -71,10 +66,7 @@ def answered(about_id: int) -> Sequence[Finding]:
 
 
 def waits_for(person_id: int, today: date) -> ColumnElement[bool]:
-    """Return the SQL condition that a finding awaits this person's review.
-
-    The query must join the finding's `SubjectRow`.
-    """
+    """Match findings awaiting this person's review. The query must join the finding's `SubjectRow`."""
     holds_role = {office: _holds_role(office, today, person_id) for office in RAISED_AS}
     is_reviewer = case(
         {"raiser": Finding.raised_by == person_id, **holds_role}, value=_build_reviewer_role_case(today)
@@ -110,9 +102,7 @@ def _holds_role(office: str, today: date, person_id: Any) -> ColumnElement[bool]
 
 
 def _select_role_holders(office: str, today: date) -> Select[int]:
-    """Build the query for the available holders of role `office` for the outer finding, excluding the authors of its
-    latest answers.
-    """
+    """Select the available holders of `office`, except the authors of the finding's latest answers."""
     if office == "supervisor":
         query = select(Supervisor.person_id).where(
             Supervisor.project_id == Finding.about_id, Supervisor.state == "serving"
@@ -139,9 +129,7 @@ def _select_role_holders(office: str, today: date) -> Select[int]:
 
 
 def _has_operational_role(today: date) -> ColumnElement[bool]:
-    """Return the SQL condition that an auditor (`RoleHolding`) also has an operational role in the finding's area,
-    and so is not independent.
-    """
+    """An auditor with an operational role in the finding's area is not independent."""
     also = get_alias(RoleHolding, "also")
     where = get_alias(Place, "handled")
     query = exists().where(

@@ -153,10 +153,7 @@ def finding(code: str) -> ResponseReturnValue:
 
 
 def _render_finding(finding: Finding, *, form: Any = None, refused: Refused | None = None) -> str:
-    """Render a finding's page with the forms the current user may use.
-
-    `form` and `refused` redisplay a failed submission.
-    """
+    """`form` and `refused` redisplay a failed submission."""
     actor = get_actor_or_none()
     answers = finding_queries.list_answers(finding.id)
     reviews = finding_queries.list_reviews(finding.id)

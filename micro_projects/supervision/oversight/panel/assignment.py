@@ -182,10 +182,7 @@ def add_seat(project: Project, person_id: int, tier: str, now: datetime) -> Supe
 
 
 def record_vacancy(project: Project, now: datetime, *, has_prospect: bool = False) -> None:
-    """Publish, once, that a project has no supervisor.
-
-    A project `has_prospect` if somebody will be seated when the call for volunteers ends.
-    """
+    """Publish it once. A project `has_prospect` if somebody will be seated when the call ends."""
     call = oversight_queries.supervision(project.id)
     is_vacant = not has_prospect and not oversight_queries.serving(project.id)
     if not is_vacant and call.vacant_since is None:

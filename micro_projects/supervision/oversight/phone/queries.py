@@ -80,10 +80,7 @@ def list_supervised_projects(person_id: int) -> Sequence[SupervisedProject]:
 
 @built_once
 def _select_own(person_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the query for the projects that a person supervises or owes a report on.
-
-    Selects code, title, location, state, seat, last visit date and whether they have a conflict of interest.
-    """
+    """Select the projects that a person supervises or owes a report on."""
     seen = (
         select(func.max(Inspection.visited_on))
         .where(Inspection.project_id == Supervisor.project_id, Inspection.shows == "")
@@ -119,9 +116,7 @@ class PendingTask(NamedTuple):
 
 
 def turns(project_ids: Sequence[int], person_id: int = 0) -> Sequence[PendingTask]:
-    """Return these projects' pending supervisor tasks, earliest due first, except where the person has a conflict
-    of interest.
-    """
+    """Return pending supervisor tasks, earliest due first, except where the person has a conflict."""
     query = (
         select(
             ProjectTask.project_id,

@@ -31,10 +31,7 @@ Ids = tuple[int | None, int | None] | tuple[int | None, int | None, int | None]
 def handle_submission(
     project: IsSubject, form: Form, write: Callable[[datetime], Ids]
 ) -> ResponseReturnValue:
-    """Process an offline submission idempotently and return the JSON response.
-
-    `write` stores it and returns the new ids.
-    """
+    """Process an offline submission idempotently; `write` stores it and returns the new ids."""
     sent = forms.OfflineSubmissionForm()
     require(sent.validate(), rules.NOT_FROM_PHONE)
     key: str = sent.key.data

@@ -40,9 +40,7 @@ def today(person_id: int, projects: Sequence[SupervisedProject]) -> list[Task]:
 
 
 def in_order(found: Sequence[Task]) -> list[Task]:
-    """Return a supervisor's field tasks sorted: deadlines first, then recommended dates, each by date, then undated
-    ones.
-    """
+    """Put deadlines first, then recommended dates, each by date, and then undated tasks."""
     dated = [(not task.must, task.due_at, n) for n, task in enumerate(found) if task.due_at is not None]
     return [found[n] for _soft, _due, n in sorted(dated)] + [task for task in found if task.due_at is None]
 

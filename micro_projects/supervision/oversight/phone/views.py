@@ -76,9 +76,7 @@ def phone() -> dict[str, Any]:
 @bp.get("/supervise/session")
 @allow("supervision.tasks")
 def session() -> ResponseReturnValue:
-    """Return JSON with the user's token, a CSRF token and the server time, which the phone fetches before
-    submitting.
-    """
+    """The phone fetches the user's token, a CSRF token and the server time before submitting."""
     answer = jsonify(owner=phone()["owner"], token=generate_csrf(), now=now().isoformat())
     answer.headers["Cache-Control"] = "no-store"
     return answer
@@ -155,9 +153,7 @@ def send_check(code: str, number: int) -> ResponseReturnValue:
     milestone = project_queries.milestone(project.id, number)
 
     def write(at: datetime) -> Ids:
-        """Record the milestone inspection, unless the evidence has changed since the form was shown, and return
-        (None, its id).
-        """
+        """Record the inspection unless the evidence changed since the form was shown; return (None, id)."""
         require_unchanged(milestone_queries.count_submissions(milestone.id))
         photo = attach_project_file(project, form.photo.prepared, form.alt.data or "", at)
         values = (form.passed.data == "yes", form.text.data or "", at, photo)

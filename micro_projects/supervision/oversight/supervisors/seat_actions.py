@@ -51,10 +51,7 @@ REPLACED = N_(
 def prepare_lot(
     by: Actor, project: Project, number_source: str, number_due_at: datetime, now: datetime
 ) -> RandomDraw:
-    """Freeze and publish the candidates for a supervisor draw, and return the draw.
-
-    It runs once two people enter the public number named by `number_source`. Under a panel, it draws the panel.
-    """
+    """Freeze and publish the candidates; the draw runs once two people enter the public number."""
     permit(by, "supervision.prepare_lot", project.place_id, project.path)
     call = queries.supervision(project.id)
     if call.panel:
@@ -136,10 +133,7 @@ def _disclose_population(
 
 
 def seat_drawn_supervisors(lot: RandomDraw, members: Sequence[int], by: Actor, now: datetime) -> None:
-    """Rank the `members` of a completed draw, seat the first as supervisors and keep the rest as reserves.
-
-    Those with a conflict of interest are skipped.
-    """
+    """Seat the first drawn and keep the rest as reserves, skipping those with a conflict of interest."""
     project = db.session.get_one(Project, lot.subject_id)
     if project.state in PROJECT.finals:
         return
@@ -169,19 +163,14 @@ def leave(by: Actor, project: Project, now: datetime) -> None:
 
 
 def replace(by: Actor, project_id: int, person_ids: Sequence[int], reason: str, now: datetime) -> None:
-    """Replace these supervisors with reserves, for `reason` such as a missed deadline (X8).
-
-    It does not check permission.
-    """
+    """Replace these supervisors with reserves (X8), without checking permission."""
     project = db.session.get_one(Project, project_id)
     seats = [queries.seat_of(project_id, person) for person in person_ids]
     _replace_supervisors(by, project, seats, reason, now)
 
 
 def replace_silent(by: Actor, project: Project, since: datetime, now: datetime) -> None:
-    """Replace a project's recused supervisors, then those who missed a task's deadline (in office when it began at
-    `since`), as far as eligible reserves allow.
-    """
+    """Replace the recused, then those in office at `since` who missed the deadline, as reserves allow."""
     if panel := queries.supervision(project.id).panel:
         assignment.replace_unavailable(by, panel, project, now)
         return
@@ -270,9 +259,7 @@ def reopen_call(project: Project, now: datetime) -> None:
 
 
 def _fill_vacant_seats(by: Actor, project: Project, now: datetime) -> int:
-    """Fill a project's free supervisor seats from its reserves, dropping those no longer eligible, and return how
-    many were seated. If a seat stays free, set the deadline for another draw.
-    """
+    """Return how many reserves were seated. If a seat stays free, set the deadline for another draw."""
     seats = {seat.person_id: seat for seat in queries.seats(project.id)}
     reserve = [person_id for person_id, seat in seats.items() if _is_reserve(seat)]
     barred = seating.find_barred_people(project, now) | tied_to_winner(project.id, reserve, now)
@@ -307,9 +294,7 @@ def _is_reserve(seat: Supervisor | None) -> bool:
 
 
 def _disclose_seats(project: Project, text: str, now: datetime, **facts: str | int) -> None:
-    """Publish the numbers serving and in reserve with message `text`, plus the anonymous codes needed to verify the
-    seating.
-    """
+    """Publish the numbers serving and in reserve, with the anonymous codes that verify the seating."""
     seats = {seat.person_id: seat for seat in queries.seats(project.id)}
     drawn_by_person = seat_queries.drawn(project.id)
     states = [seat.state for seat in seats.values()]
@@ -347,9 +332,7 @@ def _has_left_office(seat: Supervisor) -> bool:
 
 
 def _was_passed_over(seat: Supervisor | None, full: bool) -> bool:
-    """Return whether a person drawn as a project supervisor was passed over: given no seat, dropped from the
-    reserve, or a reserve at their project limit (`full`).
-    """
+    """That means given no seat, dropped from the reserve, or a reserve at their limit (`full`)."""
     if seat is None:
         return True
     return (seat.state == "ended" and seat.holding_id is None) or (seat.state == "reserve" and full)

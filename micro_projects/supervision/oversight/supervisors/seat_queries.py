@@ -37,10 +37,7 @@ def grid_of(project: Project) -> str:
 
 
 def homes(project: Project, grid: str, people: Collection[int]) -> Mapping[int, Home]:
-    """Return, by person id, whether each lives in `grid` and their household token.
-
-    The token is a keyed hash that is stable within the project and meaningless elsewhere.
-    """
+    """Return (lives in `grid`, household token) by id; a token means nothing outside this project."""
     query = (
         select(RollEntry.person_id, Place.code, RollEntry.place_id, RollEntry.household)
         .outerjoin(Place, Place.id == RollEntry.grid_id)
@@ -65,9 +62,7 @@ class DrawnCandidate(NamedTuple):
 
 
 def drawn(project_id: int) -> dict[int, DrawnCandidate]:
-    """Return everyone in a project's completed supervisor draws, by person id and in draw order, each with their
-    public code and seating details.
-    """
+    """Return everyone in the completed draws by person id, in draw order, with their public code."""
     return {
         candidate.person_id: DrawnCandidate(
             code, SeatCandidate(candidate.person_id, candidate.tier, candidate.near, candidate.household)
@@ -92,9 +87,7 @@ def _select_drawn_candidates(project_id: int) -> Select[str, Candidate]:
 
 
 def find_departed_reserves(project_id: int, now: datetime) -> set[int]:
-    """Return the person ids of a project's reserve supervisors who left the roll since their draw was prepared, or
-    left the council from which they were drawn.
-    """
+    """Return the reserves who left the roll since their draw was prepared, or left their council."""
     query = (
         select(Supervisor.person_id)
         .join(RandomDraw, RandomDraw.id == Supervisor.lot_id)

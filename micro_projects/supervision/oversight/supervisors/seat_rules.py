@@ -24,10 +24,7 @@ class SeatCandidate(NamedTuple):
 
 
 def population(by_tier: Mapping[str, Sequence[int]], taken: set[int], size: int) -> dict[int, str]:
-    """Return person id -> tier of the candidates for a supervisor draw, skipping `taken`.
-
-    Whole tiers (volunteers, council, neighbouring councils) are added until there are at least `size` people.
-    """
+    """Add whole tiers (volunteers, council, neighbours), skipping `taken`, until there are `size`."""
     drawn: dict[int, str] = {}
     for tier in TIERS:
         if len(drawn) >= size:
@@ -39,9 +36,7 @@ def population(by_tier: Mapping[str, Sequence[int]], taken: set[int], size: int)
 
 
 def ranked(order: Sequence[int], tier_of: Mapping[int, str]) -> list[int]:
-    """Return the person ids of a supervisor draw with volunteers first, then council members, then neighbouring
-    councils' members, keeping the drawn order within each.
-    """
+    """Put volunteers first, then the council, then neighbouring councils, each in drawn order."""
     # stable sort keeps the draw order within a tier
     return sorted(order, key=lambda person: TIERS.index(tier_of[person]))
 
@@ -66,9 +61,7 @@ def seated(
 def _choose_diverse_group(
     in_tier: Sequence[SeatCandidate], beside: Sequence[SeatCandidate], free: int
 ) -> list[SeatCandidate]:
-    """Return the first `free` supervisor candidates of `in_tier`, swapped if needed to include a resident of the
-    project's grid and a second household. `beside` are already seated.
-    """
+    """Swap if needed to include the project's grid and a second household; `beside` are seated."""
     chosen = list(in_tier[:free])
     others = in_tier[free:]
     for criterion in (_has_grid_resident, _spans_households):

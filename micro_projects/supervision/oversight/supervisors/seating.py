@@ -26,9 +26,7 @@ from micro_projects.web.i18n.messages import build_message
 
 
 def find_barred_people(project: Project, now: datetime) -> set[int]:
-    """Return the ids of people barred from supervising the project by a conflict of interest, an author's household
-    or their role.
-    """
+    """A conflict of interest, an author's household or their role bars a person from supervising."""
     return related(project) | queries.list_barred_by_role(project.path, now)
 
 

@@ -60,10 +60,7 @@ def publish_call(project: Project, call: Supervision, sentence: Sentence, by: Ac
 
 
 def consent(by: Actor, project: Project, now: datetime) -> None:
-    """Register the actor as a volunteer supervisor of the project, or for its batch's panel.
-
-    Raises `Refused` if the call is over, they have already applied or they are ineligible.
-    """
+    """Register the actor as a volunteer supervisor of the project, or for its batch's panel."""
     permit(by, "supervision.consent", project.place_id, project.path)
     call = queries.supervision(project.id)
     if call.panel:
@@ -84,10 +81,7 @@ def consent(by: Actor, project: Project, now: datetime) -> None:
 
 
 def withdraw(by: Actor, project: Project, now: datetime) -> None:
-    """Withdraw the actor's application to supervise.
-
-    Raises `Refused` if the call is over or they have not applied.
-    """
+    """Withdraw the actor's application to supervise, before the call is over."""
     permit(by, "supervision.withdraw", project.place_id, project.path)
     call = queries.supervision(project.id)
     if call.panel:
@@ -110,9 +104,7 @@ def interested(project: Project) -> set[int]:
 
 
 def related(project: Project) -> set[int]:
-    """Return the ids of people who may not supervise the project: those with a conflict of interest and its
-    authors' households.
-    """
+    """Return those barred from supervising: people with a conflict, and the authors' households."""
     return interested(project) | households(project.proposal_id or 0)
 
 

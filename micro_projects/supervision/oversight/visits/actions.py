@@ -29,9 +29,7 @@ _POSTING_STAFF = ("worker", "officer")
 
 
 def require_serving(by: Actor, project: Project) -> None:
-    """Raise `Refused` unless the actor is a serving supervisor of the project with no conflict of interest
-    (invariant 9).
-    """
+    """The actor must be a serving supervisor with no conflict of interest (invariant 9)."""
     require(by.id in queries.serving(project.id), rules.NOT_SERVING)
     require(by.id not in related(project), rules.INTERESTED)
 
@@ -45,10 +43,7 @@ def record(
     photos: Sequence[tuple[StoredUpload, str]],
     now: datetime,
 ) -> Inspection:
-    """Record, publish and return a site visit.
-
-    `found` maps checklist items to ``yes``, ``no`` or ``unseen``; `photos` are (file, description).
-    """
+    """`found` maps checklist items to `yes`, `no` or `unseen`; `photos` are (file, description)."""
     permit(by, "inspection.record", project.place_id, project.path)
     require_serving(by, project)
     born = project.born_at.astimezone(ZONE).date()

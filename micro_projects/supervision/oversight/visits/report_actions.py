@@ -32,10 +32,7 @@ def confirm_read(by: Actor, project: Project, now: datetime) -> None:
 
 
 def report(by: Actor, project: Project, looked: str, good: str, wrong: str, now: datetime) -> None:
-    """Store and publish a supervisor's final report.
-
-    Raises `Refused` before acceptance or the end of their term, or if they already reported.
-    """
+    """Publish a supervisor's one final report, after acceptance or the end of their term."""
     permit(by, "supervision.report", project.place_id, project.path)
     seat = report_queries.seat(project.id, by.id)
     require(seat.state == "ended" or project.state in rules.REPORTING, rules.REPORT_EARLY)

@@ -27,17 +27,12 @@ def _has_served() -> ColumnElement[bool]:
 
 
 def _unreminded() -> ColumnElement[bool]:
-    """Return the SQL condition that a supervisor has served and had no reminder to write their final report.
-
-    It matches the index ``ix_supervisor_unreminded``.
-    """
+    """Match supervisors who served and had no reminder, as the index `ix_supervisor_unreminded` does."""
     return _has_served() & Supervisor.reminded_at.is_(None)
 
 
 def _is_report_due() -> ColumnElement[bool]:
-    """Return the SQL condition that a supervisor's final report is due: their term has ended, or the project is
-    accepted or terminated.
-    """
+    """The report is due once the term has ended, or the project is accepted or terminated."""
     return or_(Supervisor.state == "ended", Project.state.in_(rules.REPORTING))
 
 
@@ -80,26 +75,20 @@ def _needs_reminder(until: datetime) -> ColumnElement[bool]:
 
 
 def may_owe(now: Moment) -> Exists:
-    """Return a cheap SQL pre-check that some supervisor may be due a request or reminder to write their final
-    report. It can give false positives.
-    """
+    """This cheap pre-check for a due request or reminder can give false positives."""
     waited = exists().where(_unreminded(), Supervisor.asked_at <= now - timedelta(days=rules.REPORT_DAYS))
     return select(literal(1)).where(waited | _filter_unasked(select(Supervisor.id)).exists()).exists()
 
 
 def owing_lately(now: datetime) -> set[tuple[Any, ...]]:
-    """Return (seat id and timestamps) of supervisors to ask for their final report, and of those whose reminder
-    recently fell due, for the scheduler's change detection.
-    """
+    """Return the seats to ask for a report, or recently due a reminder, for change detection."""
     until = now - timedelta(days=rules.REPORT_DAYS)
     return {tuple(row) for row in db.session.execute(*_select_recently_due(until - LATELY, until))}
 
 
 @built_once
 def _select_recently_due(since: datetime, until: datetime) -> Executable:
-    """Build the query for supervisors not yet asked for their due final report, plus those asked between `since`
-    and `until` who need a reminder. Selects the seat id and two timestamps.
-    """
+    """Select seats not yet asked for a due report, and those to remind, asked from `since` to `until`."""
     seat = select(Supervisor.id, Supervisor.state_since)
     silent = seat.add_columns(Supervisor.asked_at).where(_needs_reminder(until), Supervisor.asked_at > since)
     return _filter_unasked(seat.add_columns(Project.state_since)).union_all(silent)

@@ -86,9 +86,7 @@ def _format_fingerprint(key: bytes) -> str:
 
 
 def _check_succession(case: VerificationRun, entry: Entry) -> Iterator[ReportLine]:
-    """Yield the verifier's report lines on whether a successor log's first entry (`log.begun`) cites its
-    predecessor's last signed root, and on that log's unsigned entries.
-    """
+    """Check that `log.begun` cites the predecessor's last signed root, and report unsigned entries."""
     name = strict_json.text(entry.facts, "predecessor")
     size = strict_json.number(entry.facts, "signed_size")
     predecessor = case.logs.get(name)
@@ -136,9 +134,7 @@ def _find_matching_logs(case: VerificationRun, trusted: TrustedCheckpoint) -> li
 def _check_known_checkpoint(
     case: VerificationRun, log: Log, trusted: TrustedCheckpoint
 ) -> Iterator[ReportLine]:
-    """Yield the verifier's report lines from comparing one log's root, and any key or content hash, with a
-    checkpoint that the user supplied.
-    """
+    """Compare a log's root, and any key or content hash, with a checkpoint that the user supplied."""
     where = case.record.where(log.id, "checkpoint")
     if trusted.note:
         yield from _check_note_signature(case, log, trusted)
@@ -158,9 +154,7 @@ def _check_known_checkpoint(
 def _check_note_signature(
     case: VerificationRun, log: Log, trusted: TrustedCheckpoint
 ) -> Iterator[ReportLine]:
-    """Yield a verifier fault unless the checkpoint note that the user supplied was signed by the log's key or a
-    proven predecessor of it.
-    """
+    """The user's note must be signed by the log's key or a proven predecessor of it."""
     where = case.record.where(log.id, "key")
     try:
         from micro_projects.kernel.tlog import note

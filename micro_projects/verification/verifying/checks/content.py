@@ -86,9 +86,7 @@ def content(
 def _verify_part(
     record: LogSource, log: Log, entry: Entry, line: dict[str, Any], part: dict[str, Any]
 ) -> Generator[ReportLine, None, bytes | None]:
-    """Verify one content part of a log entry against the size and salted hash in its manifest `line`; return its
-    bytes, or yield a fault and return None.
-    """
+    """Check the size and salted hash in `line`; return the bytes, or yield a fault and return None."""
     name = strict_json.text(line, "name")
     media = strict_json.text(line, "media")
     if strict_json.text(part, "media") != media:
@@ -134,15 +132,11 @@ def _store_part(entry: Entry, name: str, body: bytes) -> None:
 
 
 def withheld(case: VerificationRun) -> Iterator[ReportLine]:
-    """Yield a verifier report line for each missing content part of a log entry: unchecked if a published redaction
-    covers it, otherwise a fault.
-    """
+    """A missing part is unchecked if a published redaction covers it, and otherwise a fault."""
     in_force: dict[str, set[tuple[str, int, str]]] = {}
 
     def track_redaction(entry: Entry) -> Iterator[ReportLine]:
-        """Update the redactions in force from one log entry: add a new one, yielding any faults in it, or drop one
-        overturned on appeal.
-        """
+        """Add a new redaction, yielding any faults in it, or drop one overturned on appeal."""
         if entry.kind == "redaction":
             yield from _check_redaction(entry, in_force)
         elif entry.kind == "redaction.appeal_decided" and strict_json.flag(entry.facts, "upheld"):
@@ -179,9 +173,7 @@ def _adopt_replacements(
 
 
 def _check_redaction(entry: Entry, in_force: dict[str, set[tuple[str, int, str]]]) -> Iterator[ReportLine]:
-    """Yield verifier faults if a redaction's log entry lacks two authorities or targets a later entry, and add the
-    content it covers to `in_force`.
-    """
+    """A redaction needs two authorities and no later target; what it covers is added to `in_force`."""
     facts = entry.facts
     log = strict_json.text(facts, "log")
     index = strict_json.number(facts, "index")

@@ -32,9 +32,7 @@ _SEQUENCE_SUFFIX = re.compile(r"\.[2-9]$|\.[1-9][0-9]+$")
 
 
 def corrections(case: VerificationRun) -> Iterator[ReportLine]:
-    """Yield the verifier's report lines on whether each correcting log entry points to an earlier entry with the
-    same subject.
-    """
+    """Each correcting entry must point to an earlier entry with the same subject."""
     for log in case.logs.values():
         for index, entry in sorted(log.entries.items()):
             corrected_index = entry.supersedes

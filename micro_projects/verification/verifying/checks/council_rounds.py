@@ -48,10 +48,7 @@ def check_funding(
     *,
     reduced: Mapping[str, int] | None = None,
 ) -> Iterator[ReportLine]:
-    """Check which proposals were funded. The chair chooses the order of items, so any order is accepted.
-
-    `reduced` holds the amounts that the result notice gives for reduced proposals.
-    """
+    """The chair orders the items, so any order passes; `reduced` has the notice's reduced amounts."""
     reduced = reduced or {}
     projects = {
         strict_json.text(line, "code"): line for line in strict_json.get_list(frozen.facts, "projects")

@@ -50,9 +50,7 @@ def draw(case: VerificationRun) -> Iterator[ReportLine]:
             yield from _check_replacement(entry, by_forum.get(entry.code))
 
     def note_redacted(entry: Entry) -> None:
-        """Forget a forum's selection state when its population or a replacement is redacted, so that later steps
-        count as unchecked.
-        """
+        """Forget the forum's selection state, so that its later steps count as unchecked."""
         if entry.kind in ("forum.population", "forum.replaced"):
             by_forum.pop(entry.code, None)  # the next invitee depends on all earlier ones
 
@@ -85,9 +83,7 @@ def _parse_population(entry: Entry) -> ForumDrawState:
 
 
 def _check_quotas(entry: Entry, state: ForumDrawState) -> Iterator[ReportLine]:
-    """Check that a forum's strata match the population, quotas are proportional and no stratum is identifiably
-    small.
-    """
+    """Strata must match the population and not be identifiably small; quotas must be proportional."""
     if hash_of(state.cells).hex() != strict_json.text(entry.facts, "population"):
         yield fault(entry.where, "population")
     if state.limits != draw_rules.quotas(state.cells, state.dimensions, state.seats):

@@ -118,9 +118,7 @@ def _check_invitees(
 
 
 def _check_result(entry: Entry, invited_count: int | None) -> Iterator[ReportLine]:
-    """Yield verifier faults in a published project evaluation's number invited, suppression of small samples,
-    verdict and confidence interval.
-    """
+    """Check the number invited, the suppression of small samples, the verdict and the interval."""
     facts = entry.facts
     published = strict_json.number(facts, "asked")
     fields = strict_json.mapping(facts)
@@ -161,9 +159,7 @@ def _check_open_rule(entry: Entry, invites_all: bool) -> Iterator[ReportLine]:
 
 
 def _check_staff_answers(entry: Entry, tally: Tally, *, is_hidden: bool) -> Iterator[ReportLine]:
-    """Check that staff's entries and the newcomers' answers fit the totals, and are split only if both parts are
-    anonymous.
-    """
+    """Staff's and newcomers' answers must fit the totals, and be split only if both are anonymous."""
     entered = strict_json.number(entry.facts, "staff_answers")
     is_split = "staff_yes" in strict_json.mapping(entry.facts)
     if is_split and (is_hidden or not rules.may_split_answers(tally.answers, entered)):

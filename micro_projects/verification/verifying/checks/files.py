@@ -86,9 +86,7 @@ def _is_canonical(raw: bytes) -> bool:
 
 
 def check_proofs_present(case: VerificationRun) -> Iterator[ReportLine]:
-    """Yield a verifier fault for each inclusion or key rotation proof that an evidence bundle's entries need but it
-    lacks, since anyone can rewrite the manifest.
-    """
+    """Report missing inclusion and key rotation proofs, since anyone can rewrite the manifest."""
     bundle_files = case.record.files
     if bundle_files is None:
         return
@@ -109,9 +107,7 @@ def check_proofs_present(case: VerificationRun) -> Iterator[ReportLine]:
 
 
 def check_manifest_against_logs(case: VerificationRun) -> Iterator[ReportLine]:
-    """Yield verifier faults if an evidence bundle's manifest states log sizes, roots or a scope that its logs
-    contradict.
-    """
+    """Report log sizes, roots or a scope in the manifest that the logs contradict."""
     if case.manifest is None:
         return
     manifest_logs: dict[str, Any] = case.manifest["logs"]

@@ -40,9 +40,7 @@ class _NoticeTracker:
     """The objections blocking a release, each with its latest entry, by (notice, target)."""
 
     def miss(self, step: Entry) -> None:
-        """Update the verifier's record of letter box checks, notice extensions and objections from a log entry
-        whose facts are redacted, using only its kind and subject.
-        """
+        """Track an entry whose facts are redacted, using only its kind and subject."""
         if step.kind == "notice.letter_box":
             self.boxes.add(step.code)
         elif step.kind == "notice.extended":
@@ -67,9 +65,7 @@ class _NoticeTracker:
         return False
 
     def hear(self, objection: str, notice: str, against: str, state: str, step: Entry) -> None:
-        """Record, for the verifier, an objection's new `state` from the log entry `step`, and whether it now blocks
-        its notice from taking effect.
-        """
+        """Record an objection's new `state`, and whether it now blocks its notice from taking effect."""
         previous = self.objections.get(objection)
         if previous is not None:
             self.holding.get(previous, {}).pop(objection, None)
@@ -144,9 +140,7 @@ def _track_entry(case: VerificationRun, entry: Entry, tracker: _NoticeTracker) -
 def _check_release(
     case: VerificationRun, entry: Entry, code: str, tracker: _NoticeTracker
 ) -> Iterator[ReportLine]:
-    """Yield the verifier's report lines for a log entry that released the hold of notice `code`: its timing, letter
-    box claim and open objections.
-    """
+    """Check the release's timing, its letter box claim and any open objections."""
     subject = strict_json.text(entry.facts, "subject")
     letter_box_checked = strict_json.flag(entry.facts, "letter_box")
     at = strict_json.instant(entry.facts, "released_at")
@@ -176,10 +170,7 @@ def _check_release(
 def _list_open_objections(
     case: VerificationRun, tracker: _NoticeTracker, holding: dict[str, Entry]
 ) -> list[str]:
-    """Return the codes of up to ten objections in `holding` that were certainly open when a notice took effect.
-
-    Those that a redacted log entry could have closed are removed from `holding`.
-    """
+    """Return up to ten certainly open codes; drop from `holding` any that a redacted entry may close."""
     open_codes: list[str] = []
     closed_codes: list[str] = []
     for objection, last in holding.items():
@@ -196,9 +187,7 @@ def _list_open_objections(
 
 
 def _find_possible_closures(case: VerificationRun, last: Entry, redacted: list[Entry]) -> list[LogPosition]:
-    """Return the positions of the redacted log entries in `redacted` that could have closed an objection after its
-    last readable entry, `last`.
-    """
+    """Return the positions of redacted entries after `last` that could have closed the objection."""
     facts = strict_json.mapping(last.facts)
     level = strict_json.number(facts, "level") if "level" in facts else LAST_LEVEL
     positions = []

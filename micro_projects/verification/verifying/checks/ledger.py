@@ -61,9 +61,7 @@ def ledger(case: VerificationRun) -> Iterator[ReportLine]:
 
 
 def _replay_cycle(case: VerificationRun, book: Ledger) -> Iterator[ReportLine]:
-    """Replay a cycle's published ledger postings and yield the verifier's report lines on its monthly and annual
-    statements, or on missing postings.
-    """
+    """Replay the published postings, and report on the statements or on missing postings."""
     postings = book.monthly | book.postings
     count = max(postings, default=0)
     redacted = [entry for entry in case.untold(*POSTING) if f"{entry.code}-".startswith(f"{book.cycle}-")]
@@ -192,9 +190,7 @@ def _check_monthly_postings(
 def _was_never_published(
     case: VerificationRun, book: Ledger, posting: Posting, redacted_postings: RedactedPostings
 ) -> bool:
-    """Return whether a posting listed only in a monthly statement was certainly never published on its own: the log
-    is complete and no redacted entry could hold it.
-    """
+    """This is certain only if the log is complete and no redacted entry could hold the posting."""
     redacted = redacted_postings.before(posting.subject, case.place(book.months[-1][0]))
     return case.logs[book.months[0][0].log].whole and posting.act not in redacted
 

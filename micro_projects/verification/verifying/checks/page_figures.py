@@ -103,9 +103,7 @@ def compare_figures(case: VerificationRun, page: bytes) -> Iterator[ReportLine]:
 def _check_row(
     row: _Row, published: Mapping[EntryKey, tuple[Entry, Mapping[str, bytes]]]
 ) -> Iterator[ReportLine]:
-    """Yield verifier faults if a row of an evidence bundle's HTML page has figures or a summary that are not in the
-    log entries it links to.
-    """
+    """A row's figures and summary must be in the log entries that it links to."""
     for log, index in row.about:
         if (log, index) not in published:
             yield fault(PAGE, "page_absent", log=log, index=index)
@@ -147,9 +145,7 @@ def _remove_whitespace(text: str) -> str:
 
 
 def _collect_allowed_tokens(entry: Entry, parts: Mapping[str, bytes]) -> set[str]:
-    """Return every word and number, including formatted amounts and dates, that an evidence bundle's page may
-    legitimately show for a log entry.
-    """
+    """Return every word and number, however formatted, that the page may show for a log entry."""
     facts = whole_facts(parts)
     texts = [entry.subject, str(entry.index), entry.issued_at.isoformat(), *parts]
     texts += [body.decode() for name, body in parts.items() if name != "facts"]

@@ -99,9 +99,7 @@ def payment(case: VerificationRun) -> Iterator[ReportLine]:
 
 
 def _note_redacted(entry: Entry, totals: _ProjectTotals) -> None:
-    """Allow for a redacted log entry in the payment check: a reversal may have freed an invoice, and a new
-    ballot may have changed project costs.
-    """
+    """A redacted reversal may have freed an invoice, and a new ballot may have changed project costs."""
     if entry.kind == "project.sending":
         totals.sent = {key for key in totals.sent if key[0] != entry.code}
     if entry.kind == "money.reverse":
@@ -315,10 +313,7 @@ def _check_separation_of_duties(entry: Entry) -> Iterator[ReportLine]:
 
 
 def _parse_handler_tokens(handlers: dict[str, Any], roles: tuple[str, ...]) -> list[str]:
-    """Return the pseudonymous tokens of the people who handled a payment, for the roles in `roles`.
-
-    Raises `Malformed` unless each is 16 hex digits.
-    """
+    """Return the handlers' pseudonymous tokens. Raises `Malformed` unless each is 16 hex digits."""
     tokens = [strict_json.text(handlers, role) for role in roles]
     for role, token in zip(roles, tokens, strict=True):
         if not TOKEN.fullmatch(token):  # a name or id would identify the person

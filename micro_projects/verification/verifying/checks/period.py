@@ -38,9 +38,7 @@ def period(case: VerificationRun) -> Iterator[ReportLine]:
     box_rules = BoxRules(case)
 
     def register_calendar(entry: Entry) -> Iterator[ReportLine]:
-        """Register the working-day calendar published in a log entry, yielding a fault if its version was already
-        published with other content.
-        """
+        """Yield a fault if the calendar's version was already published with other content."""
         try:
             calendar = calendar_of(strict_json.mapping(entry.facts))
         except NoZone as zone:
@@ -138,10 +136,7 @@ def _check_skipped_period(case: VerificationRun, entry: Entry) -> Iterator[Repor
 def _check_extension(
     case: VerificationRun, entry: Entry, calendars: dict[str, Calendar], has_redacted_extension: bool
 ) -> Iterator[ReportLine]:
-    """Recompute a published notice extension, add it to `case.periods` and yield the verifier's report lines.
-
-    `has_redacted_extension` means that the previous extension is redacted.
-    """
+    """Recompute it into `case.periods`; `has_redacted_extension` refers to the previous extension."""
     facts = entry.facts
     periods = case.periods.get(strict_json.text(facts, "notice"))
     version = strict_json.text(facts, "calendar")

@@ -72,9 +72,7 @@ def _check_award(entry: Entry, quotes: set[tuple[str, int]] | None) -> Iterator[
 
 
 def _check_receipt(entry: Entry, position: int, quote: dict[str, Any]) -> Iterator[ReportLine]:
-    """Yield a verifier fault unless the receipt hash of the `position`th opened quotation matches its published
-    contractor, price, days and text.
-    """
+    """The receipt hash must match the quotation's published contractor, price, days and text."""
     text = ""
     if quote.get("text"):
         part = strict_json.text(strict_json.mapping(quote, "text"), "part")

@@ -38,9 +38,7 @@ def lot(case: VerificationRun) -> Iterator[ReportLine]:
 
 
 def _check_population_hash(entry: Entry) -> Iterator[ReportLine]:
-    """Yield a verifier fault unless the population hash in a random draw's announcement matches its listed entrant
-    codes.
-    """
+    """The announced population hash must match the listed entrant codes."""
     codes = _parse_codes(entry, "codes")
     try:
         expected = hash_of(codes).hex()
@@ -85,9 +83,7 @@ def _check_drawn_once(entry: Entry, previous: Entry | None) -> Iterator[ReportLi
 def _check_seed_inputs(
     case: VerificationRun, entry: Entry, prepared: Entry, disclosed: Draw
 ) -> Iterator[ReportLine]:
-    """Yield verifier faults unless a random draw used the log root from just after its entrants were published, and
-    a public number that became known later.
-    """
+    """The seed needs the root from just after the entrants were published, and a number known later."""
     tree = case.logs[prepared.log].tree
     if tree is None:
         yield report_unchecked(entry.where, "no_leaves")

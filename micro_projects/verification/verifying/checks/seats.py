@@ -50,9 +50,7 @@ def seats(case: VerificationRun) -> Iterator[ReportLine]:
             yield from _check_seating(entry, projects.get(entry.code))
 
     def note_redacted(entry: Entry) -> None:
-        """Note that a log entry about a project's resident supervisors is redacted, so that later mismatches may
-        count as unchecked.
-        """
+        """After a redacted entry about its supervisors, a project's mismatches may count as unchecked."""
         projects.setdefault(entry.code, SeatingState()).untold.add(entry.kind)
 
     yield from check_each_entry(

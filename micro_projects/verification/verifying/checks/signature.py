@@ -24,9 +24,7 @@ MOST_KEY_LINES = 32
 
 
 def read_heads(case: VerificationRun) -> Iterator[ReportLine]:
-    """Parse each log's checkpoint into `log.head` without verifying signatures, yielding a fault for any that is
-    missing, malformed or of another log.
-    """
+    """Parse checkpoints into `log.head` without verifying signatures, yielding a fault for bad ones."""
     for name in case.record.unsigned:
         if name in case.logs:
             case.logs[name].head = Head("", 0, merkle.EMPTY_ROOT)  # its successor lists its entries

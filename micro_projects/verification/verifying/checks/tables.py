@@ -88,10 +88,7 @@ def tables(case: VerificationRun) -> Iterator[ReportLine]:
 
 
 def _list_missing_files(data: Dataset | None, present_paths: AbstractSet[str]) -> list[str]:
-    """Return the readable files that a complete bundle would have but `present_paths` lacks.
-
-    A proposal that never became a project has no data files.
-    """
+    """Compare with a complete bundle. A proposal that never became a project has no data files."""
     paths = [path for path in ("check.html", "index.html") if path not in present_paths]
     with suppress(*_MALFORMED_ERRORS):
         if data and (not data.only or data.only in data.lives):
@@ -101,9 +98,7 @@ def _list_missing_files(data: Dataset | None, present_paths: AbstractSet[str]) -
 
 
 def _build_legacy_variants(data: Dataset) -> tuple[Dataset, ...]:
-    """Return copies of an open data dataset with each compatibility flag set, to reproduce the files that earlier
-    releases of the application generated.
-    """
+    """Return a copy per compatibility flag, to reproduce the files that earlier releases generated."""
     data = replace(data, own_codes=True, without_repayments=True)
     return (
         data,
@@ -186,9 +181,7 @@ def _collect_titles(data_files: Mapping[str, bytes]) -> dict[str, str]:
 
 
 def _attach_title(disclosure: Disclosure, title: str) -> Disclosure:
-    """Return the log entry with its proposal's `title` attached if its signed summary contains that title,
-    otherwise unchanged.
-    """
+    """Attach `title` only if the entry's signed summary contains it."""
     return replace(disclosure, named={"title": title}) if title and title in disclosure.text else disclosure
 
 
@@ -203,9 +196,7 @@ def _infer_publisher(scope: str, data_files: Mapping[str, bytes]) -> DatasetScop
     ).decode()
 
     def extract_value(pattern: str) -> str:
-        """Return the JSON-unescaped first group of `pattern` in the bundle's data files, or an empty string if it
-        does not match.
-        """
+        """Return the JSON-unescaped first group of `pattern` in the data files, or an empty string."""
         match = re.search(pattern, all_text)
         return json.loads(f'"{match[1]}"') if match else ""
 

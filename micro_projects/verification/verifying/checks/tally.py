@@ -156,9 +156,7 @@ def _check_council_result(
 
 
 def _get_tie_ranks(entries: _RoundEntries) -> dict[str, int] | None:
-    """Return a voting round's tie-break ranks by project code; None if there was no tie, and empty if its random
-    draw is missing.
-    """
+    """Return ranks by project code; None if there was no tie, and empty if the draw is missing."""
     if entries.tie is None:
         return None
     order = entries.lots.get("\n".join(sorted(entries.tie)), [])

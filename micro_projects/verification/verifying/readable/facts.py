@@ -108,10 +108,7 @@ class FactRenderer:
         return render_table([inner._find_label(name) for name in columns], cells, self._find_label(key))
 
     def _look_up(self, table: str, key: str) -> str | None:
-        """Return the vocabulary's `label`, `order` or `format` (`table`) for a fact key, or None.
-
-        One specific to the parent key or entry kind wins.
-        """
+        """`table` is `label`, `order` or `format`; a value specific to the parent key or kind wins."""
         position = self.parent or self.kind
         return self.vocabulary.get(f"{table}:{position}:{key}") or self.vocabulary.get(f"{table}:{key}")
 

@@ -63,19 +63,13 @@ class _Disclosure:
 
 
 def read_revision(page: bytes) -> int | None:
-    """Return the vocabulary revision stated in an evidence bundle's `index.html`; None for an older page that
-    states none.
-    """
+    """Return the vocabulary revision stated in `index.html`; None for an older page without one."""
     match = _REVISION.search(page, 0, 1024)
     return int(match[1]) if match else None
 
 
 def render_page(scope: str, logs: Sequence[SignedLog], revision: int) -> bytes:
-    """Render an evidence bundle's `index.html` from its signed log entries, with the wording of vocabulary
-    `revision`.
-
-    `scope` is a project's code or ``PLACE/YEAR``.
-    """
+    """Use the wording of vocabulary `revision`; `scope` is a project's code or `PLACE/YEAR`."""
     vocabulary = load_vocabulary(revision)
     project = "" if "/" in scope else scope
     disclosures = [_read_form(log.code, form) for log in logs for form in log.forms]
@@ -112,10 +106,7 @@ def render_page(scope: str, logs: Sequence[SignedLog], revision: int) -> bytes:
 
 
 def _read_form(log: str, form: Mapping[str, Any]) -> _Disclosure:
-    """Parse a log entry's JSON form for display on an evidence bundle's page.
-
-    Only what the entry's hash covers is used, in an order that does not depend on the file.
-    """
+    """Use only what the entry's hash covers, in an order that does not depend on the file."""
     entry = json.loads(form["entry"])
     names = sorted(line["name"] for line in json.loads(form["manifest"])["parts"])
     given = {**form["parts"], **form.get("masked", {})}

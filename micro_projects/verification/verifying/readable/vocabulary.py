@@ -15,16 +15,11 @@ FILE = Path(__file__).with_name("vocabulary.json")
 
 @cache
 def load_revisions() -> list[dict[str, str]]:
-    """Return the revisions of the labels for an evidence bundle's page (`vocabulary.json`), oldest first.
-
-    Each holds only what changed.
-    """
+    """Return the revisions in `vocabulary.json`, oldest first; each holds only what changed."""
     revisions: list[dict[str, str]] = json.loads(FILE.read_text(encoding="utf-8"))
     return revisions
 
 
 def load_vocabulary(revision: int) -> dict[str, str]:
-    """Return the labels and formats for an evidence bundle's page as of `revision`, counted from 1. Keys are
-    ``<table>:<name>[:<name>]``.
-    """
+    """`revision` counts from 1. The keys are `<table>:<name>[:<name>]`."""
     return {key: text for changes in load_revisions()[:revision] for key, text in changes.items()}

@@ -37,10 +37,7 @@ def send_request(
     accept: str = "*/*",
     content: bytes | None = None,
 ) -> HttpResponse:
-    """Send one HTTP request and return the response.
-
-    Raises `ResponseTooLarge` above `most` bytes and `ResponseTooSlow` after `seconds`; httpx errors propagate.
-    """
+    """Raise `ResponseTooLarge` above `most` bytes, `ResponseTooSlow` after `seconds`, or httpx errors."""
     deadline = time.monotonic() + seconds
     with client.stream(method, address, content=content, headers={"Accept": accept}) as response:
         if response.status_code not in GOOD:

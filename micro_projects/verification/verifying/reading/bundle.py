@@ -27,10 +27,7 @@ class Bundle:
     """A `LogSource` backed by a bundle's files. Construction raises `Unreadable` if the layout is invalid."""
 
     def __init__(self, files: ZipFiles | FolderFiles) -> None:
-        """Index the logs and disclosures in an evidence bundle's `files`.
-
-        Raises `Unreadable` if the layout is invalid.
-        """
+        """Index the bundle's logs and disclosures. Raises `Unreadable` if the layout is invalid."""
         self._files = files
         self.name = files.name
         if "manifest.json" not in files.sizes:
@@ -91,9 +88,7 @@ class Bundle:
                 yield RawEntry(index, path, broken.fault)
 
     def part(self, log: str, index: int, name: str, file: str) -> bytes:
-        """Return a binary part from `logs/<log>/parts/<index>/<name>`. Raises `BrokenFile` if `file` points
-        elsewhere.
-        """
+        """Read `logs/<log>/parts/<index>/<name>`. Raises `BrokenFile` if `file` points elsewhere."""
         path = f"parts/{index}/{name}"
         if file != path:
             raise BrokenFile(self.where(log, path), "part_elsewhere", file=file)

@@ -52,10 +52,7 @@ class FileInventory:
         self._total = 0
 
     def add(self, path: str, size: int) -> str:
-        """Register a file and return its path.
-
-        Raises `Unreadable` for an unsafe or duplicate path or an exceeded limit.
-        """
+        """Return the file's path. Raises `Unreadable` if it is unsafe, a duplicate or over a limit."""
         path = checked_path(path)
         folded = path.casefold()
         if folded in self._folded:

@@ -20,10 +20,7 @@ class FolderFiles:
     """The files under `folder`. Construction raises `Unreadable` if any is a link, pipe or device."""
 
     def __init__(self, folder: Path) -> None:
-        """List the files of the evidence bundle unpacked in `folder`.
-
-        Raises `Unreadable` if any is unsafe or too large.
-        """
+        """List the unpacked bundle's files. Raises `Unreadable` if any is unsafe or too large."""
         self.name = folder.name or str(folder)
         self._folder = folder
         inventory = FileInventory(self.name)
@@ -53,10 +50,7 @@ class FolderFiles:
         return data
 
     def _walk(self, folder: Path, prefix: str, depth: int) -> Iterator[tuple[str, int]]:
-        """Yield (path, size) for the files under `folder`.
-
-        Raises `Unreadable` for links, devices or exceeded limits.
-        """
+        """Yield (path, size) pairs. Raises `Unreadable` for links, devices or exceeded limits."""
         if depth > MOST_DEPTH:
             raise Unreadable(prefix, "path_long")
         try:

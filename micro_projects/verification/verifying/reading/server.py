@@ -125,19 +125,12 @@ class Site:
 
 
 class Server:
-    """A `LogSource` backed by an application's log API (docs/reference/log-format.md).
-
-    All logs are read, because they depend on each other; `only` names one that must be among them.
-    """
+    """Read all logs over the API (docs/reference/log-format.md), as they depend on each other."""
 
     files = None
 
     def __init__(self, site: Site, only: str = "") -> None:
-        """Fetch the list of public logs to verify from a running `site`; `only` names a log that must be among
-        them.
-
-        Raises `Unreadable` if the list cannot be fetched or is invalid.
-        """
+        """Fetch the list of logs or raise `Unreadable`; `only` names a log that must be among them."""
         self._site = site
         self.name = site.base
         self._notes: dict[str, bytes] = {}
@@ -191,10 +184,7 @@ class Server:
         return size
 
     def disclosures(self, log: str, size: int) -> Iterator[RawEntry]:
-        """Yield the log's first `size` entries, fetched in batches.
-
-        A server has them all, so a missing one is a fault.
-        """
+        """Fetch the first `size` entries in batches. A server has them all, so a missing one is a fault."""
         for batch in range(-(-size // BATCH)):
             path = f"/disclosures/{log}/batch/{batch}.jsonl"
             first = batch * BATCH
@@ -224,10 +214,7 @@ class _DownloadedBundle(Bundle):
     """A bundle downloaded to a temporary file, which is deleted on close."""
 
     def __init__(self, site: Site, address: str) -> None:
-        """Download the evidence bundle at the URL `address` to a temporary file, close `site` and open the bundle.
-
-        Raises `Unreadable` if the download fails or the bundle is invalid.
-        """
+        """Download the bundle to a temporary file and close `site`; any failure raises `Unreadable`."""
         self._folder = tempfile.TemporaryDirectory(prefix="verify-")
         path = Path(self._folder.name) / (Path(urlsplit(address).path).name or "bundle.zip")
         try:

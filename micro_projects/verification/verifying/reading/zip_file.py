@@ -57,10 +57,7 @@ class ZipFiles:
     """The files of the ZIP at `path`. Construction raises `Unreadable` if it is invalid or malicious."""
 
     def __init__(self, path: Path) -> None:
-        """Open an evidence bundle's ZIP file and list its members.
-
-        Raises `Unreadable` if it is invalid or too large.
-        """
+        """List the ZIP file's members. Raises `Unreadable` if it is invalid or too large."""
         self.name = path.name
         self._file: BinaryIO = path.open("rb")
         try:

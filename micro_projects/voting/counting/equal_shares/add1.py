@@ -30,10 +30,7 @@ MOST_PATIENCE = 16
 
 @dataclass(frozen=True, slots=True)
 class Add1Result:
-    """The result of Add1: the winning run and the number of `raises` that led to it.
-
-    `beyond`: the first run that exceeds the budget, if any. `ties`: the distinct ties met on the way.
-    """
+    """`raises` led to the winning run; `beyond` is the first run over budget, `ties` those on the way."""
 
     course: SharesRun
     raises: int
@@ -51,10 +48,7 @@ class Level:
 
 
 def iter_budget_levels(run: RunFunction, first: Fraction, step: Fraction, since: int = 0) -> Iterator[Level]:
-    """Run Equal Shares at per-voter budgets `first` + n·`step`, from n = `since` until nothing more can be bought.
-
-    Yield each range of n that makes the same purchases, with its last run.
-    """
+    """For budgets `first` + n·`step` from n = `since`, yield each range of n with equal purchases."""
     current_run = run(first + since * step)
     assert current_run is not None
     yield Level(since, since, current_run)

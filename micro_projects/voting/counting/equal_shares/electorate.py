@@ -41,9 +41,7 @@ class Electorate:
 
 
 def list_supported_projects(data: RoundData, ballot: Ballot) -> Iterable[str]:
-    """Return the projects a ballot supports, each once: all it names or, on a points ballot, those given more than
-    0.
-    """
+    """A ballot supports all that it names, each once, or on a points ballot those given more than 0."""
     if data.form == "points":
         return dict.fromkeys(
             project for project, points in zip(ballot.projects, ballot.points, strict=True) if points > 0

@@ -17,10 +17,7 @@ MOST_VOTERS = 2**52
 
 
 class SharesBackend(Protocol):
-    """A backend that runs Equal Shares from any per-voter budget.
-
-    `backers`: project → its distinct supporting ballots.
-    """
+    """Runs Equal Shares from any per-voter budget; `backers` has each project's distinct ballots."""
 
     @property
     def electorate(self) -> Electorate: ...

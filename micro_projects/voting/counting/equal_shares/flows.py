@@ -30,9 +30,7 @@ class _Replay:
         return cls(counted, trace, shares_of(counted.data, counted.rule))
 
     def runs(self) -> Iterator[Run]:
-        """Replay an Equal Shares count, yielding the same mutable state of voters' balances before each purchase
-        and after the last.
-        """
+        """Yield the same mutable state of balances before each purchase and after the last."""
         run = self.shares.fresh(self.trace.start / self.shares.electorate.unit)
         yield run
         for purchase in self.trace.purchases:
@@ -41,10 +39,7 @@ class _Replay:
 
 
 def flows(counted: Count) -> dict[str, SupporterFunds]:
-    """Return, by project id, what its supporters started with, paid for each purchase and have left.
-
-    Raises ValueError if the count did not use Equal Shares.
-    """
+    """Return what each project's supporters had, paid and have left; only for an Equal Shares count."""
     replay = _Replay.of(counted)
     *_, run = replay.runs()
     unit = replay.shares.electorate.unit

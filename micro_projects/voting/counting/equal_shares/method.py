@@ -25,9 +25,7 @@ from micro_projects.voting.counting.ties import Tie
 
 @dataclass(frozen=True, slots=True)
 class Outcome:
-    """The result under one tie-breaking order: the winning run, every project's allocation step, and any
-    completion.
-    """
+    """The result under one tie-breaking order: the winning run, all steps and any completion."""
 
     found: Add1Result
     turns: tuple[AllocationStep, ...]
@@ -91,9 +89,7 @@ class Method:
         return 1 if self.standing.rule.step is None else self.standing.rule.step
 
     def related(self, one: int, two: int) -> bool:
-        """Return whether two projects share a supporter or an exclusive group, so that buying one may affect the
-        other.
-        """
+        """Projects that share a supporter or an exclusive group may affect each other's purchase."""
         groups = self.shares.electorate.groups
         backers = self.shares.backers
         if not set(groups.get(one, ())).isdisjoint(groups.get(two, ())):
@@ -124,17 +120,13 @@ class Method:
         return run
 
     def starts(self) -> tuple[Fraction, Fraction]:
-        """Return the first per-voter budget and its increment for Equal Shares with stepwise raising (Add1), in the
-        integer cost unit.
-        """
+        """Return Add1's first per-voter budget and its increment, in the integer cost unit."""
         rounding_unit = Fraction(self.standing.rule.whole)
         unit = self.shares.electorate.unit
         return floor(self._share / rounding_unit) * rounding_unit / unit, Fraction(self.step) / unit
 
     def within(self, projects: Sequence[int]) -> bool:
-        """Return whether the purchases fit the budget; only the last may exceed it, by at most the overshoot
-        allowance.
-        """
+        """Only the last purchase may exceed the budget, by at most the overshoot allowance."""
         budget = self.standing.data.budget
         overshoot = self.standing.rule.overshoot
         costs = [self.standing.data.projects[index].cost for index in projects]
@@ -159,9 +151,7 @@ class Method:
         return steps
 
     def _completion(self, bought_indexes: Sequence[int], rank: Sequence[int]) -> Completion:
-        """Run the greedy completion on the projects not bought (`bought_indexes` are bought), with the leftover
-        budget and allowance.
-        """
+        """Run the greedy completion on the unbought projects, with the leftover budget and allowance."""
         scored = self.standing
         bought = {
             scored.data.projects[index].id: scored.data.projects[index].cost for index in bought_indexes
@@ -186,9 +176,7 @@ class Method:
         completion: Completion | None,
         rank: Sequence[int],
     ) -> list[AllocationStep]:
-        """Return a result step for each project that Equal Shares did not buy: its outcome in the greedy pass over
-        the leftover budget, or why it was not bought.
-        """
+        """Return a step per unbought project: its outcome in the greedy pass, or why it was not bought."""
         data = self.standing.data
         if completion is not None:
             rest_steps = []
@@ -218,9 +206,7 @@ class Method:
         ]
 
     def _unbought(self, shares_run: SharesRun, project: Project, remaining: Number) -> AllocationStep:
-        """Return the allocation step for a project that was not bought: unaffordable, or excluded by another
-        project.
-        """
+        """A project that was not bought was either unaffordable or excluded by another."""
         exclusion = shares_run.excluded.get(self.standing.places[project.id])
         if exclusion is None:
             return AllocationStep(project.id, "unaffordable", remaining)
@@ -234,9 +220,7 @@ class Method:
 
 
 def _relabel_as_completed(step: AllocationStep) -> AllocationStep:
-    """Relabel a project's ``funded`` outcome as ``completed``, meaning funded from the budget that Equal Shares
-    left over; return other outcomes unchanged.
-    """
+    """`completed` means funded from the budget that Equal Shares left over."""
     if step.outcome == "funded":
         return AllocationStep(step.project, "completed", step.remaining)
     if step.outcome == "funded_over":
@@ -245,10 +229,7 @@ def _relabel_as_completed(step: AllocationStep) -> AllocationStep:
 
 
 def allocate(standing: ScoredRound, *, rising: bool, completed: bool) -> Allocation:
-    """Allocate the budget by the Method of Equal Shares and report every tie that affected the winners.
-
-    `rising` enables Add1 and `completed` the greedy completion.
-    """
+    """Run Equal Shares and report decisive ties; `rising` enables Add1, `completed` the greedy pass."""
     shares = shares_of(standing.data, standing.rule)
     method = Method(standing, shares, rising, completed)
     rank = method.ranks()
@@ -269,9 +250,7 @@ def allocate(standing: ScoredRound, *, rising: bool, completed: bool) -> Allocat
 
 
 def _build_trace(method: Method, outcome: Outcome) -> Trace:
-    """Build the record of an Equal Shares count (per-voter budget, purchases, raises, greedy completion), with
-    amounts converted back to the round's unit.
-    """
+    """The amounts are converted back to the round's unit."""
     unit = method.shares.electorate.unit
     result = outcome.found
     costs = [project.cost for project in method.standing.data.projects]

@@ -54,19 +54,13 @@ _ActiveBackers = tuple[Indexes, Floats, float]
 
 
 def _sum_masked(amounts: Floats, mask: Mask) -> float:
-    """Sum the `amounts` selected by the mask.
-
-    Large arrays avoid the matrix product, whose threads cost more than they save.
-    """
+    """Large arrays avoid the matrix product, whose threads cost more than they save."""
     return float(amounts @ mask) if len(amounts) < 8192 else float((amounts * mask).sum())
 
 
 @dataclass(frozen=True, slots=True)
 class _PayerSplit:
-    """Which supporters certainly could not pay in full at a project's last evaluation.
-
-    `part`: whether any of them has money.
-    """
+    """Who surely could not pay in full at the last evaluation; `part` says if any of them has money."""
 
     backers: Indexes
     money: Floats
@@ -151,9 +145,7 @@ class _FloatRun(Run):
         self.votes = shares.voters
 
     def bound(self, votes: int) -> Bound:
-        """Return 1/votes as a float, rounded down: a lower bound on the Equal Shares price per unit of cost with
-        that many supporters.
-        """
+        """Return 1/votes rounded down, a lower bound on the price per unit of cost."""
         return 1 / votes * NEAR
 
     # Float arithmetic
@@ -215,10 +207,7 @@ class _FloatRun(Run):
         return PriceBounds(project, low, (voter_price + error) / price / NEAR, floor=floor, seen=payer_split)
 
     def _living(self, project: int) -> tuple[_ActiveBackers, Floats]:
-        """Return the project's (supporting ballots, their voter counts, total voters) and each ballot's balance.
-
-        Ballots with nothing left are pruned once they make up more than a quarter.
-        """
+        """Return (ballots, voter counts, total) and balances, pruning spent ballots once over a quarter."""
         active = self.living.get(project)
         if active is None:
             backers = self.shares.backers[project]
@@ -232,15 +221,11 @@ class _FloatRun(Run):
         return active, balances
 
     def _error(self, poor: float, rich: float, cost: float, price: float, count: int) -> float:
-        """Return the rounding error bound for an Equal Shares price computed in floats, where `rich` voters pay it
-        in full and `poor` voters pay all they have.
-        """
+        """Bound the float error of a price that `rich` voters pay in full and `poor` ones as they can."""
         return 2 * ((poor * self.slip + (count + 8) * ULP * cost) / rich + 4 * ULP * price) + self.slip
 
     def _affordable(self, cost: int, active: _ActiveBackers, total: float) -> bool:
-        """Return whether the supporters' combined balance covers `cost`, using integers if the float `total` is too
-        close.
-        """
+        """Use integers if the float `total` is too close to `cost`."""
         price = float(cost)
         error = 2 * (active[2] * self.slip + (len(active[0]) + 8) * ULP * max(total, price))
         if abs(total - price) > error:
@@ -254,9 +239,7 @@ class _FloatRun(Run):
         return self._kept(backers[self.money[backers] > 0])
 
     def _kept(self, backers: Indexes) -> int:
-        """Return these voters' Equal Shares starting budgets minus the prices they paid in full, as a numerator
-        over the common denominator.
-        """
+        """Return their starting budgets less the prices paid in full, over the common denominator."""
         weights = self.weights[backers]
         balance = self.start * int(weights.sum())
         paid = weights @ self.marks.take(backers, axis=0)[:, : len(self.prices)]
@@ -320,18 +303,14 @@ class _FloatRun(Run):
         return sorted(groups, key=lambda pair: pair[0])
 
     def _amount(self, paid: NDArray[Any]) -> int:
-        """Return the balance, over the common denominator, of a voter who paid in full the prices flagged in
-        `paid`.
-        """
+        """Return the balance, over the common denominator, after paying in full the prices in `paid`."""
         balance = self.start
         for (growth, price), was_paid in zip(self.prices, paid, strict=True):
             balance = balance * growth - (price if was_paid else 0)
         return balance
 
     def rho(self, look: PriceBounds) -> Fraction:
-        """Return the evaluated project's exact Equal Shares price per supporter per unit of cost, computing and
-        caching it if needed.
-        """
+        """Return the exact price per supporter per unit of cost, caching it."""
         if look.exact is None and look.votes:
             look.exact = Fraction(1, look.votes)
         if look.exact is None:
@@ -342,9 +321,7 @@ class _FloatRun(Run):
         return look.exact
 
     def _between(self, bounds: PriceBounds) -> tuple[float, float]:
-        """Return balances (low, high): a supporter below low pays all they have; one at or above high pays the full
-        price.
-        """
+        """Return (low, high): a balance below low pays all it has, and one from high up the full price."""
         cost = float(self.costs[bounds.project])
         return float(bounds.low) * cost * NEAR - self.slip, float(bounds.high) * cost / NEAR + self.slip
 
@@ -399,9 +376,7 @@ class _FloatRun(Run):
         return remaining_cost, payer_split.payers, payer_split.backers[~payer_split.poor], emptied
 
     def _enter(self, payers: Indexes, emptied: Indexes, growth: int, price: int) -> None:
-        """Record an Equal Shares purchase in the exact integer accounts: who paid in full, whose balance was used
-        up, and the price. `growth` multiplies the common denominator.
-        """
+        """Record a purchase in the exact integer accounts; `growth` multiplies the common denominator."""
         self.marks[payers, len(self.prices)] = 1
         self.denominator *= growth
         self.prices.append((growth, price))
@@ -413,10 +388,7 @@ class _FloatRun(Run):
         return Fraction(self.owned(self._living(project)[0][0]), self.denominator)
 
     def paid(self, project: int) -> list[Fraction]:
-        """Return the exact total that the project's supporters paid towards each purchase so far.
-
-        A partial payer paid the start minus the prices they had paid in full.
-        """
+        """Sum what supporters paid per purchase; a partial payer paid the start less earlier full prices."""
         backers = self.shares.backers[project]
         totals = []
         denominator = self.course.start.denominator

@@ -72,10 +72,7 @@ class ParallelRuns:
     """Vectorised Equal Shares for one electorate. A project's *line* is its table row, in tie-breaking order."""
 
     def __init__(self, shares: Shares, rank: Sequence[int]) -> None:
-        """Build the arrays for running Equal Shares at many per-voter budgets at once.
-
-        `shares` holds the projects and their supporters; `rank` gives each project's tie-breaking rank.
-        """
+        """`shares` holds the projects and their supporters; `rank` gives the tie-breaking ranks."""
         electorate = shares.electorate
         self.open = sorted(
             (project for project in electorate.open if shares.votes(project)), key=rank.__getitem__
@@ -176,9 +173,7 @@ class ParallelRuns:
         return results
 
     def _begin(self, starts: Floats, earlier_purchases: Sequence[RunPurchases]) -> _RunStates:
-        """Build the arrays of balances and remaining projects for parallel Equal Shares runs, one per per-voter
-        budget in `starts`, as they stand after the known purchases `earlier_purchases`.
-        """
+        """Set up one run per budget in `starts`, as it stands after `earlier_purchases`."""
         bought = [list(zip(run.projects, run.prices, run.errors, strict=True)) for run in earlier_purchases]
         lines = [self.lines[project] for run in earlier_purchases for project in run.projects]
         purchase_counts = np.array([len(run.projects) for run in earlier_purchases])
@@ -232,10 +227,7 @@ class ParallelRuns:
         table.low[:, skippable] = np.inf
 
     def _buy(self, table: _RunStates) -> None:
-        """Make the next purchase in every parallel Equal Shares run.
-
-        A run ends if it has none, or none that floats can decide.
-        """
+        """Make each run's next purchase. A run ends if it has none, or none that floats can decide."""
         voter_price, error = np.zeros((2, *table.low.shape))
         high = np.full(table.low.shape, np.inf)
         best_high = np.full(len(table.slip), float_info.max)
@@ -263,15 +255,11 @@ class ParallelRuns:
         self._enter(table, first, buys, voter_price, error)
 
     def _places(self, line: int, columns: Indexes) -> Indexes:
-        """Return the flat indexes, in the balance array, of the supporters of project `line` in the parallel Equal
-        Shares runs `columns`.
-        """
+        """Return the flat balance indexes of the supporters of project `line` in the runs `columns`."""
         return columns[:, None] * len(self.weights) + self.backers[line]
 
     def _pay(self, table: _RunStates, line: int, columns: Indexes, voter_price: Floats) -> None:
-        """Charge the supporters of project `line` the price `voter_price` in the parallel Equal Shares runs `columns`,
-        zeroing balances that are surely spent.
-        """
+        """Charge the supporters of project `line` in the runs `columns`, zeroing balances surely spent."""
         indexes = self._places(line, columns)
         balances = table.money.take(indexes)
         has_balance = balances > 0
@@ -284,9 +272,7 @@ class ParallelRuns:
     def _enter(
         self, table: _RunStates, lines: Indexes, buys: Mask, voter_price: Floats, error: Floats
     ) -> None:
-        """Record, for each parallel Equal Shares run where `buys` is true, the purchase of its project in `lines`
-        at price `voter_price`, and exclude that project's group.
-        """
+        """Where `buys` is true, record the run's purchase of its project in `lines` and exclude its group."""
         excluded = self.out[:, lines] & buys
         table.left[excluded] = False
         table.low[excluded] = np.inf

@@ -69,9 +69,7 @@ class _ExactRun(Run):
         self.payments: list[dict[int, Fraction]] = []
 
     def bound(self, votes: int) -> Bound:
-        """Return exactly 1/votes: the lowest possible Equal Shares price per unit of cost with that many
-        supporters.
-        """
+        """Return exactly 1/votes, the lowest possible price per unit of cost."""
         return Fraction(1, votes)
 
     def look(self, project: int, known: Bound, ceiling: Bound) -> PriceBounds | None:
@@ -102,9 +100,7 @@ class _ExactRun(Run):
         return PriceBounds(project, rho, rho, 0 if has_partial_payers else payers, rho)
 
     def rho(self, look: PriceBounds) -> Fraction:
-        """Return the evaluated project's exact Equal Shares price per supporter per unit of cost, already stored in
-        `look`.
-        """
+        """Return the exact price per supporter per unit of cost, already stored in `look`."""
         assert look.exact is not None
         return look.exact
 

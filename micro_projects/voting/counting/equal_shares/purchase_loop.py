@@ -113,16 +113,11 @@ class CarriedBounds:
 
     @property
     def bought(self) -> RunPurchase | None:
-        """The purchase that the earlier Equal Shares run, with a lower per-voter budget, made at the current step;
-        None if it had ended.
-        """
+        """What the run with the lower budget bought at the current step; None if it had ended."""
         return self.purchases[self.number] if self.number < len(self.purchases) else None
 
     def follow(self, here: RunPurchase) -> bool:
-        """Step past one purchase of the earlier Equal Shares run with a lower per-voter budget.
-
-        Return False, without advancing, if this run's purchase `here` differs from it.
-        """
+        """Step past a purchase of the lower run; return False without advancing if `here` differs."""
         previous = self.bought
         if previous is None or previous.project != here.project:
             return False
@@ -132,9 +127,7 @@ class CarriedBounds:
         return True
 
     def floors(self) -> dict[int, Floor]:
-        """Return each project's lower bound on ρ (price per supporter per unit of cost) from an earlier Equal
-        Shares run with a lower budget, reduced to hold for this run, as (bound, slope).
-        """
+        """Return each project's (bound, slope) on ρ from the lower run, reduced to hold for this one."""
         rise = self.rise + self.slack
         previous = self.bought
         previous_floors = {} if previous is None else previous.floors
@@ -145,10 +138,7 @@ class CarriedBounds:
 
 
 class Run(ABC):
-    """The Equal Shares purchase loop; subclasses track the voters' balances.
-
-    `costs` are integers in the run's unit. `rank` is the tie-breaking order among projects with equal ρ.
-    """
+    """Subclasses track balances. `costs` are integers in the run's unit; `rank` breaks ties in ρ."""
 
     def __init__(
         self,
@@ -157,11 +147,7 @@ class Run(ABC):
         rank: Sequence[int],
         groups: Mapping[int, tuple[str, ...]],
     ) -> None:
-        """Set up an Equal Shares run with the per-voter budget `start`.
-
-        By project index, `costs` gives the integer cost, `rank` the tie-breaking rank and `groups` the mutually
-        exclusive groups.
-        """
+        """`start` is the per-voter budget; `costs`, `rank` and exclusive `groups` are by project index."""
         self.course = SharesRun(start)
         self.costs = costs
         self.rank = rank
@@ -176,9 +162,7 @@ class Run(ABC):
 
     @abstractmethod
     def bound(self, votes: int) -> Bound:
-        """Return a lower bound on 1/votes, the least Equal Shares price per unit of cost with that many supporters,
-        in the number type this backend compares fastest.
-        """
+        """Return a lower bound on 1/votes, the least price, in the type this backend compares fastest."""
 
     @abstractmethod
     def look(self, project: int, known: Bound, ceiling: Bound) -> PriceBounds | None:
@@ -211,9 +195,7 @@ class Run(ABC):
         self.course.bought.append(self.pay(bounds))
 
     def stand(self, project: int) -> Fraction | None:
-        """Return a project's exact Equal Shares price per supporter per unit of cost at the current balances, or
-        None if its supporters cannot afford it.
-        """
+        """Return the exact price per supporter per unit of cost now, or None if it is unaffordable."""
         bounds = self.look(project, 0.0, inf)
         return None if bounds is None else self.rho(bounds)
 
@@ -285,11 +267,7 @@ class Run(ABC):
         return best, others
 
     def _look(self, candidates: list[PriceBounds], project: int, known_bound: Bound, ceiling: Bound) -> None:
-        """Append bounds on a project's Equal Shares price per unit of cost to `candidates`, or record it as
-        unaffordable.
-
-        A cached bound above `ceiling` suffices.
-        """
+        """Add price bounds to `candidates` or mark it unaffordable; a cached bound over `ceiling` will do."""
         low, _ = self.floors.get(project, (0.0, 0.0))
         if low > ceiling:
             candidates.append(PriceBounds(project, max(known_bound, low), inf))
@@ -303,9 +281,7 @@ class Run(ABC):
             self.found[project] = self.floors[project] = bounds.floor
 
     def _decide(self, overlapping: list[PriceBounds]) -> PriceBounds:
-        """Return the project with the lowest exact Equal Shares price per unit of cost among those whose bounds
-        overlap; break a tie by rank and record it.
-        """
+        """Pick the lowest exact price among overlapping bounds; break a tie by rank and record it."""
         rhos = [(self.rho(bounds), bounds) for bounds in overlapping]
         lowest_rho = min(rho for rho, _ in rhos)
         tied = sorted(

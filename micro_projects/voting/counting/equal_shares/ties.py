@@ -46,9 +46,7 @@ class Outcome(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class Trial:
-    """A recount under another tie-breaking order: each project's rank, the ties deliberately changed, and the
-    outcome.
-    """
+    """A recount under another tie-breaking order, with the ties deliberately changed and the outcome."""
 
     rank: Sequence[int]
     choices: tuple[TieBreak, ...]
@@ -120,9 +118,7 @@ class Trials:
             )
 
     def _order(self, choices: Sequence[TieBreak]) -> list[int] | None:
-        """Return the used ranking changed as little as needed to satisfy `choices`, or None if they contradict each
-        other.
-        """
+        """Change the used ranking as little as satisfies `choices`; None if they contradict each other."""
         predecessors: dict[int, set[int]] = {}
         for choice in choices:
             for index in choice.rest:
@@ -147,10 +143,7 @@ def decided_ties(
     count: Callable[[Sequence[int]], Outcome],
     related: Callable[[int, int], bool],
 ) -> list[Tie]:
-    """Return a report for each tie among Equal Shares purchases that affected the winners.
-
-    Ties that the random draw could decide are reported separately from those decided by cost.
-    """
+    """Report the ties that affected the winners, separating those for a draw from those cost decides."""
     costs = [project.cost for project in standing.data.projects]
     kinds: list[tuple[TieRule, Callable[[int, int], bool]]] = [(standing.ties.rule, lambda left, right: True)]
     if standing.ties.rule == "lot":
@@ -207,9 +200,7 @@ def _find_completion_choices(scored: ScoredRound, used: Outcome, other: Outcome)
 
 
 def _find_reordered_ties(scored: ScoredRound, kind: TieRule, trial: Trial) -> set[int]:
-    """Return the indexes of the projects in the ties that the recount `trial` decided differently; for a random
-    draw, only those of equal cost.
-    """
+    """Return the projects in ties that `trial` decided differently; for a draw, only at equal cost."""
     projects = scored.data.projects
     costs = {projects[choice.first].cost for choice in trial.choices}
     tied = {index for choice in trial.choices for index in (choice.first, *choice.rest)}
@@ -219,9 +210,7 @@ def _find_reordered_ties(scored: ScoredRound, kind: TieRule, trial: Trial) -> se
 def _find_displaced_projects(
     scored: ScoredRound, trials: Trials, trial: Trial, reordered: set[int]
 ) -> set[int]:
-    """Return the indexes of further projects whose tie-breaking order must change to get the winners of the recount
-    `trial`; empty if reordering the tied projects `reordered` is enough.
-    """
+    """Return the projects besides `reordered` whose order must change to get the winners of `trial`."""
     winners = frozenset(trial.outcome.winners)
     tied = reordered | _find_tied_projects(scored, trial.outcome)
     used_order = sorted(tied, key=trials.rank.__getitem__)
@@ -236,9 +225,7 @@ def _find_displaced_projects(
 
 
 def _find_tied_projects(scored: ScoredRound, outcome: Outcome) -> set[int]:
-    """Return the indexes of all projects tied anywhere in an Equal Shares outcome: in price per unit of cost at a
-    purchase, or in score and cost in the greedy completion.
-    """
+    """Include ties in price at a purchase, and in score and cost in the greedy completion."""
     tied = {index for choice in outcome.found.ties for index in (choice.first, *choice.rest)}
     contest = outcome.completion.contest if outcome.completion else ()
     counts = Counter((scored.scores[project.id], project.cost) for project in contest)
@@ -257,9 +244,7 @@ def _build_tie_report(
     trial: Trial,
     indexes: set[int],
 ) -> Tie:
-    """Build the report of a tie that mattered: the projects `indexes` in the order used and in that of the recount
-    `trial`, with what each order funds.
-    """
+    """Give the projects in the order used and in that of `trial`, with what each order funds."""
     projects = scored.data.projects
     draw_ranks = scored.ties.lot
     names = {projects[index].id for index in indexes}

@@ -42,11 +42,7 @@ class Purchase:
 
 @dataclass(frozen=True, slots=True)
 class Completion:
-    """The greedy completion (``+greedy``).
-
-    `contest`: the projects considered, in rank order. `purses[i]`: the budget state before project i, plus a final
-    one. `terms`: as in a greedy count.
-    """
+    """`contest` has the projects in rank order; `purses` the budget before each, plus a final one."""
 
     contest: tuple[Project, ...]
     purses: tuple[BudgetState, ...]

@@ -57,10 +57,7 @@ class BalanceBounds(VoterBalances):
 
 @dataclass(frozen=True, slots=True)
 class Add1Stop:
-    """Where Add1 stopped: the number of `raises` and the projects bought.
-
-    `beyond`: the next step's over-budget purchases.
-    """
+    """Where Add1 stopped; `beyond` holds the next step's over-budget purchases."""
 
     raises: int
     bought: Sequence[int]
@@ -97,10 +94,7 @@ class Add1Recounter:
     def __init__(
         self, backing: SupporterIndex, who: Supporters, winners: Collection[str], raises: int = 0
     ) -> None:
-        """Prepare what-if recounts of Equal Shares with a rising per-voter budget (Add1).
-
-        `backing` and `who` index the supporters. The original count chose `winners` after `raises` increments.
-        """
+        """`backing` and `who` index the supporters; the count chose `winners` after `raises` increments."""
         self._backing = backing
         self._who = who
         self._winners = winners
@@ -124,9 +118,7 @@ class Add1Recounter:
         return stop
 
     def _count(self, runner: Add1StepRunner, project: Project, extra_voters: int) -> Add1Stop:
-        """Return the final step and purchases of an Equal Shares recount with a rising per-voter budget (Add1),
-        evaluating in batches only the steps at which the changed project may be bought.
-        """
+        """Return Add1's final step and purchases, evaluating only steps where the project may be bought."""
         levels = self._without(project)
         pending_steps = list[int]()
         last = 0
@@ -158,9 +150,7 @@ class Add1Recounter:
         return self._others[project.id]
 
     def _until_bought(self, project: Project) -> Iterator[BudgetLevel]:
-        """Yield the ranges of per-voter budgets with the same Equal Shares purchases for the round without
-        `project`: the original ones until it is first bought, then recomputed ones.
-        """
+        """Yield the budget ranges without `project`: the original ones until it is bought, then new ones."""
         index = self._standing.places[project.id]
         for level in self._all:
             if index in level.buys[0].projects:
@@ -173,9 +163,7 @@ class Add1Recounter:
             yield level
 
     def _before(self, index: int, raises: int) -> RunPurchases:
-        """Return what Equal Shares bought before project `index` after `raises` increases of the per-voter budget;
-        the round without that project starts with the same purchases.
-        """
+        """Return the purchases before project `index`; the round without it starts with the same ones."""
         buys = self._all.at(raises) or RunPurchases()
         return buys.first(buys.projects.index(index)) if index in buys.projects else buys
 
@@ -183,9 +171,7 @@ class Add1Recounter:
         return Add1StepRunner(Method(scored, self._backing.shares(scored), rising=True, completed=False))
 
     def _may_buy(self, level: BudgetLevel, project: Project, extra_voters: int) -> bool:
-        """Return False if Equal Shares certainly does not buy the project, at its cost or with `extra_voters` extra
-        supporters, at any per-voter budget in the range `level`.
-        """
+        """Return False only if the project is certainly not bought at any budget in the range `level`."""
         if (project.id, extra_voters > 0) not in level.reach:
             self._reach(level, project, extra_voters > 0)
         bound = level.reach[project.id, extra_voters > 0]
@@ -249,9 +235,7 @@ class Add1StepRunner:
         return self._starts[0] + raises * self._starts[1]
 
     def _rounded(self, raises: Sequence[int]) -> list[float]:
-        """Return the Equal Shares per-voter budget after each of these numbers of increments, as floats rounded
-        once.
-        """
+        """Return the per-voter budget after each of these numbers of increments, as floats rounded once."""
         denominator = lcm(*(amount.denominator for amount in self._starts))
         first, step = (int(amount * denominator) for amount in self._starts)
         return [(first + raise_count * step) / denominator for raise_count in raises]
@@ -281,9 +265,7 @@ class Add1StepRunner:
             yield self._known[raise_count]
 
     def _exactly(self, raises: int) -> RunPurchases:
-        """Return the Equal Shares purchases after `raises` increments of the per-voter budget from an exact run,
-        for cases that floats cannot decide.
-        """
+        """Use an exact run for the purchases after `raises` increments, where floats cannot decide."""
         run = self._run(self._start(raises))
         assert run is not None
         prices = [float(item.price * self._shares.electorate.unit) for item in run.bought]
@@ -296,16 +278,12 @@ class Add1StepRunner:
         return self._known.get(raises) or baseline.buys[raises]
 
     def at(self, raises: int, without: PurchasesWithoutProject) -> Sequence[int]:
-        """Return the indexes of all projects that Equal Shares buys after `raises` increments of the per-voter
-        budget, completing a partial run if needed.
-        """
+        """Return the indexes bought after `raises` increments, completing a partial run if needed."""
         purchases = self._found(raises, without)
         return (purchases if purchases.whole else self._exactly(raises)).projects
 
     def among(self, raises: Sequence[int], without: PurchasesWithoutProject) -> Add1Stop | None:
-        """Return the final step and purchases if raising the Equal Shares per-voter budget (Add1) stops at one of
-        the steps `raises`, else None. It must not have stopped earlier.
-        """
+        """Return (step, purchases) if Add1 stops at one of `raises`; it must not have stopped earlier."""
         for raise_count, bought in zip(raises, self._bought(raises, without), strict=True):
             if raise_count and not self.within(bought.projects):
                 return Add1Stop(raise_count - 1, self.at(raise_count - 1, without), bought.projects)
@@ -361,9 +339,7 @@ class Add1StepRunner:
         )
 
     def climbed(self, since: int) -> Add1Stop:
-        """Raise the Equal Shares per-voter budget with exact runs from increment `since`, and return the final step
-        and its purchases. The count must not have stopped earlier.
-        """
+        """Climb by exact runs from `since` to the final step; the count must not have stopped earlier."""
         stop: Add1Stop | None = None
         for level in iter_budget_levels(self._run, *self._starts, since):
             if level.first and not self.within(level.course.projects):
@@ -389,18 +365,14 @@ class LevelCache:
             yield self._found[index]
 
     def at(self, raises: int) -> RunPurchases | None:
-        """Return the Equal Shares purchases after `raises` increments of the per-voter budget, computing them if
-        needed; None past the step where everything is bought.
-        """
+        """Return the purchases after `raises` increments; None past the step where everything is bought."""
         while raises >= len(self.buys):
             if not self._find():
                 return None
         return self.buys[raises]
 
     def _find(self) -> bool:
-        """Fetch and cache the next range of per-voter budgets with the same Equal Shares purchases; return False if
-        there is none.
-        """
+        """Fetch and cache the next budget range; return False if there is none."""
         if level := next(self._levels, None):
             self._found.append(level)
             self.buys += level.buys
@@ -413,9 +385,7 @@ def replace_project(old: ScoredRound, project: Project, instead: Project) -> Sco
 
 
 def to_purchase(project: Project, bought: RunPurchase, unit: Number) -> Purchase:
-    """Convert an internal Equal Shares purchase record to a `Purchase`, scaling its price by `unit` to the round's
-    amounts.
-    """
+    """Scale the price by `unit` to the round's amounts."""
     price = bought.price * unit
     rho = price / project.cost if project.cost else Fraction(0)
     return Purchase(project.id, project.cost, rho, price, bought.full, bought.part)

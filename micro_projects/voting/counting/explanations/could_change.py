@@ -42,10 +42,7 @@ MOST_BALLOTS = 2_000_000
 
 @dataclass(frozen=True, slots=True)
 class Assignment:
-    """One hypothesis: the missing ballots `added`, the surplus ones `removed`, and the recount's `winners`.
-
-    `undecided`: the recount needs a random draw, so `winners` is one possible outcome.
-    """
+    """One hypothesis and its recount; if `undecided`, a draw is needed and `winners` is one outcome."""
 
     added: tuple[Ballot, ...]
     removed: tuple[Ballot, ...]
@@ -55,10 +52,7 @@ class Assignment:
 
 @dataclass(frozen=True, slots=True)
 class Verdict:
-    """Whether the winners `could` change. `exact` is False if a change merely could not be ruled out.
-
-    `witness` is an assignment that changes them; always present if `could` and `exact`.
-    """
+    """`exact` is False if a change is only not ruled out; an exact `could` always has a `witness`."""
 
     could: bool
     exact: bool = True
@@ -100,10 +94,7 @@ def could_change(
 
 
 def _find_changing_assignment(recounts: _Recounts, assignments: Iterable[Assignment]) -> Verdict | None:
-    """Recount under each hypothesis about missing and surplus ballots.
-
-    Return a "could change" verdict with the first that changes the winners or needs a random draw, or None.
-    """
+    """Return a verdict for the first hypothesis that changes the winners or needs a draw, or None."""
     for assignment in assignments:
         result = recounts.of(assignment)
         if result.needs_lot or set(result.winners) != set(recounts.base.winners):
@@ -118,10 +109,7 @@ class _Recounts:
     def __init__(
         self, data: RoundData, rule: Rule, ties: Ties, least: MinScoreFunction, between: Callable[[], None]
     ) -> None:
-        """Count a voting round as the baseline for recounts with ballots added or removed.
-
-        `least` maps a ballot count to the score threshold; `between` is called between recounts.
-        """
+        """`least` maps a ballot count to the score threshold; `between` is called between recounts."""
         self.data = data
         self.rule = rule
         self.ties = ties
@@ -221,9 +209,7 @@ def _iter_points_ballots(codes: list[str], points: int) -> Iterator[Ballot]:
 def _iter_likely_assignments(
     bounds: ScoreBounds, rule: Rule, winners: frozenset[str]
 ) -> Iterator[Assignment]:
-    """Yield hypotheses about missing and surplus ballots that are likely to change the winners: those that most
-    help each unfunded project, then those that most hurt each winner.
-    """
+    """Yield those that most help each unfunded project, then those that most hurt each winner."""
     targets = list_possible_winners(bounds, rule, winners)
     if rule.name not in GREEDY:
         targets = [candidate for candidate in bounds.choosable if candidate.id not in winners]
@@ -251,9 +237,7 @@ def _iter_likely_assignments(
 
 
 def _iter_missing_ballot_sets(ballots: tuple[Ballot, ...], missing: int) -> Iterator[tuple[Ballot, ...]]:
-    """Yield hypothetical sets of missing ballots that cycle through `ballots`, of size `missing`, then half that,
-    then one.
-    """
+    """Yield sets that cycle through `ballots`, of size `missing`, then half that, then one."""
     for size in sorted({missing, -(-missing // 2), min(1, missing)}, reverse=True):
         if ballots or not size:
             yield tuple(ballots[index % len(ballots)] for index in range(size))

@@ -121,10 +121,7 @@ class WhatIf:
         return (-(scored.scores[project.id] + extra), *tie)
 
     def highest_cost(self, project: Project, others: PassWithoutProject) -> Number | None:
-        """Return the highest cost at which `project` would have been funded, as a multiple of the data's unit.
-
-        None if it is withdrawn or no positive cost would do.
-        """
+        """Return a multiple of the data's unit; None if it is withdrawn or no positive cost would do."""
         if project.withdrawn or (self.least is not None and self.standing.scores[project.id] < self.least):
             return None
         start = others.purses[0]

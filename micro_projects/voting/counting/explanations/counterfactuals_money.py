@@ -66,9 +66,7 @@ class VoterBalances:
             self._pay(t, who.of[purchase.project], float(purchase.price))
 
     def _pay(self, t: int, rows: Rows, price: float) -> None:
-        """Store the voters' balances after Equal Shares purchase `t`, charging the ballots `rows` the price;
-        near-zero cases are decided exactly.
-        """
+        """Store the balances after purchase `t`, charging `rows`; near-zero cases are decided exactly."""
         self.has[t + 1] = self.has[t]
         self.gone[t + 1] = self.gone[t]
         self.paid[rows, t] = 1
@@ -81,21 +79,15 @@ class VoterBalances:
         self.gone[t + 1, rows] |= emptied
 
     def _prices_paid(self, t: int, row: int) -> Fraction:
-        """Return the exact sum of the prices of the Equal Shares purchases before number `t` that the distinct
-        ballot `row` supported.
-        """
+        """Sum exactly the prices of the purchases before `t` that the distinct ballot `row` supported."""
         return sum((self.prices[purchase] for purchase in np.flatnonzero(self.paid[row, :t])), Fraction(0))
 
     def _pattern(self, t: int, row: int) -> bytes:
-        """Return a key for a distinct ballot's payments before Equal Shares purchase `t`; ballots with equal keys
-        have equal balances.
-        """
+        """Key a ballot's payments before purchase `t`; ballots with equal keys have equal balances."""
         return b"" if self.gone[t, row] else self.paid[row, :t].tobytes() + b"-"
 
     def exact(self, t: int, row: int) -> Fraction:
-        """Return the exact Equal Shares balance, before purchase `t`, of each voter who cast the distinct ballot
-        `row`.
-        """
+        """Return the exact balance, before purchase `t`, of each voter who cast the ballot `row`."""
         return Fraction(0) if self.gone[t, row] else self.start - self._prices_paid(t, row)
 
     def pool(self, t: int, rows: Rows, weights: Rows, most: Fraction | None) -> tuple[Fraction, bool]:
@@ -122,10 +114,7 @@ class VoterBalances:
         return total, bool(full.any())
 
     def price(self, t: int, rows: Rows, weights: Rows, cost: Number) -> Fraction | None:
-        """Return the exact price per voter for these voters to buy something at `cost` before purchase `t`.
-
-        This is the least y with Σ min(balance, y) = cost; None if they cannot afford it.
-        """
+        """Return the least y with Σ min(balance, y) = `cost` before purchase `t`; None if unaffordable."""
         if not cost:
             return Fraction(0)
         balances = self.has[t, rows]
@@ -176,10 +165,7 @@ class VoterBalances:
         return mask
 
     def richest(self, t: int, rows: Rows, voters: int) -> tuple[Rows, Rows]:
-        """Pick the `voters` richest voters before purchase `t`; return their rows and how many come from each.
-
-        `rows` must be sorted by descending float balance.
-        """
+        """Return the richest voters' rows and counts; `rows` must be sorted by descending float balance."""
         weights = self.who.weights[rows]
         cumulative = np.cumsum(weights)
         index = int(np.searchsorted(cumulative, voters))

@@ -92,11 +92,7 @@ class SharesRecounter:
         self._between = between
 
     def without(self, project: Project, start: Fraction | None = None) -> Run:
-        """Return the Equal Shares run without `project`, for what-if queries, at the count's final per-voter budget
-        or at `start`.
-
-        The original run is reused if the project was not bought in it.
-        """
+        """Run without `project` at the final budget or `start`, reusing the original if it was not bought."""
         voter_budget = self.trace.start if start is None else start
         if voter_budget == self.trace.start and project.id not in self._bought:
             return self._as_it_was
@@ -145,10 +141,7 @@ class SharesRecounter:
         return self._again(scored, self._backing.shares(scored), repriced)
 
     def with_voters(self, project: Project, run: Run, moment: int, voters: int) -> Recount:
-        """Recount the round with `voters` extra supporters of `project`, each giving one point.
-
-        They are the non-supporters with the highest balances before purchase `moment` of `run`.
-        """
+        """The extra supporters give one point each, and are the richest others before purchase `moment`."""
         non_supporters = run.money.who.free(project.id)
         by_balance = run.purchases.falling[moment]
         rows, times = run.money.richest(moment, by_balance[non_supporters[by_balance]], voters)
@@ -163,9 +156,7 @@ class SharesRecounter:
     def _again(
         self, scored: ScoredRound, shares: SharesBackend, project: Project, extra_voters: int = 0
     ) -> Recount:
-        """Recount a modified round and report whether `project` is funded, at which per-voter budget and any
-        excess.
-        """
+        """Recount, and report whether `project` is funded, at which per-voter budget and any excess."""
         self._between()
         ties = scored.ties
         if ties.rule == "lot" and project.id not in ties.lot:  # It loses any draw that was not held.
@@ -191,9 +182,7 @@ class SharesRecounter:
 def _compute_overspend(
     scored: ScoredRound, overspending_purchases: Sequence[int] | None, project: Project
 ) -> Number:
-    """Return by how much the projects in `overspending_purchases` exceed the budget plus overshoot allowance, or 0
-    if `project` is not among them.
-    """
+    """Return the excess over budget plus allowance, or 0 if `project` is not among the purchases."""
     if overspending_purchases is None or scored.places[project.id] not in overspending_purchases:
         return 0
     budget = scored.data.budget
@@ -223,10 +212,7 @@ def counterfactuals(
 
 
 def _get_surely_funded_cost(result: Count, project: Project) -> Number:
-    """Return a cost at which a funded project is certainly funded: its own, or one step less if a draw is pending.
-
-    A counterfactual project loses any draw that was not held.
-    """
+    """Use one step less if a draw is pending, as a counterfactual loses any draw that was not held."""
     ties = result.standing.ties
     undrawn = ties.rule == "lot" and project.id not in ties.lot
     provisional = undrawn and (result.needs_lot or not ties.reported)
@@ -258,11 +244,7 @@ def _find_fewest_supporters(run: Run, project: Project) -> int | None:
 def _search_highest_cost(
     recounter: SharesRecounter, project: Project, guess: Number | None, funded: bool
 ) -> Number | None:
-    """Find by recounting a cost at which Equal Shares with a rising per-voter budget (Add1) funds the project and
-    one unit more does not; None if none is found.
-
-    `guess` is the first guess.
-    """
+    """Recount to find a cost that Add1 funds while one unit more is not; None if none is found."""
     step = recounter.counted.data.step
     budget = recounter.counted.data.budget
     own_cost = int(project.cost / step)
@@ -276,9 +258,7 @@ def _search_highest_cost(
         return recount.funded, recount
 
     def suggest_cost(steps: int, again: Recount) -> int:
-        """Return the next cost to try, in cost units, in the search for the highest cost at which the project is
-        funded, based on the last recount.
-        """
+        """Return the next cost to try in the search, in cost units, based on the last recount."""
         # Lower the cost by the excess, so that the same outcome is affordable.
         if not again.funded and again.over:
             return steps - ceil(again.over / step)
@@ -288,9 +268,7 @@ def _search_highest_cost(
 
 
 def _search_fewest_supporters(recounter: SharesRecounter, project: Project, run: Run) -> int | None:
-    """Find by recounting a number of extra supporters with which Equal Shares with a rising per-voter budget (Add1)
-    funds the project and one fewer does not; None if none is found.
-    """
+    """Recount to find a number with which Add1 funds it and one fewer does not; None if not found."""
     by_purchase = run.purchases.more(project)
     estimate = _find_fewest_supporters(run, project)
     moment = by_purchase.moment if by_purchase and by_purchase.voters == estimate else len(run.money.has) - 1
@@ -348,9 +326,7 @@ def _find_boundary(
 
 
 def _bisect_boundary(predicate: Callable[[int], bool], low: int, high: int) -> int:
-    """Bisect for an n where `predicate(n)` is true and `predicate(n + 1)` false, given that it is true at `low` and
-    false at `high`.
-    """
+    """Find n with `predicate` true at n and false at n + 1, given true at `low` and false at `high`."""
     while high - low > 1:
         middle = (low + high) // 2
         low, high = (middle, high) if predicate(middle) else (low, middle)

@@ -51,9 +51,7 @@ class SharesWhatIf:
     # Highest cost
 
     def highest_cost(self, project: Project) -> Number | None:
-        """Return the highest cost, as a multiple of the data's unit, at which the project would have been bought,
-        or None.
-        """
+        """Return the highest cost that would be bought, as a multiple of the data's unit, or None."""
         rows = self._money.who.of[project.id]
         weights = self._money.who.weights[rows]
         if not len(rows):
@@ -139,9 +137,7 @@ class SharesWhatIf:
             def is_unbought(
                 voters: int, t: int = t, richest: Rows = richest, max_payment: Fraction | None = max_payment
             ) -> bool:
-                """Return whether the project still loses purchase `t` with this many of the richest other voters
-                added.
-                """
+                """Return whether it still loses purchase `t` with this many of the richest other voters added."""
                 added_rows, times = voter_balances.richest(t, richest, voters)
                 total, full = voter_balances.pool(t, added_rows, times, max_payment)
                 return not self._wins(t, project, cost, voters, own_total + total, own_full or full)  # noqa: B023
@@ -161,9 +157,7 @@ class SharesWhatIf:
     def _fewest(
         self, project: Project, rows: Rows, weights: Rows, non_supporters: NDArray[np.bool_]
     ) -> NDArray[Any]:
-        """Return, for each Equal Shares purchase step, a lower bound on the extra supporters the project needs from
-        the `non_supporters` ballots (those not naming it); inf if there are too few.
-        """
+        """Return a lower bound per step on the extra supporters needed; inf if there are too few others."""
         voter_balances = self._money
         step_count = self._moments(project)
         cost = float(project.cost)
@@ -218,9 +212,7 @@ class SharesWhatIf:
         return len(self._purchases) + 1
 
     def _most_paid(self, t: int, cost: Number) -> Fraction | None:
-        """Return what a supporter would pay for a project of `cost` at the price per unit of cost of Equal Shares
-        purchase `t`; None (no limit) after the last purchase.
-        """
+        """Price `cost` at the rate of purchase `t`; return None (no limit) after the last purchase."""
         return self._purchases[t].rho * cost if t < len(self._purchases) else None
 
     def _wins(
@@ -239,9 +231,7 @@ class SharesWhatIf:
         return self._comes_first(project, cost, extra_votes, self._projects[self._purchases[t].project])
 
     def _comes_first(self, project: Project, cost: Number, extra_votes: int, rival: Project) -> bool:
-        """Return whether the tie-breaking rule puts `project`, at `cost` and with `extra_votes` extra votes, before
-        `rival`.
-        """
+        """Return whether tie-breaking puts `project`, at `cost` and with `extra_votes`, before `rival`."""
         scored = self._standing
         ties = self._standing.ties
         votes = scored.votes[project.id] + extra_votes
@@ -280,9 +270,7 @@ def _find_last_true(predicate: Callable[[int], bool], known_true: int, upper_gue
 
 
 def _find_first_false(predicate: Callable[[int], bool], low: int, end: int) -> int:
-    """Return the smallest integer from `low` for which the monotone `predicate` is false, or `end` if there is none
-    below it.
-    """
+    """Search a monotone `predicate` from `low`, and return `end` if it is never false below that."""
     if low >= end or not predicate(low):
         return min(low, end)
     stride = 1

@@ -71,9 +71,7 @@ def build_base_explanation(counted: Count, project: Project, turn: AllocationSte
 
 
 def add_step_details(plain: Explanation, turn: AllocationStep) -> Explanation:
-    """Add the details of the project's allocation step: remaining budget, shortfall, and what blocked or excluded
-    it.
-    """
+    """Add the remaining budget, the shortfall, and what blocked or excluded the project."""
     if turn.outcome == "below_threshold" and plain.threshold is not None:
         return replace(plain, missed_by=plain.threshold - plain.score)
     if turn.outcome == "withdrawn":

@@ -63,9 +63,7 @@ class ScoreBounds:
         self._looks = CLOSE_LOOKS // max(1, len(data.ballots))
 
     def _choosable(self, project: Project) -> bool:
-        """Return whether a valid ballot could name the project: not withdrawn and, if ballots are budgeted,
-        affordable.
-        """
+        """A valid ballot can name a project that is not withdrawn and, if budgeted, is affordable."""
         return not project.withdrawn and not (self.allowed.budgeted and project.cost > self.data.budget)
 
     @cached_property
@@ -127,9 +125,7 @@ class ScoreBounds:
             remaining -= min(times, remaining)
 
     def status(self, project: Project) -> Status:
-        """Return "in" if the project certainly meets the score threshold, "out" if it certainly misses it, else
-        "either".
-        """
+        """Return `in` if it certainly meets the threshold, `out` if it certainly misses, else `either`."""
         score = self.scores[project.id]
         cast = self.cast
         if self.least(cast) is None:
@@ -143,9 +139,7 @@ class ScoreBounds:
         return "out"
 
     def _at_least(self, project: str, score: Number, cast: int) -> bool:
-        """Return whether the project meets the threshold even if no missing ballot supports it and its best ones
-        are removed.
-        """
+        """Test the threshold with no missing ballot supporting the project and its best ones removed."""
         losses = [0, *self.largest(lambda ballot_scores: ballot_scores.get(project, 0))]
         for removed in range(self.surplus + 1):
             score -= losses[removed] if removed < len(losses) else 0

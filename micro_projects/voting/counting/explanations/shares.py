@@ -34,10 +34,7 @@ def explain_shares(
     report: Callable[[int, int], object] = lambda done, of: None,
     between: Callable[[], object] = lambda: None,
 ) -> dict[str, Explanation]:
-    """Return each project's explanation for an Equal Shares count, by id in rank order.
-
-    `report` is called with (done, total); `between` is called before each recount.
-    """
+    """Explain each project in rank order; `report` gets (done, total), `between` precedes recounts."""
     trace = counted.allocation.trace
     assert trace is not None
     supporters = Supporters(counted.data)
@@ -120,9 +117,7 @@ class _SharesExplainer:
         return self._spent(figures, project, flow, len(effective_votes), effective_votes)
 
     def _bought(self, figures: SharesFigures, t: int, effective_votes: tuple[Number, ...]) -> SharesFigures:
-        """Return the explanation `figures` completed with the figures of purchase `t`, in which the project was
-        bought.
-        """
+        """Complete `figures` with those of purchase `t`, in which the project was bought."""
         purchase = self.trace.purchases[t]
         votes = purchase.effective_votes
         return replace(
@@ -144,11 +139,7 @@ class _SharesExplainer:
         t: int,
         effective_votes: tuple[Number, ...],
     ) -> SharesFigures:
-        """Add the figures for a project that became unaffordable after `t` purchases: what its supporters spent and
-        had left.
-
-        Raises RuntimeError if they do not add up to the starting budget.
-        """
+        """Add what supporters spent and had left after `t` purchases, which must add up to their start."""
         rows = self.who.of[project.id]
         remaining, _ = self.money.pool(t, rows, self.who.weights[rows], None)
         paid = [
@@ -182,9 +173,7 @@ class _SharesExplainer:
         return len(self.trace.purchases) if taken_at is None else taken_at
 
     def _taken(self, project: Project) -> int | None:
-        """Return the index of the purchase of the project, or of another in its exclusive group; None if there is
-        none.
-        """
+        """Return the index of the purchase of the project or a rival in its exclusive group, or None."""
         own_groups = set(self.groups.get(project.id, ()))
         for t, purchase in enumerate(self.trace.purchases):
             if purchase.project == project.id or own_groups.intersection(

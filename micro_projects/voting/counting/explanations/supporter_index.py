@@ -43,10 +43,7 @@ class SupporterIndex:
         return _build_backend(standing, self._weights, self._backers, self._voters)
 
     def also_chosen(self, project: str, rows: Rows, times: Rows) -> SharesBackend:
-        """Return an Equal Shares backend in which `times[i]` voters of ballot `rows[i]` also support `project`.
-
-        A kind of ballot of which only some voters change is split in two.
-        """
+        """Let `times[i]` voters of ballot `rows[i]` also support `project`, splitting rows as needed."""
         added_voters = np.zeros_like(self._weights)
         np.add.at(added_voters, self._kinds[rows], times)
         is_split = (added_voters > 0) & (added_voters < self._weights)

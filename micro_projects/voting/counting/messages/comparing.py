@@ -85,9 +85,7 @@ def _format_project_list(projects: Sequence[str], formatter: Formatter) -> str:
 
 
 def describe_difference(outcomes: Sequence[Outcome], at: int, voice: Formatter) -> str:
-    """Return sentences on how the winners of the counting rule at index `at` differ from the first rule's, and why;
-    empty for the first itself.
-    """
+    """Say how and why the winners of the rule at index `at` differ from the first rule's."""
     outcome = outcomes[at]
     if at == 0:
         return ""

@@ -81,9 +81,7 @@ BACKGROUND = {"never": HAD_NEVER, "spent": HAD}
 
 
 def build_opening_sentence(plain: Explanation, shares: SharesFigures, voice: Formatter) -> str:
-    """Return the opening sentence of an Equal Shares explanation: whether the project was funded and the main
-    reason.
-    """
+    """Say whether the project was funded, and the main reason."""
     facts = _build_message_params(plain, shares, voice)
     if plain.funded:
         free = plain.outcome == "bought" and not plain.cost

@@ -207,10 +207,7 @@ def _describe_counterfactuals(explanation: Explanation, formatter: Formatter) ->
 
 
 def tie_sentence(tie: Tie, form: str | None, voice: Formatter) -> str:
-    """Describe a tie that mattered, with both orders and the winners under each.
-
-    If `form` is None, omit the score.
-    """
+    """Describe both orders and the winners under each. If `form` is None, omit the score."""
     return voice.say(
         TIE_REPORT if form else TIES_AMONG if tie.order[2:] else TIE_ALIKE,
         order=voice.list(tie.order),

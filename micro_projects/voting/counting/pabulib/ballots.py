@@ -84,10 +84,7 @@ def _infer_borda_top(table: Table) -> int | None:
 def _iter_ballots(
     table: Table, kind: str, form: Form, projects: frozenset[str], irregularities: _IrregularityCounter
 ) -> Iterator[Ballot]:
-    """Yield each row's ballot, noting irregularities in `irregularities`.
-
-    Voter ids are checked for duplicates, then discarded.
-    """
+    """Voter ids are checked for duplicates, then discarded."""
     voters = set()
     for row in table.rows:
         voter = table.cell(row, "voter_id")

@@ -29,9 +29,7 @@ class DistinctBallots:
 
 
 def distinct_ballots(table: Table, kind: str, form: Form, projects: frozenset[str]) -> DistinctBallots | None:
-    """Parse the VOTES table into distinct ballots; return None if a row is invalid or a project id contains
-    `SEPARATOR`.
-    """
+    """Return None if a row of VOTES is invalid or a project id contains `SEPARATOR`."""
     votes = table.column("vote")
     if any(SEPARATOR in project for project in projects):
         return None
@@ -121,10 +119,7 @@ def _parse_votes_without_points(
 def _parse_votes_with_points(
     cell_counts: Counter[tuple[str, str]], projects: frozenset[str], kind: str
 ) -> _ParsedVotes | None:
-    """Parse a Pabulib file's (vote, points) cells.
-
-    Return the distinct ballots with their counts and the irregular cells by kind, or None if a cell is invalid.
-    """
+    """Return the distinct ballots with counts and the irregular cells by kind; None if one is invalid."""
     irregularities: dict[str, set[object]] = {}
     parsed_points: dict[str, Number] = {}
     counts: Counter[tuple[tuple[str, ...], tuple[Number, ...]]] = Counter()

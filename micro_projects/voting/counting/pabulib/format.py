@@ -49,10 +49,7 @@ _VALUE_PATTERNS = {"language": re.compile(r"[a-z]{2}"), "currency": re.compile(r
 
 
 def require_writable(condition: object, what: str, where: object) -> None:
-    """Raise `Refused`, saying that the round cannot be exported as a Pabulib file, unless `condition` holds.
-
-    `what` names the format's requirement and `where` the offending item.
-    """
+    """`what` names the Pabulib format's requirement, and `where` the offending item."""
     require(condition, UNWRITABLE, what=what, where=str(where))
 
 
@@ -64,10 +61,7 @@ def cell(text: str, *, items: bool = False) -> str:
 
 
 def normalize_metadata(about: Mapping[str, str]) -> dict[str, str]:
-    """Return the descriptive metadata for an exported Pabulib file, normalised and without empty values.
-
-    Raises `Refused` if a value breaks the format or a required one is missing.
-    """
+    """Drop empty values, and refuse one that breaks the format or a required one that is missing."""
     metadata = {key: cell(value, items=key in LISTS) for key, value in about.items()}
     metadata = {key: value for key, value in metadata.items() if value}
     for key, value in metadata.items():

@@ -121,10 +121,7 @@ def _parse_meta(table: Table) -> tuple[dict[str, str], dict[str, int]]:
 def _parse_projects(
     table: Table, notes: list[Note], over_budget_costs: Mapping[str, Number]
 ) -> tuple[PublishedProject, ...]:
-    """Parse the PROJECTS table in file order. Raises `Refused` for a missing or duplicate id or an invalid cost.
-
-    `over_budget_costs` gives the real costs of projects written with the marker cost.
-    """
+    """`over_budget_costs` gives the real costs of the projects written with the marker cost."""
     for column in ("project_id", "cost"):
         table.require_column(column)
     projects: dict[str, PublishedProject] = {}
@@ -142,10 +139,7 @@ def _parse_projects(
 
 
 def _parse_amount(text: str, line: int, column: str, notes: list[Note]) -> Number:
-    """Parse a non-negative amount, accepting a decimal comma with a warning.
-
-    Raises `Refused` if the comma could be a thousands separator.
-    """
+    """Accept a decimal comma with a warning, unless it could be a thousands separator."""
     require(
         not _THOUSANDS_SEPARATED.fullmatch(text), problems.WHICH_COMMA, line=line, column=column, value=text
     )

@@ -51,9 +51,7 @@ class ExportedFigures:
 
 
 def choose_rule_name(counted: Count, shown: ExportedFigures) -> str:
-    """Return the rule name for the file's META: the standard one if Pabulib's checker would agree, else a custom
-    one.
-    """
+    """Use the standard name if Pabulib's checker would agree, and otherwise a custom one."""
     rule = counted.rule
     name = NAMES.get(rule.name, "unknown")
     if not name.startswith("greedy"):
@@ -66,9 +64,7 @@ def choose_rule_name(counted: Count, shown: ExportedFigures) -> str:
 
 
 def _is_same_greedy_result(result: Count, exported: ExportedFigures) -> bool:
-    """Return whether Pabulib's checker, with its float greedy count and unused-budget test, would accept the
-    winners.
-    """
+    """Imitate Pabulib's checker, with its float greedy count and its unused-budget test."""
     min_score = result.allocation.threshold
     no_skip = result.rule.name == "greedy_no_skip"
     remaining = float(exported.budget)

@@ -84,10 +84,7 @@ class Table:
 
 
 def tables(text: str) -> dict[str, Table]:
-    """Split a ``.pb`` file's text into tables by section name.
-
-    Raises `Refused` if a section is missing, repeated or has no header, or a row does not match its header.
-    """
+    """Split a `.pb` file's text into tables by section name."""
     unquoted = _split_unquoted_votes(text)
     if unquoted is not None:
         try:
@@ -98,9 +95,7 @@ def tables(text: str) -> dict[str, Table]:
 
 
 def _split_unquoted_votes(text: str) -> tuple[int, PlainRows] | None:
-    """Return the offset and rows of the VOTES section for fast parsing; None if it is not last or needs the csv
-    module.
-    """
+    """Return the offset and rows of VOTES; None if it is not last or needs the csv module."""
     title = _VOTES_TITLE.search(text.replace("\r\n", " \n") if "\r" in text else text)
     if title is None:
         return None

@@ -89,9 +89,7 @@ def write(
 
 
 def _build_exported_figures(result: Count, unit: int, ballots: int) -> ExportedFigures:
-    """Convert the count to the file's figures: currency units, file order, and the marker cost for unfundable
-    projects.
-    """
+    """Use currency units, file order, and the marker cost for unfundable projects."""
     budget = Fraction(result.data.budget, unit)
     by_id = {project.id: project for project in result.data.projects}
     order = result.order if result.rule.name.startswith("greedy") else tuple(by_id)
@@ -171,9 +169,7 @@ METHODS_IN_WORDS = {
 
 
 def _build_comments(result: Count, empty_count: int, rule_name: str) -> list[str]:
-    """Return the English comments describing what META cannot express: the rule, empty ballots, groups, overshoot,
-    ties.
-    """
+    """Describe in English what META cannot: the rule, empty ballots, groups, overshoot and ties."""
     comments = []
     method, _, completed = result.rule.name.partition("+")
     if method in METHODS_IN_WORDS:

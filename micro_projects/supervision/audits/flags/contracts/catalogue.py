@@ -202,7 +202,6 @@ def _apply_rules(dealings: Dealings, titles: dict[str, str]) -> dict[str, list[S
 
 
 def _rewind_deal(deal: Deal, rewind: Rewind) -> Deal:
-    """Return a deal with its earlier title and dates."""
     days = {
         name: date.fromisoformat(value)
         for row in rewind.undone[deal.code]

@@ -282,7 +282,6 @@ def _add_offers(deal: Deal, award: Any, quotations: Sequence[Any]) -> None:
 
 
 def _add_performance(deals: Mapping[int, Deal], paths: Sequence[str]) -> None:
-    """Add each contract's milestones, variations and invoices."""
     whole = is_district(paths)
     for key, weight, fen, at, text, has_files, taken_at, remarks in db.session.execute(
         *_select_stages(paths, whole=whole)

@@ -63,7 +63,6 @@ _PEERS = N_("同类情况")
 
 
 def _build_columns(detail: str = "", figure: str = _OWN, usual: str = _PEERS) -> Columns:
-    """Return the columns for a lead's figures, given their headings."""
     headings = {"detail": detail, "figure": figure, "usual": usual}
     return tuple((name, heading, "text") for name, heading in headings.items() if heading)
 

@@ -109,5 +109,4 @@ def find_poor_outcomes(records: Records) -> list[Lead]:
 
 
 def _list_contracted(records: Records) -> list[Work]:
-    """Return the projects with an agreed price."""
     return [work for work in records.works if work.amount and not work.reimbursed]

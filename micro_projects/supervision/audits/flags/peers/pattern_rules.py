@@ -60,14 +60,10 @@ def group_by_party(cases: Iterable[Case]) -> dict[Party, list[Case]]:
 
 
 def find_patterns(cases: Sequence[Case], least: float, describe: Callable[[float], str]) -> list[Lead]:
-    """Return the parties with improbably many high values.
-
-    Each of a party's values from `least` up is tried as the cut-off, so there is no threshold to stay just below.
-    """
+    """Every value from `least` up is tried as the cut-off, so there is no threshold to stay below."""
 
     @cache
     def sort_values(kinds: frozenset[str] | None) -> list[float]:
-        """Return the values of these kinds of project, or of all."""
         return sorted(case.value for case in cases if kinds is None or case.kind in kinds)
 
     if sum(case.value >= least for case in cases) < MIN_CASES:

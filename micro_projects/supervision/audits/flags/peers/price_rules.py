@@ -101,6 +101,5 @@ def _compare_rows(prices: Sequence[PriceRow]) -> Iterator[_PriceComparison]:
 
 
 def _normalise_unit(unit: str) -> str:
-    """Return one spelling for equivalent units."""
     unit = normalize("NFKC", unit).strip().lower()
     return "piece" if unit in PIECES else UNITS.get(unit, unit)

@@ -343,7 +343,6 @@ def _add_people(works: dict[int, Work]) -> list[Step]:
 
 
 def _list_prices() -> list[PriceRow]:
-    """Return the rows of each proposal's latest price opinion."""
     latest = select(func.max(Opinion.id)).where(Opinion.kind == "price").group_by(Opinion.proposal_id)
     query = (
         select(

@@ -178,7 +178,6 @@ class Lead(NamedTuple):
 
     @property
     def codes(self) -> str:
-        """The subjects as text."""
         return "、".join(self.subjects)
 
 
@@ -188,5 +187,4 @@ def format_count(hits: int, cases: int) -> str:
 
 
 def format_fen(fen: float) -> str:
-    """Format an amount in yuan."""
     return f"¥{fen / 100:,.2f}"

@@ -38,7 +38,6 @@ _FALSIFIED = ("support.disowned", "meeting.copied", "meeting.void", "posting.cop
 
 
 def find_procedure_leads(paths: Sequence[str], only: str = "") -> dict[str, list[ProcedureLead]]:
-    """Return the areas' current leads by check, or those of the check `only`."""
     leads: dict[str, list[ProcedureLead]] = {check.code: [] for check in CHECKS if only in ("", check.code)}
     found = rules.find_leads(load_procedures(paths)) if leads else ()
     for _, lead in sorted({(lead.url, lead.codes, lead.key): lead for lead in found}.items()):

@@ -46,7 +46,6 @@ _Row = TypeVar("_Row")
 
 
 def load_procedures(paths: Sequence[str]) -> Procedures:
-    """Return everything that the rules read."""
     votes = _load_groups(query_rows.VoteRow, _select_votes(paths))
     return Procedures(
         proposals=_load_groups(query_rows.ProposalRow, _select_proposals(paths)),

@@ -72,7 +72,6 @@ class ProcedureLead(NamedTuple):
 
     @property
     def codes(self) -> str:
-        """The subjects as text."""
         return "、".join(self.subjects)
 
     @property

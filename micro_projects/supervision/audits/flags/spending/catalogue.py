@@ -37,7 +37,6 @@ class SpendingLead(NamedTuple):
 
     @property
     def codes(self) -> str:
-        """The projects concerned, this one first."""
         return "、".join((self.observation.code, *self.observation.others))
 
     @property

@@ -140,7 +140,6 @@ def _build_claim(row: Any) -> Claim:
 
 
 def _add_lines(claims: Mapping[str, Claim], in_area: ColumnElement[bool]) -> None:
-    """Add the sessions and goods of each milestone's latest submission."""
     later = get_alias(Evidence, "later")
     copy = get_alias(File, "copy")
     other = get_alias(SubjectRow, "other project")
@@ -168,7 +167,6 @@ def _add_lines(claims: Mapping[str, Claim], in_area: ColumnElement[bool]) -> Non
 
 
 def _add_budgets(claims: Mapping[str, Claim], in_area: ColumnElement[bool]) -> None:
-    """Add the rows of each project's latest price opinion."""
     latest = select(func.max(Opinion.id)).where(
         Opinion.proposal_id == Project.proposal_id, Opinion.kind == "price"
     )

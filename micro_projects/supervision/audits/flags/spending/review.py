@@ -100,7 +100,6 @@ def list_spending_leads(codes: Collection[str], actor: Actor) -> list[ShownLead]
 
 
 def _has_wrong_buyer(project: Project, expenses: Sequence[Expense]) -> bool:
-    """Return whether an invoice is made out to somebody other than the paying body."""
     buyers = {expense.buyer for expense in expenses if expense.buyer}
     bodies = find_paying_bodies(project.path) if buyers else []
     return not all(check_buyer(buyer, bodies).met for buyer in buyers)

@@ -28,7 +28,6 @@ OFFICES = ("worker", "committee", "moderator", "council_member", "affairs", "off
 
 
 def mark_sellers(claims: Sequence[Claim], paths: Sequence[str]) -> None:
-    """Fill in the claims' related and suspended sellers."""
     contractors = _index_contractors()
     people: dict[str, dict[str, list[int]]] = defaultdict(lambda: defaultdict(list))
     declared: dict[str, set[str]] = defaultdict(set)

@@ -19,14 +19,12 @@ _BEFORE_NAME = "(?:^|[市区县镇者人:( ]|师傅|老师)"  # zh only
 
 
 def find_word(pattern: str, text: str) -> str:
-    """Return the first word of the named pattern in the text, or an empty string."""
     match = PATTERNS[pattern].search(text)
     return match[0] if match else ""
 
 
 @lru_cache(maxsize=4096)
 def classify_goods(text: str) -> frozenset[str]:
-    """Return the kinds of goods that a text mentions."""
     return frozenset(name for name, pattern in _GOODS.items() if pattern.search(text))
 
 
