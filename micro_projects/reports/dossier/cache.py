@@ -34,7 +34,7 @@ def load_pdf(folder: Folder, now: datetime) -> bytes:
     with suppress(FileNotFoundError):
         return path.read_bytes()
     directory.mkdir(mode=0o700, parents=True, exist_ok=True)
-    with (directory / "lock").open("w") as lock:
+    with (directory / "lock").open("wb") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         with suppress(FileNotFoundError):  # built while this request waited
             return path.read_bytes()
