@@ -61,8 +61,10 @@
 #for (number, chapter) in chapters {
   let bound = chapter.items.enumerate().filter(((index, item)) => is-bound(item))
   for (index, item) in bound {
-    let head = text(size: small, fill: soft, beside(numbering("一、", number) + chapter.title, words(item.title)))
-    set page(margin: (x: 12mm, top: 16mm, bottom: 15mm), header: head)
+    // A bound document has its own page numbers at its foot.
+    let name = [#words(item.title) · 档案第 #context counter(page).display() 页]
+    let head = text(size: small, fill: soft, beside(numbering("一、", number) + chapter.title, name))
+    set page(margin: (x: 12mm, top: 16mm, bottom: 15mm), header: head, footer: none)
     if index == bound.first().first() { bookmark(2, chapter.title) }
     bookmark(3, titled(item.title))
     [#metadata(none)#mark(number, index)]

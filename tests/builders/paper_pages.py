@@ -36,10 +36,11 @@ class PaperPages:
     def forms(self):
         return f"/projects/{self.works.code}/papers/forms"
 
-    def prepare(self, kind, status=200, page=None, button="print", **fields):
+    def prepare(self, kind, status=200, page=None, button="print", sheet=(), **fields):
         """Fill in a form that is to be printed."""
         page = page or self.visits.opens(papers.TYPIST, f"{self.forms}/{kind}")
         values = {f"{kind}1-{name}": value for name, value in fields.items()}
+        values |= {f"sheet-{name}": value for name, value in dict(sheet).items()}
         return self._send(papers.TYPIST, page.form(f"/forms/{kind}"), values | {"button": button}, status)
 
     def print(self, kind, **fields):

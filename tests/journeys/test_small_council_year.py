@@ -24,6 +24,7 @@ from micro_projects.disclosure.printouts.pdf_generation import make_due
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.execution.papers.facts import load_standing
 from micro_projects.execution.papers.marks import load_marks
+from micro_projects.execution.papers.printing.rules import FORMS
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -276,6 +277,14 @@ def test_year_takes_at_most_33_submissions_and_48_typed_fields(app, clock, tmp_p
     assert counts == EFFORT
     assert year.submissions.total() <= 33
     assert year.typed.total() <= 48
+
+    worker = year.staff["worker"]
+    for kind, name in FORMS.items():
+        assert name in worker.get(f"/projects/{STEPS}/papers/forms/{kind}").text
+    gaps = f"/projects/{TEA}/dossier"
+    correction = f"/corrections/{PLACE}-2026-D1/posting/1"
+    assert correction in worker.get(gaps).text
+    assert "张贴后的照片" in worker.get(correction).text
 
     assert "均未发现疑点" in year.staff["auditor"].get("/audit").text
 

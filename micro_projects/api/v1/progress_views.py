@@ -125,8 +125,8 @@ def get_project_progress(code: str) -> dict[str, Any]:
             row._asdict() | {"photo": shown["milestone_photos"][row.milestone.id]} for row in rows
         ],
         "papers": shown["register"],
-        "photo_before": page.before,
-        "photo_after": page.after,
+        "photo_before": page.background.before,
+        "photo_after": page.background.after,
         "news": shown["news"],
     }
 

@@ -20,6 +20,7 @@ from micro_projects.execution.papers import (
     queries,
     refusals,
     rules,
+    sheets,
     signers,
 )
 from micro_projects.execution.papers.actions import require_waiting
@@ -65,6 +66,7 @@ def confirm(by: Actor, project: Project, papers: Sequence[Paper], now: datetime)
     for number, paper in enumerate(papers, last + 1):
         paper.number, paper.confirmed_by, paper.confirmed_at = number, by.id, now
     db.session.flush()
+    sheets.forget_printed_values(papers)
     publishing.disclose_papers(project, papers, now)
     if project.on_paper:
         booking.book(by, project, papers, now)

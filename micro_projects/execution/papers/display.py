@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from datetime import date
 
 from flask_babel import gettext as _
@@ -15,7 +15,9 @@ from micro_projects.extensions import db
 from micro_projects.web import formatting
 
 
-def describe_values(paper: Paper, names: Mapping[int, str]) -> Iterator[tuple[str, list[str]]]:
+def describe_values(
+    paper: Paper, names: Mapping[int, str], without: Collection[str] = ()
+) -> Iterator[tuple[str, list[str]]]:
     """Yield the label and lines of each field that is not empty. `names` has the signers' by person id."""
     layout = LAYOUTS[paper.kind]
     values = read_values(paper) | {"amount": paper.amount or None, "is_reduction": None}
@@ -25,10 +27,10 @@ def describe_values(paper: Paper, names: Mapping[int, str]) -> Iterator[tuple[st
     values["is_partial"] = _("是") if paper.is_partial else None
     values["finding_id"] = paper.finding_id and db.session.get_one(SubjectRow, paper.finding_id).code
     for name in ("day", *layout.needed, *layout.usual, *layout.folded):
-        if (value := values.get(name)) not in (None, []):
+        if (value := values.get(name)) not in (None, []) and name not in without:
             label = _(layout.labels[name]) if name in layout.labels else _get_label(name)
             yield label, value if name == "lines" else [_format(value)]
-    if paper.kind != "award_notice":
+    if paper.kind != "award_notice" and "signers" not in without:
         signed = [names.get(signer.person_id or 0, signer.name) for signer in paper.signers]
         yield _("签字人"), [_("、").join(signed) or _("无")]
 

@@ -145,6 +145,8 @@ class Entry:
     def list_errors(self) -> list[tuple[str, str]]:
         """Return the id of each wrong input, with a message that says which paper it belongs to."""
         errors = [("reason", str(error)) for _field, error in iter_errors(self.form)]
+        if self.form.particulars is not None:
+            errors += [(field.id, str(error)) for field, error in iter_errors(self.form.particulars)]
         for part in self.parts:
             for field, error in iter_errors(part):
                 target = f"{field.id}-0" if field.type == "RadioField" else field.id

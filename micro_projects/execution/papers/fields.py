@@ -20,6 +20,8 @@ class Layout(NamedTuple):
 
 ENCLOSURES = {"acceptance": N_("现场照片"), **dict.fromkeys(("payment", "reimbursement"), N_("发票或收据"))}
 """What is uploaded before a form is printed. Such a file has this description, and is not the signed paper."""
+HANDWRITTEN = ("day", "is_passed", "in_use_on", "signers", "outsiders")
+"""What a printed form leaves blank."""
 _PAID_ON, _PAYEE = N_("实际付款日期"), N_("收款方")
 LAYOUTS = {
     "application": Layout(N_("签字盖章后存档；不改变金额和进度"), (), ("text",), (), {"day": N_("申报日期")}),

@@ -30,6 +30,7 @@ from wtforms.widgets import CheckboxInput, ListWidget
 
 from micro_projects.community.files.photos_field import PhotosField
 from micro_projects.community.files.uploads import prepare
+from micro_projects.community.people import queries as people_queries
 from micro_projects.execution.invoices.contents import load_contents
 from micro_projects.execution.invoices.forms import InvoiceField, fill_empty_fields
 from micro_projects.execution.invoices.identity import is_same_number
@@ -157,7 +158,7 @@ class PaperForm(_Part):
     def adapt(self, kind: str, key: str, findings: Mapping[int, str], signers: Mapping[int, str]) -> None:
         """Keep the fields of this kind of paper, under its labels."""
         self.kind, self.key, self.layout = kind, key, LAYOUTS[kind]
-        self._signer_ids = list(signers)
+        self.signer_ids = list(signers)
         asked = {"paper_id", "shown", "scans", "kept_scans", "day"}
         asked |= {*self.layout.needed, *self.layout.usual, *self.layout.folded}
         asked |= set() if kind == "award_notice" else {"signers", "outsiders"}
@@ -206,6 +207,13 @@ class PaperForm(_Part):
     def _list_rows(self) -> list[LineForm]:
         return [entry.form for entry in self.lines if entry.form.is_used] if "lines" in self else []
 
+    def copy_signers(self, other: PaperForm) -> None:
+        """Take another paper's signers. One who is not offered for this project is kept by name."""
+        self.signers.data = [key for key in other.signers.data or () if key in other.signer_ids]
+        strangers = [key for key in self.signers.data if key not in self.signer_ids]
+        names = [*people_queries.names(strangers).values(), other.outsiders.data]
+        self.outsiders.data = ", ".join(filter(None, names))
+
     def fill_from_invoices(self) -> None:
         """Add a row for each newly uploaded invoice that could be read."""
         for upload in self.scans.uploads:
@@ -222,10 +230,12 @@ class PaperForm(_Part):
                 fill_empty_fields(row, **values, invoice_number=read.full_number)
 
     def fill_from_rows(self) -> None:
-        """Take a missing amount or payee from the receipts."""
+        """Take a missing amount or payee from the receipts, and an only invoice's amount from the payment."""
+        kept_back = Money.sum(self[name].data or ZERO for name in ("withheld", "penalty") if name in self)
+        if self.kind == "payment" and self.amount.data and len(rows := self._list_rows()) == 1:
+            fill_empty_fields(rows[0], amount=self.amount.data + kept_back)
         sums = [row.share.data or row.amount.data or ZERO for row in self._list_rows()]
         if sums and all(sums):
-            kept_back = Money.sum(self[name].data or ZERO for name in ("withheld", "penalty") if name in self)
             fill_empty_fields(self, amount=max(Money.sum(sums) - kept_back, ZERO))
         if sums and self.kind == "payment":
             fill_empty_fields(self, party=self._list_rows()[0].seller.data)
@@ -280,7 +290,7 @@ class PaperForm(_Part):
         ]
         if "signers" in self:
             names = filter(None, map(str.strip, _NAME_SEPARATOR.split(self.outsiders.data or "")))
-            ticked = [key for key in self._signer_ids if key in (self.signers.data or ())]
+            ticked = [key for key in self.signer_ids if key in (self.signers.data or ())]
             paper.signers = [
                 *(PaperSigner(person_id=key) for key in ticked),
                 *(PaperSigner(name=n) for n in names),
@@ -325,10 +335,13 @@ class EntryForm(ReasonForm):
 
     button = HiddenField(default="enter")
     parts: Sequence[PaperForm] = ()
+    particulars: Form | None = None
+    """What only the printed form says."""
 
     def validate(self, extra_validators: Any = None) -> bool:
         """Store every upload, whatever else is wrong. A missing supplier or price is taken from the paper before."""
         is_valid = super().validate(extra_validators)
+        is_valid &= self.particulars is None or self.particulars.validate()
         known: dict[str, object] = {}
         for part in self.parts if self.button.data != "withdraw" else ():
             part.validate()

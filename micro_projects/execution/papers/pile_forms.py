@@ -10,11 +10,12 @@ from flask import request
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.datastructures import FileStorage
-from wtforms import HiddenField, MultipleFileField, SelectChoice, SelectField
+from wtforms import Field, HiddenField, MultipleFileField, SelectChoice, SelectField
 
 from micro_projects.community.files import pages, uploads
 from micro_projects.community.files.rules import MAX_PHOTO_BYTES
 from micro_projects.execution.invoices.forms import InvoiceField
+from micro_projects.execution.invoices.parser import NOT_AN_INVOICE
 from micro_projects.execution.invoices.uploads import prepare_invoice
 from micro_projects.execution.papers import rules, sheets
 from micro_projects.execution.papers.entry import Entry
@@ -31,6 +32,11 @@ _MOST_DRAFTS = 20
 """Shown at once. The others follow as these are entered."""
 _NO_FILE = Refusal("no_file_chosen", N_("尚未选择文件。"), N_("请拍照，或选择照片、PDF 后上传。"), 422)
 
+_TOO_BIG = Refusal("scan_too_big", N_("超过 30 MB，未能保存。"), N_("请分几次扫描，或降低分辨率。"), 413)
+_NOT_A_PAGE = Refusal(
+    "not_a_page", N_("这不是照片、PDF 或电子发票。"), N_("Word 表单请先打印、签字，再拍照上传。"), 422
+)
+
 
 class UploadForm(Form):
     files = MultipleFileField(_l("拍照，或选择照片、PDF"), render_kw={"accept": InvoiceField.accepts})
@@ -45,6 +51,7 @@ class UploadForm(Form):
             files, bodies, pages.decode_pile(bodies, sheets.CODE_PATTERN), strict=True
         ):
             try:
+                require(len(body) <= MAX_PHOTO_BYTES, _TOO_BIG)
                 if isinstance(found, Refused):
                     raise found
                 stored = [
@@ -53,7 +60,8 @@ class UploadForm(Form):
                 arrivals += stored or [Arrival(prepare_invoice(BytesIO(body)))]
             except Refused as refused:
                 name = clean_line(file.filename or "")[-60:]
-                self.files.errors.append(name + _("：") + format_refusal(refused))
+                shown = Refused(_NOT_A_PAGE) if refused.refusal == NOT_AN_INVOICE else refused
+                self.files.errors.append(name + _("：") + format_refusal(shown))
         return arrivals
 
 
@@ -131,10 +139,25 @@ class SortForm(Form):
 
     def validate(self, extra_validators: Any = None) -> bool:
         is_valid = super().validate(extra_validators)
-        for part in (part for entry in self.entries for part in entry.parts):
+        day, signed = None, None
+        for _project, part in self.list_cards():
             part.validate()
+            day = part.day.data = day if self.is_same(part.day) else part.day.data
+            if "signers" in part:
+                if signed is not None and self.is_same(part.signers):
+                    part.copy_signers(signed)
+                signed = part
             is_valid &= part.check(is_draft=not self.is_entering(part))
         return is_valid
+
+    def list_cards(self) -> list[tuple[Project, PaperForm]]:
+        """Return the drafts by kind, since papers of one kind are often signed together."""
+        cards = [(entry.project, part) for entry in self.entries for part in entry.parts]
+        return sorted(cards, key=lambda card: list(rules.KINDS).index(card[1].kind))
+
+    def is_same(self, field: Field) -> bool:
+        """Return whether a field was ticked as being the same as on the card above."""
+        return field.name in request.form.getlist("same")
 
 
 def name_paper(paper: Paper, projects: Mapping[int, Project]) -> str:

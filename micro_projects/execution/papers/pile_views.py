@@ -185,11 +185,7 @@ def _render_page(
         notes=_explain_loose(loose[:MOST_PAGES], form.projects),
         coded={row.file.id for row in filed if row.sheet},
         followers={row.file.id for row in filed if row.page.follows_id},
-        outdated={
-            row.file.id
-            for row in filed
-            if row.sheet and row.sheet.version != sheets.hash_printed_values(drafts[row.file.id])
-        },
+        changes=sheets.describe_changes(list(form.drafts.values())),
         awaited=pile_queries.list_open_papers(community.id, IS_DRAFT, IS_PRINTED, ~HAS_PAGES),
         name_paper=partial(name_paper, projects=form.projects),
         KINDS=rules.KINDS,

@@ -17,7 +17,9 @@ class PrintedSheet(Base):
     project_id: Mapped[int] = mapped_column(ForeignKey("project.id"))
     kind: Mapped[str]
     version: Mapped[str]
-    """See `sheets.hash_printed_values`."""
+    """See `sheets.dump_printed_values`. Emptied once the paper is confirmed, since hiding would not reach it."""
+    particulars: Mapped[str] = mapped_column(default="{}", server_default="{}")
+    """As JSON, what was typed for the form alone: see `printing.forms.ParticularsForm`."""
 
 
 class ScannedPage(Base):

@@ -2,37 +2,72 @@
 
 from __future__ import annotations
 
+import json
 import secrets
 from base64 import b32encode
+from collections.abc import Sequence
 
-from sqlalchemy import select
+from flask_babel import gettext as _
+from sqlalchemy import select, union, update
 
-from micro_projects.execution.papers.models import Paper
-from micro_projects.execution.papers.sheet_models import PrintedSheet
+from micro_projects.execution.papers.display import describe_values
+from micro_projects.execution.papers.fields import HANDWRITTEN
+from micro_projects.execution.papers.models import Paper, PaperScan
+from micro_projects.execution.papers.sheet_models import PrintedSheet, ScannedPage
 from micro_projects.extensions import db
-from micro_projects.web.optimistic_lock import hash_version
+from micro_projects.web.i18n.locale import force_chinese
 
 _PREFIX = "SHEET"
 CODE_PATTERN = _PREFIX + "[A-Z2-7]{16}"
 
 
-def issue_code(paper: Paper) -> str:
+def issue_code(paper: Paper, particulars: str = "{}") -> str:
     """Return the text of the QR code for a stored draft. Call it in the write transaction.
 
     A reprint has the same code unless its values changed, so that an outdated sheet is recognised. Print it at
     least 2 cm wide with its quiet zone, on every page. Its 21 capitals and digits fit 25 modules at level Q.
     """
     db.session.flush()
-    named = {"paper_id": paper.id, "version": hash_printed_values(paper)}
-    if known := db.session.scalar(select(PrintedSheet.code).filter_by(**named)):
-        return known
+    named = {"paper_id": paper.id, "version": dump_printed_values(paper)}
     code = _PREFIX + b32encode(secrets.token_bytes(10)).decode()
-    db.session.add(PrintedSheet(code=code, project_id=paper.project_id, kind=paper.kind, **named))
-    return code
+    sheet = db.session.scalar(select(PrintedSheet).filter_by(**named))
+    sheet = sheet or PrintedSheet(code=code, project_id=paper.project_id, kind=paper.kind, **named)
+    sheet.particulars = particulars
+    db.session.add(sheet)
+    return sheet.code
 
 
-def hash_printed_values(paper: Paper) -> str:
-    """Hash who gets how much. The day, the signers and the result are written by hand."""
-    sums = (paper.amount, paper.withheld, paper.penalty)
-    lines = [(line.name, line.amount.fen) for line in paper.lines]
-    return hash_version(repr([paper.party, [amount.fen for amount in sums], lines]))
+def dump_printed_values(paper: Paper) -> str:
+    """Return what a form would print of a paper, as JSON by Chinese label."""
+    with force_chinese():
+        values = describe_values(paper, {}, HANDWRITTEN)
+        return json.dumps({label: " ".join(" / ".join(lines).split()) for label, lines in values})
+
+
+def forget_printed_values(papers: Sequence[Paper]) -> None:
+    is_theirs = PrintedSheet.paper_id.in_([paper.id for paper in papers])
+    db.session.execute(update(PrintedSheet).where(is_theirs).values(version=""))
+
+
+def describe_changes(papers: Sequence[Paper]) -> dict[int, list[str]]:
+    """Say, by paper id, what differs from any printing of it, and from the sheets that its scans' codes name.
+
+    Every printing counts, since an earlier one may have been signed and uploaded with its code covered.
+    """
+    by_id = {paper.id: paper for paper in papers}
+    scanned = (
+        select(PaperScan.paper_id, PrintedSheet.version)
+        .join(ScannedPage, ScannedPage.file_id == PaperScan.file_id)
+        .join(PrintedSheet, PrintedSheet.id == ScannedPage.sheet_id)
+        .where(PaperScan.paper_id.in_(by_id))
+    )
+    printed = select(PrintedSheet.paper_id, PrintedSheet.version).where(PrintedSheet.paper_id.in_(by_id))
+    changes: dict[int, list[str]] = {key: [] for key in by_id}
+    for key, version in sorted(db.session.execute(union(scanned, printed))) if papers else ():
+        typed = json.loads(dump_printed_values(by_id[key]))
+        for label in typed | (was := json.loads(version)) if version else ():
+            old, new = (values.get(label, _("无")) for values in (was, typed))
+            line = _("%(label)s：曾打印为“%(old)s”，现在填的是“%(new)s”。", label=_(label), old=old, new=new)
+            if old != new and line not in changes[key]:
+                changes[key].append(line)
+    return changes

@@ -15,7 +15,16 @@ from micro_projects.community.people.office_queries import load_barred_signers
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.execution.access import OFFICE_HOLDER
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.papers import actions, confirm_actions, marks, queries, refusals, rules, signers
+from micro_projects.execution.papers import (
+    actions,
+    confirm_actions,
+    marks,
+    queries,
+    refusals,
+    rules,
+    sheets,
+    signers,
+)
 from micro_projects.execution.papers.display import describe_values
 from micro_projects.execution.papers.entry import Entry
 from micro_projects.execution.papers.forms import ReasonForm
@@ -188,6 +197,7 @@ def _render_page(entry: Entry, review: ReasonForm, refused: Refused | None, **va
         review=review,
         extra=format_refusal_lines(refused),
         to_confirm={_build_token(paper): paper for paper in waiting if paper not in others},
+        changes=sheets.describe_changes([paper for paper in waiting if paper not in others]),
         others=others,
         confirmers=list(dict.fromkeys(holder.name for holder in holders if holder.person_id not in unable)),
         drafts=[paper for paper in rows if not paper.entered_at],

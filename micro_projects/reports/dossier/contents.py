@@ -12,6 +12,7 @@ from flask_babel import gettext as _
 from micro_projects.community.files.models import File
 from micro_projects.deliberation.council.convening.printing_views import build_minutes
 from micro_projects.disclosure.notices import display
+from micro_projects.execution.papers.fields import ENCLOSURES
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.queries import list_papers
 from micro_projects.execution.project.models import Project
@@ -106,6 +107,7 @@ class _Shelf:
         self._records = records
         self._project = records.project
         self._with_scans = with_scans
+        self._site_photos = {file.id for file in records.site_photos}
 
     def _take(self, file_id: int | None, caption: str = "") -> list[Scan]:
         file = self._records.files.get(file_id or 0)
@@ -134,6 +136,8 @@ class _Shelf:
             ]
             proofs = [self._take(row.file_id, words) for row, words in zip(postings, captions, strict=True)]
             notes = [words for words, proof in zip(captions, proofs, strict=True) if not proof]
+            if notice.is_void_for(self._project.code):
+                notes.insert(0, _("本公示已作废。"))
             yield Item(
                 "rating" if notice.kind == "E5" else "notices",
                 f"{display.kind_name(f'notice.{notice.kind}')} {notice.code}",
@@ -146,11 +150,13 @@ class _Shelf:
 
     def list_papers(self) -> Iterator[Item]:
         papers = {paper.id: paper for paper in list_papers(Paper.project_id == self._project.id)}
+        enclosed = {key for key, file in self._records.files.items() if file.alt in ENCLOSURES.values()}
         for entry in self._records.papers:
             words = [_("第%(number)d号单据", number=entry.number), _(entry.label)]
             if entry.fact.kind == "note":
                 words.append(entry.text[:30])
             scans = [scan.file_id for scan in papers[entry.fact.paper_id or 0].scans]
+            scans = sorted((key for key in scans if key not in self._site_photos), key=enclosed.__contains__)
             chapter = "application" if entry.fact.kind == "application" else "papers"
             yield self._file(chapter, " ".join(words), format_day(entry.fact.day), scans)
 
@@ -170,7 +176,7 @@ class _Shelf:
             elif post := dated.get(file.id):
                 stage = f"{_(STAGES[post.shows])}：" if post.shows else ""
                 captions.append((post.day, file.id, stage + post.caption))
-            elif file.public:
+            elif file.public or file.id in self._site_photos:
                 captions.append((day, file.id, file.alt))
         photos = [
             photo
@@ -179,6 +185,8 @@ class _Shelf:
         ]
         if photos:
             yield Item("photos", _("照片%(n)d张", n=len(photos)), photos=photos)
+        if self._site_photos and not self._with_scans:
+            yield Item("photos", _(ENCLOSURES["acceptance"]), note=_("原件不公开。"))
 
 
 def describe_attachments(project: Project, attachments: Sequence[File]) -> dict[int, str]:

@@ -32,6 +32,7 @@ class Gap(NamedTuple):
     url: str
     is_due: bool = True
     permission: str = "project.enter_papers"
+    is_optional: bool = False
 
 
 def list_gaps(records: Records) -> list[Gap]:
@@ -45,10 +46,13 @@ def list_gaps(records: Records) -> list[Gap]:
         if not any(words in text for text in filed):
             gaps.append(Gap(name, url_for("projects.papers", code=code, kind="note", text=words)))
     for notice, postings, _hash in records.notices:
-        if notice.ends_at and notice.ends_at > now() and not postings:
-            name = build_message(N_("公示%(code)s的张贴照片"), code=notice.code)
+        name = build_message(N_("公示%(code)s的张贴照片"), code=notice.code)
+        if notice.ends_at and notice.ends_at > now() and not postings and not notice.is_void_for(code):
             gaps.append(Gap(name, url_for("notices.notice", code=notice.code)))
-    photos = (file for file in records.loose_files if file.public and file.is_photo)
+        elif postings and not any(row.file_id for row in postings):  # the record of posting is the proof
+            url = url_for("notices.correct_record", code=notice.code, kind="posting", number=1)
+            gaps.append(Gap(name, url, is_due=False, is_optional=True))
+    photos = [*records.site_photos, *(file for file in records.loose_files if file.public and file.is_photo)]
     if not any(file.subject_id == project.id for file in photos) and not _has_stopped(project):
         is_due = rules.has_reached(project.state, "accepted")
         gaps.append(
@@ -108,11 +112,7 @@ def _name_missing_scans(records: Records) -> Iterator[Sentence]:
     if project.is_imported:
         yield build_message(N_("导入前的会议记录和公示"))
     for notice, postings, _hash in records.notices:
-        if (
-            notice.ends_at
-            and (postings or notice.ends_at <= now())
-            and not any(row.file_id for row in postings)
-        ):
+        if notice.ends_at and notice.ends_at <= now() and not (postings or notice.is_void_for(project.code)):
             yield build_message(N_("公示%(code)s的张贴照片"), code=notice.code)
     for entry in records.entries:
         if entry.fact.kind == "contract" and not entry.number:

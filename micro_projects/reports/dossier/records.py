@@ -7,6 +7,7 @@ from dataclasses import dataclass
 
 from micro_projects.community.files.models import File
 from micro_projects.execution.papers import facts, public
+from micro_projects.execution.papers.fields import ENCLOSURES
 from micro_projects.execution.papers.rules import Standing, add_up
 from micro_projects.execution.project.models import Project
 from micro_projects.reports.dossier import queries
@@ -31,6 +32,13 @@ class Records:
     def papers(self) -> list[public.Entry]:
         """The papers that count."""
         return [entry for entry in self.entries if entry.number and not entry.withdrawal]
+
+    @property
+    def site_photos(self) -> list[File]:
+        """The private photos that were uploaded to be printed on an acceptance."""
+        return [
+            file for file in self.files.values() if not file.public and file.alt == ENCLOSURES["acceptance"]
+        ]
 
     @property
     def loose_files(self) -> list[File]:

@@ -124,7 +124,7 @@ def _render_entry_page(code: str, refused: Refused | None = None) -> ResponseRet
         wish=wish,
         code=code,
         place=entry.place,
-        project_page=page_queries.load_project_page(code),
+        project_page=page_queries.load_project_page(code, with_background=True),
         kinds=KINDS,
         verdicts=VERDICTS,
         quantity=quantity(entry.past.quantity) if entry.past.quantity else "",

@@ -16,6 +16,8 @@ from micro_projects.community.files.actions import prepare
 from micro_projects.demo.invoices import build_pdf
 from micro_projects.disclosure.masks import actions as mask_actions
 from micro_projects.execution.papers.integrity import check_paper_hands
+from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.papers.queries import list_papers
 from micro_projects.reports.dossier.binding import _render_files
 from micro_projects.reports.dossier.cache import remove_stale_copies
 from micro_projects.reports.dossier.contents import Scan
@@ -131,3 +133,20 @@ def test_a_project_on_screen_files_its_signed_contract_and_stays_on_screen(works
     assert not re.search("添加：[^<]*签章文本", download(works, who="worker1").text)
     assert list(check_paper_hands()) == []
     assert works.app.test_client().get(f"/projects/{works.code}").status_code == 200
+
+
+def test_photos_on_an_acceptance_are_its_site_photos_and_stay_private(approved):
+    pages = PaperPages(approved)
+    pages.print("acceptance", scans=(BytesIO(picture()), "现场.jpg"))
+    (draft,) = list_papers(Paper.kind == "acceptance")
+    signed = {
+        "day": approved.today(),
+        "is_passed": "yes",
+        "scans": (BytesIO(picture(size=(700, 990))), "a.jpg"),
+    }
+    pages.type(pages.open(query=f"?draft={draft.id}"), acceptance1=signed)
+    pages.confirm(pages.open(papers.CONFIRMER))
+    assert "项目现场照片" not in download(approved, who="worker1").text
+    internal, public = (download(approved, tail, "worker1").data for tail in (".pdf?scans=1", ".pdf"))
+    assert "照片1张" in read_pages(internal)[1]
+    assert (count_pictures(internal), count_pictures(public)) == (2, 0)

@@ -8,7 +8,7 @@ from PIL import Image
 from pillow_heif import register_heif_opener
 from sqlalchemy import func, select
 
-from builders import invoices, papers
+from builders import invoices, papers, word_files
 from builders.objections import Objecting
 from builders.sheets import draw_sheet, photograph, print_draft, scan_to_pdf
 from micro_projects.community.files import pages
@@ -166,8 +166,8 @@ def test_a_code_survives_a_reprint_and_tells_when_the_draft_changed(approved):
         draft.amount = Money.yuan(950)
         reprinted = sheets.issue_code(draft)
     desk = Desk(approved)
-    assert "data-outdated" not in desk.upload(shoot(reprinted)).html
-    assert "data-outdated" in desk.upload(shoot(code)).html
+    assert reprinted != code
+    assert "曾打印为“¥900.00”，现在填的是“¥950.00”" in desk.upload(shoot(code)).text
 
 
 def test_bad_files_are_named_without_losing_the_rest_and_a_long_pile_is_refused(approved):
@@ -190,3 +190,27 @@ def test_codes_are_read_from_other_formats_but_not_from_two_sheets_at_once():
     found = pages.decode_pile([*bodies, build_invoice_pdf(invoices.make_contents())], sheets.CODE_PATTERN)
     codes = [[(page.has_code, page.code) for page in file] for file in found]
     assert codes == [[(True, CODE)], [(True, CODE)], [(True, "")], []]
+
+
+def test_a_day_and_signers_are_typed_once_and_a_change_by_hand_is_shown(approved):
+    payment, paid = print_draft(approved, "payment", 7_800, party=papers.FIRM)
+    account, settled = print_draft(approved, "account", 7_700)
+    desk, scanned = Desk(approved), scan_to_pdf(draw_sheet(settled), draw_sheet(paid))
+    desk.upload(scanned)
+    page = desk.upload(scanned)
+    assert ("有2页此前已经上传" in page.text, len(payment.scans), len(account.scans)) == (True, 1, 1)
+    officer = approved.as_("officer").id
+    typed = {"day": approved.today().isoformat(), "signers": officer, "outsiders": "刘工", "amount": "7700"}
+    same = [f"p{approved.project.id}-account1-{name}" for name in ("day", "signers")]
+    assert "已提交2份单据" in desk.press(page, "enter", {payment: typed}, same=same).text
+    assert account.day == approved.today()
+    assert [signer.person_id or signer.name for signer in account.signers] == [officer, "刘工"]
+    assert sheets.describe_changes([payment, account]) == {
+        payment.id: ["实际付出的金额：曾打印为“¥7,800.00”，现在填的是“¥7,700.00”。"],
+        account.id: [],
+    }
+
+
+def test_a_word_file_is_not_taken_for_an_invoice(approved):
+    page = Desk(approved).upload(word_files.build(word_files.paragraph("申报表")), status=422)
+    assert "请先打印、签字" in page.errors

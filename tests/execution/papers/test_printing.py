@@ -14,6 +14,7 @@ from builders.proposals import TEXT
 from micro_projects.execution.papers import queries
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.printing.queries import find_code
+from micro_projects.execution.papers.sheet_models import PrintedSheet
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.hookspecs import proposal_approved
@@ -75,8 +76,8 @@ def test_the_balance_and_the_final_account_follow_from_earlier_papers(approved, 
     assert "|此前已付|26,400.00|付后累计|91,180.00|" in text
 
     text = word.read_text(staff.print("account"))
-    assert f"|2|待付|{papers.FIRM}|付款|64,780.00|" in text
-    assert "|已付|26,400.00|待付|64,780.00|质保金|2,820.00|" in text
+    assert f"|2|见申请单|{papers.FIRM}|付款|64,780.00|" in text
+    assert "|付款合计|91,180.00|尚未申请|0.00|质保金|2,820.00|" in text
     assert "玖万肆仟元整|¥94,000.00" in text
 
 
@@ -170,3 +171,39 @@ def test_an_office_uses_its_own_template_and_returns_to_ours(staff):
     assert word.read_text(staff.print("application")).startswith("|街道：")
     staff.visits.sees("worker1", page.path, 403)
     staff.visits.sees("resident01", f"{staff.forms}/application/file", 403)
+
+
+def test_the_confirmer_sees_what_changed_after_any_printing(approved, staff):
+    staff.print("reimbursement", party="李明", amount="30")
+    query = f"?draft={stored(approved, 'reimbursement')[0].id}"
+    again = staff.visits.opens(papers.TYPIST, f"{staff.forms}/reimbursement{query}")
+    staff.print("reimbursement", page=again, amount="80")
+    staff.type(staff.open(query=query), reimbursement1={"day": approved.today()})
+    page = staff.open(papers.CONFIRMER)
+    assert re.findall("打印后改过 (.*?)。", page.text) == ["报销金额：曾打印为“¥30.00”，现在填的是“¥80.00”"]
+    staff.confirm(page)
+    assert {sheet.version for sheet in db.session.query(PrintedSheet)} == {""}
+
+
+def test_forms_signed_at_one_sitting_agree_and_ask_for_nothing_twice(approved, staff):
+    staff.print("application", sheet={"breakdown": "坡道12米，每米7,000元", "schedule": "5月"})
+    staff.print("comparison", party=papers.FIRM, amount="84000")
+    refused = staff.prepare("acceptance", status=422, sheet={"delivered_on": "昨天"})
+    assert "尚未录入合同" in refused.text
+    text = word.read_text(
+        staff.print("acceptance", sheet={"delivered_on": "2026-05-09", "delivered": "已建成"})
+    )
+    for said in ("|84,000.00|", "|2026年5月9日|", "|坡道12米，每米7,000元|", "|已建成|"):
+        assert said in text
+    text = word.read_text(staff.print("payment", **{"lines-0-invoice_number": "0012345"}))
+    assert f"|{papers.FIRM}||0012345|84,000.00|" in text
+    text = word.read_text(staff.print("account"))
+    assert "|验收日期|见验收单|" in text
+    assert "|付款合计|84,000.00|尚未申请|0.00|" in text
+
+
+def test_an_activity_has_its_own_acceptance(approved, staff):
+    approved.born(Money.yuan(3_000), "service", "resident02", title="中秋游园")
+    text = word.read_text(staff.print("acceptance", sheet={"delivered_on": "2026-05-09", "attendance": "86"}))
+    assert "|举办日期|2026年5月9日|参加人数|86|" in text
+    assert "质保期" not in text

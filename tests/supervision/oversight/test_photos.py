@@ -11,6 +11,7 @@ from builders.pictures import picture
 from micro_projects.deliberation.moderation.rules import PostKey
 from micro_projects.execution.project.photo_queries import load_photos
 from micro_projects.portal.oversight_posts import find_oversight
+from micro_projects.supervision.audits.flags.catalogue import evaluate_flags
 from micro_projects.supervision.oversight import queries
 from micro_projects.supervision.oversight.visits.photo_queries import list_dated_photos
 from support.founded import PASSWORD
@@ -68,10 +69,13 @@ def test_photo_with_impossible_day_is_refused_and_hidden_one_leaves_every_page(
     post(works, client, shows="after")
     [photo] = list_dated_photos(works.project.id)
     token = photo.file.token
+    assert token in client.get(f"/api/v1/projects/{works.code}/progress").text
 
     sign_in(client, "officer")
     hide = f"/words/inspection.{queries.inspection(photo.code).id}/hide"
     assert client.post(hide, data={"ground": "personal", "reason": "拍到了住户的门牌"}).status_code == 303
+    leads = evaluate_flags([works.project.path], works.now).flags
+    assert not [row for flag in leads for row in flag.rows if "被隐藏" in row.sentence]
     client.post("/sign-out")
     for url in (f"/projects/{works.code}", f"/projects/{works.code}/photos", "/c/FT-LH/projects", "/"):
         page = client.get(url).text

@@ -17,10 +17,10 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.web.access import permit
 
 
-def save_for_printing(by: Actor, project: Project, paper: Paper, now: datetime) -> None:
+def save_for_printing(by: Actor, project: Project, paper: Paper, particulars: str, now: datetime) -> None:
     permit(by, "project.enter_papers", project.place_id, project.path)
     paper_actions.save_drafts(by, project, [paper], now)
-    sheets.issue_code(paper)
+    sheets.issue_code(paper, particulars)
 
 
 def set_template(by: Actor, place: Place, kind: str, body: bytes | None, now: datetime) -> None:

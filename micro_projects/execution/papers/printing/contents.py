@@ -28,10 +28,11 @@ from micro_projects.execution.papers.queries import list_papers
 from micro_projects.execution.papers.rules import ProjectFact, Standing, add_up, sort_facts
 from micro_projects.execution.project import photo_queries
 from micro_projects.execution.project.models import Project
-from micro_projects.kernel.money import Money
+from micro_projects.kernel.money import ZERO, Money
+from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.redacted_text import redact_version
-from micro_projects.web import formatting, site_identity
+from micro_projects.web import context, formatting, site_identity
 
 MOST_PHOTOS = 4
 _MOVES = {"payment": "付款", "reimbursement": "报销", "release": "退还质保金", "refund": "退款"}  # zh only
@@ -54,6 +55,33 @@ class Register:
         drafts = [replace(facts.to_fact(row), day=date.max) for row in pending if not row.entered_at]
         self.planned = [*self.entered, *(fact for fact in drafts if fact.kind in _MOVES)]
         """With the payments that are still drafts."""
+        self.project, self.standing = project, add_up(self.entered)
+        self.has_contract = bool(self.standing.deals or self.find_latest("contract", "amount"))
+        self.is_activity = project.kind == "service" and not self.has_contract
+        self.is_being_accepted = any(row.kind == "acceptance" and not row.entered_at for row in pending)
+        prices = (self.find_latest(kind, "amount") for kind in ("contract", "comparison"))
+        self.price = self.standing.contracted or next(filter(None, prices), ZERO)
+
+    def find_maintainer(self) -> str:
+        """Return who was last named for the upkeep, at an acceptance or else at screening."""
+        named, proposal_id = self.find_latest("acceptance", "maintainer"), self.project.proposal_id
+        return named or (condition_queries.maintainer(proposal_id) if proposal_id else "")
+
+    def load_known(self, kind: str) -> dict[str, Any]:
+        """Return the `rules.PARTICULARS` that the site knows, and so does not ask for."""
+        project = self.project
+        known = {
+            "delivered_on": self.standing.delivered_on,
+            "delivered": self.find_latest("delivery", "text"),
+        }
+        if kind == "application":
+            known["phone"] = place_queries.by_id(project.place_id).phone
+            for version in proposal_queries.versions(list(filter(None, [project.proposal_id]))).values():
+                known["beneficiaries"] = redact_version(version).beneficiaries
+        elif project.kind == "service":
+            held_at, known["attendance"] = queries.sum_activities(project.id, context.now())
+            known["delivered_on"] = known["delivered_on"] or held_at
+        return {name: value for name, value in known.items() if value}
 
     def find_latest(self, kind: str, column: str) -> Any:
         values = [getattr(paper, column) for paper in self.papers if paper.kind == kind]
@@ -63,33 +91,43 @@ class Register:
         """Return what a new form of this kind starts with."""
         if kind == "account":
             return {
-                "amount": rules.propose_total(self.planned),
+                "amount": rules.propose_total(self.planned) or self.price,
                 "penalty": rules.sum_penalties(self.planned) or None,
             }
         if kind == "release":
             return {"amount": add_up(self.planned).retention or None, "text": _MOVES[kind]}
         if kind == "acceptance":
-            return {"maintainer": self.find_latest(kind, "maintainer")}
+            return {} if self.is_activity else {"maintainer": self.find_maintainer()}
         if kind != "payment":
             return {}
-        sums = rules.propose_payment(self.planned, self.find_latest("contract", "retention_share") or 0)
-        party = add_up(self.entered).party or self.find_latest("comparison", "party")
+        share = self.find_latest("contract", "retention_share") or 0
+        sums = rules.propose_payment(
+            self.planned, self.price, share, is_being_accepted=self.is_being_accepted
+        )
+        party = self.standing.party or self.find_latest("comparison", "party")
         return {"party": party} | ({"amount": sums[0], "withheld": sums[1] or None} if sums else {})
 
 
-def gather(project: Project, paper: Paper) -> dict[str, Any]:
+def gather(register: Register, paper: Paper) -> dict[str, Any]:
     """Return a value for each key of `placeholders.toml`."""
-    register = Register(project, paper)
-    standing, supplement = add_up(register.entered), total(project.id, "supplement")
+    project, standing = register.project, register.standing
+    supplement = total(project.id, "supplement")
     is_account, is_paying = paper.kind == "account", paper.kind in rules.REPEATED
     final = paper.amount if is_account else standing.final
     retention = (
         max(add_up(register.planned).retention, standing.retention) if is_account else standing.retention
     )
     receipts = paper.lines if is_paying else []
+    paid = add_up(register.planned).paid if is_account else standing.paid
+    described = _describe_project(project) | _describe_work(register, standing, paper)
+    typed = queries.load_particulars(project, paper) | register.load_known(paper.kind)
     return {
-        **_describe_project(project),
-        **_describe_work(register, standing, paper),
+        **described,
+        **{
+            name: described.get(name) or typed.get(name)
+            for names in rules.PARTICULARS.values()
+            for name in names
+        },
         "party": paper.party,
         "payer": paper.payer,
         "number": paper.document_number,
@@ -98,12 +136,12 @@ def gather(project: Project, paper: Paper) -> dict[str, Any]:
         "withheld": paper.withheld,
         "penalty": paper.penalty,
         "supplement": supplement,
-        "contracted": standing.contracted or None,
-        "changes": standing.changes if standing.contracted or standing.changes else None,
+        "contracted": register.price or None,
+        "changes": standing.changes if register.price or standing.changes else None,
         "paid": standing.paid,
-        "paid_after": standing.paid + paper.amount if is_paying else standing.paid,
+        "paid_after": paid + paper.amount if is_paying else paid,
         "retention": retention,
-        "owed": None if final is None else final - standing.paid - retention,
+        "owed": None if final is None else final - paid - retention,
         "remainder": None if final is None else project.approved + supplement - final,
         "receipt_count": len(receipts) or None,
         "receipt_total": Money.sum(line.share or line.amount for line in receipts) or None,
@@ -179,17 +217,17 @@ def _list_steps(proposal_id: int) -> Iterator[tuple[date, str]]:
 
 
 def _describe_work(register: Register, standing: Standing, paper: Paper) -> dict[str, Any]:
-    outcome = "已验收合格" if standing.accepted_on else "已完成" if standing.done_on else ""  # zh only
+    supplier = "、".join(standing.parties) or register.find_latest("comparison", "party")  # zh only
+    pending = "见验收单" if register.is_being_accepted else ""  # zh only
+    outcome = "已验收合格" if standing.accepted_on else "已完成" if standing.done_on else pending  # zh only
     return {
-        "supplier": "、".join(standing.parties) or register.find_latest("comparison", "party"),  # zh only
+        "supplier": supplier or ("社区自办" if register.is_activity else ""),  # zh only
         "contract_number": register.find_latest("contract", "document_number"),
         "signed_on": standing.days.get("contract"),
         "due_on": standing.due_on,
-        "delivered_on": standing.delivered_on,
-        "delivered": register.find_latest("delivery", "text"),
-        "accepted_on": None if paper.kind == "acceptance" else standing.accepted_on,
+        "accepted_on": None if paper.kind == "acceptance" else standing.accepted_on or pending,
         "warranty": f"{standing.warranty_months}个月" if standing.warranty_months else "",  # zh only
-        "maintainer": paper.maintainer or register.find_latest("acceptance", "maintainer"),
+        "maintainer": paper.maintainer or register.find_maintainer(),
         "outcome": "已停止，未完成" if paper.kind == "account" and paper.is_partial else outcome,  # zh only
     }
 
@@ -203,7 +241,7 @@ def _list_quotations(papers: Sequence[Paper]) -> Iterator[tuple[object, ...]]:
 
 def _list_payments(planned: Sequence[ProjectFact]) -> Iterator[tuple[object, ...]]:
     for number, fact in enumerate((fact for fact in sort_facts(planned) if fact.kind in _MOVES), 1):
-        day = "待付" if fact.day == date.max else fact.day.isoformat()  # zh only
+        day = "见申请单" if fact.day == date.max else fact.day.isoformat()  # zh only
         yield (
             fact.party,
             number,

@@ -1,9 +1,38 @@
 """The form on which an office uploads its template."""
 
+import json
+from collections.abc import Collection
+
 from flask_babel import lazy_gettext as _l
 from flask_wtf.file import FileField, FileRequired
+from wtforms import DateField, IntegerField, StringField
+from wtforms.validators import NumberRange, Optional
 
-from micro_projects.web.forms import Form
+from micro_projects.web.forms import Form, at_most
+
+
+class ParticularsForm(Form):
+    """What a form says beyond its paper. It is printed and offered again for the next form, but never published."""
+
+    class Meta(Form.Meta):
+        csrf = False
+
+    phone = StringField(_l("联系电话"), [at_most(30)])
+    beneficiaries = StringField(_l("受益人群"), [at_most(80)])
+    schedule = StringField(_l("实施时间"), [at_most(80)])
+    breakdown = StringField(
+        _l("经费明细"), [at_most(120)], description=_l("品名、数量和单价，如“长椅4张，每张1,900元”。")
+    )
+    delivered_on = DateField(_l("实际完成或举办的日期"), [Optional()])
+    attendance = IntegerField(_l("参加人数"), [Optional(), NumberRange(1, 100_000)])
+    delivered = StringField(_l("完成情况"), [at_most(120)])
+
+    def keep(self, names: Collection[str]) -> None:
+        for name in self.data.keys() - names:
+            del self[name]
+
+    def dump(self) -> str:
+        return json.dumps(self.data, default=str)
 
 
 class TemplateForm(Form):

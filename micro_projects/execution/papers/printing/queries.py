@@ -2,21 +2,26 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import date, datetime
 from pathlib import Path
+from typing import Any
 
-from sqlalchemy import Row, select
+from sqlalchemy import Row, func, select
 
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people.queries import list_ancestor_paths
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.motions.models import Motion
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.disclosure.log.models import Notice
+from micro_projects.execution.activities.models import Activity
 from micro_projects.execution.papers import sheets
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.printing.models import FormTemplate
 from micro_projects.execution.papers.sheet_models import PrintedSheet
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import DisclosedText
 from micro_projects.voting.rounds.models import Allocation, Round, RoundProject, Tally
@@ -39,8 +44,33 @@ def read_standard(kind: str) -> bytes:
 
 def find_code(paper: Paper) -> str | None:
     """Return the code that was issued for a draft's present values."""
-    named = {"paper_id": paper.id, "version": sheets.hash_printed_values(paper)}
+    named = {"paper_id": paper.id, "version": sheets.dump_printed_values(paper)}
     return db.session.scalar(select(PrintedSheet.code).filter_by(**named))
+
+
+def load_particulars(project: Project, paper: Paper | None) -> dict[str, Any]:
+    """Return what was last typed for a project's forms, and the telephone of any form of its community."""
+    query = select(PrintedSheet).join(SubjectRow, SubjectRow.id == PrintedSheet.project_id)
+    query = query.where(SubjectRow.place_id == project.place_id)
+    query = query.where((SubjectRow.id == project.id) | (PrintedSheet.kind == "application"))
+    present = (paper.id, sheets.dump_printed_values(paper)) if paper else None
+    typed: dict[str, Any] = {}
+    rows = db.session.scalars(query.order_by(PrintedSheet.id))
+    for sheet in sorted(
+        rows, key=lambda row: ((row.paper_id, row.version) == present, row.project_id == project.id)
+    ):
+        values = json.loads(sheet.particulars).items()
+        typed |= {
+            key: text for key, text in values if sheet.project_id == project.id or (key == "phone" and text)
+        }
+    day = typed.get("delivered_on")
+    return typed | {"delivered_on": day and date.fromisoformat(day)}
+
+
+def sum_activities(project_id: int, now: datetime) -> Row[datetime, int | None]:
+    """Return the start of the last activity that was held, and how many came to all."""
+    query = select(func.max(Activity.starts_at), func.sum(Activity.attendance)).where(Activity.ends_at <= now)
+    return db.session.execute(query.filter_by(project_id=project_id, cancelled_at=None)).one()
 
 
 def list_votes(proposal_id: int) -> Sequence[Row[datetime, str, Motion]]:

@@ -16,19 +16,31 @@ TEMPLATES = {
     "application": N_("项目申报表"),
     "comparison": N_("比价记录表"),
     "acceptance": N_("验收单"),
+    "activity": N_("活动验收单"),
     "payment": N_("付款申请单"),
     "reimbursement": N_("报销单"),
     "account": N_("决算表"),
 }
-FORMS = TEMPLATES | {"release": N_("退还质保金申请单")}
+FORMS = {kind: name for kind, name in TEMPLATES.items() if kind != "activity"} | {
+    "release": N_("退还质保金申请单")
+}
 """By the kind of paper that it becomes. A release is requested like any payment."""
 REPEATED = (*SPENDING, "release")
 """A project can have several drafts of these. Another form is printed from its one draft again."""
 _LINE_LENGTH = 36
 
 
-def get_template_kind(kind: str) -> str:
-    return "payment" if kind == "release" else kind
+PARTICULARS = {
+    "application": ("phone", "beneficiaries", "schedule", "breakdown"),
+    "comparison": ("breakdown",),
+    "acceptance": ("delivered_on", "delivered", "breakdown"),
+    "activity": ("delivered_on", "attendance", "delivered"),
+}
+"""By template, what an office expects on it although no paper records it."""
+
+
+def get_template_kind(kind: str, *, is_activity: bool) -> str:
+    return {"release": "payment", "acceptance": "activity" if is_activity else kind}.get(kind, kind)
 
 
 def list_needed(
@@ -76,12 +88,15 @@ def propose_total(facts: Sequence[ProjectFact]) -> Money:
     return max(agreed if standing.contracted else ZERO, standing.paid + standing.retention)
 
 
-def propose_payment(facts: Sequence[ProjectFact], retention_share: int) -> tuple[Money, Money] | None:
-    """Return what is left to pay and to withhold under a project's only contract, once the work is done."""
+def propose_payment(
+    facts: Sequence[ProjectFact], price: Money, retention_share: int, *, is_being_accepted: bool
+) -> tuple[Money, Money] | None:
+    """Return what is left to pay and to withhold: of the only contract once the work is done, or else of `price`."""
     standing = add_up(facts)
-    if len(standing.deals) != 1 or not standing.done_on:
+    if len(standing.deals) > 1 or (standing.deals and not (standing.done_on or is_being_accepted)):
         return None
-    agreed = standing.contracted + standing.changes
-    left = agreed - sum_penalties(facts) - standing.deals[0].spent
+    agreed = (standing.contracted or price) + standing.changes
+    spent = standing.deals[0].spent if standing.deals else standing.paid + standing.retention
+    left = agreed - sum_penalties(facts) - spent
     withheld = max(agreed * Fraction(retention_share, 10_000) - standing.retention, ZERO)
     return (left - withheld, withheld) if left > withheld else None

@@ -12,15 +12,16 @@ from micro_projects.community.files.rules import WIDTHS
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.papers import refusals
+from micro_projects.execution.papers import marks, refusals
 from micro_projects.execution.papers.entry import Entry
-from micro_projects.execution.papers.fields import ENCLOSURES
+from micro_projects.execution.papers.fields import ENCLOSURES, HANDWRITTEN
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.printing import actions, cleaning, contents, placeholders, queries, rules
 from micro_projects.execution.papers.printing.filling import Template
-from micro_projects.execution.papers.printing.forms import TemplateForm
+from micro_projects.execution.papers.printing.forms import ParticularsForm, TemplateForm
 from micro_projects.execution.papers.queries import list_unconfirmed
 from micro_projects.execution.project import queries as project_queries
+from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.refusal import N_, Refused, require, require_found
 from micro_projects.web.access import allow, may, permit
@@ -45,9 +46,15 @@ def prepare_form(code: str, kind: str) -> ResponseReturnValue:
     draft = None if is_posted else _find_draft(project, kind)
     entry = Entry(project, [draft] if draft else [], is_posted=is_posted)
     part = entry.keep_for_printing(kind)
+    register = contents.Register(project, draft)
+    template_kind = rules.get_template_kind(kind, is_activity=register.is_activity)
     if not (draft or is_posted):
-        for name, value in contents.Register(project).propose_values(kind).items():
+        for name, value in register.propose_values(kind).items():
             part[name].data = value
+    asked = {*rules.PARTICULARS.get(template_kind, ())}
+    typed = queries.load_particulars(project, draft) if asked and not is_posted else None
+    particulars = entry.form.particulars = ParticularsForm(prefix="sheet", data=typed)
+    particulars.keep(asked and asked - register.load_known(kind).keys())
 
     def render(refused: Refused | None, opened: str = "") -> str:
         return render_template(
@@ -62,7 +69,11 @@ def prepare_form(code: str, kind: str) -> ResponseReturnValue:
             FORMS=rules.FORMS,
             ENCLOSURES=ENCLOSURES,
             scan_width=WIDTHS[-1],
-            template_kind=rules.get_template_kind(kind),
+            HANDWRITTEN=HANDWRITTEN,
+            template_kind=template_kind,
+            lacks_contract=kind in ("acceptance", "payment", "account")
+            and not register.has_contract
+            and not marks.is_small_project(project, get_ruleset(project)),
         )
 
     if is_posted and entry.form.button.data != "print":
@@ -72,7 +83,7 @@ def prepare_form(code: str, kind: str) -> ResponseReturnValue:
     def save(now: datetime) -> int:
         (paper,) = entry.build_papers(get_actor(), now, None)
         require(not paper.corrects_id, CHANGED)
-        actions.save_for_printing(get_actor(), project, paper, now)
+        actions.save_for_printing(get_actor(), project, paper, particulars.dump(), now)
         return paper.id
 
     return handle_form(
@@ -91,8 +102,10 @@ def download_form(code: str, kind: str) -> ResponseReturnValue:
     if not draft or not (sheet_code := queries.find_code(draft)):
         return redirect(url_for("projects.prepare_form", code=code, kind=kind, draft=draft and draft.id))
     with acquire_slot():
-        template = Template(queries.read_template(project.path, rules.get_template_kind(kind)))
-        body = placeholders.fill(template, contents.gather(project, draft), sheet_code)
+        register = contents.Register(project, draft)
+        template_kind = rules.get_template_kind(kind, is_activity=register.is_activity)
+        template = Template(queries.read_template(project.path, template_kind))
+        body = placeholders.fill(template, contents.gather(register, draft), sheet_code)
     return _send(body, f"{project.code}-{rules.FORMS[kind]}")
 
 

@@ -35,6 +35,7 @@ from micro_projects.supervision.audits.exceptions.rows import ExceptionRecord
 from micro_projects.supervision.audits.exceptions.sources import select_exceptions
 from micro_projects.supervision.audits.flags.deviation_rules import group_by
 from micro_projects.supervision.oversight.findings.models import Finding
+from micro_projects.supervision.oversight.visits.models import Inspection
 from micro_projects.web.formatting import ZONE
 
 _Ids = Collection[int] | Select[int]
@@ -211,9 +212,15 @@ def _locate_hidings(records: Sequence[ExceptionRecord]) -> Iterator[ExceptionRec
     hidden = group_by((record for record in records if record.kind == "hiding"), lambda record: record.topic)
     rows = db.session.execute(_select_post_projects(hidden)) if hidden else ()
     projects = {(row.kind, row.number): row for row in rows}
+    visits = [record.number for record in hidden.get("inspection", ())]
+    staff_posts = select(Inspection.id).where(Inspection.id.in_(visits), Inspection.by_staff)
+    by_staff = {("inspection", key) for key in db.session.scalars(staff_posts)} if visits else set()
     for record in records:
-        if record.kind == "hiding" and (row := projects.get((record.topic, record.number))):
-            yield replace(record, code=row.code, title=row.title, project_id=row.id, cycle_id=row.cycle_id)
+        if record.kind == "hiding" and (row := projects.get(key := (record.topic, record.number))):
+            topic = "progress" if key in by_staff else record.topic  # it is nobody's criticism
+            yield replace(
+                record, code=row.code, title=row.title, project_id=row.id, cycle_id=row.cycle_id, topic=topic
+            )
         else:
             yield record
 
