@@ -21,7 +21,9 @@ class ParticularsForm(Form):
     beneficiaries = StringField(_l("受益人群"), [at_most(80)])
     schedule = StringField(_l("实施时间"), [at_most(80)])
     breakdown = StringField(
-        _l("经费明细"), [at_most(120)], description=_l("品名、数量和单价，如“长椅4张，每张1,900元”。")
+        _l("经费明细"),
+        [at_most(120)],
+        description=_l("品名、数量和单价，如“长椅4张，每张1,900元”。价格有变的请修改。"),
     )
     delivered_on = DateField(_l("实际完成或举办的日期"), [Optional()])
     attendance = IntegerField(_l("参加人数"), [Optional(), NumberRange(1, 100_000)])
