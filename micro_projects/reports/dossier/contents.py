@@ -186,7 +186,7 @@ class _Shelf:
         if photos:
             yield Item("photos", _("照片%(n)d张", n=len(photos)), photos=photos)
         if self._site_photos and not self._with_scans:
-            yield Item("photos", _(ENCLOSURES["acceptance"]), note=_("原件不公开。"))
+            yield Item("photos", _("现场照片"), note=_("原件不公开。"))
 
 
 def describe_attachments(project: Project, attachments: Sequence[File]) -> dict[int, str]:
