@@ -18,6 +18,8 @@ from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.project import award_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.kernel.money import ZERO, Money
+from micro_projects.supervision.oversight import queries as oversight_queries
+from micro_projects.supervision.oversight.panel.rules import MIN_SEATS
 from micro_projects.web.formatting import ZONE
 
 FIRMS = {
@@ -106,7 +108,11 @@ def register(stage: Stage) -> None:
 
 
 def draw_supervisors(stage: Stage, works: Sequence[Work]) -> None:
-    """Demo step: have residents volunteer and draw each project's supervisors (X2)."""
+    """Demo step: have residents volunteer, and form the batch's panel or draw each project's supervisors (X2)."""
+    if form_panel(stage, works[0].code):
+        for work in works:
+            work.supervisors = supervisors(stage, work.code)
+        return
     for n, work in enumerate(works):
         for k in range(4):
             login = VOLUNTEERS[(n + 2 * k) % len(VOLUNTEERS)]
@@ -123,6 +129,19 @@ def draw_supervisors(stage: Stage, works: Sequence[Work]) -> None:
         work.supervisors = supervisors(stage, work.code)
         stage.by(work.supervisors[0]).submit(f"/projects/{work.code}/supervise/guide", "/guide")
         stage.step("X2", f"公开抽签产生监督员 {len(work.supervisors)} 人", draw_url)
+
+
+def form_panel(stage: Stage, code: str) -> bool:
+    """Demo step: have residents volunteer for a panel that is not yet formed. Return whether the batch has one."""
+    with stage.app.app_context():
+        panel = oversight_queries.supervision(project_queries.project(code).id).panel
+        call_until = panel.call_until if panel and not panel.formed_at else None
+    if call_until:
+        for login in VOLUNTEERS[:MIN_SEATS]:
+            stage.by(login).submit(f"/projects/{code}/supervise", "/supervise", declared="y")
+        stage.go(call_until + timedelta(hours=10))
+        stage.step("X2", "居民报名组成监督小组，轮流监督各个项目", f"/projects/{code}/oversight")
+    return panel is not None
 
 
 def prepare_draw(stage: Stage, code: str, due: datetime) -> str:

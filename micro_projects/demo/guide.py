@@ -37,6 +37,7 @@ from micro_projects.demo.stories import (
 from micro_projects.demo.stories import (
     resident as resident_story,
 )
+from micro_projects.demo.stories import worker as worker_story
 from micro_projects.demo.stories.example import EXAMPLES
 from micro_projects.demo.stories.step import Step
 from micro_projects.extensions import db
@@ -73,12 +74,12 @@ _STORY = "demo_story"
 """The session key of the role that the visitor chose in the bar. Who signs in with a password is not guided."""
 _ROLES = {
     "resident": (N_("我是居民"), N_("为身边的小事提个建议，听听邻居的意见，见证提案落地。")),
+    "worker": (N_("我是工作人员"), N_("打印填好的表单，签字后拍照上传，得到整本项目档案。")),
     "moderator": (N_("我是召集人"), N_("主持会议、签署纪要，并查看会议决定的公示。")),
     "auditor": (N_("我是审计员"), N_("根据疑点核查证据，提出问题并查看答复。")),
-    "officer": (N_("我是专员"), N_("从待办入手，体验提案初审、立项审定和项目验收。")),
 }
 """Each role's button, and what there is to do."""
-_STAFF_LOGINS = {"moderator": casting.MEILIN.login("moderator"), "auditor": "auditor", "officer": "officer"}
+_STAFF_LOGINS = {"moderator": casting.MEILIN.login("moderator"), "auditor": "auditor"}
 _PROPOSAL_PAGES = ("proposals.proposal", "proposals.receipt")
 
 NOT_HERE = Refusal("not_in_demo", N_("演示系统中没有该社区。"), N_("请在页面上方的演示栏中选择社区。"), 404)
@@ -140,7 +141,9 @@ def _find_role() -> str:
         return ""
     if actor.rolls and actor.roles <= {"resident", "supervisor"}:
         return "resident"
-    return next((role for role in _STAFF_LOGINS if role in actor.roles), "")
+    if session.get(_STORY) == "worker":  # it is also played as the colleague who confirms
+        return "worker"
+    return next((role for role in _ROLES if role != "resident" and role in actor.roles), "")
 
 
 def _find_step() -> Step | None:
@@ -169,12 +172,12 @@ def _find_step() -> Step | None:
 
 
 def _describe_staff_step(role: str) -> Step:
-    """Return where a staff role's story stands. The officer has tasks instead of a story."""
+    """Return where a staff role's story stands."""
     if role == "moderator":
         return moderator_story.describe_step(now())
     if role == "auditor":
         return auditor_story.describe_step(request.endpoint or "")
-    return Step(1, 0, _ROLES[role][1], url_for("front.desk"), N_("查看您的待办"))
+    return worker_story.describe_step(_get_person_id())
 
 
 def _find_own_proposal(code: str) -> Proposal | None:
@@ -231,11 +234,12 @@ def guide() -> ResponseReturnValue:
 def enter_as() -> ResponseReturnValue:
     """Sign in in one of the bar's roles, and redirect to where its story stands."""
     casts = _list_casts()
-    role = request.form.get("demo_role", "")
+    role = request.values.get("demo_role", "")
     require(casts and role in _ROLES, NOT_HERE)
     if role == "resident":
         return _enter_as_resident(casts)
-    response = make_response(_sign_in(_STAFF_LOGINS[role], _describe_staff_step(role).url, role))
+    login = _STAFF_LOGINS.get(role) or worker_story.choose_login()
+    response = make_response(_sign_in(login, _describe_staff_step(role).url, role))
     response.delete_cookie(current_community.COOKIE)  # the last story may have been set elsewhere
     return response
 
@@ -346,7 +350,7 @@ def go_on(place: str) -> ResponseReturnValue:
     return redirect(url_for("demo.guide", skipped=place, proposal=followed), 303)
 
 
-@bp.post("/demo/simulate/<any(meeting, signatures, answers):work>")
+@bp.post("/demo/simulate/<any(meeting, signatures, answers, sheet):work>")
 @allow("front.read")
 def simulate(work: str) -> ResponseReturnValue:
     """Have simulated colleagues do their part of a staff story, and redirect to their progress."""
@@ -357,6 +361,7 @@ def simulate(work: str) -> ResponseReturnValue:
         "meeting": (casting.MEILIN, skip_to_meeting),
         "signatures": (casting.MEILIN, colleagues.sign_minutes),
         "answers": (casting.LIANHUA, colleagues.answer_finding),
+        "sheet": (casting.LIANHUA, colleagues.upload_account),
     }[work]
     moving.start_simulation(current_app.app_context().app, _get_cast(cast.code).code, run)
     return redirect(url_for("demo.guide", resume=1), 303)

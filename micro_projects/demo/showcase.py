@@ -15,6 +15,7 @@ from micro_projects.demo import (
     meeting,
     neighbours,
     notice_stops,
+    paperwork,
     proposing,
     resolving,
     side_by_side,
@@ -56,7 +57,6 @@ def play_district(stage: Stage, present: datetime) -> None:
 
 
 def _deliver_first_batch(stage: Stage, present: datetime) -> None:
-    """Leave one project finished, two half done, a class to sign up for, and the award of a fifth on public notice."""
     batch = district._prepare_year(stage)
     batch.first_days = FIRST_DAYS | {"executing_from": 122}  # the second batch keeps these intervals
     batch.open_cycle()
@@ -64,43 +64,56 @@ def _deliver_first_batch(stage: Stage, present: datetime) -> None:
     _screen_proposals(stage, list(batch.codes))
     _prepare_ballot(batch)
     batch.decide()
+    _deliver(stage, list(batch.codes), present)
 
-    works = [executing.known(stage, code) for code in batch.codes]
+
+def _deliver(stage: Stage, codes: Sequence[str], present: datetime) -> None:
+    """On paper, leave one project settled and one that lacks only its final account.
+
+    On screen, leave one half done, a class to sign up for, and an award on public notice.
+    """
+    works = [executing.known(stage, code) for code in codes]
     handrails, roof, paving, course, kitchen = works
-    for work in works[1:]:
+    on_paper, on_screen = [handrails, roof], [course, kitchen]
+    for work in (paving, *on_screen):
         work.days = executing.LONG_TERM
-    started = [handrails, roof, course, kitchen]
-    opens = executing.collect_bids(stage, started)
+    opens = executing.collect_bids(stage, on_screen, executing.QUOTED[2:])
     executing.draw_supervisors(stage, works)
     stage.go(max(stage.clock.at, opens + timedelta(minutes=5)))
-    for work in started:
+    for work, shares in zip(on_paper, executing.QUOTED, strict=False):
+        paperwork.compare(stage, work, shares)
+    for work in on_screen:
         executing.award(stage, work)
-    proposing.see_through(stage, *(f"{work.code}-E1" for work in started))
-    executing.contract(stage, started)
+    proposing.see_through(stage, *(f"{work.code}-E1" for work in (*on_paper, *on_screen)))
+    for work in on_paper:
+        paperwork.sign_contract(stage, work)
+        watching.post_photo(stage, work, "before")
+    executing.contract(stage, on_screen)
     banking.send_order(stage)
     _schedule_classes(stage, course, present)
-    stage.to_hour(9, days=7)
+    stage.to_hour(9, days=4)
+    for work in (*on_paper, kitchen):
+        watching.visit(stage, work)
+        watching.post_photo(stage, work)
+    executing.milestone(stage, kitchen, 1)
+    executing.pay(stage, [(kitchen, "milestone:1", kitchen.parts[0])])
+    banking.send_order(stage)
     opens = executing.collect_bids(stage, [paving])
-    _reach_first_milestone(stage, [handrails, kitchen])
-    executing.milestone(stage, handrails, 2)
-    executing.accept(stage, [handrails], rectified=None)
-    watching.report(stage, [handrails])
-    executing.settle(stage, [handrails])
-    _reach_first_milestone(stage, [roof])
+    stage.to_hour(9, days=3)
+    for work in on_paper:
+        watching.post_photo(stage, work, "after")
+        paperwork.file_form(
+            stage, work, "acceptance", text="按合同完成，做得结实。", maintainer="莲花物业服务中心"
+        )
+    proposing.see_through(stage, *(f"{work.code}-E3" for work in on_paper))
+    for work in on_paper:
+        paperwork.pay(stage, work)
+    watching.report(stage, on_paper)
+    paperwork.file_form(stage, handrails, "account")
     stage.go(max(stage.clock.at, opens + timedelta(minutes=5)))
     _wait_for_last_working_day(stage, present)
     executing.award(stage, paving)
     notice_stops.post(stage, f"{paving.code}-E1")
-
-
-def _reach_first_milestone(stage: Stage, works: Sequence[executing.Work]) -> None:
-    """Have each site visited, and its first milestone verified and paid."""
-    for work in works:
-        watching.visit(stage, work)
-        watching.post_photo(stage, work)
-        executing.milestone(stage, work, 1)
-    executing.pay(stage, [(work, "milestone:1", work.parts[0]) for work in works])
-    banking.send_order(stage)
 
 
 def _schedule_classes(stage: Stage, course: executing.Work, present: datetime) -> None:

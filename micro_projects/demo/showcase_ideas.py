@@ -66,6 +66,8 @@ IN_DELIVERY = (
         counted=("厨房设备", "台", 6),
     ),
 )
+AWAITING_ACCOUNT = IN_DELIVERY[1]
+"""Its final account is left to the worker's story."""
 ON_BALLOT = (
     Idea(
         "篮球场加装照明灯",

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from datetime import date, timedelta
+from datetime import date
 
 from micro_projects.community.people import queries as people_queries
 from micro_projects.demo import executing
@@ -15,8 +15,6 @@ from micro_projects.execution.invoices.queries import find_paying_bodies
 from micro_projects.execution.papers.facts import load_standing
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.supervision.oversight import queries as oversight_queries
-from micro_projects.supervision.oversight.panel.rules import MIN_SEATS
 from micro_projects.web.formatting import ZONE
 
 EXPENSES = (("街坊茶点铺", "茶叶、点心和水果", 62), ("青禾文体用品店", "桌布和音响租用", 35))
@@ -46,7 +44,7 @@ def settle(stage: Stage, code: str) -> executing.Work:
         "reimbursement": {"party": worker},
         "account": {"amount": Money.sum(amount for _seller, _title, amount in expenses).plain()},
     }
-    _record(stage, work, day, papers, {"reimbursement": _build_invoices(stage, code, day, expenses)})
+    _record(stage, work, day, papers, {"reimbursement": build_invoices(stage, code, day, expenses)})
     return work
 
 
@@ -75,7 +73,7 @@ def finish(stage: Stage, work: executing.Work) -> None:
         papers["payment"] = {"party": seller, "amount": owed.plain()}
         if seller != _HANDYMAN:
             bought = "所需物料" if work.kind == "service" else work.title
-            invoices["payment"] = _build_invoices(stage, work.code, today, [(seller, bought, owed)])
+            invoices["payment"] = build_invoices(stage, work.code, today, [(seller, bought, owed)])
     _record(stage, work, today, papers, invoices)
 
 
@@ -111,7 +109,7 @@ def _get_person_id(stage: Stage, login: str) -> int:
         return account.person_id
 
 
-def _build_invoices(
+def build_invoices(
     stage: Stage, code: str, day: date, expenses: Sequence[tuple[str, str, Money]]
 ) -> list[bytes]:
     with stage.app.app_context():
@@ -128,39 +126,6 @@ def _build_invoices(
 
 def _find_supervisors(stage: Stage, code: str) -> date:
     """Have residents volunteer unless the batch has its panel, then advance to the day of the work and return it."""
-    with stage.app.app_context():
-        panel = oversight_queries.supervision(project_queries.project(code).id).panel
-        call_until = panel.call_until if panel and not panel.formed_at else None
-    if panel is None:
-        return _draw_supervisors(stage, code)
-    if call_until:
-        for login in executing.VOLUNTEERS[:MIN_SEATS]:
-            stage.by(login).submit(f"/projects/{code}/supervise", "/supervise", declared="y")
-        stage.go(call_until + timedelta(hours=10))
-        stage.step("X2", "居民报名组成监督小组，轮流监督各个项目", f"/projects/{code}/oversight")
+    executing.form_panel(stage, code)
     stage.to_hour(16, days=1)
     return stage.clock.at.astimezone(ZONE).date()
-
-
-def _draw_supervisors(stage: Stage, code: str) -> date:
-    """Draw the supervisors from four volunteers, then advance to the announced day and return it."""
-    for login in executing.VOLUNTEERS[:4]:
-        stage.by(login).submit(f"/projects/{code}/supervise", "/supervise", declared="y")
-    with stage.app.app_context():
-        closes = oversight_queries.supervision(project_queries.project(code).id).consent_until
-    stage.go(closes + timedelta(hours=10))
-    due = (stage.clock.at + timedelta(days=1)).astimezone(ZONE)
-    day = due.date() + timedelta(days=1)
-    draw_page = stage.by("worker1").submit(
-        f"/projects/{code}/supervise/lot",
-        "/lot",
-        number_source=f"福利彩票 3D {due:%Y%m%d} 期开奖号码",
-        number_due_at=f"{due:%Y-%m-%dT%H:%M}",
-        planned_on=day.isoformat(),
-    )
-    stage.go(due + timedelta(hours=1))
-    for login in ("worker1", "affairs"):
-        stage.by(login).submit(draw_page.path, "/number", number="407")
-    stage.step("X2", "公开抽签产生监督员，预告活动日期", draw_page)
-    stage.to_hour(16, days=1)
-    return day

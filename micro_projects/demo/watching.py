@@ -9,6 +9,12 @@ from micro_projects.demo.pictures import illustrate
 from micro_projects.demo.stage import Stage
 from micro_projects.web.formatting import ZONE
 
+_POSTS = {
+    "before": ("before", "开工前的样子，这两天就进场。"),
+    "work": ("progress", "按计划进行，欢迎邻居们来看看。"),
+    "after": ("after", "完工了，现场已经清理干净。"),
+}
+
 
 def visit(stage: Stage, work: Work) -> None:
     """Demo step: record an unannounced site visit by a supervisor."""
@@ -20,12 +26,12 @@ def visit(stage: Stage, work: Work) -> None:
     stage.step("X5", "监督员到现场巡查", page)
 
 
-def post_photo(stage: Stage, work: Work) -> None:
-    """Demo step: a worker posts a photo of the work in progress."""
+def post_photo(stage: Stage, work: Work, moment: str = "work") -> None:
+    """Demo step: a worker posts a photo from ``before``, during the ``work`` or ``after`` it."""
+    shows, text = _POSTS[moment]
+    photo = {"photo": ("today.jpg", work.illustrate(moment), "image/jpeg")}
     page = stage.by("worker1").submit(
-        f"/projects/{work.code}/photos/new",
-        files={"photo": ("today.jpg", work.illustrate("work"), "image/jpeg")},
-        text="按计划进行，欢迎邻居们来看看。",
+        f"/projects/{work.code}/photos/new", files=photo, shows=shows, text=text
     )
     stage.step("X5", "社区发布现场照片", page)
 

@@ -48,7 +48,7 @@ MONEY = {"pool": "350000", "cap_works": "300000", "carry_over": "20"}
 _STANDARD_RULES = {"procedure": "standard"}
 SIMPLIFIED_RULES = {"procedure": "simplified"}
 _EARLIER_RULES = ("supervisor_panel", "evaluation_by_roll", "by_kind")
-"""What the script of the standard procedure lacks: it draws each project's supervisors, and treats all as works."""
+"""Left out when tests play the year, so that they cover older batches: a draw for each project, and all as works."""
 _VOTES = ((16, 0, 0), (12, 3, 1), (14, 0, 2), (13, 3, 0), (15, 1, 0), (12, 2, 2))
 
 FIT = "要件齐全，不在负面清单内。"
@@ -126,7 +126,7 @@ class Year:
             **days,
         )
         page = stage.by("moderator").send(plan, confirm="1")
-        if self.rules is _STANDARD_RULES:
+        if self.rules is _STANDARD_RULES and not self._is_demo:
             batches.store_plan_without(stage, self.place, _EARLIER_RULES)
         stage.step("C1", "年度方案提交议事会", page)
 

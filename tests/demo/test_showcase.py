@@ -71,7 +71,7 @@ def test_demo_enters_each_role_in_one_click_and_translates_ballot(app):
         visitor = Visitor(client, "")
         for role, ending in (
             ("auditor", "/audit"),
-            ("officer", "/desk"),
+            ("worker", "/forms/account"),
             ("moderator", "/chair"),
             ("resident", "/vote"),
         ):

@@ -14,7 +14,7 @@ from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.actions import hash_password
 from micro_projects.community.places import queries as place_queries
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
-from micro_projects.demo import filling, meeting, moving, positions
+from micro_projects.demo import filling, meeting, moving, positions, snapshot
 from micro_projects.demo.browsing import browser
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.visitor import Page, Visitor
@@ -236,7 +236,8 @@ def test_the_resident_story_takes_few_statements_and_leaves_no_lead_or_overdue_s
     assert home.count("中秋邻里聚会") == 1
     assert "青禾百货商店" in home
     assert visitor.get("/c/FT-LH/projects").html.count('class="map-dot"') == 11
-    visitor.submit("/", "/demo/enter", demo_role="officer")
+    visitor.client.cookies.clear()
+    Visitor(visitor.client, "officer").sign_in(snapshot.PASSWORD)
     assert "审定提案" in visitor.get("/desk").text
     assert not re.search("停滞|已超过原定期限", visitor.get("/board/FT-LH").text)
     assert list_leads() == leads

@@ -11,6 +11,8 @@ from playwright.sync_api import Page, expect
 
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.ops import doctor
+from micro_projects.reports.dossier.gaps import list_gaps
+from micro_projects.reports.dossier.records import load_records
 from micro_projects.supervision.evaluations import queries as evaluation_queries
 from micro_projects.web.preview import SEEN
 from support.overdue import list_overdue_steps
@@ -118,6 +120,34 @@ def play_resident(visitor: Newcomer) -> str:
     return own_url.rpartition("/")[2]
 
 
+def play_worker(visitor: Newcomer) -> None:
+    """Print the final account, enter its signed sheet, confirm it as a colleague and open the dossier."""
+    page = visitor.page
+    visitor.enter("worker")
+    visitor.expect_step(1)
+    visitor.press("main [name=button][value=print]:visible")
+    visitor.expect_step(2)
+    assert (
+        page.request.get(visitor.main.locator("a[href*='/file?']").get_attribute("href") or "").body()[:2]
+        == b"PK"
+    )
+    visitor.let_others_act()
+    visitor.expect_step(3)
+    expect(page.locator(".paper-card img")).to_have_count(1)
+    page.fill(".paper-card [name$='-day']", "2026-05-18")
+    page.locator(".paper-card [name$='-signers']").first.check()
+    visitor.press("main [name=button][value=enter]")
+    visitor.expect_step(4)
+    visitor.press(".demo-next")
+    visitor.expect_step(5)
+    visitor.submit("[action$='/confirm']")
+    visitor.expect_step(6)
+    visitor.press(".demo-next")
+    visitor.expect_step(7)
+    link = visitor.strip.locator("a[href*='dossier.pdf']").get_attribute("href")
+    assert page.request.get(link or "").body().startswith(b"%PDF")
+
+
 def play_moderator(visitor: Newcomer) -> None:
     """From an open meeting, decide four proposals and see their notice."""
     page = visitor.page
@@ -161,6 +191,18 @@ def play_auditor(visitor: Newcomer) -> None:
     expect(visitor.main).to_contain_text(re.compile("1 finding raised|已登记1个问题"))
 
 
+def test_a_worker_takes_a_form_to_a_complete_dossier(
+    app: Flask, page: Page, finish_skip: Callable[[], None]
+) -> None:
+    visitor = Newcomer(page, finish_skip, "zh")
+    play_worker(visitor)
+    assert visitor.faults == set()
+    with app.test_request_context():
+        settled = project_queries.project("FT-LH-2026-001")
+        assert list_gaps(load_records(settled)) == []
+        assert project_queries.project("FT-LH-2026-002").state == "settled"
+
+
 def test_a_moderator_chairs_a_meeting_and_sees_its_notice(
     page: Page, finish_skip: Callable[[], None]
 ) -> None:
@@ -185,6 +227,7 @@ def test_a_resident_sees_a_party_held_and_the_other_stories_still_work_in_englis
     visitor.let_others_act()
     play_moderator(visitor)
     play_auditor(visitor)
+    play_worker(visitor)
 
     with app.app_context():
         project = project_queries.project(code)

@@ -15,7 +15,7 @@ from micro_projects.community.next_steps.collector import list_record_steps
 from micro_projects.demo import executing, small_purchase, watching
 from micro_projects.demo.executing import Work
 from micro_projects.demo.skipping.tasks import LAST_DAYS, Community, Task
-from micro_projects.demo.stories import auditor
+from micro_projects.demo.stories import auditor, worker
 from micro_projects.disclosure.corrections.queries import list_pending
 from micro_projects.execution.activities.queries import list_scheduled
 from micro_projects.execution.milestones.models import Milestone
@@ -171,6 +171,8 @@ def plan_papers(community: Community) -> Iterator[Task]:
     """Confirm the papers that a visitor entered, and then record those that each project on paper lacks."""
     waiting = {paper.project_id for paper in paper_queries.list_papers(paper_queries.WAITING)}
     for project in community.list_rows(Project, Project.state.in_(STAGES[:-1]) | Project.id.in_(waiting)):
+        if community.is_aside(project) and project is worker.find_project():
+            continue  # left to the worker's story
         if project.id in waiting:
             yield Task(project.code, partial(small_purchase.confirm, community.stage, project.code))
         elif _takes_papers(project) and not parties.holds(project):
@@ -318,9 +320,9 @@ def plan_ratings(community: Community) -> Iterator[Task]:
         entries = list(zip(range(answered, RATINGS), slips, strict=False))
         for number, slip in entries:
             solved, satisfaction = ("yes", "5") if number else ("no", "3")
-            worker = f"worker{2 + number % 2}"  # all from one hand within the hour raises a lead
+            login = f"worker{2 + number % 2}"  # all from one hand within the hour raises a lead
             yield community.plan_form(
-                project.code, worker, url, "/enter", who=slip, solved=solved, satisfaction=satisfaction
+                project.code, login, url, "/enter", who=slip, solved=solved, satisfaction=satisfaction
             )
         if entries or db.session.execute(evaluation_queries.select_unconfirmed([evaluation.id])).first():
             yield community.plan_form(

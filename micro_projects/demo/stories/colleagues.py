@@ -6,12 +6,12 @@ from datetime import timedelta
 
 from micro_projects.community.next_steps.collector import list_record_steps
 from micro_projects.community.people.models import Account
-from micro_projects.demo import phases
+from micro_projects.demo import paperwork, phases
 from micro_projects.demo.simulation.answers import Answers
 from micro_projects.demo.simulation.pages import DeadEndError
 from micro_projects.demo.simulation.player import Player
 from micro_projects.demo.stage import Stage
-from micro_projects.demo.stories import auditor, moderator
+from micro_projects.demo.stories import auditor, moderator, worker
 from micro_projects.demo.visitor import Stuck
 from micro_projects.extensions import db
 
@@ -45,6 +45,15 @@ def answer_finding(stage: Stage) -> None:
         if not people:
             raise Stuck("")
         _submit_form(stage, min(people), url, "/answer", {"text": text})
+
+
+def upload_account(stage: Stage) -> None:
+    """Sign the final account that the visitor printed, and upload its photograph."""
+    with stage.app.app_context():
+        project = worker.find_project()
+        code = project.code if project and worker.is_out_for_signing(worker.find_account(project)) else ""
+    if code:
+        paperwork.upload_sheet(stage, code, "account")
 
 
 def _submit_form(stage: Stage, person_id: int, url: str, action: str, answers: Answers) -> None:
