@@ -11,6 +11,7 @@ from typing import Any
 from PIL import Image
 
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.encrypted_field_queries import secrets
 from micro_projects.demo import casting
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.printing import contents, placeholders, queries
@@ -46,7 +47,7 @@ def photograph(
     accounts = {role: people_queries.account(cast.login(login)) for role, login in _SIGNERS.items()}
     ids = {role: account.person_id for role, account in accounts.items() if account}
     ids |= dict.fromkeys(("居民监督员", "验收人员"), min(parties.supervisors(project), default=ids["证明人"]))
-    names = people_queries.secrets(list(ids.values()), "name")
+    names = secrets(list(ids.values()), "name")
     signers: dict[int, str] = {}
 
     def write(text: str) -> str:

@@ -175,7 +175,7 @@ def _open_next_batch(stage: Stage, cut_off: datetime) -> Year:
     stage.step("C1", "沿用规则开启下一批", page)
     batch.base = page.path
     batch.code = f"{batch.place}-{page.path.rpartition('/')[2]}"
-    proposing.see_through(stage, f"{batch.code}-C1")
+    notice_stops.post(stage, f"{batch.code}-C1")
     return batch
 
 
