@@ -44,7 +44,7 @@ _WIDE_RUN = re.compile(rf"{_SIGN}{{{LONGEST_WORD // 2}}}(?={_SIGN})")
 _BREAK = "\u200b"
 _CODE_POINT_LIMIT = 0x30000
 """Number of code points checked: no packaged font goes beyond the first three planes."""
-_PAGES = re.compile(rb"/Type/Pages/Count (\d+)")
+_PAGES = re.compile(rb"/Type\s*/Pages\s*/Count (\d+)")  # the demo's stored PDFs have the spaces
 _LINE_ENDS = re.compile("\r\n|[\r\u2028\u2029]")
 _MIXED_FRACTION = re.compile(
     r"(?<=[\d\u2150-\u215e])(?=[\u2150-\u215f\u2189])|(?<=[\u2150-\u215e\u2189])(?=\d)"
