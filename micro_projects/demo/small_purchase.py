@@ -39,6 +39,7 @@ def settle(stage: Stage, code: str) -> executing.Work:
     with stage.app.app_context():
         worker = people_queries.names([worker_id])[worker_id]
     papers: Papers = {
+        "application": {},
         "delivery": {"text": "在党群服务中心办了一场，志愿者接送行动不便的老人。"},
         "acceptance": {"is_passed": "yes"},
         "reimbursement": {"party": worker},

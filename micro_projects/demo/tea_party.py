@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-from micro_projects.demo import banking, batches, evaluating, small_purchase
+from micro_projects.demo import banking, batches, evaluating, proposing, small_purchase
 from micro_projects.demo.small_batch import SmallBatch
 from micro_projects.demo.small_ideas import SMALL_IDEAS
 from micro_projects.demo.stage import Stage
@@ -27,6 +27,7 @@ def play(stage: Stage) -> None:
     batch.decide()
     (code,) = batch.proposals
     work = small_purchase.settle(stage, code)
+    proposing.see_through(stage, f"{code}-E3")
     banking.open_paying_account(stage)
     banking.bring_statement(stage)
     evaluating.evaluate(stage, [work], {code: LESSON}, caller="worker2")  # worker1 ran it and is recused
