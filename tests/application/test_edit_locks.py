@@ -36,6 +36,7 @@ EXEMPT = {
         neighbourhood.change_category projects.decline_reversal projects.say_its_side proposals.screen voting.explain
     """,
     "It edits several records at once, and checks the version of each.": "projects.papers projects.show_pile",
+    "It checks the version of its draft, as the papers page does.": "projects.prepare_form",
     "It changes only what the user has just entered or asked for, and sends no old values back.": """
         people.account people.mend_resident people.show_leave people.sign_in_post
         projects.take_attendance viewpoints.mark council.ask_secret voting.sheet voting.take
