@@ -78,7 +78,6 @@ def withdraw(
 
 
 def return_papers(by: Actor, project: Project, papers: Sequence[Paper], reason: str, now: datetime) -> None:
-    """Turn waiting papers into drafts again, and tell whoever entered them why."""
     permit(by, "project.confirm_papers", project.place_id, project.path)
     require_waiting(project, papers)
     require(reason.strip(), REASON_NEEDED)
@@ -90,7 +89,6 @@ def return_papers(by: Actor, project: Project, papers: Sequence[Paper], reason: 
 
 
 def delete_draft(by: Actor, project: Project, paper: Paper, now: datetime) -> None:
-    """Delete an unconfirmed paper."""
     permit(by, "project.enter_papers", project.place_id, project.path)
     require(paper.project_id == project.id, refusals.NO_PAPER)
     require(paper.confirmed_at is None, refusals.CONFIRMED)

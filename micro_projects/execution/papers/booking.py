@@ -100,7 +100,6 @@ def rebalance(by: Actor, owner_id: int, now: datetime) -> None:
 
 
 def _undo_matches(by: Actor, withdrawn_ids: Sequence[int], now: datetime) -> None:
-    """Free the bank lines that were matched to withdrawn papers."""
     postings = select(Posting.id).where(Posting.act == "paper", Posting.voucher_id.in_(withdrawn_ids))
     matches = update(BankMatch).where(BankMatch.posting_id.in_(postings), BankMatch.undone_at.is_(None))
     db.session.execute(matches.values(undone_at=now, undone_by=by.id, undone_reason=_WITHDRAWN))

@@ -38,10 +38,7 @@ _KEY = re.compile(rf"({'|'.join(rules.KINDS)})([1-9][0-9]?)-")
 
 
 class Entry:
-    """The papers being typed: an empty one of each kind, or else copies of `sources`.
-
-    A `prefix` keeps its fields apart from another project's in the same form.
-    """
+    """Type empty papers or copies of `sources`; `prefix` keeps several projects' fields apart."""
 
     def __init__(
         self, project: Project, sources: Sequence[Paper] = (), *, is_posted: bool = False, prefix: str = ""
@@ -119,7 +116,6 @@ class Entry:
         return part
 
     def keep_for_printing(self, kind: str) -> PaperForm:
-        """Keep only the first paper of this kind, and return it."""
         part = next((part for part in self.parts if part.kind == kind), None) or self.add_empty(kind)
         self.parts[:] = [part]
         part.is_printed, part.scans.flags.required = True, False

@@ -196,7 +196,6 @@ class PaperForm(_Part):
         return bool(is_retyped or has_bad_amount) or any(map(_is_filled, typed))
 
     def has_input(self, names: Sequence[str]) -> bool:
-        """Return whether any of these fields must be shown unfolded."""
         return any(
             self._list_rows() if name == "lines" else self[name].data or self[name].errors for name in names
         )
@@ -325,8 +324,6 @@ def read_values(paper: Paper) -> dict[str, Any]:
 
 
 class ReasonForm(Form):
-    """Why papers are returned or withdrawn. The action requires it where it is needed."""
-
     reason = StringField(_l("理由"), [at_most(200), reject_personal_numbers], default="")
 
 

@@ -19,9 +19,7 @@ _LEDGER = "8 ledger"
 
 
 def check_paper_money() -> Iterator[Finding]:
-    """Yield findings for balances that differ from the facts, and public money that is neither approved nor shown
-    as overspending.
-    """
+    """Report balances at odds with the facts, and public money neither approved nor shown overspent."""
     on_paper = select(Project.id).where(Project.on_paper)
     known, overspent = facts.load_facts(on_paper), funds_queries.sum_overspent(on_paper)
     for project in db.session.scalars(select(Project).where(Project.on_paper)).all():

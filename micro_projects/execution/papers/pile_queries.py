@@ -33,7 +33,6 @@ class PilePage(NamedTuple):
 
 
 def list_pages(place_id: int, *conditions: ColumnElement[bool]) -> list[PilePage]:
-    """Return a community's pages in the order of their upload."""
     query = (
         select(ScannedPage, File, PrintedSheet)
         .join_from(ScannedPage, File, File.id == ScannedPage.file_id)
@@ -51,7 +50,6 @@ def list_open_papers(place_id: int, *conditions: ColumnElement[bool]) -> list[Pa
 
 
 def load_projects(place_id: int) -> dict[int, Project]:
-    """Return a community's projects by id, the newest first."""
     is_local = Project.id.in_(select(SubjectRow.id).filter_by(place_id=place_id, kind="project"))
     return {
         row.id: row for row in db.session.scalars(select(Project).where(is_local).order_by(Project.id.desc()))

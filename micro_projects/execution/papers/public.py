@@ -53,7 +53,6 @@ class Entry:
 
     @property
     def label(self) -> str:
-        """The untranslated name of its kind."""
         return rules.KINDS[self.fact.kind]
 
     @property
@@ -127,7 +126,6 @@ def _build_entry(
 
 
 def list_inspections(project: Project) -> list[Entry]:
-    """Return the inspections and acceptances, passed or not, newest first."""
     if project.state in ("approved", "funded"):
         return []
     known = rules.sort_facts(facts.load_facts([project.id])[project.id])

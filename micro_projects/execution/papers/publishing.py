@@ -125,7 +125,6 @@ def _list_contents(paper: Paper, names: Mapping[int, str]) -> dict[str, object]:
 
 
 def to_log_facts(values: Mapping[str, object]) -> dict[str, Any]:
-    """Return the values as the log stores them, without those that are empty."""
     return {
         key: value.fen
         if isinstance(value, Money)

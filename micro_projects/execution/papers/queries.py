@@ -49,7 +49,6 @@ def sort_papers(papers: Collection[Paper]) -> list[Paper]:
 
 
 def get_by_number(project_id: int, number: int) -> Paper:
-    """Return a confirmed paper that is no withdrawal. Raises `Refused` (404) if there is none."""
     query = select(Paper).filter_by(project_id=project_id, number=number, withdraws_id=None)
     return require_found(db.session.scalar(query), refusals.NO_PAPER)
 
@@ -74,7 +73,6 @@ def list_mirrors(postings: Collection[tuple[str, int]]) -> list[tuple[int, int |
 
 
 def find_replacement(paper_id: int) -> Paper | None:
-    """Return the unconfirmed correction of a paper."""
     return db.session.scalar(select(Paper).filter_by(replaces_id=paper_id, confirmed_at=None))
 
 
@@ -85,7 +83,6 @@ def find_maintainer(project_id: int) -> str:
 
 
 def find_latest_payer(place_id: int) -> str:
-    """Return the paying body of a community's last paper that names one."""
     query = select(Paper.payer).join(SubjectRow, SubjectRow.id == Paper.project_id)
     query = query.where(SubjectRow.place_id == place_id, Paper.payer != "")
     return db.session.scalar(query.order_by(Paper.id.desc()).limit(1)) or ""

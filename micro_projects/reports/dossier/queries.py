@@ -41,12 +41,10 @@ class Photo(NamedTuple):
 
 
 def _list_subject_ids(project: Project) -> list[int]:
-    """Return the ids of the project and, unless it was imported, its proposal."""
     return [key for key in (project.id, project.proposal_id) if key]
 
 
 def _select_notices(project: Project) -> Select[int]:
-    """Return a subquery for the ids of the notices that list the project or its proposal."""
     listed = select(NoticeSubject.notice_id).where(NoticeSubject.subject_id.in_(_list_subject_ids(project)))
     return (
         select(Notice.id).where(Notice.id.in_(listed) | (Notice.owner_code == project.code)).correlate(None)
@@ -186,6 +184,5 @@ def load_vouchers(project: Project) -> dict[int | None, tuple[int, str]]:
 
 
 def find_final_text(project: Project) -> ProposalVersion | None:
-    """Return the last version of the project's proposal, if it has one."""
     query = select(ProposalVersion).where(ProposalVersion.proposal_id.in_(_list_subject_ids(project)))
     return db.session.scalars(query.order_by(ProposalVersion.number.desc()).limit(1)).first()

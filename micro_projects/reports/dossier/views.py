@@ -45,7 +45,6 @@ _PRIVATE = "private, no-store"
 @bp.get("/projects/<code>/dossier")
 @allow("reports.read")
 def show_dossier(code: str) -> str:
-    """Show what a project's dossier holds and lacks, with its downloads."""
     return _render_page(project_queries.project(code))
 
 
@@ -105,7 +104,6 @@ def export_protected_archive(code: str) -> ResponseReturnValue:
     permit(get_actor(), "audit.unmask", project.place_id, project.path)
 
     def unmask_attachments(at: datetime) -> list[File]:
-        """Record the access and return all attachments."""
         return [
             file if file.public else unmask_file(get_actor(), file.token, form.reason.data, at)
             for file in queries.list_attachments(project)

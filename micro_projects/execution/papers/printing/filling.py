@@ -61,7 +61,6 @@ class Template:
     """A file that `cleaning.clean` admitted, or one of ours. It is filled once."""
 
     def __init__(self, body: bytes) -> None:
-        """Open the file. Raises `Refused` if it has no or too many placeholders."""
         from docx import Document
         from docx.parts.hdrftr import FooterPart, HeaderPart
 

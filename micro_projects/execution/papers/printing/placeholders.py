@@ -40,7 +40,6 @@ def fill_example(template: Template) -> bytes:
 
 
 def check(body: bytes) -> None:
-    """Raise `Refused` unless a cleaned file can be filled."""
     from docx.exceptions import PythonDocxError
     from docx.oxml.exceptions import XmlchemyError
 
