@@ -14,13 +14,11 @@ KINDS = (
         "cycle.postponed",
         N_("年度顺延"),
         N_("如实施细则公示占用了提案征集时间，各阶段日期相应顺延并予公开。"),
-        "cycle.postpone",
     ),
     DisclosureKind(
         "cycle.ended",
         N_("年度结束"),
         N_("本批次的提案和项目全部办结后公开。"),
-        "cycle.end",
     ),
 )
 

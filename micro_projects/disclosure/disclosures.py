@@ -16,7 +16,6 @@ KINDS = (
         "notice.C1",
         N_("实施细则公示"),
         N_("批次启动时，公开已锁定的实施细则全文、各阶段最早日期和名册人数。"),
-        "cycle.open",
         days="notice_days.C1",
         facts={"pack": Fact(N_("实施细则"))},
     ),
@@ -24,27 +23,23 @@ KINDS = (
         "notice.posted",
         N_("公示已张贴"),
         N_("社区工作者报告公示已张贴到公告栏时，公开张贴地点。"),
-        "notice.report_posted",
         facts={"photo": Fact(N_("照片校验值")), "sheet": Fact(N_("公示单校验值"))},
     ),
     DisclosureKind(
         "notice.down",
         N_("张贴的公示缺失"),
         N_("社区工作者确认张贴的公示缺失或字迹不清时，公开地点和起算时间。"),
-        "notice.look_down",
         facts={"damage": Fact(N_("问题类型"))},
     ),
     DisclosureKind(
         "notice.letter_box",
         N_("意见箱核对"),
         N_("公示期满并核对意见箱后，公开核对情况。"),
-        "notice.confirm_letter_box",
     ),
     DisclosureKind(
         "notice.unconfirmed",
         N_("意见箱未核对"),
         N_("公示期满后三个工作日内未核对意见箱的，按规则照常进入下一环节，并公开该情况。"),
-        "notice.release",
     ),
     DisclosureKind(
         "notice.released",
@@ -52,7 +47,6 @@ KINDS = (
         N_(
             "公示期满且无未办结异议的，可进入下一环节。届时公开所涉公示和事项，以及应生效时间和实际生效时间。"
         ),
-        "notice.release",
         facts={
             "gate_at": Fact(N_("应生效时间")),
             "letter_box": Fact(N_("意见箱已核对")),
@@ -63,7 +57,6 @@ KINDS = (
         "notice.extended",
         N_("公示期顺延"),
         N_("因系统故障、未按时张贴或工作日调整为假日而顺延公示期时，公开顺延前后的截止时间及原因。"),
-        "notice.extend",
         facts={
             "ended_at": Fact(N_("原截止时间"), "deadline"),
             "extended_for": Fact(N_("期限顺延原因")),
@@ -74,28 +67,24 @@ KINDS = (
         "uptime.outage",
         N_("系统故障"),
         N_("系统无法访问超过五分钟的，恢复后公开故障起止时间。"),
-        "uptime.beat",
         facts={"minutes": Fact(N_("分钟"))},
     ),
     DisclosureKind(
         "objection.received",
         N_("收到异议"),
         N_("收到异议时，公开所涉公示、事项和办理期限，不公开提出人。"),
-        "objection.receive",
         days="acknowledge_days",
     ),
     DisclosureKind(
         "objection.acknowledged",
         N_("受理异议"),
         N_("办理部门受理异议时公开答复期限。"),
-        "objection.acknowledge",
         days="decide_days",
     ),
     DisclosureKind(
         "objection.decided",
         N_("异议答复"),
         N_("答复异议时公开结论、办理部门和答复全文。"),
-        "objection.decide",
         days="decide_days",
         facts={"due_at": Fact(N_("复核申请截止时间")), "level": Fact(N_("已复核次数"))},
     ),
@@ -103,45 +92,38 @@ KINDS = (
         "objection.extended",
         N_("复核期限顺延"),
         N_("因系统故障或放假顺延复核申请期限时，公开新的期限。"),
-        "objection.lapse",
         facts={"due_at": Fact(N_("复核申请截止时间")), "level": Fact(N_("已复核次数"))},
     ),
     DisclosureKind(
         "objection.appealed",
         N_("申请复核"),
         N_("异议提出人对答复不服、申请复核时，公开申请情况。"),
-        "objection.appeal",
         days="appeal_days",
     ),
     DisclosureKind(
         "objection.settled",
         N_("异议办结"),
         N_("异议被认定不成立，提出人接受答复或逾期未申请复核的，予以办结并公开。"),
-        "objection.lapse",
     ),
     DisclosureKind(
         "objection.withdrawn",
         N_("异议撤回"),
         N_("提出人撤回异议时，公开撤回情况。"),
-        "objection.withdraw",
     ),
     DisclosureKind(
         "objection.undecided",
         N_("异议未决"),
         N_("因抽签产生的小组未形成多数意见而重新抽签，或因回避、卸任而更换办理人时，公开有关情况。"),
-        "objection.vote",
     ),
     DisclosureKind(
         "objection.overdue",
         N_("异议逾期"),
         N_("异议未按期受理或答复，转上一级办理时，公开逾期情况。"),
-        "objection.escalate",
     ),
     DisclosureKind(
         "correction",
         N_("更正"),
         N_("更正已公开的记录时，公开更正原因、更正前后的内容、更正人和确认人。"),
-        "correction.request",
         facts={
             "changes": Fact(N_("更正的内容")),
             "clerical": Fact(N_("仅属笔误")),
@@ -159,7 +141,6 @@ KINDS = (
         "departure",
         N_("与计划不符事项"),
         N_("会议或开支与计划不符，但按规则仍可登记的，公开实际情况、原因和说明人。"),
-        "session.confirm_record",
         facts={
             "absent_told": Fact(N_("已事先告知的缺席成员")),
             "announced_at": Fact(N_("原定开会时间")),
@@ -174,20 +155,17 @@ KINDS = (
         "redaction",
         N_("遮盖"),
         N_("遮盖部分公开内容时，公开所涉条目、遮盖范围、依据及作出决定的两个部门，不复述被遮盖的内容。"),
-        "redaction.confirm",
     ),
     DisclosureKind(
         "mask",
         N_("改用占位文字"),
         N_("公开记录引用的内容被隐藏时，公开涉及的记录条数和公示。"),
-        "conduct.hide",
         facts={"masked_notices": Fact(N_("改用占位文字的公示"))},
     ),
     DisclosureKind(
         "mask.copies",
         N_("替代副本"),
         N_("含已隐藏文字的部分改用、更换或停用副本时，公开每份副本的校验值和依据。"),
-        "conduct.hide",
         facts={
             "copy_hash": Fact(N_("副本校验值")),
             "mask_causes": Fact(N_("隐藏或遮盖编号")),
@@ -199,44 +177,37 @@ KINDS = (
         "replacement",
         N_("替代文本"),
         N_("对已隐藏的内容进行遮盖时，删去有关文字，重新公开该部分的其余内容。"),
-        "redaction.confirm",
     ),
     DisclosureKind(
         "redaction.appealed",
         N_("遮盖申诉"),
         N_("有人对遮盖决定提出申诉时，公开申诉情况。"),
-        "redaction.appeal",
     ),
     DisclosureKind(
         "redaction.appeal_overdue",
         N_("遮盖申诉逾期"),
         N_("遮盖申诉逾期未裁决时，公开所涉申诉、期限和裁决方。"),
-        "redaction.escalate",
     ),
     DisclosureKind(
         "redaction.appeal_decided",
         N_("遮盖申诉裁决"),
         N_("对遮盖申诉作出裁决时公开结果。申诉成立的，被遮盖部分恢复公开。"),
-        "redaction.decide_appeal",
     ),
     DisclosureKind(
         "redaction.destroyed",
         N_("遮盖原文销毁"),
         N_("申诉期满后销毁被遮盖部分的原文时，公开销毁情况。"),
-        "redaction.destroy",
     ),
     DisclosureKind(
         "lot.prepared",
         N_("抽签准备"),
         N_("抽签前，公布全部签号和事先约定的公开号码来源。"),
-        "lot.prepare",
         facts={"number_due_at": Fact(N_("号码产生时间")), "population": Fact(N_("签号校验值"))},
     ),
     DisclosureKind(
         "lot.drawn",
         N_("抽签结果"),
         N_("抽签后，公布所用号码、随机种子和抽签顺序，任何人均可验算。"),
-        "lot.enter_number",
         facts={"number": Fact(N_("公开号码")), "population": Fact(N_("签号校验值"))},
     ),
     DisclosureKind(
@@ -245,7 +216,6 @@ KINDS = (
         N_(
             "因密钥丢失或恢复备份而启用新日志时，在首条记录中注明原日志的名称、已签名条数、校验值和暂缺条目。"
         ),
-        "log.succeed",
         facts={
             "held_size": Fact(N_("现有条数")),
             "lost_first": Fact(N_("暂缺条目起始序号")),
@@ -260,19 +230,16 @@ KINDS = (
         "log.key_added",
         N_("启用签名密钥"),
         N_("更换签名密钥时，在旧密钥停用前公开新公钥及其校验值。"),
-        "log.rotate",
     ),
     DisclosureKind(
         "log.key_ended",
         N_("停用签名密钥"),
         N_("新密钥完成签名后，停用旧密钥，并注明用旧密钥签名的最后一条记录。"),
-        "log.rotate",
     ),
     DisclosureKind(
         "log.witness_named",
         N_("指定见证人"),
         N_("指定日志见证人时，公开其名称和用于见证的公钥。"),
-        "log.witness",
         facts={"witness": Fact(N_("见证人"))},
     ),
 )

@@ -32,8 +32,6 @@ class DisclosureKind:
     """Message id of the display name."""
     says: str
     """Message id of a one-sentence description: when it is written and what it contains."""
-    act: str
-    """The procedural action that writes it."""
     days: str = ""
     """Key of its period or time limit in the cycle rules, such as ``notice_days.D1``; empty if it has none."""
     facts: Mapping[str, Fact] = field(default_factory=dict)

@@ -49,12 +49,12 @@ def test_disclosure_kinds_and_schemas_match_one_to_one() -> None:
 
 def test_unknown_or_duplicate_disclosure_kind_raises() -> None:
     kinds = Kinds()
-    kinds.register(DisclosureKind("a.b", "甲", "乙", "x"))
+    kinds.register(DisclosureKind("a.b", "甲", "乙"))
     assert kinds["a.b"].name == "甲"
     with pytest.raises(LookupError):
         kinds["a.c"]
     with pytest.raises(ValueError):
-        kinds.register(DisclosureKind("a.b", "丙", "乙", "x"))
+        kinds.register(DisclosureKind("a.b", "丙", "乙"))
 
 
 def walk_subschemas(node: Any, key: str = "") -> Iterator[tuple[str, dict[str, Any]]]:
@@ -127,7 +127,7 @@ def test_schemas_have_every_declared_fact() -> None:
 
 def test_new_kind_gets_a_schema_from_its_facts() -> None:
     facts = {"hours": Fact("时间", "prose"), "fee": Fact("费用", "money"), "free": Fact("免费", "flag")}
-    kind = DisclosureKind("a.b", "甲", "乙", "x", facts=facts)
+    kind = DisclosureKind("a.b", "甲", "乙", facts=facts)
     english = {"甲": "A", "乙": "B", "时间": "Hours", "费用": "Fee", "免费": "Free"}
     made = disclosures.complete_schema({}, kind, english)
     assert made["properties"]["hours"]["title"] == "时间 / Hours"
@@ -137,7 +137,7 @@ def test_new_kind_gets_a_schema_from_its_facts() -> None:
 
 
 def test_kind_may_relabel_a_shared_fact_but_not_reformat_it() -> None:
-    facts, kind = Facts(), DisclosureKind("a.b", "甲", "乙", "x")
+    facts, kind = Facts(), DisclosureKind("a.b", "甲", "乙")
     facts.register({"paid": Fact("已付", "money")})
     facts.register({"paid": Fact("已拨付")}, kind)
     assert (facts.labels, facts.labels_at) == ({"paid": "已付"}, {"a.b": {"paid": "已拨付"}})

@@ -10,7 +10,6 @@ KINDS = (
         "calendar.version",
         N_("工作日历"),
         N_("启用新版工作日历时，公开各年度的依据、是否暂定、放假日期和周末上班日期，可据此重新推算公示期。"),
-        "places.import_calendar",
         facts={
             "names": Fact(N_("节假日名称")),
             "provisional": Fact(N_("暂定年份")),

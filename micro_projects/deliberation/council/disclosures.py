@@ -13,13 +13,11 @@ KINDS = (
         "deliberation.session_required",
         N_("改为开会商议"),
         N_("召集人或三分之一的成员要求开会商议小额提案时公开。"),
-        "deliberation.request_session",
     ),
     DisclosureKind(
         "session.called",
         N_("会议通知"),
         N_("召集会议时公开时间、地点、议题和材料校验值。"),
-        "session.convene",
         days="convene_days",
         facts={"left_out": Fact(N_("本次未列入的事项"))},
     ),
@@ -27,13 +25,11 @@ KINDS = (
         "session.disputed",
         N_("有成员提出记录不实"),
         N_("成员反映纸面记录不实时公开，不含成员姓名。"),
-        "session.dispute_record",
     ),
     DisclosureKind(
         "session.dispute_decided",
         N_("纸面记录核查结果"),
         N_("纸面记录核查完毕后，公开核查结果和核查人。"),
-        "session.decide_dispute",
         facts={
             "dispute_outcome": Fact(N_("核查结果")),
             "agreed_by": Fact(N_("共同核查人")),
@@ -44,32 +40,27 @@ KINDS = (
         "session.supplemented",
         N_("会议补充议题"),
         N_("会议通知后补充议题时公开，仅列出新增议题。"),
-        "session.supplement",
         days="convene_days",
     ),
     DisclosureKind(
         "session.cancelled",
         N_("会议取消"),
         N_("会议取消时公开理由。"),
-        "session.cancel",
     ),
     DisclosureKind(
         "session.adjourned",
         N_("会议休会"),
         N_("会议因到会人数不足休会，或超过一天仍未结束而自动休会时公开。"),
-        "session.adjourn",
     ),
     DisclosureKind(
         "session.unrecorded",
         N_("无会议记录"),
         N_("会议未在系统中召开，且期限内无经确认的纸面记录时公开。"),
-        "session.adjourn",
     ),
     DisclosureKind(
         "session.minutes",
         N_("会议纪要"),
         N_("会议纪要生效时公开全文、每项表决的票数和更正意见。"),
-        "minutes.stood",
         days="minutes_days",
         facts={
             "choice": Fact(N_("表决结论")),
@@ -87,31 +78,26 @@ KINDS = (
         "session.required",
         N_("联名要求开会"),
         N_("五分之一以上成员或规定人数的居民联名要求开会时公开。"),
-        "requirement.sign",
     ),
     DisclosureKind(
         "session.requirement_overdue",
         N_("会议到期未登记召集"),
         N_("联名要求的会议未按期召集时公开。"),
-        "requirement.overdue",
     ),
     DisclosureKind(
         "motion.to_residents",
         N_("直接进入商议公开"),
         N_("因回避后可表决成员不足5人，提案直接进入商议结果公示时公开。"),
-        "motion.call",
     ),
     DisclosureKind(
         "motion.to_office",
         N_("交街道决定"),
         N_("因回避后可表决成员不足5人，动议交街道决定时公开。"),
-        "motion.call",
     ),
     DisclosureKind(
         "motion.decided_in_office",
         N_("街道代为决定"),
         N_("街道对移交的动议作出决定时公开理由。"),
-        "motion.decide_in_office",
     ),
 )
 

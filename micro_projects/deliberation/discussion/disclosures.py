@@ -14,7 +14,6 @@ KINDS = (
         "notice.D2",
         N_("商议公开"),
         N_("商议结束后，公开交付表决提案的文本、价格、专业意见、居民意见，以及商议小结或议事会表决情况。"),
-        "minutes.stood",
         days="notice_days.D2",
         facts={
             "arguments": Fact(N_("意见统计")),
@@ -40,21 +39,18 @@ KINDS = (
         "proposal.opinion",
         N_("专业意见"),
         N_("出具合法性、可行性、价格意见，或议事会委托报价时公开。"),
-        "deliberation.opinion",
         days="opinion_days",
     ),
     DisclosureKind(
         "deliberation.agenda_opinion",
         N_("议题意见"),
         N_("社区党委、居委会对议题提出意见或逾期未提出时公开。"),
-        "deliberation.agenda_opinion",
         facts={"silent": Fact(N_("未提出意见"))},
     ),
     DisclosureKind(
         "question.overdue",
         N_("提问到期未登记答复"),
         N_("居民提问逾期未答复时，公开责任方和答复期限，每个提问仅公开一次。"),
-        "deliberation.note_unanswered",
         days="answer_days",
         facts={"asked_at": Fact(N_("提问时间")), "question": Fact(N_("提问编号"))},
     ),
@@ -62,7 +58,6 @@ KINDS = (
         "visit.reported",
         N_("现场踏勘"),
         N_("提案现场踏勘后公开参加人员、现场情况和照片的校验值。"),
-        "deliberation.report_visit",
         facts={
             "led_by": Fact(N_("带队人")),
             "seen_there": Fact(N_("现场情况")),

@@ -11,7 +11,6 @@ KINDS = (
         "forum.called",
         N_("协商会通知"),
         N_("发布协商会通知时，公开议题、时间、地点、反馈责任方、参加人及其产生方式。"),
-        "forum.call",
         days="convene_days",
         facts={
             "chosen_by": Fact(N_("参加人产生方式")),
@@ -25,7 +24,6 @@ KINDS = (
         "forum.population",
         N_("协商会抽签名单"),
         N_("抽签前公开全部签号、合并后的分组和各组名额，不含姓名。"),
-        "forum.prepare_draw",
         facts={
             "age": Fact(N_("年龄段")),
             "cells": Fact(N_("抽样分组")),
@@ -37,22 +35,19 @@ KINDS = (
         "forum.drawn",
         N_("协商会抽签结果"),
         N_("抽签后公开中签签号和名额缺口。"),
-        "lot.enter_number",
         facts={"unmet": Fact(N_("未达到的名额要求"))},
     ),
     DisclosureKind(
         "forum.replaced",
         N_("协商会递补"),
         N_("中签居民不参加时公开递补人的签号。"),
-        "forum.reply",
         facts={"asked_next": Fact(N_("递补的签号")), "gone_because": Fact(N_("不参加的原因"))},
     ),
-    DisclosureKind("forum.cancelled", N_("协商会取消"), N_("协商会取消时公开理由。"), "forum.cancel"),
+    DisclosureKind("forum.cancelled", N_("协商会取消"), N_("协商会取消时公开理由。")),
     DisclosureKind(
         "forum.held",
         N_("协商会举行"),
         N_("协商会结束时公开到场人数、提出的意见和反馈期限。"),
-        "forum.hold",
         facts={
             "came": Fact(N_("到场人数")),
             "points_made": Fact(N_("提出的意见")),
@@ -63,7 +58,6 @@ KINDS = (
         "forum.feedback",
         N_("协商会反馈"),
         N_("逐条公开意见是否采纳和理由。"),
-        "forum.feedback",
         days="feedback_days",
         facts={"became_of_it": Fact(N_("结果")), "points_answered": Fact(N_("逐条反馈"))},
     ),
@@ -71,7 +65,6 @@ KINDS = (
         "forum.overdue",
         N_("协商会反馈逾期"),
         N_("反馈逾期未发布时，公开责任方。"),
-        "forum.overdue",
         days="feedback_days",
     ),
 )

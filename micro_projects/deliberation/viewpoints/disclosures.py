@@ -10,7 +10,6 @@ KINDS = (
         "conversation.closed",
         N_("观点征集结果"),
         N_("观点征集结束时公开观点、参加人数、各组人数和分组统计，少于5人的数据不予显示。"),
-        "conversation.close",
         facts={
             "answers_hash": Fact(N_("回答校验值")),
             "conversation": Fact(N_("观点征集")),

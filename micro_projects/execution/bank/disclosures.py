@@ -10,7 +10,6 @@ KINDS = (
         "bank.reconciled",
         N_("银行对账"),
         N_("每月公开账簿和银行流水各自的收支合计，以及差异的笔数和金额。"),
-        "bank.reconcile",
         facts={
             "bank_paid": Fact(N_("银行流水支出"), "money"),
             "bank_received": Fact(N_("银行流水收入"), "money"),
@@ -25,7 +24,6 @@ KINDS = (
         "bank.compared",
         N_("与财务部门的付款清单核对"),
         N_("审计员将全年付款与财务部门的清单核对后，公开一致和不一致的笔数、金额及清单的校验值。"),
-        "bank.compare",
         facts={
             "agreed_count": Fact(N_("两边一致的笔数"), "count"),
             "compared_by": Fact(N_("核对人")),

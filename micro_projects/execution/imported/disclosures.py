@@ -11,13 +11,11 @@ KINDS = (
         "project.imported",
         N_("导入项目台账"),
         N_("导入原有台账时公开各项目的名称、进展和金额，并说明未经本系统核实。"),
-        "project.import",
     ),
     DisclosureKind(
         "project.import_withdrawn",
         N_("撤回导入"),
         N_("撤回导入有误的项目时，公开项目编号和撤回理由。"),
-        "project.import",
     ),
     DisclosureKind(
         "notice.E9",
@@ -25,7 +23,6 @@ KINDS = (
         N_(
             "台账中的项目如在本系统启用后立项、金额超过上限或涉及新增资金，须在复核后公示金额、资金来源和理由。"
         ),
-        "project.review_import",
         days="notice_days.D3",
         facts={"import_grounds": Fact(N_("须复核的原因")), "import_source": Fact(N_("资金来源"))},
     ),
@@ -33,13 +30,11 @@ KINDS = (
         "money.charge",
         N_("导入的已办结项目"),
         N_("已办结的导入项目从本年度资金中扣减，或因撤回而转回时，公开账目。"),
-        "project.confirm_opening",
     ),
     DisclosureKind(
         "money.opening",
         N_("导入项目的期初余额"),
         N_("期初余额经另一人确认后，公开原合同、此前已付金额和账目。"),
-        "project.confirm_opening",
         facts={"number": Fact(N_("合同编号"))},
     ),
 )

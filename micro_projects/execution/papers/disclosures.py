@@ -21,7 +21,6 @@ KINDS = (
         "project.paper",
         N_("登记单据"),
         N_("单据经一人录入、另一人对照原件确认后，公开其日期、金额、签字人和原件的校验值。"),
-        "project.confirm_papers",
         facts={
             **_SHARED,
             "changes_scope": Fact(N_("实施内容是否改变"), "flag"),
@@ -44,7 +43,6 @@ KINDS = (
         "project.paper_withdrawn",
         N_("撤回单据"),
         N_("登记有误的单据经两人撤回后，公开理由；原单据仍可查看。"),
-        "project.confirm_papers",
         facts={**_SHARED, "withdraws_number": Fact(N_("撤回的单据序号"), "count")},
         order=("withdraws_number", "reason", *_FIRST),
     ),
@@ -52,14 +50,12 @@ KINDS = (
         "project.paper_marks",
         N_("单据的标注"),
         N_("单据不符合规则之处有增减时，公开该单据现有的全部标注。"),
-        "project.confirm_papers",
         facts={"paper_marks": Fact(N_("不符合规则之处"))},
     ),
     DisclosureKind(
         "project.paper_examined",
         N_("核实单据"),
         N_("单据经向签字人或收款人核实确有错误，或由两位议事会成员代为核实的，公开结果和核查人。"),
-        "letters.answer_dispute",
         facts={"examined_by": Fact(N_("核查人")), "is_upheld": Fact(N_("记录是否有误"), "flag")},
     ),
 )

@@ -10,13 +10,11 @@ KINDS = (
         "partner.signed",
         N_("共建协议签订"),
         N_("辖区单位与社区签订共建协议时，公开单位名称、约定事项和起止日期。"),
-        "partner.sign",
         facts={"from_on": Fact(N_("起始日期")), "until_on": Fact(N_("到期日（当日起失效）"))},
     ),
     DisclosureKind(
         "partner.ended",
         N_("共建协议结束"),
         N_("共建协议到期或提前结束时公开；提前结束的须写明原因。"),
-        "partner.end",
     ),
 )

@@ -12,26 +12,23 @@ KINDS = (
         "audit.opened",
         N_("审计开始"),
         N_("审计开始时公开审计范围和期限。"),
-        "audit.open",
         facts={
             "ends_at": Fact(N_("审计结束时间")),
             "since": Fact(N_("审计范围起始日期")),
             "until": Fact(N_("审计范围截止日期")),
         },
     ),
-    DisclosureKind("audit.extended", N_("审计延期"), N_("延长审计期限时公开。"), "audit.extend"),
+    DisclosureKind("audit.extended", N_("审计延期"), N_("延长审计期限时公开。")),
     DisclosureKind(
         "audit.sampled",
         N_("审计抽样"),
         N_("随机抽样时公开件数和校验值，样本清单随报告公开。"),
-        "audit.sample",
         facts={"digest": Fact(N_("抽样校验值"))},
     ),
     DisclosureKind(
         "audit.reported",
         N_("审计报告"),
         N_("征求意见后公开报告、抽样情况、被审计单位意见和查看实名的次数。"),
-        "audit.report",
         facts={
             "findings": Fact(N_("发现事项")),
             "log_size": Fact(N_("日志条数")),
@@ -39,12 +36,11 @@ KINDS = (
             "secret": Fact(N_("抽样密钥")),
         },
     ),
-    DisclosureKind("audit.ended", N_("审计终止"), N_("审计终止且未出具报告时公开理由。"), "audit.end"),
+    DisclosureKind("audit.ended", N_("审计终止"), N_("审计终止且未出具报告时公开理由。")),
     DisclosureKind(
         "audit.followed_up",
         N_("后续检查"),
         N_("对已办结的发现事项进行后续检查时公开结果。"),
-        "audit.follow_up",
     ),
 )
 

@@ -10,14 +10,12 @@ KINDS = (
         "evaluation.asked",
         N_("评价开始"),
         N_("居民评价开始时公开抽中的签号，任何人均可按抽签顺序核对。"),
-        "evaluation.begin",
         facts={"gone": Fact(N_("因已不在名册而跳过的签号")), "number": Fact(N_("评价序号"))},
     ),
     DisclosureKind(
         "evaluation.invited",
         N_("评价开始"),
         N_("不公开抽签的居民评价开始时，公开邀请方式（全部邀请或系统抽样）和人数。"),
-        "evaluation.begin",
         facts={"eligible_residents": Fact(N_("可参加评价的居民人数")), "number": Fact(N_("评价序号"))},
     ),
     DisclosureKind(
@@ -26,7 +24,6 @@ KINDS = (
         N_(
             "居民评价结束后，公开邀请人数、回答人数、认为已解决的人数、满意度和推算范围。人数过少时不公布比例。"
         ),
-        "evaluation.close",
         facts={
             "asked": Fact(N_("邀请人数")),
             "asked_later": Fact(N_("评价开始后加入的人数")),

@@ -10,7 +10,6 @@ KINDS = (
         "library.lesson",
         N_("项目经验"),
         N_("评价结束后，社区工作者记录项目经验和完成数量，供其他社区参考。"),
-        "library.write_lesson",
         facts={
             "lesson": Fact(N_("经验"), "prose"),
             "unit": Fact(N_("计量单位")),

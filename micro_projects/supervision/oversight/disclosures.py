@@ -14,14 +14,12 @@ KINDS = (
         "supervision.open",
         N_("征集监督员"),
         N_("项目立项后征集居民监督员时公开。"),
-        "supervision.open",
         is_news=True,
     ),
     DisclosureKind(
         "supervision.population",
         N_("监督员抽签名单"),
         N_("监督员抽签准备就绪时，公开各签号所属的人员类别。"),
-        "supervision.prepare_lot",
         facts={
             "households": Fact(N_("同户标记")),
             "in_grid": Fact(N_("项目所在网格居民的签号")),
@@ -32,7 +30,6 @@ KINDS = (
         "supervision.seats",
         N_("监督员就位"),
         N_("监督员产生或更换时，公开人数，不公开姓名。"),
-        "supervision.seat",
         facts={
             "in_office": Fact(N_("在任人员的签号")),
             "left": Fact(N_("离任人数")),
@@ -46,14 +43,12 @@ KINDS = (
         "supervision.panel",
         N_("监督小组成立"),
         N_("各批次的居民监督小组成立时，公开名额和签号顺序。"),
-        "supervision.review_panel",
         facts={"panel_order": Fact(N_("监督小组的签号顺序"))},
     ),
     DisclosureKind(
         "supervision.assigned",
         N_("轮流安排监督员"),
         N_("为项目安排监督员时，公开可任职人员和本次轮值人员的签号。"),
-        "supervision.review_panel",
         facts={
             "member_code": Fact(N_("签号")),
             "member_tier": Fact(N_("签号类别")),
@@ -66,26 +61,22 @@ KINDS = (
         "supervision.vacancy",
         N_("监督员空缺"),
         N_("轮值监督员卸任、无人可担任或指定成员代任时公开。"),
-        "supervision.review_panel",
     ),
     DisclosureKind(
         "supervision.overdue",
         N_("监督员抽签逾期"),
         N_("未按期抽取监督员时公开。"),
-        "supervision.disclose_overdue",
     ),
     DisclosureKind(
         "supervision.report",
         N_("监督小结"),
         N_("验收确认或任期结束后，公开监督员本人撰写的三句话小结。"),
-        "supervision.report",
         facts={"visits": Fact(N_("现场查看次数"))},
     ),
     DisclosureKind(
         "inspection",
         N_("监督员查看"),
         N_("居民监督员到现场查看后公开逐项结果和照片校验值。"),
-        "inspection.record",
         facts={
             "found": Fact(N_("逐项结果")),
             "visit": Fact(N_("现场查看编号")),
@@ -96,7 +87,6 @@ KINDS = (
         "inspection.photo",
         N_("现场照片"),
         N_("社区工作者或居民监督员发布一张现场照片和一句话。"),
-        "inspection.post_photo",
         facts={
             "by_staff": Fact(N_("由工作人员发布")),
             "taken_on": Fact(N_("拍摄日期")),
@@ -108,7 +98,6 @@ KINDS = (
         "finding.raised",
         N_("发现事项"),
         N_("监督员、审计员、居务监督委员会提出发现事项时公开。"),
-        "finding.raise",
         facts={
             "answers": Fact(N_("答复次数")),
             "finding": Fact(N_("编号")),
@@ -120,7 +109,6 @@ KINDS = (
         "finding.answered",
         N_("答复发现事项"),
         N_("书面答复发现事项时公开。"),
-        "finding.answer",
         facts={
             "answers": Fact(N_("答复次数")),
             "finding": Fact(N_("编号")),
@@ -131,42 +119,36 @@ KINDS = (
         "finding.closed",
         N_("发现事项办结"),
         N_("提出人或接办人认可答复时公开。"),
-        "finding.review",
         facts={"answers": Fact(N_("答复次数")), "finding": Fact(N_("编号"))},
     ),
     DisclosureKind(
         "finding.sent_back",
         N_("发现事项退回"),
         N_("提出人或接办人不认可答复、要求重新答复时公开。"),
-        "finding.review",
         facts={"answers": Fact(N_("答复次数")), "finding": Fact(N_("编号"))},
     ),
     DisclosureKind(
         "finding.dropped",
         N_("发现事项撤回"),
         N_("撤回误提的发现事项时，公开撤回理由。"),
-        "finding.review",
         facts={"answers": Fact(N_("答复次数")), "finding": Fact(N_("编号"))},
     ),
     DisclosureKind(
         "finding.hold",
         N_("暂缓拨付"),
         N_("监督员因发现事项暂缓下一笔拨付时公开。"),
-        "finding.hold",
         facts={"answers": Fact(N_("答复次数")), "finding": Fact(N_("编号"))},
     ),
     DisclosureKind(
         "finding.hold_lifted",
         N_("恢复拨付"),
         N_("暂缓拨付解除时公开。"),
-        "finding.lift_hold",
         facts={"answers": Fact(N_("答复次数")), "finding": Fact(N_("编号"))},
     ),
     DisclosureKind(
         "finding.overdue",
         N_("发现事项逾期"),
         N_("发现事项未按期答复或复查时公开。"),
-        "finding.disclose_overdue",
         facts={"answers": Fact(N_("答复次数")), "finding": Fact(N_("编号"))},
     ),
 )
