@@ -48,6 +48,12 @@ def build_search_pattern(number: str) -> str:
     return "%".join(["", *re.findall("[2-9]", split_number(number)[1][-_TAIL_DIGITS:]), ""])
 
 
+def list_match_keys(document: Identity) -> list[object]:
+    """Return keys of which two entries share one if they can be the same document."""
+    digits = split_number(document.number)[1]
+    return [(document.issued_on, document.total), *([digits[-_TAIL_DIGITS:].lstrip("0")] if digits else ())]
+
+
 def is_same_number(one: str, other: str) -> bool:
     """Return whether two numbers agree apart from punctuation and leading zeros, or one is the other's tail."""
     (letters, digits) = split_number(one)

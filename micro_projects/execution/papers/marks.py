@@ -48,15 +48,18 @@ from micro_projects.web import context, formatting
 from micro_projects.web.formatting import ZONE
 
 
-def load_marks(project_ids: Collection[int]) -> dict[int, list[str]]:
-    """Return the codes of each marked paper's marks, by paper id, in a fixed number of queries."""
+def load_marks(project_ids: Collection[int], repeated: Collection[int] | None = None) -> dict[int, list[str]]:
+    """Return the codes of each marked paper's marks, by paper id, in a fixed number of queries.
+
+    A caller that has the result of `find_repeats` passes it as `repeated`.
+    """
     query = select(Paper).where(Paper.project_id.in_(project_ids), facts.STANDS)
     papers = db.session.scalars(query.options(selectinload(Paper.signers), selectinload(Paper.lines))).all()
     if not papers:
         return {}
     ids = list({paper.project_id for paper in papers})
     settings, known = _load_settings(ids), facts.load_facts(ids)
-    contents = _load_contents(papers, settings)
+    contents = _load_contents(papers, settings, find_repeats(ids) if repeated is None else repeated)
     marks: dict[int, list[str]] = {}
     for project_id, setting in settings.items():
         marks |= mark_rules.compute_marks(known[project_id], contents, setting)
@@ -76,13 +79,15 @@ def foresee_marks(project: Project, waiting: Sequence[Paper]) -> tuple[dict[int,
     settings, standing = _load_settings([project.id]), rules.add_up(known)
     money = project.approved + total(project.id, "supplement")
     settings[project.id].overspent = max(standing.cost - money, ZERO)
-    contents = _load_contents([*kept, *added], settings)
+    contents = _load_contents([*kept, *added], settings, find_repeats([project.id]))
     return mark_rules.compute_marks(known, contents, settings[project.id]), standing, money
 
 
-def _load_contents(papers: Sequence[Paper], settings: dict[int, Setting]) -> dict[int, Contents]:
+def _load_contents(
+    papers: Sequence[Paper], settings: dict[int, Setting], repeated: Collection[int]
+) -> dict[int, Contents]:
     supervisors = set(hookspecs.list_past_supervisors(list(settings)))
-    found = defaultdict(set)
+    found = defaultdict(set, {paper_id: {"repeated"} for paper_id in repeated})
     for paper_id, code in _find_in_other_records(papers, settings):
         found[paper_id].add(code)
     return {
@@ -108,7 +113,6 @@ def _find_in_other_records(
 ) -> Iterator[tuple[int, str]]:
     """Yield (paper id, code) for each mark that a project's facts alone cannot show."""
     yield from ((paper_id, "disputed") for paper_id in list_upheld(list(settings)))
-    yield from ((paper_id, "repeated") for paper_id in find_repeats(list(settings)))
     if deals := [paper for paper in papers if paper.kind in ("comparison", "contract")]:
         yield from ((paper.id, "tied_supplier") for paper in _list_tied(deals))
         yield from ((paper.id, "suspended_supplier") for paper in _list_suspended(deals))

@@ -6,7 +6,8 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, field
 from datetime import date
-from itertools import product
+from functools import cache, cached_property
+from itertools import islice, product
 from typing import Any, NamedTuple
 
 from sqlalchemy import (
@@ -28,7 +29,12 @@ from sqlalchemy import (
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.models import File
-from micro_projects.execution.invoices.identity import Identity, is_same_document, is_same_number
+from micro_projects.execution.invoices.identity import (
+    Identity,
+    is_same_document,
+    is_same_number,
+    list_match_keys,
+)
 from micro_projects.execution.invoices.models import Invoice
 from micro_projects.execution.papers.facts import STANDS
 from micro_projects.execution.papers.models import Paper, PaperLine, PaperScan
@@ -54,6 +60,8 @@ HINTS = {
 """The same for a paper that has no number yet."""
 _NEIGHBOURS = 20
 """Bounds the comparisons among claims that share a number, a file, or a day and amount."""
+_MOST_NAMED = 3
+"""How many of those a claim names, the earliest first. More would only bury the other leads."""
 
 
 class Repeat(NamedTuple):
@@ -69,7 +77,7 @@ class _Document(NamedTuple):
     share: int | None
 
 
-@dataclass(eq=False, slots=True)
+@dataclass(eq=False)
 class _Claim:
     paper_id: int | None = None
     project_id: int = 0
@@ -80,9 +88,14 @@ class _Claim:
     documents: list[_Document] = field(default_factory=list)
     digests: set[bytes] = field(default_factory=set)
 
-    def list_documents(self) -> list[_Document]:
-        """Return its invoices and receipts. Without any, the payment stands for one that has no number."""
-        return self.documents or [_Document(Identity("", "", self.day, Money(self.fen)), None)]
+    @cached_property
+    def documents_by_key(self) -> dict[object, list[_Document]]:
+        """Its invoices and receipts. Without any, the payment stands for one that has no number."""
+        found = defaultdict(list)
+        for document in self.documents or [_Document(Identity("", "", self.day, Money(self.fen)), None)]:
+            for key in list_match_keys(document.identity):
+                found[key].append(document)
+        return found
 
 
 def find_repeats(
@@ -113,18 +126,15 @@ def _iter_repeats(
         sales = [(claim.day, Money(claim.fen)), *((row.issued_on, row.total) for row in identities)]
         for key in (*sales, *claim.digests, *(row.number[-6:] for row in identities if row.number)):
             groups[key][claim] = None
-    pairs = {
-        (one, other): None
-        for group in map(list, groups.values())
-        for index, one in enumerate(group)
-        if one in own
-        for other in group[max(index - _NEIGHBOURS, 0) : index + _NEIGHBOURS]
-        if other is not one and (one.paper_id or other.paper_id)
-    }
-    for one, other in pairs:
-        if not _is_superseded(one, other) and (reason := _compare(one, other)):
-            amount = Money(min(one.fen, other.fen))
-            yield one, Repeat(reason, other.code, amount)
+    compare = cache(_compare)
+    pairs: dict[tuple[_Claim, _Claim], str] = {}
+    for group in map(list, groups.values()):
+        for index, one in enumerate(group):
+            others = group[max(index - _NEIGHBOURS, 0) : index + _NEIGHBOURS] if one in own else ()
+            found = (((one, other), reason) for other in others if (reason := compare(one, other)))
+            pairs.update(islice(found, _MOST_NAMED))
+    for (one, other), reason in pairs.items():
+        yield one, Repeat(reason, other.code, Money(min(one.fen, other.fen)))
 
 
 def _is_superseded(one: _Claim, other: _Claim) -> bool:
@@ -135,8 +145,10 @@ def _is_superseded(one: _Claim, other: _Claim) -> bool:
 
 
 def _compare(one: _Claim, other: _Claim) -> str | None:
+    if one is other or not (one.paper_id or other.paper_id) or _is_superseded(one, other):
+        return None
     has_same_document = is_shared = False
-    for mine, theirs in product(one.list_documents(), other.list_documents()):
+    for mine, theirs in _pair_documents(one, other):
         if not _is_same_sale(mine.identity, theirs.identity):
             continue
         total = max(row.identity.total.fen for row in (mine, theirs) if row.identity.total is not None)
@@ -155,6 +167,11 @@ def _compare(one: _Claim, other: _Claim) -> str | None:
     ):
         return "amount"
     return "scan" if one.digests & other.digests and not has_same_document else None
+
+
+def _pair_documents(one: _Claim, other: _Claim) -> Iterator[tuple[_Document, _Document]]:
+    for key, documents in one.documents_by_key.items():
+        yield from product(documents, other.documents_by_key.get(key, ()))
 
 
 def _is_same_sale(one: Identity, other: Identity) -> bool:

@@ -90,6 +90,17 @@ def test_only_claims_that_may_be_one_expense_are_repeats(approved):
     assert "repeated" not in read_marks(approved, numbered)
 
 
+def test_each_of_many_equal_claims_names_a_few_and_none_hides_a_reused_invoice(approved):
+    def claim(number):
+        return paper(approved, "payment", yuan=300, lines=[line(FIRM, 300, invoice_number=number)])
+
+    equal = [paper(approved, "payment", yuan=300, content=papers.scan("voucher")) for _ in range(8)]
+    reused = [claim("24681357"), claim("No. 0024681357")]
+    record(approved, *equal, *reused)
+    assert list_reasons(approved, *equal) == [["amount"] * 3] * 8
+    assert list_reasons(approved, *reused) == [["amount"] * 3 + ["invoice"]] * 2
+
+
 def test_the_confirmer_is_shown_that_a_paper_repeats_a_payment_on_screen(works):
     works.to_execution().paid("advance", 4_000)
     papers.enter(works, paper(works, "payment", yuan=4_000))

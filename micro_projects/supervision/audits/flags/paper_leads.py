@@ -57,7 +57,8 @@ class MarksLead(SpendingLead):
 def find_leads(works: Mapping[str, PaperWork]) -> dict[str, list[SpendingLead]]:
     """Return the rows of `CHECKS`, the largest first."""
     ids = [work.project.project_id for work in works.values()]
-    marked, repeated = (marks.load_marks(ids), repeats.find_repeats(ids)) if ids else ({}, {})
+    repeated = repeats.find_repeats(ids) if ids else {}
+    marked = marks.load_marks(ids, repeated) if ids else {}
     by_marks: list[SpendingLead] = []
     by_repeats = {}
     for code, work in works.items():
