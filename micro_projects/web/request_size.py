@@ -17,6 +17,8 @@ MAX_TEXT = 256 * 1024
 """Bytes of a request outside its uploads; fits 28,000 URL-encoded Chinese characters."""
 MAX_STAFF_TEXT = 2 * 1024 * 1024
 """The same on staff's forms, which take pasted tables and chats."""
+_SMALLEST_PART = 100
+"""Bytes that a browser sends for an empty field beside uploads. Flask's 1,000 fields would refuse 40 papers."""
 _FILE_IN_MEMORY = 500 * 1024
 
 
@@ -60,4 +62,5 @@ def init(app: Flask, takes_long_text: Callable[[], bool]) -> None:
         is_large = (request.content_length or 0) >= MAX_TEXT
         most_text = MAX_STAFF_TEXT if is_large and takes_long_text() else MAX_TEXT
         request.max_form_memory_size = most_text
+        request.max_form_parts = most_text // _SMALLEST_PART
         request.max_content_length = MAX_REQUEST if request.mimetype == "multipart/form-data" else most_text

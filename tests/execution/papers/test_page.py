@@ -66,6 +66,14 @@ def test_an_invoice_fills_in_its_payment(approved, staff):
     assert [line.invoice_number for line in payment.lines] == [invoices.NUMBER]
 
 
+def test_a_page_with_thousands_of_fields_is_saved(approved, staff):
+    row = {"seller": "街坊商店", "amount": "10", "day": approved.today(), "invoice_number": "7", "share": "5"}
+    claim = {f"lines-{number}-{name}": value for number in range(40) for name, value in row.items()}
+    claims = {f"reimbursement{number}": claim | {"scans": []} for number in range(1, 16)}
+    staff.type(staff.open(), "draft", delivery1={}, **claims)
+    assert sum(len(paper.lines) for paper in stored(approved)) == 600
+
+
 def test_a_draft_is_kept_edited_and_deleted(approved, staff):
     signer = str(approved.as_("officer").id)
     change = {"amount": "500", "is_reduction": "y", "signers": signer, "outsiders": "刘工、Li Ming"}
