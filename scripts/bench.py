@@ -47,7 +47,16 @@ SHORTER = {
 """Arguments that shorten long benchmarks in a full run."""
 WHOLE = "*district.py 100,"
 """Marks a section from a full-length run, which a shortened run must not replace."""
-BY_NAME = ("audit", "board", "first_page", "large_acts_postgresql", "piles", "reports", "story")
+BY_NAME = (
+    "audit",
+    "board",
+    "first_page",
+    "large_acts_postgresql",
+    "office_work",
+    "piles",
+    "reports",
+    "story",
+)
 """Benchmarks that run only when named."""
 LANES = (
     ("acts", "pages", "verify", "memory"),
