@@ -6,6 +6,8 @@ from collections.abc import Mapping, Sequence
 from datetime import date, datetime
 from typing import Any
 
+from sqlalchemy import select
+
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files import queries as file_queries
 from micro_projects.community.inbox.actions import send_notification
@@ -139,9 +141,11 @@ def to_log_facts(values: Mapping[str, object]) -> dict[str, Any]:
 def disclose_marks(project: Project, now: datetime) -> None:
     """Log each paper whose marks are no longer those that the log last gave. A preview warns of new ones."""
     current = marks.load_marks([project.id])
+    query = select(LoggedMarks).join(Paper).where(Paper.project_id == project.id)
+    earlier = {row.paper_id: row for row in db.session.scalars(query)}
     for paper in queries.list_papers(Paper.project_id == project.id, Paper.confirmed_at.is_not(None)):
         codes = sorted(current.get(paper.id, ()))
-        logged = db.session.get(LoggedMarks, paper.id) or LoggedMarks(paper_id=paper.id, codes="")
+        logged = earlier.get(paper.id) or LoggedMarks(paper_id=paper.id, codes="")
         if codes == logged.codes.split():
             continue
         described = describe_paper(paper)

@@ -26,6 +26,7 @@ from micro_projects.supervision.oversight.models import Finding
 from micro_projects.web.transactions import begin_write
 from support.integrity_checks import findings
 from support.plain_sql import assert_sql_rejected
+from support.statements import record_statements
 
 pytestmark = pytest.mark.founded
 
@@ -50,6 +51,19 @@ def appoint(works, login):
 def notices(works):
     query = select(Notice.code).filter_by(owner_code=works.code).order_by(Notice.id)
     return [code.removeprefix(f"{works.code}-") for code in db.session.scalars(query)]
+
+
+def test_confirming_makes_no_query_for_each_earlier_paper(approved):
+    def count_queries():
+        papers.enter(approved, papers.paper(approved, "delivery"))
+        with record_statements() as statements:
+            papers.confirm(approved)
+        return len(statements)
+
+    count_queries()
+    few = count_queries()
+    papers.record(approved, *(papers.paper(approved, "delivery") for _ in range(10)))
+    assert count_queries() <= few
 
 
 def test_a_future_day_and_a_missing_scan_are_refused(approved):
