@@ -333,8 +333,11 @@ def deliver_milestone(stage: Stage, work: Work, number: int) -> None:
         alt=f"{work.title}：第{number}个节点完成后的现场",
     )
     page = stage.by(work.contractor).get(f"{path}/deliver")
-    line = {}
-    if "lines-0-title" in page.form("/deliver").offered:  # a service or goods
+    values, line = page.form("/deliver").values, {}
+    if values.get("lines-0-title"):  # the activities that were held
+        rows = [name.removesuffix("title") for name in values if name.endswith("-title") and values[name]]
+        line = {f"{row}quantity": "12" for row in rows}
+    elif "lines-0-title" in values:  # a service or goods
         today = stage.clock.at.astimezone(ZONE).date().isoformat()
         line = {"lines-0-delivered_on": today, "lines-0-title": work.title, "lines-0-quantity": "12"}
     stage.by(work.contractor).submit(page.path, "/deliver", text="按合同完成，记录附后。", **line)

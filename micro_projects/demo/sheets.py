@@ -34,7 +34,7 @@ def photograph_form(
     """Return the first page of a printed draft, and its signers' names by id. `owner` signs for the contractor."""
     code = queries.find_code(draft) or ""
     template = Template(queries.read_standard(draft.kind))
-    placeholders.fill(template, contents.gather(project, draft), code)
+    placeholders.fill(template, contents.gather(contents.Register(project, draft), draft), code)
     page = takewhile(lambda block: not str(block).startswith("附件"), template.read_body())
     return photograph(project, list(page), now, owner, code)
 

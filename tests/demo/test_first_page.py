@@ -37,7 +37,7 @@ def test_the_home_page_has_money_a_notice_a_session_a_vote_and_a_proposal_form(a
             assert visitor.get(path).path == path
     with app.app_context():
         totals = load_year_totals(place_queries.place("FT-LH").id, 2026)
-    assert (totals.paid, totals.committed) == (Money(117_784_51), Money.yuan(71_197))
+    assert (totals.paid, totals.committed) == (Money(131_007_55), Money.yuan(62_093))
     assert totals.total == Money.yuan(450_000)
 
 
@@ -55,12 +55,12 @@ def test_projects_differ_are_all_on_the_map_and_no_money_lies_unspent(app: Flask
         projects = visitor.get("/c/FT-LH/projects")
         proposals = visitor.get("/c/FT-LH/2026B2/proposals").text
     assert projects.html.count('class="map-dot"') == 10
-    assert projects.text.count("已完成60%") == 2
+    assert projects.text.count("已完成60%") == 1
     assert len(set(re.findall(r"(\d+)人附议", proposals))) >= 4
     with app.app_context():
         assert [project_queries.project(f"FT-LH-2026-00{n}").state for n in (1, 2, 3)] == [
             "settled",
-            "executing",
+            "accepted",
             "procuring",
         ]
         assert {project_queries.project(f"FT-LH-2025-00{n}").state for n in (1, 2, 3, 5, 6)} == {"closed"}

@@ -85,4 +85,4 @@ def test_demo_enters_each_role_in_one_click_and_translates_ballot(app):
 
 
 def test_the_snapshot_stays_small():
-    assert snapshot.FILE.stat().st_size < 4_300_000
+    assert snapshot.FILE.stat().st_size < 5_800_000

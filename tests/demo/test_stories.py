@@ -134,7 +134,7 @@ def play_worker(visitor: Newcomer) -> None:
     visitor.let_others_act()
     visitor.expect_step(3)
     expect(page.locator(".paper-card img")).to_have_count(1)
-    page.fill(".paper-card [name$='-day']", "2026-05-18")
+    page.fill(".paper-card [name$='-day']", "2026-05-17")
     page.locator(".paper-card [name$='-signers']").first.check()
     visitor.press("main [name=button][value=enter]")
     visitor.expect_step(4)
