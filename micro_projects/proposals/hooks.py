@@ -26,6 +26,7 @@ from micro_projects.proposals import (
     next_steps,
     notice_queries,
 )
+from micro_projects.proposals.conditions.correctable import list_condition_records, rebuild_conditions
 from micro_projects.proposals.correctable import (
     hand_over_notes,
     list_proposal_records,
@@ -52,6 +53,7 @@ from micro_projects.proposals.proposal import (
 from micro_projects.proposals.proposal.milestone_notifications import find_milestones
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening import decision_actions
+from micro_projects.proposals.screening.correctable import list_decision_records
 from micro_projects.proposals.similar import actions as similar_actions
 from micro_projects.web.i18n.messages import AgendaDue, build_message
 
@@ -230,7 +232,11 @@ BINDINGS = (
         for kind in ("D1", "D2", "D3", "E8")
     ),
     disclosure_hookspecs.find_void_subjects.bind("D2", notice_facts.find_returned),
-    disclosure_hookspecs.list_correctable.bind("proposal", list_proposal_records),
+    disclosure_hookspecs.rebuild_notice.bind("D2", rebuild_conditions),
+    *(
+        disclosure_hookspecs.list_correctable.bind("proposal", list_records)
+        for list_records in (list_proposal_records, list_condition_records, list_decision_records)
+    ),
     disclosure_hookspecs.select_proposal_lineage.bind(author_queries.select_lineage),
     hookspecs.proposal_transitioned.bind(hand_over_notes),
     hookspecs.proposal_renumbered.bind(move_pending_corrections),

@@ -113,6 +113,7 @@ CODES = {
         "deny": N_("街道不同意"),
         "to_residents": N_("直接进入商议公开"),
         "to_office": N_("交街道决定"),
+        "void": N_("表决无效"),
     },
     "purpose": {
         "cycle.open": N_("启动年度工作"),

@@ -16,6 +16,7 @@ from micro_projects.deliberation.discussion.opinions import queries as opinion_q
 from micro_projects.deliberation.discussion.opinions import rules as opinion_rules
 from micro_projects.deliberation.discussion.opinions.actions import facts as opinion_facts
 from micro_projects.deliberation.discussion.opinions.queries import CurrentOpinions
+from micro_projects.disclosure.corrections.queries import list_published
 from micro_projects.disclosure.facts import redactable_parts
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import Notice
@@ -197,13 +198,19 @@ def disclosed_facts(ids: Sequence[int]) -> dict[int, dict[str, Any]]:
     }
 
 
-def rebuild_prices(notice: Notice, facts: dict[str, Any], arguments: dict[str, Any]) -> None:
-    """Build the prices in a notice of deliberation again, from the opinions that corrected them."""
+def rebuild_opinions(notice: Notice, facts: dict[str, Any], arguments: dict[str, Any]) -> None:
+    """Build the opinions in a notice of deliberation again, with the prices that corrected them."""
     for proposal, row in list_corrected_rows(facts):
-        if opinion := opinion_queries.find_corrected_price(proposal.id, row.get("price")):
+        if list_published(proposal.code, "opinion", "screening"):
+            given = opinion_queries.load_as_of(proposal.id, row["version"], notice.posted_at)
+            rebuilt = {each["kind"]: each for each in _build_opinion_facts({proposal.id: given})[proposal.id]}
+            for quoted in row["opinions"]:
+                quoted |= rebuilt.get(quoted["kind"], {})
+        prices = [quoted for quoted in row.get("opinions", ()) if quoted["kind"] == "price"]
+        if prices and (opinion := opinion_queries.find_corrected_price(proposal.id, prices[0]["price"])):
             row["price"] = _get_price_fen(opinion)
             built = opinion_facts(opinion, opinion_queries.items([opinion.id])[opinion.id], ())
-            for quoted in (quoted for quoted in row["opinions"] if quoted["kind"] == "price"):
+            for quoted in prices:
                 quoted |= {"price": built["price"], "items": built["items"]}
 
 

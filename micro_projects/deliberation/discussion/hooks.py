@@ -20,10 +20,14 @@ from micro_projects.deliberation.discussion import (
 from micro_projects.deliberation.discussion.comments import queries as comment_queries
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.deliberation.discussion.opinions import review_actions
-from micro_projects.deliberation.discussion.opinions.correctable import list_price_records
+from micro_projects.deliberation.discussion.opinions.correctable import (
+    list_opinion_records,
+    list_price_records,
+)
 from micro_projects.deliberation.discussion.photos import queries as discussion_photo_queries
 from micro_projects.deliberation.discussion.questions import queries as question_queries
 from micro_projects.deliberation.discussion.site_visits.actions import cancel_visits_of_ended
+from micro_projects.deliberation.discussion.site_visits.correctable import list_visit_records
 from micro_projects.deliberation.moderation import hookspecs as moderation_hookspecs
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.kernel.actor import Actor
@@ -102,8 +106,10 @@ def motion_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> No
 
 
 BINDINGS = (
-    disclosure_hookspecs.rebuild_notice.bind("D2", council_actions.rebuild_prices),
+    disclosure_hookspecs.rebuild_notice.bind("D2", council_actions.rebuild_opinions),
     disclosure_hookspecs.list_correctable.bind("proposal", list_price_records),
+    disclosure_hookspecs.list_correctable.bind("proposal", list_opinion_records),
+    disclosure_hookspecs.list_correctable.bind("proposal", list_visit_records),
     proposal_hookspecs.select_legality_opinions.bind(page_queries.legality_rows),
     proposal_hookspecs.get_estimated_price.bind(opinion_queries.price),
     cycle_hookspecs.list_due_motions.bind("proposal.advance", agenda_due),

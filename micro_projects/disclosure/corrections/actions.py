@@ -25,6 +25,7 @@ from micro_projects.disclosure.corrections.rebuilding import (
     list_offered_records,
 )
 from micro_projects.disclosure.corrections.records import Assessment, Correctable, Difference, Edit, Field
+from micro_projects.disclosure.corrections.rows import RowRecord
 from micro_projects.disclosure.corrections.values import decode_value, describe_change, encode_value
 from micro_projects.disclosure.facts.redactable_parts import mark_person_name, mark_user_text
 from micro_projects.disclosure.log.models import LogEntry
@@ -264,6 +265,8 @@ def _publish_and_apply(
     changes = json.loads(correction.changes)
     # What identifies a document stays, so that no redaction frees it for a second claim.
     kept = {name: pair for name, pair in changes.items() if fields[name].type not in ("line", "text")}
+    if isinstance(record, RowRecord):  # it must know which texts to hide if the whole entry is redacted
+        kept = dict.fromkeys(changes, ("", "")) | kept
     correction.decided_at = now
     correction.changes = json.dumps(kept)
     correction.reason = ""

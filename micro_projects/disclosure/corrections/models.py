@@ -1,5 +1,6 @@
 """The table of corrections."""
 
+from collections.abc import Iterable, Mapping
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
@@ -7,6 +8,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.indexes import index_where
 from micro_projects.db.triggers import add_check_trigger, never_deleted
+from micro_projects.disclosure.masks.rules import REDACTED
 from micro_projects.extensions import Base
 
 
@@ -55,6 +57,35 @@ class Correction(Base):
     @property
     def barred_ids(self) -> frozenset[int]:
         return frozenset(map(int, self.barred.split()))
+
+
+def build_fixed_sql(table: str, record_ids: Mapping[str, str], texts: str, values: str = "") -> str:
+    """Return trigger SQL that is true unless a correction changes only the columns in `texts` and `values`.
+
+    `record_ids` gives the record's id by kind of correction. Later, a text may still follow its redaction.
+    """
+    fixed = sorted({*Base.metadata.tables[table].c.keys()} - {*texts.split(), *values.split()})
+
+    def differ(columns: Iterable[str]) -> list[str]:
+        return [
+            f"NEW.{name} <> OLD.{name} OR (NEW.{name} IS NULL) <> (OLD.{name} IS NULL)" for name in columns
+        ]
+
+    own = " OR ".join(f"(k.kind = '{kind}' AND k.record_id = {key})" for kind, key in record_ids.items())
+    exists = f"EXISTS (SELECT 1 FROM correction k WHERE k.accepted AND ({own})"  # noqa: S608 # nosec B608 - ours
+    rewritten = differ(values.split()) + [
+        f"(NEW.{name} <> OLD.{name} AND '{REDACTED}' NOT IN (NEW.{name}, OLD.{name}))"
+        for name in texts.split()
+    ]
+    too_late = f"(({' OR '.join(rewritten)}) AND NOT {exists} AND k.decided_at IS NULL))"
+    return f"({' OR '.join([*differ(fixed), f'NOT {exists})', too_late])})"
+
+
+def correct_only(table: str, record_ids: Mapping[str, str], texts: str, values: str = "") -> None:
+    """Like `append_only`, but admit what `build_fixed_sql` does."""
+    condition = build_fixed_sql(table, record_ids, texts, values)
+    add_check_trigger(f"{table}_no_update", table, when="UPDATE", sqlite_if=condition)
+    never_deleted(table)
 
 
 never_deleted("correction")

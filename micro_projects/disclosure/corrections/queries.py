@@ -16,7 +16,7 @@ from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.disclosure.corrections.records import Correctable, Field
 from micro_projects.disclosure.facts.redactable_parts import RedactedText
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, Notice
-from micro_projects.disclosure.notices import page_queries
+from micro_projects.disclosure.notices import display, page_queries
 from micro_projects.disclosure.redactions.redacted_columns import WITHHELD
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require, require_found
@@ -133,10 +133,13 @@ def load_new_values(code: str, *kinds: str) -> dict[str, Any]:
 
 def list_notes(code: str) -> list[tuple[str, PublishedCorrection]]:
     """Return the notes on a record, oldest first, with a placeholder for a redacted text."""
+    history = list_published(code, "note", rules.VOTED_PRICE)
+    prices = [published for published in history if published.correction.kind == rules.VOTED_PRICE]
     return [
         (rules.read_new_values(published.facts.get("changes", ())).get("note") or WITHHELD, published)
-        for published in list_published(code, "note")
-    ]
+        for published in history
+        if published.correction.kind == "note"
+    ] + [(display.sentence(published.entry), published) for published in prices[-1:]]
 
 
 def load_checked_texts(record: Correctable) -> dict[str, str]:

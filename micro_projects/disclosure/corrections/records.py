@@ -99,6 +99,8 @@ class Correctable(ABC):
     page: Link
     number: int = field(default=1, kw_only=True)
     """Tells apart the records of one kind and code."""
+    is_offered: bool = field(default=True, kw_only=True)
+    """False once a later record has replaced it."""
 
     @abstractmethod
     def list_fields(self) -> Sequence[Field]:

@@ -10,6 +10,8 @@ from micro_projects.kernel.refusal import N_, Refusal
 ENTRY_KIND = "correction"
 SUMMARY = "summary"
 """The field name of a notice's opening sentence, and the prefix of its arguments. Facts go by their path."""
+VOTED_PRICE = "voted_price"
+"""The kind of correction that stands beside a price, since a vote rests on the wrong one."""
 MAX_REASON = 500
 MAX_COUNT = 1_000_000
 CONFIRM_DAYS = 3

@@ -29,6 +29,7 @@ from micro_projects.disclosure.corrections.records import (
     Correctable,
     Field,
 )
+from micro_projects.disclosure.corrections.rows import RowRecord
 from micro_projects.disclosure.corrections.values import decode_value, describe_change
 from micro_projects.disclosure.facts import layout as fact_layout
 from micro_projects.disclosure.notices import display as notice_display
@@ -119,6 +120,7 @@ def correct_record(code: str, kind: str, number: int) -> ResponseReturnValue:
             subject_title=_find_title(records),
             others=[other for other in _filter_offered(records) if other is not record],
             form=form,
+            has_inputs=bool(fields),
             is_draft=is_draft,
             photos={PREFIX + name: photo for name, photo in queries.load_photos(fields).items()},
             extra=format_refusal_lines(refused),
@@ -191,7 +193,13 @@ def _read_value(record: Correctable, field: Field, form_field: Any, at: datetime
 
 
 def _filter_offered(records: Sequence[Correctable]) -> list[Correctable]:
-    return [record for record in records if may_correct(record.subject.path, sorted(record.roles))]
+    return [
+        record
+        for record in records
+        if record.is_offered
+        and may_correct(record.subject.path, sorted(record.roles))
+        and (not isinstance(record, RowRecord) or record.list_fields())
+    ]
 
 
 def _describe_wait(correction: Correction) -> str:

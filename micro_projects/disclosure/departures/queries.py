@@ -3,16 +3,23 @@
 from __future__ import annotations
 
 import json
-from typing import NamedTuple
+from collections import defaultdict
+from collections.abc import Mapping
+from datetime import datetime
+from typing import Any, NamedTuple
 
 from flask_babel import gettext as _
 from sqlalchemy import ColumnElement, and_, select
 
-from micro_projects.disclosure.departures.rules import ENTRY_KIND
+from micro_projects.disclosure.corrections.models import Correction
+from micro_projects.disclosure.corrections.queries import load_published
+from micro_projects.disclosure.corrections.rules import read_new_values
+from micro_projects.disclosure.departures.rules import ENTRY_KIND, is_as_announced
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.disclosure.masks.rules import REDACTED
 from micro_projects.extensions import db
 from micro_projects.kernel.subject import Subject
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.locale import language, translate_signed
 from micro_projects.web.i18n.messages import format_message
 
@@ -28,6 +35,15 @@ class Departure(NamedTuple):
     reason: str
 
     @property
+    def reason_field(self) -> str:
+        """The name under which its reason is corrected."""
+        return "departure-" + "-".join(self.url.split("/")[-2:])
+
+    @property
+    def arguments(self) -> dict[str, Any]:
+        return dict(json.loads(self.facts_json or "{}"))
+
+    @property
     def summary(self) -> str:
         """What happened instead of the plan, in the reader's language."""
         if not self.facts_json:
@@ -35,11 +51,37 @@ class Departure(NamedTuple):
         return format_message(translate_signed(self.msgid), json.loads(self.facts_json), language())
 
 
-def list_departures(subject: Subject) -> list[Departure]:
-    return list_matching(and_(LogEntry.subject_kind == subject.kind, LogEntry.subject_id == subject.id))
+def list_departures(subject: Subject, *, as_signed: bool = False) -> list[Departure]:
+    is_own = and_(LogEntry.subject_kind == subject.kind, LogEntry.subject_id == subject.id)
+    return _load_signed(is_own) if as_signed else list_matching(is_own)
 
 
 def list_matching(condition: ColumnElement[bool]) -> list[Departure]:
+    """Return the departures that still hold after their meetings' corrections, as corrected."""
+    signed = _load_signed(condition)
+    codes = {departure.code for departure in signed}
+    values: dict[str, dict[str, Any]] = defaultdict(dict)
+    for row in load_published(Correction.kind == "meeting", Correction.code.in_(codes)) if codes else ():
+        values[row.correction.code] |= read_new_values(row.facts.get("changes", ()))
+    return [corrected for row in signed if (corrected := _correct(row, values[row.code]))]
+
+
+def _correct(departure: Departure, values: Mapping[str, Any]) -> Departure | None:
+    arguments = departure.arguments
+    if "starts_at" in values and "at" in arguments:
+        start = values["starts_at"]
+        announced = arguments.get("announced", {}).get("moment")
+        if announced and is_as_announced(
+            datetime.fromisoformat(announced), datetime.fromisoformat(start), ZONE
+        ):
+            return None
+        departure = departure._replace(facts_json=json.dumps(arguments | {"at": {"moment": start}}))
+    if departure.reason_field in values:
+        departure = departure._replace(reason=values[departure.reason_field] or REDACTED)
+    return departure
+
+
+def _load_signed(condition: ColumnElement[bool]) -> list[Departure]:
     is_reason = and_(
         ContentPart.log_id == LogEntry.log_id,
         ContentPart.index == LogEntry.index,

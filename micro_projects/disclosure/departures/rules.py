@@ -1,5 +1,7 @@
 """The kinds of departure."""
 
+from datetime import datetime, tzinfo
+
 from micro_projects.kernel.refusal import N_
 
 ENTRY_KIND = "departure"
@@ -13,3 +15,9 @@ KINDS = {
     "other_payer": N_("由他人垫付"),
 }
 LONGEST_REASON = 200
+
+
+def is_as_announced(announced: datetime, started_at: datetime, zone: tzinfo) -> bool:
+    """Return whether a session began on the announced day, and not early."""
+    same_day = started_at.astimezone(zone).date() == announced.astimezone(zone).date()
+    return same_day and started_at >= announced.replace(second=0, microsecond=0)

@@ -167,7 +167,9 @@ def _format_changed_value(change: Mapping[str, Any], key: str) -> FormattedFact 
     if name in _FILE_FIELDS and change.get(key) != "":  # a dossier leaves out the files' hashes
         return FormattedFact(_("原文件") if key == "old_value" else _("已换为新文件"))
     last = str(name).rpartition("-")[2]
-    fact = _format_cell(last if last in ("kind", "cast") else key, change.get(key))
+    fact = _format_cell(
+        last if last in ("kind", "cast", "party", "level", "choice") else key, change.get(key)
+    )
     return FormattedFact(fact.text) if fact and fact.kind == "hash" else fact
 
 

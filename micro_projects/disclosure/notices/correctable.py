@@ -36,10 +36,10 @@ MAX_FIELDS = 900
 """Keeps the form of a very large batch below Flask's limit of 1,000 parts."""
 _LINE_LENGTH = 18  # what a phone shows in one line
 _TYPED_KEYS = frozenset({"title", "location", "maintainer"})
-_FIXED_KEYS = frozenset({"pack", "period", "projects", "motion"})
-"""Frozen rules, counted results and what was put to the vote."""
-_QUOTED_KEYS = frozenset({"comments", "opinions"})
-"""Other people's words, which have records of their own."""
+_FIXED_KEYS = frozenset({"pack", "period", "projects", "motion", "opinions", "conditions"})
+"""Frozen rules, counted results, what was put to the vote, and what is corrected in its own record."""
+_OWN_KEYS = frozenset({"discussion_summary"})
+"""Texts that were written for the notice, and have no other record."""
 _LABELS = {"total": N_("合计"), "money": N_("金额")}
 """For the arguments of summaries."""
 RESTARTS = N_("这项更正可能影响是否提出异议，公示期从更正之日起重新计算。")
@@ -86,6 +86,7 @@ class NoticeText(Correctable):
                 and isinstance(text, str)
                 and key in disclosure_facts.labels
                 and not _FIXED_KEYS.intersection(path.split("-"))
+                and not (path.startswith("proposals-") and key == "reason")
                 and (get_format(key) == "prose" or key in _TYPED_KEYS or originals.get(path) in typed)
             ):
                 fields.append(
@@ -150,12 +151,10 @@ class NoticeText(Correctable):
         for field in (field for field in self.list_fields() if field.name in values):
             new = values[field.name]
             published = originals.get(field.name, field.value)
-            if not field.name.startswith("proposals-") or _QUOTED_KEYS & set(field.name.split("-")):
-                require(clerical_rules.is_clerical(published, new, field.names), RECORD_FIXED)
-            elif "-text-" in field.name:
+            if field.name.startswith("proposals-") and field.name.split("-")[2] == "text":
                 require(clerical_rules.is_minor(published, new), PROPOSAL_TEXT_FIXED)
-            else:  # the proposal's page reads these reasons from the notice
-                require(not correction_rules.adds_outcome(published, new), RECORD_FIXED)
+            elif field.name not in _OWN_KEYS:
+                require(clerical_rules.is_clerical(published, new, field.names), RECORD_FIXED)
 
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
         """Mark the notice as corrected, restart it if need be, and have it posted again."""
@@ -222,7 +221,7 @@ def _describe_difference(path: str, about: str, old: Any, new: Any) -> Differenc
     key = path.rpartition("-")[2]
     label = _LABELS.get(key) or disclosure_facts.labels.get(key, N_("公示正文"))
     if isinstance(old, str):
-        is_code = key == "kind" or DATE.fullmatch(old)
+        is_code = key in ("kind", "level") or DATE.fullmatch(old)
         return Difference(Field(path, label, "choice" if is_code else "line", old, about), str(new))
     if key == "money" or (get_format(key) == "money" and not path.startswith(SUMMARY)):
         return Difference(Field(path, label, "money", Money(old), about), Money(new))

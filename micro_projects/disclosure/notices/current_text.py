@@ -11,13 +11,14 @@ from sqlalchemy import select
 from micro_projects.disclosure.corrections import queries as correction_queries
 from micro_projects.disclosure.corrections import rules as correction_rules
 from micro_projects.disclosure.corrections.models import Correction
-from micro_projects.disclosure.log.models import LogEntry, Notice
+from micro_projects.disclosure.log.models import LogEntry, Notice, NoticeSubject
 from micro_projects.disclosure.notices import display
 from micro_projects.extensions import db
 from micro_projects.web.i18n.locale import language, translate_signed
 from micro_projects.web.i18n.messages import format_message
 
 KIND = "notice"
+PRICED_NOTICES = ("D2", "D3")
 
 
 class Published(NamedTuple):
@@ -54,12 +55,22 @@ def read_notice(
     if not entry.shown_facts:
         summary = display.sentence(entry)
     summary = summary or format_message(translate_signed(entry.sentence), arguments, language())
+    if notice.corrected_at and notice.kind in PRICED_NOTICES:
+        summary = (" " if language() == "en" else "").join([summary, *_list_price_corrections(notice)])
     if notice.is_void:
         summary = _("本公示的依据已失效，不予生效。原内容：%(summary)s", summary=summary)
     elif void_codes:
         codes = _("、").join(void_codes)
         summary = _("%(summary)s%(codes)s的依据已失效，不随本公示生效。", summary=summary, codes=codes)
     return summary, _mark_void(notice, facts) if facts and notice.void_codes else facts
+
+
+def _list_price_corrections(notice: Notice) -> list[str]:
+    listed = select(NoticeSubject.subject_id).filter_by(notice_id=notice.id)
+    history = correction_queries.load_published(
+        Correction.kind == correction_rules.VOTED_PRICE, Correction.subject_id.in_(listed)
+    )
+    return list({row.correction.code: display.sentence(row.entry) for row in history}.values())
 
 
 def _mark_void(notice: Notice, facts: dict[str, Any]) -> dict[str, Any]:

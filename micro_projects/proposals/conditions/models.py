@@ -10,7 +10,8 @@ from typing import Any
 from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, Index
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
+from micro_projects.db.triggers import add_check_trigger, never_deleted
+from micro_projects.disclosure.corrections.models import build_fixed_sql, correct_only
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
@@ -126,8 +127,8 @@ class WrittenPromise(Base):
     )
 
 
-for table in ("risk_assessment", "risk_aspect"):
-    append_only(table)
+correct_only("risk_assessment", {"risk": "OLD.id"}, "who")
+correct_only("risk_aspect", {"risk": "OLD.assessment_id"}, "affected harm measure", "likelihood severity")
 never_deleted("written_promise")
 _CAN_RECORD = "p.state IN ('screened_in','deliberating','deferred','advanced')"
 for table in ("risk_assessment", "written_promise"):
@@ -152,11 +153,18 @@ add_check_trigger(
     "written_promise",
     when="UPDATE",
     sqlite_if=(
-        " OR ".join(f"NEW.{column} <> OLD.{column}" for column in _FIXED)  # noqa: S608 # nosec B608 - names of ours
+        build_fixed_sql(  # noqa: S608 # nosec B608 - ours
+            "written_promise",
+            {"promise": "OLD.id"},
+            "who site conditions",
+            "party yearly_cost starts_on signed_on",
+        )
+        + " AND ("
+        + " OR ".join(f"NEW.{column} <> OLD.{column}" for column in _FIXED)  # nosec B608 - names of ours
         + " OR COALESCE(NEW.file_id, 0) <> COALESCE(OLD.file_id, 0) "  # noqa: S608 # nosec B608 - ours
         "OR COALESCE(NEW.yearly_cost, -1) <> COALESCE(OLD.yearly_cost, -1) OR OLD.withdrawn_at IS NOT NULL "
         "OR NOT EXISTS (SELECT 1 FROM proposal p WHERE p.id = NEW.proposal_id "
-        f"AND {_CAN_RECORD})"
+        f"AND {_CAN_RECORD}))"
     ),
 )
 

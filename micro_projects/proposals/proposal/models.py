@@ -22,7 +22,7 @@ from micro_projects.community.audit_trail.models import HasState, IsSubject, Sub
 from micro_projects.db.indexes import index_not_null, index_where
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.db.user_text import UserText
-from micro_projects.disclosure.corrections.models import Correction
+from micro_projects.disclosure.corrections.models import Correction, build_fixed_sql, correct_only
 from micro_projects.disclosure.log.models import build_not_released_sql
 from micro_projects.disclosure.masks.rules import HIDDEN
 from micro_projects.disclosure.redactions import redacted_columns
@@ -296,7 +296,8 @@ add_check_trigger(
     "screening_decided_once",
     "screening",
     when="UPDATE",
-    sqlite_if="OLD.decided_at IS NOT NULL",
+    sqlite_if="OLD.decided_at IS NOT NULL AND "
+    + build_fixed_sql("screening", {"screening": "OLD.proposal_id"}, "reason"),
 )
 add_check_trigger(
     "screening_appeal_decided_once",
@@ -304,7 +305,7 @@ add_check_trigger(
     when="UPDATE",
     sqlite_if="OLD.decided_at IS NOT NULL OR NEW.text <> OLD.text",
 )
-append_only("decision")
+correct_only("decision", {"decision": "OLD.id"}, "meeting_number reason", "meeting_on")
 
 # Invariant 2: no step before the current D1, D2 or D3 notice has released the proposal. A proposal advanced
 # or selected again needs a new notice.

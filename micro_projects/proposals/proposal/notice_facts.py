@@ -11,12 +11,13 @@ from sqlalchemy import exists, select
 from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.disclosure.corrections.notes import read_location
+from micro_projects.disclosure.corrections.queries import list_published
 from micro_projects.disclosure.corrections.rules import get_recorded_place
 from micro_projects.disclosure.facts.redactable_parts import mark_user_text
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal import queries
-from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
+from micro_projects.proposals.proposal.models import Proposal, ProposalVersion, Screening
 
 _Row = TypeVar("_Row")
 
@@ -72,6 +73,10 @@ def rebuild_texts(notice: Notice, facts: dict[str, Any], arguments: dict[str, An
         }
         if "location" not in built and get_recorded_place(place := (text | row).get("location", "")) != place:
             built["location"] = version.location  # its note was taken back
+        if row.get("reason") and list_published(proposal.code, "screening"):
+            built["reason"] = db.session.scalar(
+                select(Screening.reason_told).filter_by(proposal_id=proposal.id)
+            )
         for name, value in built.items():
             (row if name in row else text)[name] = value
         if "title" in built and arguments.get("code") == proposal.code:

@@ -15,6 +15,7 @@ from builders.projects import Works
 from builders.purchases import make_uploads
 from builders.resolving import close_and_sign_minutes
 from builders.simplified import TEA, Batch
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.next_steps.collector import list_record_steps
 from micro_projects.cycles import hookspecs as cycle_hookspecs
 from micro_projects.cycles.ruleset.definition import Ruleset
@@ -50,8 +51,6 @@ from support.drawings import read_cycle, read_cycle_links
 from support.integrity_checks import findings
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
-
-REASON = "proposals-0-reason"
 
 
 @pytest.fixture
@@ -275,8 +274,8 @@ def test_typo_in_a_notice_takes_one_form_and_its_confirmation(batch, forms, prop
     path, ends_at, sent = f"/notices/{notice.code}", notice.ends_at, []
     officer = forms.sign_in("officer")
     officer.client.event_hooks["request"].append(lambda request: sent.append(request.method))
-    (link,) = (link for link in officer.get(path).links if link.endswith("/notice/1"))
-    history = officer.submit(link, **{f"new-{REASON}": "已经询价。", "reason": "漏字"})
+    link = f"/corrections/{proposal.code}/screening/1"
+    history = officer.submit(link, **{"new-reason": "已经询价。", "reason": "漏字"})
     assert sent.count("POST") == 2
     assert all(text in history.text for text in ("已询价。", "已经询价。", "漏字"))
     page = forms.read(path).text
@@ -297,12 +296,12 @@ def test_changed_meaning_needs_a_second_person_and_restarts_the_notice(batch, fo
     notice = latest_notice(proposal, "D1")
     ends_at = notice.ends_at
     batch.go_to(ends_at - timedelta(hours=5))
-    forms.correct("officer", notice.code, "notice", {REASON: "未询价。"})
+    forms.correct("officer", proposal.code, "screening", {"reason": "未询价。"})
     assert (
         "未询价"
         not in forms.read(f"/notices/{notice.code}").text + forms.read(f"/corrections/{notice.code}").text
     )
-    forms.confirm("worker1", notice.code)
+    forms.confirm("worker1", proposal.code)
     assert "未询价" in forms.read(f"/notices/{notice.code}").text
     assert notice.ends_at >= ends_at + timedelta(days=3)
     forms.assert_sound(tmp_path)
@@ -321,7 +320,7 @@ def test_wrong_photo_leaves_the_page_and_the_sheet_is_printed_anew(batch, forms,
     _first, report = notice_page_queries.reports(notice.id)
     assert (wrong.public, report.photo.public) == (False, True)
     assert report.photo.token in forms.read(path).html
-    forms.correct("worker1", notice.code, "notice", {REASON: "已经询价。"})
+    forms.correct("officer", proposal.code, "screening", {"reason": "已经询价。"})
     batch.go_to(batch.now + timedelta(minutes=5))
     assert forms.read(f"{path}.pdf").file not in (b"", sheet)
     printed = sha256(forms.read(f"{path}.pdf").file).hexdigest()
@@ -616,4 +615,29 @@ def test_approval_waits_for_a_fallen_adoption_to_be_repeated(inside, clock, foun
             ruling = Ruling(False, "街办〔2026〕1号", now.date(), "重新表决未通过。", "procedure")
             decide(batch.as_("officer"), proposal, ruling, now)
     assert proposal.state == ("approved" if carried else "refused")
+    forms.assert_sound(tmp_path)
+
+
+def test_price_found_wrong_after_the_vote_is_stated_beside_it(batch, forms, proposal, tmp_path):
+    batch.clear_notice(proposal, "D1")
+    batch.meet_conditions(proposal)
+    batch.carry_all()
+    batch.clear_notice(proposal, "D2")
+    batch.carry_all()
+    notice = latest_notice(proposal, "D3")
+    ends_at = notice.ends_at
+    forms.correct("officer", proposal.code, "voted_price", {"price": "5400"})
+    forms.confirm("finance", proposal.code)
+    session = db.session.scalars(select(SubjectRow.code).filter_by(kind="session")).all()[-1]
+    assert "¥6,000（已更正为¥5,400）" in forms.read(f"/sessions/{session}/minutes").text
+    assert notice.ends_at == ends_at
+    batch.clear_notice(proposal, "D3")
+    batch.approve(proposal)
+    for path in (
+        f"/notices/{notice.code}",
+        f"/notices/{latest_notice(proposal, 'D2').code}",
+        f"/proposals/{proposal.code}",
+        f"/projects/{proposal.code}",
+    ):
+        assert "价格应为¥5,400；交付表决的¥6,000只作为资金上限" in forms.read(path).text, path
     forms.assert_sound(tmp_path)

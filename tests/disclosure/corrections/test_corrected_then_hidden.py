@@ -10,7 +10,6 @@ from builders.objections import latest_notice
 from builders.resolving import close_and_sign_minutes
 from builders.simplified import TEA, Batch
 from micro_projects.cycles.ruleset.definition import Ruleset
-from micro_projects.demo.visitor import Stuck
 from micro_projects.disclosure.corrections import queries as correction_queries
 from micro_projects.disclosure.masks.rules import find_rewording
 from micro_projects.disclosure.redactions.models import Redaction
@@ -130,6 +129,5 @@ def test_a_notice_cannot_rewrite_the_opinion_that_it_quotes(batch, forms):
     batch.carry_all()
     code = latest_notice(proposal, "D2").code
     fields = correction_queries.get_record(code, "notice").list_fields()
-    name = next(field.name for field in fields if "-opinions-" in field.name)
-    with pytest.raises(Stuck, match="不能单独修改"):
-        forms.correct("worker1", code, "notice", {name: "价格明显偏高。"})
+    assert fields
+    assert not [field.name for field in fields if "-opinions-" in field.name]

@@ -10,11 +10,12 @@ from urllib.parse import urljoin, urlsplit
 
 import pytest
 from journeys.test_late_corrections import correct_claim
-from journeys.test_small_council_year import BATCH, BENCHES, STAGES, Year
+from journeys.test_small_council_year import BATCH, BENCHES, STAGES, STEPS, Year
 from journeys.test_small_council_year import TEA as TEA_PARTY
 from lxml import html
 from sqlalchemy import select
 
+from builders.conditions import risky
 from builders.corrections import CorrectionForms
 from builders.objections import latest_notice
 from builders.old_purchases import accept_purchase, store_purchase
@@ -24,6 +25,9 @@ from builders.sole_community import PLACE
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.models import File
 from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.deliberation.discussion.opinions.actions import OpinionInput, give_opinion
+from micro_projects.deliberation.discussion.site_visits.actions import Plan
+from micro_projects.deliberation.discussion.site_visits.actions import plan as plan_visit
 from micro_projects.demo.browsing import browser
 from micro_projects.demo.invoices import draw_receipt
 from micro_projects.demo.simulation.downloads import iter_texts
@@ -34,11 +38,17 @@ from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.printouts.pdf_generation import make_due
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
+from micro_projects.proposals.conditions.risk_actions import assess_risk
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.integration
 
-ON_SCREEN = {"price", "category", "title", "location", "meeting", "attendance", "minutes", "notice"}
-ON_PAPER = {"title", "location", "meeting", "attendance", "votes", "scan", "posting"}
+ON_SCREEN = {"price", "category", "title", "location", "meeting", "attendance", "minutes", "screening"}
+ON_SCREEN |= {"opinion", "risk", "visit"}
+ON_PAPER = {"title", "location", "meeting", "attendance", "votes", "scan", "posting", "notice"}
+ON_PAPER |= {"promise", "decision"}
+BESIDE_A_VOTE = {"voted_price"}
+"""The old value stays, as what was voted on."""
 OF_CONTRACTS = {"title", "contract", "photos", "quantities"}
 NOTHING_FORMER = {"note", "description", "rebuilding"}
 """They add to a record, or replace hidden text."""
@@ -56,6 +66,7 @@ _LABELLED = re.compile(
     r"（原记录：[^）]*）|¥[\d,.]+(?=（已更正为|\(sincecorrected)"
     r'|"text":\{[^{}]*\},"text_hash"'  # a hashed version in JSON
     r'|"description":"[^"]*","url":"[^"]*/disclosures/'  # OCDS lists log entries as documents
+    r"|原定[^，]*召开"
     r"|由¥[\d,.]+更正为|correctedfrom¥[\d,.]+"
     r'|¥[\d,.]+</span></span><spanclass="statusstatus-ended".*?</li>|¥[\d,.]+已撤回：.{0,60}'  # withdrawn papers
     r"|本公示的依据已失效，不予生效。原内容：.{0,150}"
@@ -70,7 +81,10 @@ def list_kinds(base=Correctable):
 
 
 def test_every_kind_of_record_is_swept(app):
-    assert list_kinds() == ON_SCREEN | ON_PAPER | OF_CONTRACTS | NOTHING_FORMER | ONLY_IN_OLD_DATA
+    assert (
+        list_kinds()
+        == ON_SCREEN | ON_PAPER | OF_CONTRACTS | BESIDE_A_VOTE | NOTHING_FORMER | ONLY_IN_OLD_DATA
+    )
 
 
 def read_site(app, place):
@@ -115,10 +129,10 @@ class Sweep:
         self.app, self.place, self.sign_in = app, place, sign_in
         self.kinds, self.traces = set(), {}
 
-    def correct(self, code, kind, logins, values=None, traces=(), only=""):
+    def correct(self, code, kind, logins, values=None, traces=(), only="", number=1):
         """Change every field, or those that match `only`. `values` and `traces` serve those without a rule."""
         with self.app.test_request_context():
-            fields = [row for row in queries.get_record(code, kind).list_fields() if not row.derived]
+            fields = [row for row in queries.get_record(code, kind, number).list_fields() if not row.derived]
             typed, files = {}, {}
             for field in (row for row in fields if re.search(only, row.name)):
                 rule = (values or {}).get(field.name.partition(":")[0].rpartition("-")[2])
@@ -129,7 +143,7 @@ class Sweep:
         self.traces |= dict.fromkeys(traces, kind)
         self.kinds.add(kind)
         asker, confirmer = map(self.sign_in, logins)
-        asker.submit(f"/corrections/{code}/{kind}/1", files=files, reason="录入有误。", **typed)
+        asker.submit(f"/corrections/{code}/{kind}/{number}", files=files, reason="录入有误。", **typed)
         history = confirmer.get(f"/corrections/{code}")
         history.forms[:] = [form for form in history.forms if "note" not in form.offered]
         if any("/corrections/" in form.action for form in history.forms):
@@ -169,6 +183,21 @@ def sweep_with(works):
     return Sweep(works.app, "FT-LH", CorrectionForms(works).sign_in)
 
 
+def examine(batch, proposal):
+    """Give it an opinion, a risk assessment and a site visit in words that no other proposal has."""
+    officer = batch.as_("officer")
+    with begin_write() as now:
+        opinion = OpinionInput(
+            "legality", explanation="符合章程规定。", capacity="counsel", given_by="衡正律所"
+        )
+        give_opinion(officer, proposal, opinion, now)
+        assess_risk(officer, proposal, "安澜评估所", risky(1, 1), now)
+        plan = Plan(
+            starts_at=now + timedelta(hours=1), meeting="西门岗亭", leader="梁工", look_at="查看台阶高度。"
+        )
+        plan_visit(officer, proposal, plan, now)
+
+
 def assert_none(findings):
     assert not findings, "\n".join(findings)
 
@@ -187,6 +216,7 @@ def test_meeting_on_screen_and_running_shortlist(inside, clock, founded, tmp_pat
     batch.close_window()
     batch.clear_notice(kept, "D1")
     batch.meet_conditions(kept, priced, sorted_wrongly)
+    examine(batch, kept)
     batch.carry_all()
     sweep, council, staff = sweep_with(batch), batch.council, ("worker1", "officer")
     session, notice = (
@@ -213,9 +243,12 @@ def test_meeting_on_screen_and_running_shortlist(inside, clock, founded, tmp_pat
     sweep.correct(
         sorted_wrongly.code, "category", by_officer, {"kind": lambda row: "service"}, ['"kind":"goods"']
     )
-    sweep.correct(
-        latest_notice(kept, "D1").code, "notice", staff, {"reason": lambda row: "已经询价。"}, only="0-reason"
-    )
+    for proposal in (kept, priced, sorted_wrongly):
+        sweep.correct(proposal.code, "screening", by_officer)
+    sweep.correct(kept.code, "opinion", by_officer, number=5)
+    scores = {"likelihood": lambda row: "2", "severity": lambda row: "2"}
+    sweep.correct(kept.code, "risk", staff, scores, number=2)
+    sweep.correct(kept.code, "visit", staff)
     assert sweep.kinds == ON_SCREEN
     assert_none(sweep.list_findings())
     forms = CorrectionForms(batch)
@@ -264,6 +297,26 @@ def test_meeting_and_project_on_paper(app, clock):
         first = queries.get_record(session, "votes").list_fields()[0].name
     sweep.correct(session, "votes", staff, {"cast": lambda row: "no"}, only=f"^{first}$")
     sweep.correct(session, "scan", staff)
+    by_officer = ("officer", "finance")
+    sweep.correct(
+        f"{BATCH}-D2",
+        "notice",
+        staff,
+        {"discussion_summary": lambda row: "有4户居民担心噪声。"},
+        ["没有收到评论或提问"],
+        "summary",
+    )
+    upkeep = {"yearly_cost": lambda row: "120", "who": lambda row: "绿洲物业", "party": lambda row: "other"}
+    upkeep |= dict.fromkeys(("starts_on", "signed_on"), moved["day"])
+    sweep.correct(
+        STEPS,
+        "promise",
+        staff,
+        upkeep,
+        ['"yearly_cost":10000', "每年¥100", '"who":"柳荫物业","yearly_cost":1'],
+        number=2,
+    )
+    sweep.correct(BENCHES, "decision", by_officer, {"meeting_on": moved["day"]})
     for kind in ("C1", "D1", "D2", "D3"):
         sweep.correct(f"{BATCH}-{kind}", "posting", staff, only="board")
     for code in STAGES:

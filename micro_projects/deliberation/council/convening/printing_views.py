@@ -8,6 +8,7 @@ from flask_babel import gettext as _
 from micro_projects.deliberation.council import hookspecs
 from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.convening.obstacles import find_item_obstacles
+from micro_projects.deliberation.council.disputes.queries import list_marks
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.minutes import current_text
 from micro_projects.deliberation.council.minutes.attendance import describe_attendance
@@ -144,7 +145,9 @@ def build_minutes(code: str) -> Document:
     drafted = session.state == "minutes_drafted"
     late = [documents.prose(_("未按期签署"))] if stored_messages.is_late(minutes, drafted) else []
     attendance = describe_attendance(version, [correction.row for correction in corrections])
+    marks = list_marks(session, on_paper=minutes.on_paper)
     pieces = [
+        *(documents.prose(f"{_('有成员提出记录不实')}{_('：')}{_(mark)}") for mark in marks),
         documents.facts([(_("时间"), moment(session.opened_at)), (_("地点"), session.venue), *attendance]),
         *([] if minutes.is_withheld else _build_decisions(session)),
         documents.heading(_("会议经过")),

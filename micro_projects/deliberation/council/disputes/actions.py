@@ -29,6 +29,7 @@ from micro_projects.web.i18n.messages import build_message
 DISPUTED = N_("会议%(session)s到会名单中的一位成员反映纸面记录不实，将于%(due)s前核查。")
 _DISPUTED_WITH_HOLD = N_("一位成员对提前或改日召开的会议%(session)s提出意见，最迟%(due)s核查，其间暂停审定。")
 _DISPUTED_LATE = N_("一位成员对会议%(session)s逾期补录的记录提出意见，最迟%(due)s核查，其间暂停审定。")
+_DISPUTED_CORRECTED = N_("一位成员对更正过时间的会议%(session)s提出意见，最迟%(due)s核查，其间暂停审定。")
 DECIDED = N_("会议%(session)s的纸面记录核查完毕：%(outcome)s。")
 _BY_MEMBERS = N_("会议%(session)s的纸面记录没有可不回避的核查人，经两位其他成员核查：%(outcome)s。")
 
@@ -43,6 +44,7 @@ def dispute_record(
     require(all(earlier.person_id != by.id for earlier in queries.list_disputes(session.id)), rules.ALREADY)
     require(reason.strip(), refusals.EMPTY_REASON)
     due = place_queries.due_after(now, rules.DECIDE_DAYS)
+    is_off_plan = queries.is_off_plan(session, record)
     db.session.add(
         RecordDispute(
             session_id=session.id,
@@ -50,13 +52,18 @@ def dispute_record(
             reason=reason,
             at=now,
             due_at=due,
-            holds_approval=record.is_off_plan,
+            holds_approval=is_off_plan,
             about=about,
             fact_hash=queries.hash_fact(session, about, by.id),
         )
     )
     audit_trail.write_audit_entry(by, "session.dispute_record", session.ref, now, record=record.id)
-    msgid = _DISPUTED_WITH_HOLD if record.is_moved else _DISPUTED_LATE if record.is_off_plan else DISPUTED
+    if queries.is_moved(session):
+        msgid = _DISPUTED_WITH_HOLD
+    elif record.proceedings.late_reason:
+        msgid = _DISPUTED_LATE
+    else:
+        msgid = _DISPUTED_CORRECTED if is_off_plan else DISPUTED
     message = build_message(msgid, session=session.code, due=due)
     disclose_about(session, "session.disputed", message, at=now, facts={"session": session.code})
     overseers = {

@@ -21,6 +21,7 @@ from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.deliberation.council.sessions.rules import VOTES
 from micro_projects.deliberation.council.sessions.state import load_session_state
 from micro_projects.disclosure.corrections.queries import list_published
+from micro_projects.disclosure.departures.queries import list_departures
 from micro_projects.extensions import db
 
 
@@ -35,11 +36,21 @@ def is_listed(record: PaperRecord | None, person_id: int) -> bool:
     return record is not None and record.confirmed and person_id in record.proceedings.attendance
 
 
+def is_moved(session: CouncilSession) -> bool:
+    """Return whether a meeting was held early or on another day, by its record as corrected."""
+    return any("announced" in departure.arguments for departure in list_departures(session.ref))
+
+
+def is_off_plan(session: CouncilSession, record: PaperRecord) -> bool:
+    """A correction can give the absent a say, but cannot take it away."""
+    return record.is_off_plan or (session.subject.is_corrected and is_moved(session))
+
+
 def may_dispute(session: CouncilSession, record: PaperRecord | None, person_id: int) -> bool:
     """Return whether a person is listed as present, or missed a meeting that was moved or recorded late."""
     if record is None or not record.confirmed:
         return False
-    return is_listed(record, person_id) or (record.is_off_plan and person_id in names_in(session))
+    return is_listed(record, person_id) or (is_off_plan(session, record) and person_id in names_in(session))
 
 
 def find_next(disputes: Sequence[RecordDispute]) -> RecordDispute | None:

@@ -105,6 +105,9 @@ def _render_page(
         decision_form=decision_form if outcomes else None,
         current=current,
         rules=rules,
-        is_off_plan=record is not None and record.is_off_plan,
+        is_off_plan=record is not None and queries.is_off_plan(session, record),
+        is_back_on_plan=record is not None
+        and record.confirmed
+        and not (record.proceedings.late_reason or queries.is_moved(session)),
         extra=format_refusal_lines(refused),
     )

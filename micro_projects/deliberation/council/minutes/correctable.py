@@ -31,6 +31,7 @@ from micro_projects.deliberation.council.paper_records.queries import (
     require_unused_scan,
 )
 from micro_projects.deliberation.council.sessions import queries, state
+from micro_projects.deliberation.council.sessions.actions import disclose_real_start
 from micro_projects.deliberation.council.sessions.models import (
     AgendaItem,
     CouncilSession,
@@ -45,6 +46,8 @@ from micro_projects.disclosure.corrections import queries as correction_queries
 from micro_projects.disclosure.corrections.notes import Note
 from micro_projects.disclosure.corrections.records import Assessment, Correctable, Difference, Edit, Field
 from micro_projects.disclosure.corrections.rules import NOTE
+from micro_projects.disclosure.departures.queries import list_departures
+from micro_projects.disclosure.departures.rules import is_as_announced
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.masks.rules import has_placeholder
 from micro_projects.disclosure.notices.correctable import list_notices_about
@@ -256,7 +259,7 @@ class AttendanceList(_SessionRecord):
             Field(f"present:{person}", N_("到会"), "flag", person in self._present, name)
             for person, name in self._state.named.items()
         ]
-        return [*boxes, *self._list_derived()]
+        return [*boxes, *self._list_derived(), *self._choice_fields.values()]
 
     def assess(self, edit: Edit, now: datetime) -> Assessment:
         """Say which votes fall. Only those who can void a vote confirm such a correction."""
@@ -266,7 +269,23 @@ class AttendanceList(_SessionRecord):
         )
         items = sorted({self._state.item_of(motion).number for motion in fallen})
         effects = [build_message(NEW_VOTE, item=number) for number in items] or [build_message(RESULTS_STAND)]
-        return replace(counted, effects=[*effects, *counted.effects])
+        void = {field.name: "void" for motion, field in self._choice_fields.items() if motion in fallen}
+        return replace(counted, effects=[*effects, *counted.effects], derived={**counted.derived, **void})
+
+    @cached_property
+    def _choice_fields(self) -> dict[Motion, Field]:
+        """The outcome of each decision, by the name under which open data reads it."""
+        return {
+            motion: replace(
+                field,
+                name=field.name.removesuffix(key) + "choice",
+                label=N_("结果"),
+                type="choice",
+                value=choice,
+            )
+            for (motion, key), field in self._figure_fields.items()
+            if key == "yes" and (choice := state.choice_of(motion))
+        }
 
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
         """Count again, and send the items whose votes fall to a new vote."""
@@ -326,14 +345,20 @@ class _TimeAndVenue(_SessionRecord):
     def list_fields(self) -> Sequence[Field]:
         """Return the venue and, for a paper record, the day and hours."""
         venue = Field("venue", N_("地点"), "line", self.session.venue)
+        reasons = [
+            Field(departure.reason_field, N_("与计划不符的原因"), "line", departure.reason)
+            for departure in list_departures(self.session.ref)
+            if departure.reason and not has_placeholder(departure.reason)
+        ]
         if not self.minutes.on_paper:
-            return [venue]
+            return [venue, *reasons]
         start, end = self._read_times({})
         return [
             Field("day", N_("日期"), "date", start.date()),
             Field("start", N_("开始时间"), "time", start.time()),
             Field("end", N_("结束时间"), "time", end.time()),
             venue,
+            *reasons,
             Field("starts_at", N_("实际开始时间"), "choice", start.isoformat(), derived=True),
         ]
 
@@ -349,7 +374,7 @@ class _TimeAndVenue(_SessionRecord):
 
     def assess(self, edit: Edit, now: datetime) -> Assessment:
         """Refuse a time at which these members could not have decided these items."""
-        if edit.values.keys() == {"venue"}:
+        if not edit.values.keys() & {"day", "start", "end"}:
             return Assessment(confirmers=_CONFIRMERS)
         session, paper = self.session, self._record.paper
         assert paper is not None
@@ -378,8 +403,20 @@ class _TimeAndVenue(_SessionRecord):
         session.venue = edit.values.get("venue", session.venue)
         if "starts_at" in edit.values:
             session.opened_at, session.ended_at = self._read_times(edit.values)
-            session.starts_at = session.opened_at
+            self._follow_start(edit, now)
         self._tell_members(edit, now)
+
+    def _follow_start(self, edit: Edit, now: datetime) -> None:
+        """Disclose a departure that only the right time reveals. One that is in the log follows by itself."""
+        session = self.session
+        assert session.opened_at is not None
+        signed = (row.arguments.get("announced") for row in list_departures(session.ref, as_signed=True))
+        disclosed = next(filter(None, signed), None)
+        announced = datetime.fromisoformat(disclosed["moment"]) if disclosed else session.starts_at
+        is_moved = not is_as_announced(announced, session.opened_at, ZONE)
+        session.starts_at = session.opened_at if is_moved else announced
+        if is_moved and not disclosed:
+            disclose_real_start(edit.requester, session, announced, edit.reason, (), now)
 
 
 class _NamedVotes(_SessionRecord):

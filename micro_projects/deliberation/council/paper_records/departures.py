@@ -16,6 +16,7 @@ from micro_projects.deliberation.council.sessions.actions import disclose_real_s
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.deliberation.council.sessions.state import SessionState
 from micro_projects.disclosure.departures.actions import disclose_departure
+from micro_projects.disclosure.departures.rules import is_as_announced
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refused, require
@@ -32,7 +33,7 @@ def apply_real_start(chair: Actor, session: CouncilSession, record: PaperRecord,
     """Move a meeting that was held early or on another day, so that its real day decides who counts as a member."""
     announced_at = session.starts_at
     proceedings = record.proceedings
-    if rules.is_as_announced(announced_at, record.started_at, ZONE):
+    if is_as_announced(announced_at, record.started_at, ZONE):
         require(not proceedings.departure_reason, rules.NOT_MOVED)
         return
     require(record.started_at >= session.convened_at, rules.BEFORE_CALL, starts=session.convened_at)

@@ -6,7 +6,7 @@ import json
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import asdict, dataclass
-from datetime import datetime, timedelta, tzinfo
+from datetime import datetime, timedelta
 from typing import Any
 
 from micro_projects.deliberation.council.motions.vote_rules import Reduction
@@ -223,12 +223,6 @@ class Proceedings:
 
 def _read_vote(reduction: tuple[int, str, str] | None = None, **stored: Any) -> PaperVote:
     return PaperVote(**stored, reduction=Reduction(*reduction) if reduction else None)
-
-
-def is_as_announced(announced: datetime, started_at: datetime, zone: tzinfo) -> bool:
-    """Return whether a session began on the announced day, and not early."""
-    same_day = started_at.astimezone(zone).date() == announced.astimezone(zone).date()
-    return same_day and started_at >= announced.replace(second=0, microsecond=0)
 
 
 def check_end(started_at: datetime, ended_at: datetime, now: datetime) -> None:

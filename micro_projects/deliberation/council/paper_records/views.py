@@ -35,6 +35,7 @@ from micro_projects.deliberation.council.sessions.outcomes import load_endings
 from micro_projects.deliberation.council.sessions.rules import CHANNELS, MOTION_STATES
 from micro_projects.deliberation.council.sessions.state import load_session_state
 from micro_projects.disclosure.departures.queries import list_departures
+from micro_projects.disclosure.departures.rules import is_as_announced
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web import context
@@ -94,7 +95,7 @@ def enter_record(code: str) -> ResponseReturnValue:
             is_outdated=refused is not None and refused.refusal is CHANGED,
             obstacles=obstacles,
             delays=DELAYS,
-            is_moved=not rules.is_as_announced(session.starts_at, started_at, ZONE),
+            is_moved=not is_as_announced(session.starts_at, started_at, ZONE),
             asks_about_box=needs_box_statement(agenda.values(), started_at),
             recordable=may_resume or session.state in rules.RECORDABLE,
             is_late=may_resume or bool(form.earlier and form.earlier.proceedings.late_reason),

@@ -40,6 +40,7 @@ from micro_projects.deliberation.council.secret_votes.models import (
 from micro_projects.deliberation.council.sessions import rules
 from micro_projects.deliberation.council.speeches import models as speech_models
 from micro_projects.disclosure.corrections.models import Correction
+from micro_projects.disclosure.corrections.rules import VOTED_PRICE
 from micro_projects.disclosure.departures.rules import ENTRY_KIND
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import redacted_columns
@@ -187,7 +188,9 @@ class AgendaItem(HasState, Base):
     )
     has_corrected_price: Mapped[bool] = column_property(
         exists()
-        .where(Correction.code == subject_code, Correction.kind == "price", Correction.accepted)
+        .where(
+            Correction.code == subject_code, Correction.kind.in_(("price", VOTED_PRICE)), Correction.accepted
+        )
         .correlate_except(Correction)
     )
 

@@ -7,6 +7,9 @@ from typing import Any
 
 from micro_projects.deliberation.council.sessions.models import AgendaItem
 from micro_projects.deliberation.discussion.opinions.queries import find_corrected_price
+from micro_projects.deliberation.discussion.opinions.queries import price as get_price
+from micro_projects.disclosure.corrections.queries import load_new_values
+from micro_projects.disclosure.corrections.rules import VOTED_PRICE
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.i18n.messages import build_message, format_message
@@ -26,14 +29,23 @@ def _correct_arguments(arguments: dict[str, Any], item: AgendaItem) -> dict[str,
         if name == "title" and isinstance(value, str):
             arguments[name] = item.corrected_title or value
         elif name in ("price", "cost") and item.has_corrected_price and item.subject_id:
-            opinion = find_corrected_price(item.subject_id, value.get("money"))
-            if opinion and opinion.price != Money(value["money"]):
-                former = build_message(_FORMER_PRICE, old=Money(value["money"]), new=opinion.price)
+            price = _find_right_price(item.subject_id, item.subject_code, value.get("money"))
+            if price and price != Money(value["money"]):
+                former = build_message(_FORMER_PRICE, old=Money(value["money"]), new=price)
                 arguments[name] = {"said": [{"msgid": former.msgid, "facts": former.kept()}]}
         elif isinstance(value, dict):
             for sentence in value.get("said", ()):
                 _correct_arguments(sentence["facts"], item)
     return arguments
+
+
+def _find_right_price(proposal_id: int, code: str, quoted_fen: int | None) -> Money | None:
+    opinion = find_corrected_price(proposal_id, quoted_fen)
+    right_fen = load_new_values(code, VOTED_PRICE).get("price")
+    voted = get_price(proposal_id) if right_fen else None
+    if right_fen and voted and (opinion or voted.fen == quoted_fen):  # not a reduced sum
+        return Money(right_fen)
+    return opinion.price if opinion else None
 
 
 def read_motion_text(item: AgendaItem) -> str:

@@ -14,18 +14,28 @@ from micro_projects.deliberation.discussion.opinions import actions, queries, ru
 from micro_projects.deliberation.discussion.opinions.actions import OpinionInput
 from micro_projects.deliberation.discussion.opinions.price_rows import Item
 from micro_projects.deliberation.discussion.opinions.review_actions import LUMP_SUM, PRICE_NEEDED
+from micro_projects.deliberation.discussion.rules import LONGEST_ANSWER
+from micro_projects.disclosure.corrections.queries import load_new_values
+from micro_projects.disclosure.corrections.rebuilding import list_subjects
 from micro_projects.disclosure.corrections.records import Assessment, Correctable, Edit, Field
+from micro_projects.disclosure.corrections.rows import Cell, RowRecord, build_cell
+from micro_projects.disclosure.corrections.rules import VOTED_PRICE
 from micro_projects.disclosure.log import queries as log_queries
+from micro_projects.disclosure.notices.correction_rules import adds_outcome
+from micro_projects.disclosure.notices.current_text import PRICED_NOTICES
+from micro_projects.disclosure.notices.voiding import ask_to_repost
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.next_steps import Link
 from micro_projects.kernel.refusal import N_, Refusal, require
+from micro_projects.proposals.correctable import read_corrected
 from micro_projects.proposals.proposal import disclosure_actions, procedure, procedure_actions
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.actions import add_version
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.redacted_text import redact_version_and_reason
 from micro_projects.proposals.proposal.rules import OVER_CAP
 from micro_projects.proposals.proposal.transitions import require_no_interest, require_no_vote
 from micro_projects.web import slips
@@ -44,13 +54,31 @@ CATEGORY_DISCUSSED = N_("商议依据的是原来的类别，这件提案退回�
 CATEGORY_VOTED = Refusal(
     "category_voted",
     N_("提案类别属于已交付表决的文本内容，不得更正。"),
-    N_("如正在表决，可提出动议，宣布本轮表决作废。如已立项，请按原类别办理，并对不适用的验收项注明理由。"),
+    N_(
+        "请添加补充说明。立项以前，可宣布本轮表决作废或不予审定；立项以后按原类别办理，并对不适用的验收项注明理由。"
+    ),
 )
 PRICE_VOTED = Refusal(
     "price_voted",
-    N_("提案已按该价格交付表决，更正不得改动选票和表决结果。"),
-    N_("如正在表决，可提出动议，宣布本轮表决作废。如已立项，请提出变更，结余资金将退回。"),
+    N_("表决期间不能更正价格。"),
+    N_("请在表决结束后更正。如错误会影响投票，可提出动议，宣布本轮表决作废。"),
 )
+_OUTCOME_FIXED = Refusal(
+    "reason_changes_outcome",
+    N_("更正不得在理由或说明中写入不同的结论。"),
+    N_("结论有误的，请按本页的提示办理。"),
+    422,
+)
+_OPINION_LABELS = {
+    "legality": N_("合法性意见"),
+    "feasibility": N_("可行性意见"),
+    "price": N_("价格意见的文字"),
+}
+_OVERSTATED = N_("价格应为%(price)s；交付表决的%(voted)s只作为资金上限，按实际支出结算，结余退回。")
+_UNDERSTATED = N_(
+    "价格应为%(price)s；交付表决的是%(voted)s，立项不得超过此数。差额须在立项后申请变更，或不予审定后重新提案。"
+)
+_AS_VOTED = N_("价格仍为交付表决的%(voted)s，此前的更正有误。")
 
 
 @dataclass
@@ -109,13 +137,14 @@ class Price(_AssessedRecord):
         """Return the price, or the unit price of each of its lines."""
         if "price" in self._items:
             return [Field("price", N_("核定价格"), "money", self._items["price"].unit_price)]
-        return [
-            Field(name, N_("单价"), "money", item.unit_price, item.item) for name, item in self._items.items()
-        ]
-
-    def find_obstacle(self) -> Refusal | None:
-        """Refuse once the price is on a ballot."""
-        return None if self.proposal.state in OPEN_STATES else PRICE_VOTED
+        fields = []
+        for name, item in self._items.items():
+            fields.append(Field(name, N_("单价"), "money", item.unit_price, item.item))
+            if item.quantity % 1000 == 0:
+                fields.append(
+                    Field(f"{name}-quantity", N_("数量"), "count", item.quantity // 1000, item.item)
+                )
+        return fields
 
     def is_own_draft(self, by: Actor) -> bool:
         """Return whether `by` screened the proposal, and neither an opinion nor a notice has followed."""
@@ -131,7 +160,9 @@ class Price(_AssessedRecord):
         require_no_interest(edit.requester, proposal)
         require_no_vote(proposal)
         require(self._opinions.feasible is not False, rules.NOT_FEASIBLE)
-        require(all(value.fen > 0 for value in edit.values.values()), PRICE_NEEDED)
+        require(
+            all(value.fen > 0 for value in edit.values.values() if isinstance(value, Money)), PRICE_NEEDED
+        )
         require(price <= ruleset.cap(proposal.kind), OVER_CAP, estimate=price, cap=ruleset.cap(proposal.kind))
         if not self._is_estimate_by_staff():
             slips.check_amount(proposal.code, price, proposal.estimate, slips.ESTIMATE)
@@ -170,7 +201,12 @@ class Price(_AssessedRecord):
 
     def _list_new_items(self, edit: Edit) -> list[Item]:
         return [
-            Item(item.item, item.unit, item.quantity, edit.values.get(name, item.unit_price))
+            Item(
+                item.item,
+                item.unit,
+                edit.values.get(f"{name}-quantity", 0) * 1000 or item.quantity,
+                edit.values.get(name, item.unit_price),
+            )
             for name, item in self._items.items()
         ]
 
@@ -186,6 +222,47 @@ class Price(_AssessedRecord):
             and cycle.pack.is_small(price)
             and not procedure.load_states(cycle.id).get(True, set()) & _VOTED_STATES
         )
+
+
+@dataclass
+class VotedPrice(_AssessedRecord):
+    """A price on a ballot. The vote and the money stay as they are, and the right price is stated beside them."""
+
+    kind = VOTED_PRICE
+    allows_clerical = False
+    hint = N_("表决结果和资金上限不变，正确的价格将在提案、纪要和公示中注明。")
+    announcement = N_("更正：%(code)s的%(effects)s")
+
+    @property
+    def _voted(self) -> Money:
+        return rules.total(list(self._items.values()))
+
+    def list_fields(self) -> Sequence[Field]:
+        fen = load_new_values(self.code, self.kind).get("price", self._voted.fen)
+        return [Field("price", N_("核定价格"), "money", Money(fen))]
+
+    def find_obstacle(self) -> Refusal | None:
+        """All residents must see the same ballot."""
+        ruleset = proposal_queries.cycle_of(self.proposal).pack.for_procedure(self.proposal.simplified)
+        return PRICE_VOTED if self.proposal.state == "on_ballot" and ruleset.resolve_by != "council" else None
+
+    def assess(self, edit: Edit, now: datetime) -> Assessment:
+        price, voted = edit.values["price"], self._voted
+        require_no_interest(edit.requester, self.proposal)
+        require_no_vote(self.proposal)
+        require(price.fen > 0, PRICE_NEEDED)
+        if price == voted:
+            return Assessment([build_message(_AS_VOTED, voted=voted)])
+        effect = _OVERSTATED if price < voted else _UNDERSTATED
+        return Assessment([build_message(effect, price=price, voted=voted)])
+
+    def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
+        for subject in list_subjects(self.code):
+            subject.is_corrected = True
+        for kind in PRICED_NOTICES:
+            if newest := log_queries.newest(self.proposal.id, kind):
+                newest[0].corrected_at = now
+                ask_to_repost(newest[0], now)
 
 
 @dataclass
@@ -241,5 +318,72 @@ def list_price_records(subject: SubjectRow) -> list[Correctable]:
     page = Link("proposals.proposal", {"code": subject.code})
     category = Category(*owner, build_message(N_("类别")), page, proposal)
     if proposal.state in (*OPEN_STATES, *_VOTED_STATES):
-        return [Price(*owner, build_message(N_("核定价格")), page, proposal), category]
+        build = Price if proposal.state in OPEN_STATES else VotedPrice
+        return [build(*owner, build_message(N_("核定价格")), page, proposal), category]
     return [category] if proposal.kind and proposal.number and proposal.state in procedure.UNSCREENED else []
+
+
+class _Screening(RowRecord):
+    """The reason given at screening, which the simplified procedure also files as the feasibility opinion."""
+
+    kind = "screening"
+    roles = frozenset({"officer", "district"})
+    hint = N_(
+        "初审结论不能更正。误作未通过的，由提案人向议事会申诉；误作通过的，请对公示提出异议，或由议事会否决。"
+    )
+
+    def list_cells(self) -> Sequence[Cell]:
+        proposal = db.session.get_one(Proposal, self.record_id)
+        version = proposal_queries.version(proposal.id, proposal.version)
+        _text, shown = read_corrected(proposal, *redact_version_and_reason(version, self.row))
+        cell = build_cell(self.row, "reason", N_("理由"), "text", value=shown, max_length=LONGEST_ANSWER)
+        copies = [row for row in queries.list_all(proposal.id) if row.explanation == self.row.reason]
+        return [cell, *(Cell(row, "explanation", cell.field) for row in copies)]
+
+    def assess(self, edit: Edit, now: datetime) -> Assessment:
+        require(not adds_outcome(self.row.reason, edit.values["reason"]), _OUTCOME_FIXED)
+        return Assessment()
+
+
+class _Opinion(RowRecord):
+    kind = "opinion"
+    roles = frozenset({"officer"})
+    hint = N_("意见的结论不能更正。结论有误的，交付表决以前请重新出具意见，此后请添加补充说明。")
+
+    def list_cells(self) -> Sequence[Cell]:
+        row = self.row
+        cells = [build_cell(row, "given_by", N_("出具方"), "line", max_length=80, names=[row.given_by])]
+        screening = proposal_queries.screening(row.proposal_id)
+        if screening is None or screening.reason != row.explanation:
+            cells.append(build_cell(row, "explanation", N_("说明"), "text", max_length=LONGEST_ANSWER))
+        for line in queries.items([row.id])[row.id]:
+            for column, label in (("item", N_("计价项目")), ("unit", N_("单位"))):
+                if (line.item, line.unit) != LUMP_SUM:
+                    about = f"{line.number}."
+                    cells.append(
+                        build_cell(line, column, label, "line", prefix=f"{line.number}-", about=about)
+                    )
+        return cells
+
+    def assess(self, edit: Edit, now: datetime) -> Assessment:
+        require(not adds_outcome(self.row.explanation, edit.values.get("explanation", "")), _OUTCOME_FIXED)
+        return Assessment()
+
+
+def list_opinion_records(subject: SubjectRow) -> list[Correctable]:
+    """Return the screening and every opinion, numbered from the oldest. Only the latest of each kind is offered."""
+    records: list[Correctable] = []
+    owner = (subject, subject.code)
+    screening = proposal_queries.screening(subject.id)
+    if screening and screening.decided_at:
+        page = Link("proposals.proposal", {"code": subject.code})
+        records.append(_Screening(*owner, subject.id, build_message(N_("初审理由")), page, screening))
+    opinions = queries.list_all(subject.id)
+    latest = {row.kind: row for row in opinions}
+    page = Link("deliberation.opinions", {"code": subject.code})
+    for number, row in enumerate(opinions, 1):
+        label = build_message(_OPINION_LABELS[row.kind])
+        records.append(
+            _Opinion(*owner, row.id, label, page, row, number=number, is_offered=row is latest[row.kind])
+        )
+    return records

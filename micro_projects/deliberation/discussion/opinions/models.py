@@ -7,6 +7,7 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, append_only
 from micro_projects.db.user_text import UserText
+from micro_projects.disclosure.corrections.models import correct_only
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
@@ -87,8 +88,9 @@ class OpinionFile(Base):
     file_id: Mapped[int] = mapped_column(ForeignKey("file.id"), primary_key=True)
 
 
-for table in ("opinion", "opinion_item", "opinion_file"):
-    append_only(table)
+correct_only("opinion", {"opinion": "OLD.id", "screening": "OLD.proposal_id"}, "given_by explanation")
+correct_only("opinion_item", {"opinion": "OLD.opinion_id"}, "item unit")
+append_only("opinion_file")
 add_check_trigger(
     "opinion_on_version",
     "opinion",

@@ -263,3 +263,12 @@ def find_corrected_price(proposal_id: int, fen: int | None) -> Opinion | None:
         if quoted.price and quoted.price.fen == fen:
             return follow_corrections(proposal_id, [(row.at, row) for row in reversed(opinions[:position])])
     return None
+
+
+def list_all(proposal_id: int) -> Sequence[Opinion]:
+    return db.session.scalars(select(Opinion).filter_by(proposal_id=proposal_id).order_by(Opinion.id)).all()
+
+
+def load_as_of(proposal_id: int, version: int, at: datetime) -> CurrentOpinions:
+    given = [row for row in list_all(proposal_id) if row.version == version and row.at <= at]
+    return CurrentOpinions(version, {row.kind: row for row in given})

@@ -7,6 +7,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
 from micro_projects.db.user_text import UserText
+from micro_projects.disclosure.corrections.models import correct_only
 from micro_projects.extensions import Base
 
 
@@ -104,9 +105,9 @@ class VisitCancelled(Base):
     reason: Mapped[str]
 
 
+correct_only("site_visit", {"visit": "OLD.id"}, "meeting leader look_at")
+correct_only("site_visit_report", {"visit": "OLD.visit_id"}, "found", "count")
 for table in (
-    "site_visit",
-    "site_visit_report",
     "site_visit_present",
     "site_visit_photo",
     "site_visit_cancelled",

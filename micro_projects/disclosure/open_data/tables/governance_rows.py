@@ -26,9 +26,10 @@ def sessions(data: Dataset) -> Iterator[Row]:
     """Yield one table row per council session, as last announced."""
     announcements = {event.about: event for event in data.of("session.called")}
     minutes = {event.about: event for event in data.of("session.minutes")}
+    by_session = _read_decisions(data)
     for code, entry in announcements.items():
         minutes_entry = minutes.get(code)
-        decided = minutes_entry.facts.get("decided", ()) if minutes_entry else ()
+        decided = by_session.get(code, ())
         if data.only:
             continue
         state = next(
@@ -72,18 +73,30 @@ _DECISION_FIELDS = (
 )
 
 
-def decisions(data: Dataset) -> Iterator[Row]:
-    """Yield one table row per council decision, from each session's latest minutes, with the counts as corrected."""
+def _read_decisions(data: Dataset) -> dict[str, list[Row]]:
+    """Return each session's decisions as corrected or voided. Earlier releases' files ignored a dispute."""
     corrected: dict[str, Row] = defaultdict(dict)
     for correction in data.of("correction"):
         corrected[correction.about] |= read_new_values(correction.facts.get("changes", ()))
+    disputes = () if data.before_papers else data.of("session.dispute_decided")
+    void = {entry.about for entry in disputes if entry.facts.get("dispute_outcome") == "void"}
+    decided: dict[str, list[Row]] = {}
     for code, entry in {event.about: event for event in data.of("session.minutes")}.items():
         positions: Counter[int] = Counter()
+        decided[code] = []
         for signed in entry.facts.get("decided", ()):
-            decision = patch_facts(
-                signed, corrected[code], f"item-{signed['item']}-{positions[signed['item']]}-"
-            )
+            row = patch_facts(signed, corrected[code], f"item-{signed['item']}-{positions[signed['item']]}-")
             positions[signed["item"]] += 1
+            was_voted = row.get("yes") or row.get("no") or row.get("abstain")
+            decided[code].append(row | {"choice": "void"} if code in void and was_voted else row)
+    return decided
+
+
+def decisions(data: Dataset) -> Iterator[Row]:
+    """Yield one table row per council decision, from each session's latest minutes, with the counts as corrected."""
+    decided = _read_decisions(data)
+    for code, rows in decided.items():
+        for decision in rows:
             if data.is_mine(decision.get("code") or ""):
                 columns = {name: decision.get(name) for name in (*_DECISION_FIELDS, "quorum")}
                 yield {"session": code, "about": decision.get("code"), **columns}

@@ -1,5 +1,6 @@
 """A moved meeting, an unticked objection box and an early receipt are disclosed instead of refused."""
 
+import re
 from datetime import timedelta
 from io import BytesIO
 
@@ -8,6 +9,7 @@ from openpyxl import load_workbook
 from pypdf import PdfReader
 
 from builders import resolving
+from builders.corrections import CorrectionForms
 from builders.objections import Objecting
 from builders.open_discussion import DiscussedBatch
 from builders.page_navigation import Person
@@ -24,6 +26,7 @@ from micro_projects.disclosure.notices.display import sentence
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.ops.doctor import examine
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.integration, pytest.mark.founded]
@@ -200,3 +203,27 @@ def test_members_are_told_their_own_vote_and_dispute_a_paper_record_with_one_but
     correct("council20", True)
     assert "dispute.correct" not in meeting.list_steps("moderator")
     assert "记录有误，已经更正" in absentee.open(minutes).text
+
+
+def test_departure_follows_the_corrected_day_and_a_void_vote_is_marked_in_files(batch):
+    meeting = Meeting(batch)
+    batch.clear_notice(meeting.proposal, "D2")
+    batch.go_to(meeting.announced + 11 * DAY)
+    meeting.enter(meeting.announced + DAY, box_empty="y", **MOVED)
+    meeting.confirm()
+    forms, code = CorrectionForms(batch), meeting.session.code
+    day = meeting.announced.astimezone(ZONE).date()
+
+    def correct(values):
+        forms.correct("moderator", code, "meeting", values)
+        forms.confirm("officer", code)
+        return [row for row in list_departures(meeting.session.ref) if "announced" in row.arguments]
+
+    (moved,) = (row for row in list_departures(meeting.session.ref) if "announced" in row.arguments)
+    (later,) = correct({"day": str(day + 2 * DAY), moved.reason_field: "活动室漏水"})
+    assert later.reason == "活动室漏水"
+    assert later.arguments["at"]["moment"].startswith(str(day + 2 * DAY))
+    assert correct({"day": str(day)}) == []
+    for page in ("", "/minutes", "/disputes"):
+        assert not re.search("原定|改日召开", forms.read(f"/sessions/{code}{page}").text)
+    VOIDING
