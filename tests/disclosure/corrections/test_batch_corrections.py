@@ -641,3 +641,16 @@ def test_price_found_wrong_after_the_vote_is_stated_beside_it(batch, forms, prop
     ):
         assert "价格应为¥5,400；交付表决的¥6,000只作为资金上限" in forms.read(path).text, path
     forms.assert_sound(tmp_path)
+
+
+def test_corrected_promise_goes_with_the_redaction_of_its_correction(batch, forms, proposal, tmp_path):
+    advance(batch, proposal)
+    forms.correct("worker1", proposal.code, "promise", {"who": "周大姐", "yearly_cost": "900"}, number=2)
+    forms.confirm("officer", proposal.code)
+    path = f"/proposals/{proposal.code}/conditions"
+    assert "周大姐" in forms.read(path).text
+    notice = forms.connect().get(f"/api/v1/notices/{latest_notice(proposal, 'D2').code}").json()
+    assert notice["facts"]["proposals"][0]["conditions"][-1]["yearly_cost"] == 900_00
+    redact_correction(batch, proposal.code, "promise", ["said-1", "said-2"])
+    assert "周大姐" not in forms.read(path).text
+    forms.assert_sound(tmp_path)
