@@ -27,6 +27,7 @@ def check_corrections() -> Iterator[Finding]:
         label = f"correction {correction.number} of {correction.code}"
         if correction.decided_at is None or (kind, code) != (rules.ENTRY_KIND, correction.code):
             yield Finding("12 disclosed", f"{label} is unfinished or missing from the public log")
-        needs_two = not correction.is_clerical or json.loads(correction.changes).keys() - {"photo"}
+        kept = {name for name, (old, new) in json.loads(correction.changes).items() if old != new}
+        needs_two = not correction.is_clerical or kept - {"photo"}
         if needs_two and correction.decided_by in {correction.requested_by, *correction.barred_ids}:
             yield Finding("9 three people", f"{label} was not confirmed by a second person")

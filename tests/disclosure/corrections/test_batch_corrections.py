@@ -629,7 +629,8 @@ def test_price_found_wrong_after_the_vote_is_stated_beside_it(batch, forms, prop
     forms.correct("officer", proposal.code, "voted_price", {"price": "5400"})
     forms.confirm("finance", proposal.code)
     session = db.session.scalars(select(SubjectRow.code).filter_by(kind="session")).all()[-1]
-    assert "¥6,000（已更正为¥5,400）" in forms.read(f"/sessions/{session}/minutes").text
+    minutes = "".join(forms.read(f"/sessions/{session}/minutes").text.split())
+    assert "¥6,000（已更正为¥5,400）" in minutes, minutes
     assert notice.ends_at == ends_at
     batch.clear_notice(proposal, "D3")
     batch.approve(proposal)

@@ -228,7 +228,9 @@ def test_departure_follows_the_corrected_day_and_a_void_vote_is_marked_in_files(
         assert not re.search("原定|改日召开", forms.read(f"/sessions/{code}{page}").text)
     meeting.send("council20", "/disputes/new", reason="没有人告诉我")
     meeting.send("officer", "/disputes/decide", outcome="void", answer="确实漏了。")
-    (row,) = (row for row in forms.download("/open-data/FT-LH/2026/decisions.csv").splitlines() if code in row)
+    (row,) = (
+        row for row in forms.download("/open-data/FT-LH/2026/decisions.csv").splitlines() if code in row
+    )
     assert ",void," in row
     printed = PdfReader(BytesIO(forms.read(f"/sessions/{code}/minutes.pdf").file))
     assert "有成员提出记录不实" in "".join(printed.pages[0].extract_text().split())
