@@ -630,7 +630,7 @@ def test_price_found_wrong_after_the_vote_is_stated_beside_it(batch, forms, prop
     forms.confirm("finance", proposal.code)
     session = db.session.scalars(select(SubjectRow.code).filter_by(kind="session")).all()[-1]
     minutes = "".join(forms.read(f"/sessions/{session}/minutes").text.split())
-    assert "¥6,000（已更正为¥5,400）" in minutes, minutes
+    assert "¥6,000.00（已更正为¥5,400.00）" in minutes
     assert notice.ends_at == ends_at
     batch.clear_notice(proposal, "D3")
     batch.approve(proposal)
@@ -640,7 +640,17 @@ def test_price_found_wrong_after_the_vote_is_stated_beside_it(batch, forms, prop
         f"/proposals/{proposal.code}",
         f"/projects/{proposal.code}",
     ):
-        assert "价格应为¥5,400；交付表决的¥6,000只作为资金上限" in forms.read(path).text, path
+        assert "价格应为¥5,400.00；交付表决的¥6,000.00只作为资金上限" in forms.read(path).text, path
+    forms.correct("officer", proposal.code, "decision", {"meeting_number": "街办〔2026〕7号"})
+    forms.confirm("finance", proposal.code)
+    pages = [
+        f"/proposals/{proposal.code}",
+        f"/projects/{proposal.code}",
+        "/open-data/FT-LH/2026/proposals.csv",
+    ]
+    published = "".join(forms.connect().get(path).text for path in pages)
+    assert "〔2026〕7号" in published
+    assert "〔2026〕1号" not in published
     forms.assert_sound(tmp_path)
 
 

@@ -46,9 +46,9 @@ pytestmark = pytest.mark.integration
 ON_SCREEN = {"price", "category", "title", "location", "meeting", "attendance", "minutes", "screening"}
 ON_SCREEN |= {"opinion", "risk", "visit"}
 ON_PAPER = {"title", "location", "meeting", "attendance", "votes", "scan", "posting", "notice"}
-ON_PAPER |= {"promise", "decision"}
-BESIDE_A_VOTE = {"voted_price"}
-"""The old value stays, as what was voted on."""
+ON_PAPER |= {"promise"}
+AFTER_THE_VOTE = {"voted_price", "decision"}
+"""See test_batch_corrections.py."""
 OF_CONTRACTS = {"title", "contract", "photos", "quantities"}
 NOTHING_FORMER = {"note", "description", "rebuilding"}
 """They add to a record, or replace hidden text."""
@@ -83,7 +83,7 @@ def list_kinds(base=Correctable):
 def test_every_kind_of_record_is_swept(app):
     assert (
         list_kinds()
-        == ON_SCREEN | ON_PAPER | OF_CONTRACTS | BESIDE_A_VOTE | NOTHING_FORMER | ONLY_IN_OLD_DATA
+        == ON_SCREEN | ON_PAPER | OF_CONTRACTS | AFTER_THE_VOTE | NOTHING_FORMER | ONLY_IN_OLD_DATA
     )
 
 
@@ -297,7 +297,6 @@ def test_meeting_and_project_on_paper(app, clock):
         first = queries.get_record(session, "votes").list_fields()[0].name
     sweep.correct(session, "votes", staff, {"cast": lambda row: "no"}, only=f"^{first}$")
     sweep.correct(session, "scan", staff)
-    by_officer = ("officer", "finance")
     sweep.correct(
         f"{BATCH}-D2",
         "notice",
@@ -316,7 +315,6 @@ def test_meeting_and_project_on_paper(app, clock):
         ['"yearly_cost":10000', "每年¥100", '"who":"柳荫物业","yearly_cost":1'],
         number=2,
     )
-    sweep.correct(BENCHES, "decision", by_officer, {"meeting_on": moved["day"]})
     for kind in ("C1", "D1", "D2", "D3"):
         sweep.correct(f"{BATCH}-{kind}", "posting", staff, only="board")
     for code in STAGES:

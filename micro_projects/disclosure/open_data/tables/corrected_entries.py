@@ -5,9 +5,18 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
+from typing import Any
 
 from micro_projects.disclosure.corrections import rules as correction_rules
 from micro_projects.disclosure.open_data.tables.input_types import Disclosure
+
+_ROW_ENTRIES = {
+    "screening": ("proposal.screen", "proposal.opinion"),
+    "opinion": ("proposal.opinion",),
+    "decision": ("proposal.approved", "proposal.refused"),
+}
+"""The kinds of entry, by prefix, that published a record which is corrected in its row."""
+_ROW_FACTS = {"reason": ("reason", "explanation"), "meeting_number": ("meeting",)}
 
 
 def apply_corrections(entries: Sequence[Disclosure], base_url: str) -> Sequence[Disclosure]:
@@ -23,6 +32,11 @@ def apply_corrections(entries: Sequence[Disclosure], base_url: str) -> Sequence[
             for index, entry in zip(own, restate([corrected[index] for index in own], values), strict=True):
                 corrected[index] = entry
             continue
+        if kinds := _ROW_ENTRIES.get(correction.facts["corrected_record"]):
+            for index, entry in enumerate(corrected[:position]):
+                if entry.about == correction.about and entry.kind.startswith(kinds):
+                    corrected[index] = _restate_row(entry, correction.facts["changes"])
+            continue
         for index in reversed(range(position)):
             entry = corrected[index]
             if _is_corrected_by(entry, correction):
@@ -34,6 +48,15 @@ def apply_corrections(entries: Sequence[Disclosure], base_url: str) -> Sequence[
                 )
                 break
     return corrected
+
+
+def _restate_row(entry: Disclosure, changes: Sequence[Mapping[str, Any]]) -> Disclosure:
+    facts = dict(entry.facts)
+    for change in changes:
+        for key in _ROW_FACTS.get(change["field"], (change["field"],)):
+            if change["old_value"] and facts.get(key) == change["old_value"]:
+                facts[key] = change["new_value"]
+    return replace(entry, facts=facts)
 
 
 def _restate_delays(entries: Sequence[Disclosure], values: Mapping[str, int]) -> list[Disclosure]:
