@@ -244,10 +244,10 @@ class ListReader:
         residents: dict[str, dict[str, str]] = {}
         remarks = [remark for people in household.people for remark in people.cell.remarks]
         fault_count = len(self._faults)
-        for people in household.people:
-            names = self._settle_names(people.cell.mentions, household.source, flat)
-            if len(names) > 1:
-                self._listed[_SHARED].append(f"{flat} {'、'.join(names)}")  # zh only
+        cells = [
+            self._settle_names(people.cell.mentions, household.source, flat) for people in household.people
+        ]
+        for people, names in zip(household.people, cells, strict=True):
             for person in self._share_details(people, names, flat):
                 residents.setdefault(person["name"], person)
         if not residents:
@@ -266,7 +266,10 @@ class ListReader:
             if answer != YES:
                 return []
         present = self._leave_out_absent([*residents], [*remarks, *household.remarks], household.source, flat)
-        return [residents[name] for name in present]
+        for names in cells:
+            if len(listed := [name for name in names if name in present]) > 1:
+                self._listed[_SHARED].append(f"{flat} {'、'.join(listed)}")  # zh only
+        return [residents.get(name, {"name": name, "phone": ""}) for name in present]
 
     def _settle_names(self, mentions: Sequence[Mention], source: Source, flat: str) -> list[str]:
         """Return the names in a cell; none while a word in it is unexplained, since it may be about any of them."""
@@ -331,9 +334,9 @@ class ListReader:
             if absent is None and present:
                 fewer = [[name for name in present if name != left_out] for left_out in present]
                 prompt = Note(_WHO_IS_ABSENT, {"flat": flat, "typed": remark[:40]})
-                present = [
-                    *self._choose_names((source, flat, remark), [present, *fewer], prompt, source, flat)
-                ]
+                named = [name for name in name_rules.list_named(remark) if name not in names]
+                readings = [present, *fewer, *([named, present + named] if named else [])]
+                present = [*self._choose_names((source, flat, remark), readings, prompt, source, flat)]
             elif absent:
                 self._listed[_ABSENT] += [f"{flat} {name}" for name in absent if name in present]
                 present = [name for name in present if name not in absent]

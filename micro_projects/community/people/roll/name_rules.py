@@ -34,7 +34,7 @@ _FOREIGN = "[A-Za-zÀ-ɏ]+(?:[ .'’-]+[A-Za-zÀ-ɏ]+)+"
 _TRANSCRIBED = re.compile(f"{_HAN}+(?:[·•・‧.]{_HAN}+)+|{_FOREIGN}|[가-힣]{{2,4}}")
 _NO_FULL_NAME = re.compile(
     "先生|女士|小姐|太太|阿姨|师傅|老师|医生|经理|老板|主任|大[爷妈姐哥]|奶奶|爷爷|某|^阿.$|"  # zh only
-    "^.[家工公]$"  # zh only
+    "^.[家工公]$|^房[子屋产]$"  # zh only
 )
 _ROLE = (
     "业主|户主|房主|产权人|共有人?|本人|配偶|爱人|妻子|丈夫|老伴|儿子|女儿|儿媳|女婿|[长次][子女]|"  # zh only
@@ -42,6 +42,7 @@ _ROLE = (
 )
 _TENANT = "租[户客]|承租人|租给"  # zh only
 _LABEL = re.compile(f"{_ROLE}|[和及与]")  # zh only
+_JOINER = re.compile(f"^[和及与跟]?(?:{_ROLE})?")  # zh only
 _LABELLED = re.compile(
     rf"({_ROLE}|{_TENANT}|[\W\d_]*)([^\W\d]{{2,}}?)"
     rf"(业主|户主|本人|{_TENANT}|夫妻|夫妇|[一全]家.*|等.*|[\W\d].*|)"  # zh only
@@ -199,7 +200,7 @@ def _divide_names(word: str) -> list[tuple[str, ...]]:
     readings: list[tuple[str, ...]] = []
     for end in range(2, min(5, len(word) - 1)):
         if is_name(word[:end]) and word[end - 1] != "及":  # zh only
-            for rest in dict.fromkeys((word[end:], re.sub("^[和及与]", "", word[end:]))):  # zh only
+            for rest in dict.fromkeys((word[end:], _JOINER.sub("", word[end:], count=1))):
                 tails = [(rest,)] if is_name(rest) else []
                 readings += [(word[:end], *tail) for tail in (*tails, *_divide_names(rest))]
     return readings
@@ -217,6 +218,12 @@ def says_absent(text: str) -> bool:
 def may_name_somebody(remark: str) -> bool:
     """Return whether a remark mentions a relative or tenant by name."""
     return _SOMEBODY.search(remark) is not None
+
+
+def list_named(remark: str) -> list[str]:
+    """Return the full names in a remark, such as a buyer's or an heir's."""
+    words = (re.sub("^[给予至到为是由]", "", each.word) for each in read_names(remark).mentions)  # zh only
+    return [*dict.fromkeys(filter(is_name, words))]
 
 
 def find_absent(names: Sequence[str], remark: str) -> list[str] | None:

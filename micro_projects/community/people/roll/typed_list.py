@@ -49,6 +49,7 @@ _WHOSE_PHONE = N_("“%(typed)s”中的电话无法确定。请每人一行，�
 _TITLE = N_("第 %(line)d 行“%(typed)s”视为标题，不导入。")
 _FIRST_NUMBER = N_("“%(typed)s”等行开头的数字是什么？")
 _FIRST_NUMBERS = {YES: Note(N_("楼栋号或单元号")), NO: Note(N_("序号"))}
+_ALSO_FLAT = {"flat": Note(N_("同一户的另一个房号"))}
 
 _NUMERAL = "[零〇一二两三四五六七八九十百]"  # zh only
 _UNIT = "(?:号[楼院]|#楼|单元|[栋棟幢座楼樓层期区號号门弄巷排组梯#/-])"  # zh only
@@ -135,15 +136,13 @@ def read_lines(reader: ListReader, sources: Sequence[Source], address: Address |
             has_begun = True
             answer = NO
             if line.door and not (is_counting and (is_plain or address.building)):
-                answer = reader.ask(_FIRST_NUMBER, source, Note(_FIRST_NUMBER, quote), _FIRST_NUMBERS)
+                options = _FIRST_NUMBERS | (_ALSO_FLAT if len(line.number) > 2 else {})
+                answer = reader.ask((_FIRST_NUMBER, *options), source, Note(_FIRST_NUMBER, quote), options)
             try:
                 if not answer:
                     raise CellError(_FIRST_NUMBER)
-                text = (
-                    line.text.replace(line.door, f"{line.number}-{line.door}", 1)
-                    if answer == YES
-                    else line.text
-                )
+                doors = {YES: f"{line.number}-{line.door}", "flat": f"{line.number}/{line.door}"}
+                text = line.text.replace(line.door, doors.get(answer, line.door), 1)
                 reader.households += _read_line(source, text, address, places)
             except CellError as error:
                 reader.set_aside(source, Note(error.why, quote))

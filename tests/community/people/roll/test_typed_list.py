@@ -3,7 +3,11 @@
 import pytest
 
 from micro_projects.cli.validate_import import ValidationOptions, validate_file
+from micro_projects.community.people.roll.address_rules import Address
+from micro_projects.community.people.roll.list_reader import Household, ListReader, People, Source
+from micro_projects.community.people.roll.name_rules import read_names
 from micro_projects.community.people.roll.typed_list import read_typed_list
+from micro_projects.tables import Choices
 
 PHONE = "13800000011"
 
@@ -101,3 +105,37 @@ def test_read_command_takes_a_list_without_id_numbers(text):
     result = validate_file("roll", text.encode("gb18030"), ValidationOptions(without_ids=True))
     assert [(row["姓名"], row["户号"]) for row in result.rows] == [("孙丽", "5栋101")]
     assert result.faults == []
+
+
+def test_relation_between_two_names_lists_both():
+    assert read_second_line("302 邓超华和老伴许金花") == (["邓超华 302", "许金花 302"], [])
+
+
+def choose(text, *wanted):
+    """Answer each question with the option whose wording or names are as wanted, and return who is listed."""
+    answers = {}
+    while (parsed := read_typed_list(text, Choices(meanings={"same_as": answers}))).questions:
+        question = parsed.questions[0]
+        answers[question.key] = next(
+            key for key, note in question.options.items() if note.facts.get("names", note.why) in wanted
+        )
+    return ["{name} {household}".format_map(row.cells) for row in parsed.rows]
+
+
+def test_first_number_may_be_another_flat():
+    listed = choose("101\t汪洋\n102、103\t田野", "同一户的另一个房号", "都按第一个房号列入")
+    assert listed == ["汪洋 101", "田野 102"]
+
+
+@pytest.mark.parametrize("remark", ["房子卖了，新业主潘岳", "已过户给潘岳"])
+def test_buyer_named_in_a_remark_is_offered(remark):
+    def read(answers):
+        reader = ListReader(Choices(meanings={"same_as": answers}))
+        reader.households.append(
+            Household(Source(1), Address(), "18栋201", [People(read_names("阎红"))], [remark])
+        )
+        return reader.finish({})
+
+    (question,) = read({}).questions
+    (key,) = (key for key, note in question.options.items() if note.facts.get("names") == "潘岳")
+    assert [row.cells["name"] for row in read({question.key: key}).rows] == ["潘岳"]
