@@ -70,7 +70,11 @@ class ReadingCodeForm(Form):
 
 
 class SharedPhoneObjectionForm(ObjectionForm, ReadingCodeForm):
-    pass
+    shielded = BooleanField(
+        _l("不公开我的身份"),
+        default=True,
+        description=_l("如取消勾选，公开页面将显示您的姓，家人可能看出是您提的。"),
+    )
 
 
 class AssistedObjectionForm(ObjectionForm):

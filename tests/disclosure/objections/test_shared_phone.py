@@ -3,6 +3,7 @@
 from datetime import timedelta
 
 import pytest
+from lxml import html
 from sqlalchemy import update
 
 from builders.objections import Objecting, latest_notice
@@ -56,6 +57,9 @@ def hand_over_and_back(phone, couple):
 @pytest.mark.each_database
 def test_objector_reads_the_answer_and_appeals_only_with_the_code(story, notice, couple):
     phone = admit_phone(story.app, *couple)
+    assert html.fromstring(phone.get(f"/notices/{notice.code}/object").text).xpath(
+        "//*[@name='shielded'][@checked]"
+    )
     assert file(phone, notice).status_code == 422
     url = file(phone, notice, reading_code="２４６ ８１０").location
     assert TEXT in phone.get(url).text
@@ -69,7 +73,10 @@ def test_objector_reads_the_answer_and_appeals_only_with_the_code(story, notice,
     assert phone.post(OWN, data={"reading_code": "111111"}).status_code == 422
 
     assert url in phone.post(OWN, data={"reading_code": "246810"}, follow_redirects=True).text
+    page = phone.get(url).text
+    assert page.index("第一次答复") < page.index("如不同意答复")
     assert phone.post(f"{url}/appeal", data={"text": "不服。"}).status_code == 303
+    assert "提出人已申请复核" in phone.get(url).text
     story.clock.forward(timedelta(minutes=20))
     assert TEXT not in phone.get(url).text
 
