@@ -21,6 +21,7 @@ from micro_projects.proposals.conditions.forms import ActivityRiskForm, RiskForm
 from micro_projects.proposals.conditions.risk_actions import assess_risk
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.redacted_text import redact_versions
 from micro_projects.web.forms import (
     Form,
     MoneyField,
@@ -136,6 +137,7 @@ class BaseConditionTable(ProposalTable):
     def load_details(self, proposals: Sequence[Proposal]) -> None:
         """Load the current texts, for their locations."""
         self.texts = proposal_queries.versions([proposal.id for proposal in proposals])
+        self.shown_texts = dict(zip(self.texts, redact_versions([*self.texts.values()]), strict=True))
 
     def list_unsaved(self, codes: Collection[str]) -> list[Unsaved]:
         """Name the conditions that each proposal still lacks, and where they can be recorded."""
@@ -152,7 +154,7 @@ class BaseConditionTable(ProposalTable):
 
     def suggest_answers(self, form: RowForm, proposal: Proposal, unanswered: Collection[str]) -> None:
         """Offer "not applicable" where it is allowed. Its reason is a public claim, so it is never preselected."""
-        form.suggest(risk="risk" in unanswered, site=self.texts[proposal.id].location)
+        form.suggest(risk="risk" in unanswered, site=self.shown_texts[proposal.id].location)
         if "consent" in unanswered:
             form.suggest(consent_note=rules.OWN_SITE)
         if activities.may_be_activity(proposal, self.cycle.pack):
@@ -210,7 +212,7 @@ class BaseConditionTable(ProposalTable):
             fields["party"].data,
             fields["who"].data,
             conditions="" if note in _SUGGESTED_NOTES else note,
-            site=rules.name_site(form.data.get("site") or "", self.texts[record.id].location),
+            site=rules.name_site(form.data.get("site") or "", self.shown_texts[record.id].location),
             yearly_cost=form.data.get("yearly_cost"),
             starts_on=fields["starts_on"].data if "starts_on" in fields else None,
             signed_by=fields["signed_by"].data or "",

@@ -26,7 +26,6 @@ from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.proposal.forms import EstimateField, ScreenForm, offer_grounds, yes_no
 from micro_projects.proposals.proposal.grounds import list_grounds
 from micro_projects.proposals.proposal.models import Proposal, Screening
-from micro_projects.proposals.proposal.redacted_text import redact_versions
 from micro_projects.proposals.proposal.rules import list_open_fields
 from micro_projects.proposals.proposal.text_fields import LONGEST_TEXT
 from micro_projects.proposals.screening.forms import USUAL_REASON
@@ -179,11 +178,10 @@ class ScreeningTable(BaseConditionTable):
         rows = db.session.execute(query).all()
         self.noted_grounds = {proposal_id: ground for proposal_id, ground, _photo in rows}
         self._photos = {proposal_id: photo for proposal_id, _ground, photo in rows}
-        self._shown_texts = dict(zip(self.texts, redact_versions(list(self.texts.values())), strict=True))
 
     def build_row(self, record: Proposal) -> Row[Proposal]:
         row = super().build_row(record)
-        text = self._shown_texts[record.id]
+        text = self.shown_texts[record.id]
         row.paragraphs = [part for part in (text.location, text.problem, text.wish) if part]
         row.photo = self._photos[record.id]
         return row

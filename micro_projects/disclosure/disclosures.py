@@ -247,8 +247,10 @@ KINDS = (
 CODES = {
     "corrected_record": {
         "attendance": N_("到会名单"),
+        "author": N_("提案人"),
         "contract": N_("合同金额和日期"),
         "location": N_("地点"),
+        "wording": N_("代录的提案内容"),
         "meeting": N_("会议时间和地点"),
         "minutes": N_("会议纪要"),
         "proceedings": N_("会议经过"),

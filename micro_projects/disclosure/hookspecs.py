@@ -161,4 +161,4 @@ def find_void_subjects(notice: Notice, subject_ids: Sequence[int], /) -> Mapping
 
 @KindEvent
 def title_corrected(subject_id: int, now: datetime, /) -> None:
-    """A subject's title changed without a new version of its text."""
+    """A correction changed what a subject or notice says, without a new version of its text."""

@@ -19,6 +19,7 @@ BINDINGS = (
     moderation_hookspecs.find_oversight.bind(oversight_posts.find_oversight),
     disclosure_hookspecs.title_corrected.bind("proposal", search_index.retitle_proposal),
     disclosure_hookspecs.title_corrected.bind("project", search_index.retitle_project),
+    disclosure_hookspecs.title_corrected.bind("notice", search_index.reword_notice),
     people_hookspecs.suggest_start_page.bind(suggest_start_page),
     disclosure_hookspecs.notice_posted.bind(search_index.notice_posted),
     disclosure_hookspecs.redaction_changed.bind(search_index.reindex_after_redaction),

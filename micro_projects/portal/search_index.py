@@ -14,6 +14,7 @@ from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import ContentPart, Notice
 from micro_projects.disclosure.log.notice_kinds import KINDS
 from micro_projects.disclosure.masks import queries as mask_queries
+from micro_projects.disclosure.notices.current_text import read_published
 from micro_projects.disclosure.redactions.models import Redaction
 from micro_projects.disclosure.redactions.rules import IN_FORCE, SHOWN_STATES
 from micro_projects.execution.project.models import Project
@@ -27,6 +28,7 @@ from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import NOTICES, Proposal, ProposalVersion
 from micro_projects.proposals.proposal.redacted_text import redact_version, redact_versions, withheld_words
 from micro_projects.proposals.proposal.text_fields import Text
+from micro_projects.web.i18n.messages import format_message
 
 EXCERPT = 120
 # The approximate maximum list entries and terms indexed per transaction.
@@ -35,9 +37,21 @@ TERMS = 1500
 
 
 def notice_posted(notice: Notice, subjects: Sequence[Any], now: datetime) -> None:
+    put("notice", notice.code, notice.path, KINDS[notice.kind].name, _read_sentence(notice), now)
+
+
+def reword_notice(notice_id: int, now: datetime) -> None:
+    notice_posted(db.session.get_one(Notice, notice_id), (), now)
+
+
+def _read_sentence(notice: Notice) -> str:
+    """Return a notice's Chinese summary as corrected; empty if it is redacted."""
     part = db.session.get_one(ContentPart, (notice.log_id, notice.log_index, "text"))
     sentence = (part.shown_body or b"").decode()
-    put("notice", notice.code, notice.path, KINDS[notice.kind].name, sentence, now)
+    if notice.corrected_at and sentence and (entry := log_queries.entry_of(notice)).shown_facts:
+        published = read_published(notice, entry, None)
+        sentence = published.wording or format_message(entry.sentence, published.arguments, "zh")
+    return f"本公示的依据已失效，不予生效。原内容：{sentence}" if notice.is_void else sentence  # zh only
 
 
 def reindex_after_redaction(log_id: int, index: int) -> None:
@@ -87,7 +101,9 @@ def _index_proposal(proposal: Proposal, text: Text, now: datetime) -> None:
 
 def retitle_proposal(proposal_id: int, now: datetime) -> None:
     proposal = proposal_queries.by_id(proposal_id)
-    proposal_written(proposal, proposal_queries.version(proposal.id, proposal.version), now)
+    version = proposal_queries.version(proposal.id, proposal.version)
+    db.session.refresh(version, ["is_corrected"])
+    proposal_written(proposal, version, now)
 
 
 def retitle_project(project_id: int, now: datetime) -> None:
@@ -109,8 +125,7 @@ def reindex_masked_project(project_id: int, now: datetime) -> None:
 
 def _reindex_notices(subject: Proposal | Project) -> None:
     for notice in log_queries.of_subject(subject.id):
-        part = db.session.get_one(ContentPart, (notice.log_id, notice.log_index, "text"))
-        sentence = mask_queries.mask_title(subject, (part.shown_body or b"").decode())
+        sentence = mask_queries.mask_title(subject, _read_sentence(notice))
         put("notice", notice.code, notice.path, KINDS[notice.kind].name, sentence, notice.posted_at)
 
 

@@ -221,9 +221,7 @@ def _summarize_round(code: str, now: datetime) -> ShareContent:
         results = round_queries.result(voting_round.id)
         funded = [row for row in results if row.allocation and row.allocation.funded]
         money_type = round_pages.amounts(voting_round.currency)
-        projects = [
-            (row.project.corrected_title or row.project.title, money_type(row.cost.fen)) for row in funded
-        ]
+        projects = [(row.project.current_title, money_type(row.cost.fen)) for row in funded]
         summary = _("表决结果已经确认，以下项目入选。") if funded else _("没有项目入选")
     return _build_share_content(
         round_pages.title_of(voting_round),

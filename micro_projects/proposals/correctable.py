@@ -12,7 +12,7 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.inbox import actions as inbox
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.corrections import queries as correction_queries
-from micro_projects.disclosure.corrections.notes import Note, read_location
+from micro_projects.disclosure.corrections.notes import Note, read_location, read_noted
 from micro_projects.disclosure.corrections.records import Assessment, Correctable, Edit, Field
 from micro_projects.disclosure.corrections.rules import (
     NOTE,
@@ -28,15 +28,18 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.next_steps import Link
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.proposals.proposal.actions import add_version
+from micro_projects.proposals.proposal.author_correction import Author
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.proposals.proposal.page_queries import authors
 from micro_projects.proposals.proposal.procedure import UNSCREENED
 from micro_projects.proposals.proposal.queries import carried_to, cycle_of
-from micro_projects.proposals.proposal.text_fields import LONGEST_TITLE, Text
+from micro_projects.proposals.proposal.redacted_text import OWN_WORDS, redact_versions
+from micro_projects.proposals.proposal.text_fields import FIELD_SPECS, LONGEST_TITLE
 from micro_projects.proposals.proposal.transitions import require_no_vote
 from micro_projects.web.i18n.messages import build_message
 
 ANNOTATED = N_("更正后的标题仅作为备注，已审查、表决的文本及其校验值不变。")
+_BESIDE = N_("原记录注明在旁，已签署文本的校验值、金额和表决结果不变。")
 RETITLED = N_("工作人员已更正您的提案%(code)s的标题，请查看。")
 TITLE_HIDDEN = Refusal(
     "title_hidden", N_("提案已隐藏，不能单独更正标题。"), N_("请在立项后补充项目的公开说明。")
@@ -47,7 +50,7 @@ _CARRIED = Refusal(
 )
 _ON_BALLOT = Refusal(
     "note_on_ballot",
-    N_("居民投票期间，不能更正地点或添加补充说明。"),
+    N_("居民投票期间，不能更正提案或添加补充说明。"),
     N_("请在结果公示后办理。如错误会影响投票，可提出动议，宣布本轮表决作废。"),
 )
 
@@ -67,6 +70,17 @@ class _SharedRecord(Correctable):
         """Return the authors, contractors and their households."""
         return audit_trail_hookspecs.find_interested_people(self.subject.kind, self.subject.id)
 
+    def _find_ballot_obstacle(self) -> Refusal | None:
+        proposal = self._proposal
+        if proposal is None or proposal.state != "on_ballot":
+            return None
+        ruleset = cycle_of(proposal).pack.for_procedure(proposal.simplified)
+        return None if ruleset.resolve_by == "council" else _ON_BALLOT
+
+    def _reindex(self, now: datetime) -> None:
+        for row in self.rows:
+            disclosure_hookspecs.title_corrected.emit(row.KIND, row.id, now)
+
 
 @dataclass
 class Title(_SharedRecord):
@@ -81,8 +95,10 @@ class Title(_SharedRecord):
         return [Field("title", N_("标题"), "line", self.rows[0].title, max_length=LONGEST_TITLE)]
 
     def find_obstacle(self) -> Refusal | None:
-        """Refuse while the proposal is hidden: its mask would cover the new title too."""
-        return TITLE_HIDDEN if self._proposal is not None and self._proposal.title == HIDDEN else None
+        """Refuse while the proposal is hidden, as its mask would cover the new title too, or residents vote on it."""
+        if self._proposal is not None and self._proposal.title == HIDDEN:
+            return TITLE_HIDDEN
+        return self._find_ballot_obstacle()
 
     def is_own_draft(self, by: Actor) -> bool:
         """Return whether `by` typed the proposal, and nobody has seconded or screened it."""
@@ -126,7 +142,7 @@ class Title(_SharedRecord):
         for row in self.rows:
             row.title = title
             row.subject.is_corrected = True
-            disclosure_hookspecs.title_corrected.emit(row.KIND, row.id, now)
+        self._reindex(now)
 
 
 class _SharedNote(_SharedRecord, Note):
@@ -135,10 +151,7 @@ class _SharedNote(_SharedRecord, Note):
         proposal = self._proposal
         if proposal is not None and carried_to(proposal.id):  # its continuation would show the note
             return _CARRIED
-        if proposal is None or proposal.state != "on_ballot":
-            return None
-        ruleset = cycle_of(proposal).pack.for_procedure(proposal.simplified)
-        return None if ruleset.resolve_by == "council" else _ON_BALLOT
+        return self._find_ballot_obstacle()
 
     def list_witnesses(self) -> Collection[int]:
         return authors(self._proposal.id) if self._proposal else ()
@@ -154,6 +167,7 @@ class _Location(_SharedNote):
     """A note of the actual place. The hashed text stays (invariant 3), and is quoted beside it."""
 
     kind = "location"
+    announcement = ""
     heading = Correctable.heading
     needs_reason = True
     hint = N_("仅用于地点写错的情况，原地点将注明在旁。如要改到别处实施，请修改提案或提出变更。")
@@ -178,7 +192,7 @@ class _Location(_SharedNote):
         require(place != self.list_fields()[0].value, UNCHANGED)
         if self._proposal:
             require_no_vote(self._proposal)
-        return replace(super().assess(edit, now), derived={"location": place})
+        return Assessment([build_message(_BESIDE)], derived={"location": place})
 
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
         """Give the project its place."""
@@ -192,25 +206,62 @@ class _Location(_SharedNote):
             correction_queries.get_record(later.code, self.kind).follow_redaction(now)
         if project is not self._proposal and not has_placeholder(project.location):
             project.location = read_location(project.subject, self._recorded)
-            disclosure_hookspecs.title_corrected.emit(project.KIND, project.id, now)
+        self._reindex(now)
 
 
-def read_corrected(proposal: Proposal, text: Text, reason: str | None = None) -> tuple[Text, str | None]:
-    """Return a proposal's text and screening reason with the note on its place and its notices' corrections."""
-    text = replace(text, location=read_location(proposal.subject, text.location))
-    for published in correction_queries.list_published_in_notices(proposal.subject):
-        for change in published.facts["changes"]:
-            name = change["field"].rpartition("-")[2]
-            old = change["old_value"]
-            new = change["new_value"] or WITHHELD
-            if change.get("field_of") != proposal.code:
-                continue
-            if name == "reason" and reason == old:
-                reason = new
-            elif getattr(text, name, None) == old:
-                corrected: dict[str, Any] = {name: new}
-                text = replace(text, **corrected)
-    return text, reason
+class _Wording(_SharedNote):
+    """What staff typed from a resident's paper. As with the place, the hashed text is quoted beside the note."""
+
+    kind = "wording"
+    heading = Correctable.heading
+    announcement = ""
+    needs_reason = True
+    hint = N_("仅用于与提案人所写不一致的录入错误，原文将注明在旁。如要改变提案内容，请由提案人修改。")
+
+    @property
+    def _recorded(self) -> dict[str, str]:
+        """The texts that are neither empty nor hidden."""
+        proposal = self.rows[-1]
+        version = db.session.get_one(ProposalVersion, (proposal.id, proposal.version))
+        (text,) = redact_versions([version], as_hashed=True)
+        values = {name: getattr(text, name) for name in OWN_WORDS}
+        return {name: value for name, value in values.items() if value and not has_placeholder(value)}
+
+    def list_fields(self) -> Sequence[Field]:
+        proposal = self.rows[-1]
+        recorded = self._recorded
+        fields = [
+            Field(name, FIELD_SPECS[name].label, "text", value, max_length=3 * FIELD_SPECS[name].most)
+            for name, value in (recorded | read_noted(proposal.subject, recorded)).items()
+        ]
+        if proposal.organisation and not has_placeholder(proposal.organisation):
+            fields.append(Field("organisation", N_("提案单位"), "line", proposal.organisation))
+        return fields
+
+    def assess(self, edit: Edit, now: datetime) -> Assessment:
+        require_no_vote(self.rows[-1])
+        recorded = self._recorded
+        noted = {
+            name: annotate_place(edit.values[name], recorded[name])
+            for name in edit.values
+            if name in recorded
+        }
+        values = {**edit.values, **noted}
+        require(any(values.get(row.name, row.value) != row.value for row in self.list_fields()), UNCHANGED)
+        return Assessment([build_message(_BESIDE)], derived=noted)
+
+    def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
+        proposal = self.rows[-1]
+        proposal.organisation = edit.values.get("organisation", proposal.organisation)
+        super().apply(by, edit, now)
+        self._reindex(now)
+
+    def follow_redaction(self, now: datetime) -> None:
+        proposal = self.rows[-1]
+        name = correction_queries.load_new_values(self.code, self.kind).get("organisation")
+        if name and WITHHELD in (name, proposal.organisation):
+            proposal.organisation = name
+        self._reindex(now)
 
 
 def hand_over_notes(proposal: Proposal, action: str, now: datetime) -> None:
@@ -237,13 +288,20 @@ def list_shared_records(rows: Sequence[Any], endpoint: str) -> list[Correctable]
     """Return the title, place and note of these rows."""
     title = build_title(rows, endpoint)
     owner = (title.subject, title.code, title.record_id)
+    is_typed = isinstance(rows[-1], Proposal) and rows[-1].entered_by is not None
     return [
         title,
         _Location(*owner, build_message(N_("地点")), title.page, rows),
+        *([_Wording(*owner, build_message(N_("代录的提案内容")), title.page, rows)] if is_typed else []),
         _SharedNote(*owner, build_message(NOTE), title.page, rows),
     ]
 
 
 def list_proposal_records(subject: SubjectRow) -> list[Correctable]:
     """Return a proposal's own records. Once there is a project, that declares them for both."""
-    return list_shared_records([db.session.get_one(Proposal, subject.id)], "proposals.proposal")
+    proposal = db.session.get_one(Proposal, subject.id)
+    records = list_shared_records([proposal], "proposals.proposal")
+    if proposal.entered_by and not proposal.by_committee:
+        label = build_message(N_("提案人"))
+        records.append(Author(subject, subject.code, proposal.id, label, records[0].page, proposal))
+    return records

@@ -6,7 +6,7 @@ from collections import Counter
 from datetime import date, datetime
 
 from flask_babel import gettext as _
-from sqlalchemy import ColumnElement, SQLColumnExpression, func, select
+from sqlalchemy import ColumnElement, SQLColumnExpression, case, func, select
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.deliberation.council.sessions.models import CouncilSession
@@ -16,8 +16,10 @@ from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
 from micro_projects.proposals.listing.queries import IS_URGENT_ORDER
+from micro_projects.proposals.notice_queries import is_provisional
 from micro_projects.proposals.proposal.machine import STATES
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.status_labels import PROVISIONAL
 from micro_projects.reports.scope import Scope
 from micro_projects.reports.word_document import Draft
 from micro_projects.web.formatting import ZONE
@@ -35,12 +37,17 @@ def add_participation(draft: Draft, scope: Scope) -> None:
 
 
 def _add_proposals(draft: Draft, scope: Scope) -> None:
-    query = (
-        select(Proposal.state, func.count(), func.sum(Proposal.seconds))
+    proposals = (
+        select(case((is_provisional(), "provisional"), else_=Proposal.state).label("state"), Proposal.seconds)
         .where(Proposal.id.in_(scope.select_subjects("proposal")), Proposal.version > 0, ~IS_URGENT_ORDER)
-        .group_by(Proposal.state)
-        .order_by(func.count().desc(), Proposal.state)
+        .subquery()
     )
+    query = (
+        select(proposals.c.state, func.count(), func.sum(proposals.c.seconds))
+        .group_by(proposals.c.state)
+        .order_by(func.count().desc(), proposals.c.state)
+    )
+    labels = {**STATES, "provisional": PROVISIONAL}
     groups = db.session.execute(query).all()
     total = sum(count for _state, count, _support in groups)
     support = sum(support for _state, _count, support in groups)
@@ -48,7 +55,7 @@ def _add_proposals(draft: Draft, scope: Scope) -> None:
     if groups:
         draft.add_table(
             [_("状态"), _("提案件数")],
-            [*([_(STATES[state]), count] for state, count, _support in groups), [_("合计"), total]],
+            [*([_(labels[state]), count] for state, count, _support in groups), [_("合计"), total]],
             caption=_("提案办理结果"),
             widths=(2, 1),
             figures=(1,),

@@ -47,7 +47,6 @@ from micro_projects.disclosure.masks import queries as mask_queries
 from micro_projects.disclosure.objections import holds
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require, require_found
-from micro_projects.proposals.correctable import read_corrected
 from micro_projects.proposals.locations import queries as location_queries
 from micro_projects.proposals.locations.actions import set_point
 from micro_projects.proposals.locations.rules import Location
@@ -223,9 +222,7 @@ def get_proposal(code: str) -> dict[str, Any]:
     actor = get_actor() if has_scope("profile") else None
     page = page_queries.load_proposal_page(code, actor.rolls[0].entry_id if actor and actor.rolls else 0)
     version = require_found(page.version, rules.NO_PROPOSAL)
-    text, reason = read_corrected(
-        page.proposal, *redacted_text.redact_version_and_reason(version, page.screening)
-    )
+    text, reason = redacted_text.redact_version_and_reason(version, page.screening)
     row |= load_outcomes(page, reason) | _load_location(row["id"])
     reader = get_private_reader()
     if row["moderation"] and reader and reader.id == page.proposal.author_id and not row["by_committee"]:

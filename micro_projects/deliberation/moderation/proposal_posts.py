@@ -40,7 +40,7 @@ def list_versions(proposal_id: int, _since_edition: int) -> list[str]:
     query = select(ProposalVersion).filter_by(proposal_id=proposal_id).order_by(ProposalVersion.number)
     return [
         "\n".join(filter(None, (getattr(text, name) for name in FIELD_SPECS)))
-        for text in redacted_text.redact_versions(db.session.scalars(query).all())
+        for text in redacted_text.redact_versions(db.session.scalars(query).all(), as_hashed=True)
     ]
 
 

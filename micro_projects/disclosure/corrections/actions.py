@@ -168,7 +168,11 @@ def follow_redaction(log_id: int, index: int) -> None:
 
 def _find_record(correction: Correction) -> Correctable | None:
     code = correction.code
-    if correction.kind in {"title", *rules.NOTE_RECORDS}:  # its proposal may have left the pool since
+    if correction.kind in {
+        "title",
+        "author",
+        *rules.NOTE_RECORDS,
+    }:  # its proposal may have left the pool since
         code = db.session.get_one(SubjectRow, correction.subject_id).code
     return queries.pick_record(list_offered_records(code), correction.kind, correction.record_number)
 

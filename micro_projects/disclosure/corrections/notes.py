@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
@@ -52,9 +52,15 @@ class Note(Correctable):
         )
 
 
+def read_noted(subject: SubjectRow, recorded: Mapping[str, str]) -> dict[str, str]:
+    """Return the recorded texts that have a note, with it. A redacted note, or one on another text, is left out."""
+    noted = queries.load_new_values(subject.code, "location", "wording") if subject.is_corrected else {}
+    return {
+        name: noted[name]
+        for name, text in recorded.items()
+        if noted.get(name, text) != text and noted[name] == rules.annotate_place(noted[name], text)
+    }
+
+
 def read_location(subject: SubjectRow, recorded: str) -> str:
-    """Return a recorded place with its note, unless that is redacted or was about another version's place."""
-    noted = (
-        queries.load_new_values(subject.code, "location").get("location", "") if subject.is_corrected else ""
-    )
-    return noted if noted and noted == rules.annotate_place(noted, recorded) else recorded
+    return read_noted(subject, {"location": recorded}).get("location", recorded)

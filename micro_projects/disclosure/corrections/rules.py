@@ -17,8 +17,10 @@ MAX_COUNT = 1_000_000
 CONFIRM_DAYS = 3
 MONEY_RECORDS = frozenset({"contract", "receipt"})
 """Any of their fields can move money: a date decides a penalty, and a new number frees an unpaid receipt."""
-NOTE_RECORDS = frozenset({"note", "location"})
+NOTE_RECORDS = frozenset({"note", "location", "wording"})
 """No record backs them, so that they are worth only as much as their second person."""
+NOTED_FIELDS = ("location", "problem", "wish", "beneficiaries")
+"""The hashed fields of a proposal whose correction keeps the recorded text beside it."""
 NOTE = N_("补充说明")
 _RECORDED = "（原记录："  # zh only
 _PROCEEDINGS = frozenset("price unit_price amount estimate kind held_on present".split())

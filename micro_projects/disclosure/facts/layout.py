@@ -14,6 +14,7 @@ from typing import Any
 from flask_babel import gettext as _
 
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
+from micro_projects.disclosure.corrections.rules import NOTED_FIELDS
 from micro_projects.disclosure.facts.key_types import BOOLEANS, MAPS
 from micro_projects.disclosure.facts.redactable_parts import RedactedText
 from micro_projects.disclosure.facts.values import (
@@ -100,7 +101,7 @@ def block(
         # show a proposal's text inline rather than as a nested block
         if key == "text" and isinstance(value, dict):
             corrected = {
-                name: facts[name] for name in ("title", "location") if facts.get(name) and name in value
+                name: facts[name] for name in ("title", *NOTED_FIELDS) if facts.get(name) and name in value
             }
             text_block = block(value | corrected, at=at.under(key))
             lines += text_block.lines

@@ -16,7 +16,12 @@ from micro_projects.community.files.actions import replace_file
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.corrections import clerical_rules
 from micro_projects.disclosure.corrections.records import Assessment, Correctable, Difference, Edit, Field
-from micro_projects.disclosure.corrections.rules import SUMMARY, flatten_facts, is_proceeding, patch_facts
+from micro_projects.disclosure.corrections.rules import (
+    SUMMARY,
+    flatten_facts,
+    is_proceeding,
+    patch_facts,
+)
 from micro_projects.disclosure.extensions import actions as extension_actions
 from micro_projects.disclosure.facts.values import DATE, get_format
 from micro_projects.disclosure.log import queries as log_queries
@@ -165,6 +170,8 @@ class NoticeText(Correctable):
             select(SubjectRow).where(SubjectRow.kind.in_(("proposal", "project")), SubjectRow.code.in_(codes))
         ):
             subject.is_corrected = True
+            disclosure_hookspecs.title_corrected.emit(subject.kind, subject.id, now)
+        disclosure_hookspecs.title_corrected.emit("notice", notice.id, now)
         if extension_actions.is_running(notice, now) and _may_prompt_objections(edit):
             extension_actions.restart_after_correction(by, notice, now)
         voiding.ask_to_repost(notice, now)

@@ -42,6 +42,7 @@ def mark_void(notice: Notice, codes: Collection[str], now: datetime) -> None:
     if set(codes) != set(notice.void_codes.split()):
         notice.void_codes = " ".join(sorted(codes))
         notice.void_changed_at = now
+        disclosure_hookspecs.title_corrected.emit("notice", notice.id, now)
         ask_to_repost(notice, now)
 
 

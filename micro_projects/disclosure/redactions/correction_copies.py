@@ -7,7 +7,7 @@ from collections.abc import Collection
 
 from sqlalchemy import select
 
-from micro_projects.disclosure.corrections.rules import ENTRY_KIND
+from micro_projects.disclosure.corrections.rules import ENTRY_KIND, NOTED_FIELDS, get_recorded_place
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.masks.rules import contains_copy, iter_part_owners, strip_final_stop
 from micro_projects.disclosure.redactions import queries
@@ -56,11 +56,14 @@ def find_in_corrections(
             if same:
                 found.setdefault(correction, set()).update(pair if facts["clerical"] else same)
                 repeated += [parts[name] for name in found[correction]]
-    return found | _find_noted_places(entry, redacted)
+    noted = _find_noted_places(entry, redacted)
+    for correction in found:
+        noted |= _find_noted_places(correction, repeated)
+    return found | {notice: parts for notice, parts in noted.items() if notice is not entry}
 
 
 def _find_noted_places(entry: LogEntry, texts: Collection[str]) -> dict[LogEntry, set[str]]:
-    """Return the parts in which later notices print a correction's place beside the hashed text."""
+    """Return the parts in which later notices print a correction's text beside the hashed text."""
     if entry.kind != ENTRY_KIND or entry.subject_kind not in ("proposal", "project"):
         return {}
     query = select(LogEntry).where(LogEntry.place_id == entry.place_id, LogEntry.issued_at >= entry.issued_at)
@@ -68,8 +71,9 @@ def _find_noted_places(entry: LogEntry, texts: Collection[str]) -> dict[LogEntry
     for notice in db.session.scalars(query.where(LogEntry.kind.startswith("notice.D"))).all():
         parts = _load_texts(notice)
         for row in json.loads(parts.get("facts", "{}")).get("proposals", ()):
-            if isinstance(place := row.get("location"), dict) and parts.get(place["part"]) in texts:
-                found[notice] = {place["part"]}
+            for noted in map(row.get, NOTED_FIELDS):
+                if isinstance(noted, dict) and parts.get(noted["part"]) in texts:
+                    found.setdefault(notice, set()).add(noted["part"])
     return found
 
 
@@ -78,7 +82,9 @@ def _is_copy(value: str, texts: Collection[str], passages: Collection[str] | Non
     is_related = passages is None or any(
         strip_final_stop(passage) in value or strip_final_stop(value) in passage for passage in passages
     )
-    return is_related and any(contains_copy(text, value) for text in texts)
+    return is_related and any(
+        contains_copy(text, value) or text == get_recorded_place(value) for text in texts
+    )
 
 
 def _load_texts(entry: LogEntry) -> dict[str, str]:

@@ -12,8 +12,6 @@ from micro_projects.disclosure.corrections import queries as correction_queries
 from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.disclosure.masks.rules import PLACEHOLDERS
 from micro_projects.execution.project.models import Project
-from micro_projects.extensions import db
-from micro_projects.proposals.correctable import read_corrected
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.proposals.proposal.text_fields import Text
 
@@ -52,8 +50,6 @@ def apply_description(project: Project, text: Text) -> Text:
 
     What the council reduced it to comes first.
     """
-    if project.subject.is_corrected and project.proposal_id:
-        text = read_corrected(db.session.get_one(Proposal, project.proposal_id), text)[0]
     described = load_description(project) if text.wish in PLACEHOLDERS else {}
     if described:
         text = replace(

@@ -40,7 +40,7 @@ def _build_promise_document(code: str, kind: str) -> Document:
         documents.facts(
             [
                 (_("提案"), f"{proposal.code} {proposal.title}"),
-                (_("地点"), text.location),
+                (_("地点"), redact_version(text).location),
                 (_("建议做法"), redact_version(text).wish),
                 (_("估算"), text.estimate),
             ]

@@ -32,6 +32,7 @@ from micro_projects.proposals.conditions.forms import (
 from micro_projects.proposals.proposal import deferrals, display, page_queries, queries, rules
 from micro_projects.proposals.proposal.forms import PlainForm
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.redacted_text import redact_version
 from micro_projects.proposals.proposal.transitions import require_no_interest
 from micro_projects.proposals.views import WORDS
 from micro_projects.web.access import NOT_ALLOWED, allow, may
@@ -279,7 +280,9 @@ def _read_promise_form(kind: str, form: Any, proposal: Proposal, at: datetime) -
         )
         file_id = file.id
     consent = kind == "consent"
-    location = queries.version(proposal.id, proposal.version).location if proposal.version else ""
+    location = (
+        redact_version(queries.version(proposal.id, proposal.version)).location if proposal.version else ""
+    )
     return Promise(
         kind,
         form.party.data,
@@ -367,7 +370,7 @@ def _render_condition_form(
     require(may(get_actor(), act_name, proposal.place_id, proposal.path), NOT_ALLOWED)
     is_open = condition_rules.can_record(proposal.state)
     if "site" in form and details.version and not form.is_submitted():
-        form.site.data = details.version.location
+        form.site.data = redact_version(details.version).location
     labels = {**WORDS, **SHOWN}
     record_values(_read_promise(proposal, kind) if kind else _read_assessment(proposal))
     record_version(proposal.version)

@@ -140,6 +140,9 @@ class ProposalVersion(HasText, Base):
             redacted_columns.select_by_id(SubjectRow.place_id, proposal_id), NOTICES
         )
     )
+    is_corrected: Mapped[bool | None] = column_property(
+        redacted_columns.select_by_id(SubjectRow.is_corrected, proposal_id)
+    )
 
 
 class ProposalDraft(HasText, Base):

@@ -10,27 +10,25 @@ from sqlalchemy import exists, select
 
 from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.disclosure.corrections.models import Correction
-from micro_projects.disclosure.corrections.notes import read_location
 from micro_projects.disclosure.corrections.queries import list_published
-from micro_projects.disclosure.corrections.rules import get_recorded_place
+from micro_projects.disclosure.corrections.rules import NOTED_FIELDS, get_recorded_place
 from micro_projects.disclosure.facts.redactable_parts import mark_user_text
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal import queries
+from micro_projects.proposals.proposal.corrected_text import read_annotations
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion, Screening
+from micro_projects.proposals.proposal.redacted_text import redact_versions
 
 _Row = TypeVar("_Row")
 
 
 def build_title_facts(proposal: Proposal, version: ProposalVersion | None = None) -> dict[str, str]:
-    """Return the corrected title and place of a version, by default the latest. They stand beside its hashed text."""
+    """Return the corrected texts of a version, by default the latest. They stand beside its hashed text."""
     if not proposal.subject.is_corrected:
         return {}
-    latest = queries.version(proposal.id, proposal.version)
-    version = version or latest
-    place = read_location(proposal.subject, version.location)
-    title = {"title": mark_user_text(proposal.title)} if version.title == latest.title else {}
-    return title | ({} if place == version.location else {"location": mark_user_text(place)})
+    (text,) = redact_versions([version or queries.version(proposal.id, proposal.version)], as_hashed=True)
+    return {name: mark_user_text(value) for name, value in read_annotations(proposal, text).items()}
 
 
 def follow_corrections(proposal_id: int, successors: Iterable[tuple[datetime, _Row]]) -> _Row | None:
@@ -77,6 +75,9 @@ def rebuild_texts(notice: Notice, facts: dict[str, Any], arguments: dict[str, An
             built["reason"] = db.session.scalar(
                 select(Screening.reason_told).filter_by(proposal_id=proposal.id)
             )
+        for name in set(NOTED_FIELDS) - built.keys():
+            if get_recorded_place(shown := (text | row).get(name) or "") == getattr(version, name) != shown:
+                built[name] = getattr(version, name)  # its note was taken back
         for name, value in built.items():
             (row if name in row else text)[name] = value
         if "title" in built and arguments.get("code") == proposal.code:

@@ -20,6 +20,7 @@ from micro_projects.disclosure.redactions.redacted_columns import WITHHELD
 from micro_projects.disclosure.redactions.rules import IN_FORCE
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal import page_queries, queries
+from micro_projects.proposals.proposal.corrected_text import read_corrected
 from micro_projects.proposals.proposal.models import (
     NOTICES,
     DisclosedText,
@@ -36,19 +37,25 @@ def redact_version(version: ProposalVersion) -> Text:
     return redact_versions([version])[0]
 
 
-def redact_versions(versions: Sequence[ProposalVersion]) -> list[Text]:
-    return [
-        redact_text(version.words, redacted)
-        for version, redacted in zip(versions, list_redacted_strings(versions), strict=True)
-    ]
+def redact_versions(versions: Sequence[ProposalVersion], *, as_hashed: bool = False) -> list[Text]:
+    """Return the versions' texts as every reader shows them: redacted and, unless `as_hashed`, corrected."""
+    texts = []
+    for version, redacted in zip(versions, list_redacted_strings(versions), strict=True):
+        text = redact_text(version.words, redacted)
+        if version.is_corrected and not as_hashed:
+            text = read_corrected(queries.by_id(version.proposal_id), text)[0]
+        texts.append(text)
+    return texts
 
 
 def redact_version_and_reason(
     version: ProposalVersion, screening: Screening | None
 ) -> tuple[Text, str | None]:
+    """Return a version's text and its screening reason, both redacted and corrected."""
     (redacted,) = list_redacted_strings([version])
     reason = screening.reason_told if screening else None
-    return redact_text(version.words, redacted), WITHHELD if reason and reason in redacted else reason
+    reason = WITHHELD if reason and reason in redacted else reason
+    return read_corrected(queries.by_id(version.proposal_id), redact_text(version.words, redacted), reason)
 
 
 def list_redacted_strings(versions: Sequence[ProposalVersion]) -> list[Collection[str]]:

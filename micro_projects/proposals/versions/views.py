@@ -23,7 +23,7 @@ def versions(code: str) -> str:
     new = _read_version_argument("new", len(lines), len(lines))
     old = _read_version_argument("old", max(1, new - 1), len(lines))
     first, second = sorted((old, new))
-    texts = redact_versions([lines[number - 1].version for number in (first, second)])
+    texts = redact_versions([lines[number - 1].version for number in (first, second)], as_hashed=True)
     return render_template(
         "proposals/versions.html",
         sheet=details,

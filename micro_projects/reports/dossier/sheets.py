@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import replace
 from datetime import date, datetime
 
 from flask_babel import gettext as _
@@ -106,8 +105,6 @@ def describe_proposal(project: Project, signers: dict[str, list[Data]]) -> list[
     if version is None:
         return []
     text = apply_description(project, redact_version(version))
-    if project.subject.is_corrected and text.title == version.title:  # a redacted title stays so
-        text = replace(text, title=project.title)
     lines = [(_("项目名称"), text.title), *((_(field.label), field.value) for field in text.shown())]
     lines.append((_("立项金额"), money(project.approved)))
     return [documents.facts([*lines, *_join_lines(signers, "proposal", "approval")])]

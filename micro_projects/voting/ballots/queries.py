@@ -13,7 +13,7 @@ from micro_projects.disclosure.corrections.notes import read_location
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.photos import queries as photo_queries
-from micro_projects.proposals.proposal.models import ProposalVersion
+from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.proposals.proposal.redacted_text import redact_versions
 from micro_projects.voting.rounds.ballot_rules import Terms
 from micro_projects.voting.rounds.models import Round, RoundProject
@@ -53,8 +53,9 @@ def lines(round_id: int) -> Sequence[BallotLine]:
     for *values, corrected_id in rows:
         line = BallotLine._make(values)
         if corrected_id:
+            proposal = db.session.get_one(Proposal, corrected_id)
             line = line._replace(
-                location=read_location(db.session.get_one(SubjectRow, corrected_id), line.location)
+                title=proposal.labelled_title, location=read_location(proposal.subject, line.location)
             )
         by_code[line.code] = line
     return list(by_code.values())
@@ -95,13 +96,18 @@ def load_redacted_texts(round_id: int, codes: Sequence[str]) -> dict[str, Projec
 
 
 def load_texts(round_id: int) -> dict[str, ProjectText]:
-    """Return the round's redacted texts, loading whole versions only if there are redactions."""
+    """Return the round's redacted texts, loading whole versions only if one is redacted or corrected."""
     version = ProposalVersion
     query = select(
-        RoundProject.code, version.problem, version.wish, version.beneficiaries, version.any_withheld
+        RoundProject.code,
+        version.problem,
+        version.wish,
+        version.beneficiaries,
+        version.any_withheld,
+        version.is_corrected,
     )
     rows = db.session.execute(query.join(version, _SAME_TEXT).where(RoundProject.round_id == round_id)).all()
-    if any(row.any_withheld for row in rows):
+    if any(row.any_withheld or row.is_corrected for row in rows):
         return load_redacted_texts(round_id, [row.code for row in rows])
     return {row.code: ProjectText(row.code, row.problem, row.wish, row.beneficiaries) for row in rows}
 

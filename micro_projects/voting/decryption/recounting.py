@@ -58,7 +58,7 @@ def recount_round(round_: Round) -> Recount:
     rows = tuple(
         Row(
             code=line.project.code,
-            title=line.project.title,
+            title=line.project.current_title,
             cost=line.project.cost,
             votes=line.tally.votes if line.tally else 0,
             score=line.tally.score if line.tally else "",

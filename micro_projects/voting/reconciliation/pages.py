@@ -110,7 +110,7 @@ def _describe_example(round_: Round, proof: RoundProof | None) -> dict[str, Any]
         return None
     example: Any = canonical.load(proof.witness.encode())
     lines = queries.result(round_.id)
-    titles = {line.project.code: line.project.title for line in lines}
+    titles = {line.project.code: line.project.current_title for line in lines}
     funded = {line.project.code for line in lines if line.allocation and line.allocation.funded}
     supposed_winners = set(example["winners"])
     supposed_ballots: dict[str, int] = {}

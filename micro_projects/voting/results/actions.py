@@ -393,7 +393,7 @@ def _build_result_facts(round_: Round, lines: Sequence[queries.ResultRow]) -> di
                 "cost": line.cost.fen,
                 "funded": bool(line.allocation and line.allocation.funded),
                 "text_hash": line.project.text_hash.hex() if line.project.text_hash else None,
-                "title": mark_user_text(line.project.title),
+                "title": mark_user_text(line.project.current_title),
                 "votes": line.tally.votes if line.tally else None,
             }
             | ({"score": int(line.tally.score)} if line.tally and round_.in_points else {})

@@ -25,7 +25,6 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.db.query_cache import get_alias
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
-from micro_projects.disclosure.corrections.notes import read_location
 from micro_projects.disclosure.masks.rules import PLACEHOLDERS
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
@@ -38,13 +37,10 @@ def describe_backgrounds(codes: Collection[str], with_place: bool = True) -> dic
     """Return the sentences about each proposal or project, by code. Other codes are left out."""
     rows = db.session.execute(_select_backgrounds(codes)).all() if codes else []
     versions = {row.code: row.ProposalVersion for row in rows}
-    subjects = {row.code: row.SubjectRow for row in rows}
     lines: dict[str, list[str]] = {code: [] for code in versions}
     for code, text in zip(versions, redact_versions(list(versions.values())), strict=True):
         if with_place and text.location:
-            lines[code].append(
-                _("提案所列地点：%(place)s", place=read_location(subjects[code], text.location))
-            )
+            lines[code].append(_("提案所列地点：%(place)s", place=text.location))
     for row in rows:
         if row.seated_on and row.submitted_at:
             proposed_on = row.submitted_at.astimezone(ZONE).date()

@@ -111,7 +111,12 @@ def result_json(round_: Round) -> str:
         "projects": [
             {
                 "id": line.project.code,
-                "name": line.project.title,
+                "name": line.project.current_title,
+                **(
+                    {"former_name": line.project.title}
+                    if line.project.current_title != line.project.title
+                    else {}
+                ),
                 "cost": line.cost.plain(),
                 "votes": line.tally.votes if line.tally else None,
                 "score": line.tally.score if line.tally else None,
@@ -149,7 +154,7 @@ def explain_council_outcomes(
             if line.cost != project.cost:
                 reasons[project.code] = said.say(_REDUCED, cost=said.money(project.cost.fen))
             remaining -= line.cost.fen
-            winner_by_group[group] = project.title
+            winner_by_group[group] = project.current_title
         elif group and group in winner_by_group:
             reasons[project.code] = said.say(RIVAL, other=winner_by_group[group])
         elif line.cost.fen > remaining:
@@ -168,7 +173,7 @@ def build_formatter(
     *,
     format_money: Callable[[Money], str] = str,
 ) -> Formatter:
-    titles = {line.project.code: line.project.title for line in lines}
+    titles = {line.project.code: line.project.current_title for line in lines}
     return Formatter(translate, lambda fen: format_money(money(int(fen))), titles)
 
 
@@ -190,7 +195,9 @@ def attachments(round_: Round) -> Attachments:
     if round_.ballots is None:
         lines = queries.result(round_.id)
         reasons = explain_council_outcomes(round_, lines, build_formatter(str, lines))
-        text = "\n".join(f"“{line.project.title}”：{reasons[line.project.code]}" for line in lines)  # zh only
+        text = "\n".join(
+            f"“{line.project.current_title}”：{reasons[line.project.code]}" for line in lines
+        )  # zh only
         return {"explanations": ("text/plain", text.encode())}
     counted = decryption_queries.counted(round_)
     parts = {

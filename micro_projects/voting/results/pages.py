@@ -155,13 +155,13 @@ def _build_rows(round_: Round, lines: Sequence[queries.ResultRow], formatter: Fo
             Row(
                 rank=rank,
                 code=line.project.code,
-                title=line.project.corrected_title or line.project.title,
+                title=line.project.current_title,
                 url=_build_proposal_url(line),
                 score=explanation_json.figure(line.tally.score) if line.tally else 0,
                 cost=money_type(cost),
                 spent=money_type(spent),
                 funded=funded,
-                why=_strip_project_name(texts[0], line.project.title),
+                why=_strip_project_name(texts[0], line.project.current_title),
                 rest=tuple(texts[1:]),
                 official=line.project.official or "",
                 plain=explanation,
@@ -179,7 +179,7 @@ def summarise_outcome(line: queries.ResultRow) -> str:
     names_another = explanation.blocked_by or explanation.excluded_by
     lines = queries.result(line.project.round_id) if names_another else [line]
     opening = sentences(explanation, files.build_formatter(_, lines, format_money=format_yuan))[0]
-    return _strip_project_name(opening, line.project.title)
+    return _strip_project_name(opening, line.project.current_title)
 
 
 def _strip_project_name(sentence: str, name: str) -> str:

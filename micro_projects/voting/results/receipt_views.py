@@ -66,7 +66,7 @@ def _describe_ballot(round_: Round, record: tuple[str, str] | None) -> dict[str,
         return {"id": "", "lines": []}
     id_, content = record
     ballot = record_content.ballot(content)
-    titles = {line.code: line.title for line in queries.projects(round_.id)}
+    titles = {line.code: line.current_title for line in queries.projects(round_.id)}
     points = ballot.points or ("",) * len(ballot.projects)
     return {
         "id": id_,

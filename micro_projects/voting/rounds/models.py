@@ -172,6 +172,11 @@ class RoundProject(Base):
     """An imported file's official flag for it: ``1`` for a winner."""
     corrected_title: Mapped[str | None] = column_property(select_corrected_title(proposal_id, code))
 
+    @property
+    def current_title(self) -> str:
+        """The title to show. `title` is as it was frozen, and belongs only in what is counted or signed."""
+        return self.corrected_title or self.title
+
 
 class RoundVoter(Base):
     """A row of the frozen roll: an entry that has a vote in the round."""

@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 import pytest
-from sqlalchemy import select
+from sqlalchemy import select, update
 
 from builders.corrections import CorrectionForms
 from builders.objections import latest_notice
@@ -14,6 +14,8 @@ from micro_projects.disclosure.corrections import queries as correction_queries
 from micro_projects.disclosure.masks.rules import find_rewording
 from micro_projects.disclosure.redactions.models import Redaction
 from micro_projects.extensions import db
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -131,3 +133,26 @@ def test_a_notice_cannot_rewrite_the_opinion_that_it_quotes(batch, forms):
     fields = correction_queries.get_record(code, "notice").list_fields()
     assert fields
     assert not [field.name for field in fields if "-opinions-" in field.name]
+
+
+def test_corrected_wording_reaches_a_later_notice_and_is_hidden_with_its_proposal(batch, forms, tmp_path):
+    proposal = batch.review(replace(TEA, wish="每月在王某家门口办茶叙。"))
+    with begin_write():
+        typist = batch.as_("worker2").id
+        db.session.execute(update(Proposal).filter_by(id=proposal.id).values(entered_by=typist))
+    batch.close_window()
+    batch.clear_notice(proposal, "D1")
+    forms.correct("worker1", proposal.code, "wording", {"wish": "每周在王某家门口办茶叙。"})
+    forms.confirm("officer", proposal.code)
+    batch.meet_conditions(proposal)
+    batch.carry_all()
+    notices = [latest_notice(proposal, kind).code for kind in ("D1", "D2")]
+    paths = [f"/proposals/{proposal.code}", *(f"/notices/{code}" for code in notices)]
+    for path in paths:
+        text = forms.read(path).text
+        assert text.count("每周在王某家门口办茶叙。（原记录：每月") == text.count("每月在王某") > 0, path
+
+    hide(forms, f"proposal.{proposal.id}")
+    for path in (*paths, *(f"/corrections/{code}" for code in (proposal.code, *notices))):
+        assert "王某" not in forms.read(path).text, path
+    forms.assert_sound(tmp_path)

@@ -13,7 +13,7 @@ from journeys.test_late_corrections import correct_claim
 from journeys.test_small_council_year import BATCH, BENCHES, STAGES, STEPS, Year
 from journeys.test_small_council_year import TEA as TEA_PARTY
 from lxml import html
-from sqlalchemy import select
+from sqlalchemy import select, update
 
 from builders.conditions import risky
 from builders.corrections import CorrectionForms
@@ -24,6 +24,7 @@ from builders.simplified import TEA, Batch
 from builders.sole_community import PLACE
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.models import File
+from micro_projects.community.people.roll.blind_index import decrypt_search_fields
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.deliberation.discussion.opinions.actions import OpinionInput, give_opinion
 from micro_projects.deliberation.discussion.site_visits.actions import Plan
@@ -39,12 +40,13 @@ from micro_projects.disclosure.printouts.pdf_generation import make_due
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions.risk_actions import assess_risk
+from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.integration
 
 ON_SCREEN = {"price", "category", "title", "location", "meeting", "attendance", "minutes", "screening"}
-ON_SCREEN |= {"opinion", "risk", "visit"}
+ON_SCREEN |= {"opinion", "risk", "visit", "wording", "author"}
 ON_PAPER = {"title", "location", "meeting", "attendance", "votes", "scan", "posting", "notice"}
 ON_PAPER |= {"promise"}
 AFTER_THE_VOTE = {"voted_price", "decision"}
@@ -56,7 +58,7 @@ ONLY_IN_OLD_DATA = {"year_account"}
 
 _EXEMPT = re.compile(
     r"^/(log|disclosures|evidence|check|verify)\b|\bdisclosures\.|\.atom$|!.*evidence"  # the raw log and bundles
-    r"|/versions|^/sessions/.*/papers|^/words/proposal|/(round\.json|result\.json|records\.pb)$"  # hashed versions
+    r"|/versions$|^/words/proposal|/(round\.json|records\.pb)$"  # hashed versions
     r"|^/corrections/"  # every value there is under "before" or "after"
 )
 _BOOKS = re.compile(r"/(money|postings)\b|\b(ledger|payments|receipts|papers)\.")
@@ -67,6 +69,7 @@ _LABELLED = re.compile(
     r'|"text":\{[^{}]*\},"text_hash"'  # a hashed version in JSON
     r'|"description":"[^"]*","url":"[^"]*/disclosures/'  # OCDS lists log entries as documents
     r"|原定[^，]*召开"
+    r'|"former_name":"[^"]*"|更正前的标题：[^<]*|Titlebeforecorrection:[^<]*'
     r"|由¥[\d,.]+更正为|correctedfrom¥[\d,.]+"
     r'|¥[\d,.]+</span></span><spanclass="statusstatus-ended".*?</li>|¥[\d,.]+已撤回：.{0,60}'  # withdrawn papers
     r"|本公示的依据已失效，不予生效。原内容：.{0,150}"
@@ -93,13 +96,20 @@ def read_site(app, place):
         pass
     with app.app_context():
         records = [f"/notices/{code}" for code in db.session.scalars(select(Notice.code))]
-        subjects = select(SubjectRow).where(SubjectRow.kind.in_(("proposal", "project", "session")))
+        subjects = select(SubjectRow).where(SubjectRow.kind.in_(("proposal", "project", "session", "round")))
         records += [f"/{row.kind}s/{row.code}" for row in db.session.scalars(subjects)]
     queue = [
         "/",
         f"/c/{place}",
         f"/open-data/{place}/2026",
         *records,
+        *(f"/search?q={path.rpartition('/')[2]}" for path in records),
+        *(
+            f"{start}{path}/result{end}"
+            for path in records
+            if "/rounds/" in path
+            for start, end in (("/api/v1", ""), ("", ".json"))
+        ),
         *(f"/api/v1{path}" for path in records),
     ]
     client, texts = browser(app), {}
@@ -206,7 +216,13 @@ def assert_none(findings):
 def test_meeting_on_screen_and_running_shortlist(inside, clock, founded, tmp_path):
     batch = Batch(inside, clock, founded)
     batch.begin(Ruleset(procedure="simplified"))
-    kept = batch.review()
+    kept = batch.review(
+        replace(TEA, problem="独居老人少有来往。", wish="每月办一次茶叙。", beneficiaries="独居长者")
+    )
+    with begin_write():
+        db.session.execute(update(Proposal).filter_by(id=kept.id).values(entered_by=batch.as_("worker2").id))
+    author = batch.as_("resident40")
+    name = decrypt_search_fields([author.id])[author.id]["name"]
     words = replace(
         TEA, title="社区象棋赛", location="南门棋亭", wish="办一场比赛。", estimate=Money.yuan(7_300)
     )
@@ -234,8 +250,10 @@ def test_meeting_on_screen_and_running_shortlist(inside, clock, founded, tmp_pat
     sweep.correct(
         session, "attendance", staff, swapped, ["实到14人", "在场14人", "赞成14", "到会14人，"], only
     )
-    for kind in ("title", "location"):
+    for kind in ("title", "location", "wording"):
         sweep.correct(kept.code, kind, staff)
+    sweep.correct(kept.code, "author", staff, {"author": lambda row: name})
+    assert author.id == db.session.scalar(select(Proposal.author_id).filter_by(id=kept.id))
     by_officer = ("officer", "finance")
     sweep.correct(
         priced.code, "price", by_officer, {"price": lambda row: "2170"}, ["7,210", "721000", "7210.00"]

@@ -29,7 +29,6 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.next_steps import Link
 from micro_projects.kernel.refusal import N_, Refusal, require
-from micro_projects.proposals.correctable import read_corrected
 from micro_projects.proposals.proposal import disclosure_actions, procedure, procedure_actions
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal import rules as proposal_rules
@@ -335,7 +334,7 @@ class _Screening(RowRecord):
     def list_cells(self) -> Sequence[Cell]:
         proposal = db.session.get_one(Proposal, self.record_id)
         version = proposal_queries.version(proposal.id, proposal.version)
-        _text, shown = read_corrected(proposal, *redact_version_and_reason(version, self.row))
+        _text, shown = redact_version_and_reason(version, self.row)
         cell = build_cell(self.row, "reason", N_("理由"), "text", value=shown, max_length=LONGEST_ANSWER)
         copies = [row for row in queries.list_all(proposal.id) if row.explanation == self.row.reason]
         return [cell, *(Cell(row, "explanation", cell.field) for row in copies)]

@@ -9,7 +9,7 @@ from datetime import UTC, date, datetime
 from functools import cached_property
 from typing import Any
 
-from micro_projects.disclosure.corrections.rules import read_new_values
+from micro_projects.disclosure.corrections.rules import NOTED_FIELDS, read_new_values
 from micro_projects.disclosure.open_data.tables.corrected_entries import apply_corrections
 from micro_projects.disclosure.open_data.tables.history_records import follows_replacement
 from micro_projects.disclosure.open_data.tables.input_types import DatasetScope, Disclosure
@@ -51,6 +51,8 @@ class Dataset:
     """Legacy reading: our own payee codes and claim numbers were given as credit codes and invoice numbers."""
     without_repayments: bool = field(default=False, kw_only=True)
     """Legacy reading: the `payments` table left out recoveries and repaid advances."""
+    count_is_final: bool = field(default=False, kw_only=True)
+    """Legacy reading: a winner was `selected` from the count, before its result was adopted."""
     with_method: bool = field(default=False, kw_only=True)
     """Legacy calendars: they had a `METHOD` but no organiser, no time zone and no end for meetings."""
     before_papers: bool = field(default=False, kw_only=True)
@@ -124,8 +126,7 @@ class Dataset:
             if entry.kind in ("notice.D1", "notice.D2"):
                 for row in entry.facts.get("proposals", ()):
                     texts.setdefault(row["proposal"], {}).update(row.get("text") or {})
-                    if row.get("location"):
-                        texts[row["proposal"]]["location"] = row["location"]
+                    texts[row["proposal"]] |= {name: row[name] for name in NOTED_FIELDS if row.get(name)}
             elif entry.kind == "notice.E8" and "kind" in entry.facts:  # older entries lack these facts
                 texts[entry.facts["proposal"]] = {
                     key: entry.facts.get(key) for key in ("kind", "location", "wish")

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
+from micro_projects.disclosure.corrections.rules import NOTED_FIELDS
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.input_types import Disclosure
 from micro_projects.disclosure.open_data.tables.value_formats import instant, yuan
@@ -43,7 +44,14 @@ def _extract_stage_aware_updates(
     if entry.kind == "session.minutes":
         return filter_by_stage(_extract_council_rejections(entry), "deliberating", "deferred")
     if entry.kind == "round.voided":
-        return filter_by_stage(_extract_voided_round_updates(data, entry, rows), "selected", "not_funded")
+        return filter_by_stage(
+            _extract_voided_round_updates(data, entry, rows), "provisional", "selected", "not_funded"
+        )
+    if entry.kind == "round.counted" and data.undoes and not data.count_is_final:
+        return [
+            (code, (row | {"stage": "provisional"}) if row["funded"] else row)
+            for code, row in _extract_tally_updates(entry)
+        ]
     if entry.kind == "round.not_repeated":
         unfunded = {"stage": "not_funded", "funded": False}
         return filter_by_stage(
@@ -55,7 +63,9 @@ def _extract_stage_aware_updates(
             "on_ballot",
         )
     if entry.kind == "notice.D3":
-        return filter_by_stage(_extract_result_updates(entry), "on_ballot", "selected", "not_funded")
+        return filter_by_stage(
+            _extract_result_updates(entry), "on_ballot", "provisional", "selected", "not_funded"
+        )
     if entry.kind == "notice.D2":
         return list(_extract_corrected_deliberation(entry))
     if entry.kind == "notice.D1" and data.exact:
@@ -81,8 +91,8 @@ def _extract_updates(entry: Disclosure) -> Iterator[tuple[str, Row]]:
 
 def _build_text_columns(row: Row) -> Row:
     text = row.get("text") or {}
-    return {name: text.get(name) for name in ("title", "kind", "problem", "wish", "beneficiaries")} | {
-        "location": row.get("location") or text.get("location"),
+    return {name: text.get(name) for name in ("title", "kind")} | {
+        **{name: row.get(name) or text.get(name) for name in NOTED_FIELDS},
         "estimate_cny": yuan(text.get("estimate") or None),
         "version": row.get("version"),
         "text_hash": row.get("text_hash"),

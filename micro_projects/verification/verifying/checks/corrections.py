@@ -15,6 +15,7 @@ from micro_projects.verification.verifying.report import Checked, ReportLine, fa
 
 _NEVER_CLERICAL = (
     "attendance",
+    "author",
     "category",
     "contract",
     "delay",
@@ -26,6 +27,7 @@ _NEVER_CLERICAL = (
     "rebuilding",
     "scan",
     "votes",
+    "wording",
 )
 _SEQUENCE_SUFFIX = re.compile(r"\.[2-9]$|\.[1-9][0-9]+$")
 """The sequence suffix of a later notice: `FT-LH-2026-D2.2` has the same subject as `FT-LH-2026-D2`."""

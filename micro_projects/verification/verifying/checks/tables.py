@@ -99,7 +99,7 @@ def _list_missing_files(data: Dataset | None, present_paths: AbstractSet[str]) -
 
 def _build_legacy_variants(data: Dataset) -> tuple[Dataset, ...]:
     """Return a copy per compatibility flag, to reproduce the files that earlier releases generated."""
-    data = replace(data, own_codes=True, without_repayments=True)
+    data = replace(data, own_codes=True, without_repayments=True, count_is_final=True)
     return (
         data,
         replace(data, first_box=True),

@@ -70,10 +70,9 @@ def render_review(codes: Collection[str], actor: Actor, only_flagged: bool) -> M
     expenses = group_by(spending.expenses, lambda expense: expense.code)
     exceptions = group_by(dealings.exceptions, lambda record: record.code)
     versions = [version for _project, version in rows if version]
-    texts = {
-        version.proposal_id: redacted_text.redact_text(version.words, redacted)
-        for version, redacted in zip(versions, redacted_text.list_redacted_strings(versions), strict=True)
-    }
+    texts = dict(
+        zip([row.proposal_id for row in versions], redacted_text.redact_versions(versions), strict=True)
+    )
     reviews = [
         {
             "project": project,
