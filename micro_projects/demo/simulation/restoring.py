@@ -9,12 +9,14 @@ from pathlib import Path
 from flask import Flask
 from sqlalchemy import select
 
+from micro_projects.community.audit_trail.models import DueWork
 from micro_projects.community.files.integrity import check_file_hashes, check_files_exist
 from micro_projects.community.inbox.models import Notification
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.ops import backup
 from micro_projects.settings import from_environment
+from micro_projects.supervision.audits.stored_results import OUTDATED
 from micro_projects.web.errors import format_refusal
 
 
@@ -51,9 +53,15 @@ def _read_tables() -> dict[str, Counter[tuple[object, ...]]]:
 def _compare_tables(
     before: dict[str, Counter[tuple[object, ...]]], after: dict[str, Counter[tuple[object, ...]]]
 ) -> list[str]:
-    return [
-        f"{name}: {(rows - after[name]).total()} rows lost, {(after[name] - rows).total()} added"
-        for name, rows in before.items()
-        # A restore warns those who might repeat an action.
-        if (rows - after[name] if name == Notification.__tablename__ else rows != after[name])
-    ]
+    findings = []
+    for name, rows in before.items():
+        lost = (rows - after[name]).total()
+        added = sum(not _is_added_by_restore(name, row) for row in (after[name] - rows).elements())
+        if lost or added:
+            findings.append(f"{name}: {lost} rows lost, {added} added")
+    return findings
+
+
+def _is_added_by_restore(table: str, row: tuple[object, ...]) -> bool:
+    """A restore warns those who might repeat an action, and outdates the auditors' stored results."""
+    return table == Notification.__tablename__ or (table == DueWork.__tablename__ and OUTDATED in row)

@@ -33,7 +33,7 @@ LIFETIME = timedelta(days=1)
 """It matters only while the scheduler is stopped, since each of its searches outdates the results."""
 SEARCHED = "audit.search_leads"
 """The `due_work` job of the scheduler's searches."""
-_OUTDATED = "audit.outdate_results"
+OUTDATED = "audit.outdate_results"
 _Value = TypeVar("_Value")
 
 
@@ -73,12 +73,12 @@ def load_or_compute(
 def outdate_results(now: datetime) -> None:
     """Make every host compute its results again. Call it in a write transaction."""
     key = f"{now.isoformat()} {secrets.token_hex(4)}"
-    db.session.add(DueWork(job=_OUTDATED, key=key, due_at=now, done_at=now))
+    db.session.add(DueWork(job=OUTDATED, key=key, due_at=now, done_at=now))
 
 
 def read_stamp() -> str:
     """Return a value that changes with each search, upgrade, hiding, redaction and correction."""
-    is_search = DueWork.job.in_((SEARCHED, _OUTDATED))
+    is_search = DueWork.job.in_((SEARCHED, OUTDATED))
     queries = (
         select(func.count()).where(is_search),
         select(func.max(DueWork.key)).where(is_search),  # a restore can repeat a count
