@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import json
 import sys
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from copy import deepcopy
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -21,9 +21,9 @@ ROOT = Path(__file__).resolve().parent.parent
 DOCS = ROOT / "docs"
 HEAD = """# Disclosures
 
-`scripts/disclosures.py` generates this list of every kind of entry in the [public log](log-format.md), by package.
-Each code links to its JSON schema, which says when it is published and what it holds. After the name comes any
-[rule](../procedure/default-rules.md) that sets its time limit. Amounts are in fen and times are ISO 8601.
+`scripts/disclosures.py` generates this index of the kinds of entry in the [public log](log-format.md), by package.
+Each code links to its JSON schema, which names it in both languages and says when it is published and what it holds.
+Any [rule](../procedure/default-rules.md) that sets its time limit follows in brackets. Amounts are in fen and times are ISO 8601.
 """
 _PART = {"part": {"type": "string", "pattern": "^(person|said)-[0-9]+$"}}
 TEXT = {
@@ -54,20 +54,16 @@ def pages() -> dict[Path, str]:
     """Return the generated Markdown by path."""
     from micro_projects.registry import modules, package_of
 
-    translations = english()
     sections = (
-        f"\n## {package_of(module.__name__)}\n\n" + "".join(entries(module.KINDS, translations))
+        f"\n## {package_of(module.__name__)}\n\n" + ",\n".join(map(link_schema, module.KINDS)) + "\n"
         for module in modules("disclosures")
     )
     return {DOCS / "reference" / "disclosures.md": HEAD + "".join(sections)}
 
 
-def entries(kinds: Iterable[DisclosureKind], said: Mapping[str, str]) -> Iterator[str]:
-    """Yield the Markdown list item for each kind of log entry."""
-    for kind in kinds:
-        until = f" (`{kind.days}`)" if kind.days else ""
-        link = f"[`{kind.code}`](../schemas/{kind.code}.json)"
-        yield f"- {link} **{kind.name}** {said.get(kind.name, '')}{until}\n"
+def link_schema(kind: DisclosureKind) -> str:
+    rule = f" (`{kind.days}`)" if kind.days else ""
+    return f"[`{kind.code}`](../schemas/{kind.code}.json){rule}"
 
 
 def schemas() -> dict[Path, str]:
