@@ -23,7 +23,8 @@ HEAD = """# Disclosures
 
 `scripts/disclosures.py` generates this index of the kinds of entry in the [public log](log-format.md), by package.
 Each code links to its JSON schema, which names it in both languages and says when it is published and what it holds.
-Any [rule](../procedure/default-rules.md) that sets its time limit follows in brackets. Amounts are in fen and times are ISO 8601.
+Any [rule](../procedure/default-rules.md) that sets its time limit follows in brackets.
+Amounts are in fen and times are ISO 8601.
 """
 _PART = {"part": {"type": "string", "pattern": "^(person|said)-[0-9]+$"}}
 TEXT = {
