@@ -44,7 +44,11 @@ function readFacts(bytes) {
   try {
     const form = objectOf(decode(bytes));
     const oldestPage = objectOf(form.manifest).page_revision;
-    return { kind: objectOf(form.entry).kind, facts: objectOf((form.parts.facts ?? form.masked.facts).text), oldestPage };
+    return {
+      kind: objectOf(form.entry).kind,
+      facts: objectOf((form.parts.facts ?? form.masked.facts).text),
+      oldestPage,
+    };
   } catch {
     return {}; // redacted or damaged: the entry's own check says which
   }
