@@ -23,7 +23,7 @@ def compare(stage: Stage, work: Work, shares: tuple[int, int, int]) -> None:
         (Money(work.approved.fen * share // 100), login) for share, login in zip(shares, FIRMS, strict=True)
     )
     work.contract, work.contractor = bids[0]
-    others = {}
+    others: dict[str, Value] = {}
     for row, (amount, login) in enumerate(bids[1:]):
         others |= {f"lines-{row}-seller": FIRMS[login][0], f"lines-{row}-amount": amount.plain()}
     file_form(

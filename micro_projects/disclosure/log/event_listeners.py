@@ -151,7 +151,7 @@ def disclose_examination(
     }
     # A project shares its code with its proposal, and comes later.
     about = db.session.scalars(select(SubjectRow).filter_by(code=code).order_by(SubjectRow.id.desc())).first()
-    ref = about and Subject(about.kind, about.id)
+    ref = Subject(about.kind, about.id) if about else None
     path = db.session.get_one(Place, place_id).path
     disclose(
         "people.record_examined",

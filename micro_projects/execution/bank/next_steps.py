@@ -162,8 +162,8 @@ def _list_payee_steps(
         payment = waiting.get((row.contractor_id, row.code))
         step = NextStep("bank.enter_account", _build_account_record(row), ENTER_FOR, facts={"firm": row.name})
         if row.entered_by:
-            page = Link("bank.check_account", {"credit_code": row.credit_code})
-            step = replace(step, name="bank.check_account", what=CHECK, page=page)
+            check_page = Link("bank.check_account", {"credit_code": row.credit_code})
+            step = replace(step, name="bank.check_account", what=CHECK, page=check_page)
             yield assigner.assign(
                 step,
                 step.name,

@@ -14,6 +14,7 @@ from micro_projects.disclosure.log.models import Notice
 from micro_projects.kernel.next_steps import Link
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.proposals.conditions import actions, queries, risk_actions, rules
+from micro_projects.proposals.conditions.models import RiskAssessment, WrittenPromise
 from micro_projects.proposals.proposal.notice_facts import list_corrected_rows
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
@@ -88,6 +89,7 @@ def list_condition_records(subject: SubjectRow) -> list[Correctable]:
     promises = queries.promises(subject.id)[::-1]
     risks = [details.assessment for details in queries.assessments(subject.id)][::-1]
     records: list[Correctable] = []
+    rows: Sequence[WrittenPromise | RiskAssessment]
     for build, rows in ((_Promise, promises), (_Risk, risks)):
         kinds = [getattr(row, "kind", "risk") for row in rows]
         for number, (kind, row) in enumerate(zip(kinds, rows, strict=True), 1):

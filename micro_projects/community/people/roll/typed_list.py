@@ -141,8 +141,8 @@ def read_lines(reader: ListReader, sources: Sequence[Source], address: Address |
             try:
                 if not answer:
                     raise CellError(_FIRST_NUMBER)
-                doors = {YES: f"{line.number}-{line.door}", "flat": f"{line.number}/{line.door}"}
-                text = line.text.replace(line.door, doors.get(answer, line.door), 1)
+                readings = {YES: f"{line.number}-{line.door}", "flat": f"{line.number}/{line.door}"}
+                text = line.text.replace(line.door, readings.get(answer, line.door), 1)
                 reader.households += _read_line(source, text, address, places)
             except CellError as error:
                 reader.set_aside(source, Note(error.why, quote))

@@ -43,7 +43,7 @@ def is_moved(session: CouncilSession) -> bool:
 
 def is_off_plan(session: CouncilSession, record: PaperRecord) -> bool:
     """A correction can give the absent a say, but cannot take it away."""
-    return record.is_off_plan or (session.subject.is_corrected and is_moved(session))
+    return record.is_off_plan or (bool(session.subject.is_corrected) and is_moved(session))
 
 
 def may_dispute(session: CouncilSession, record: PaperRecord | None, person_id: int) -> bool:

@@ -175,7 +175,7 @@ class Template:
             for one in part.element.iter(W + "t", W + "drawing", W + "pict")
         )
         for index, section in enumerate(self._sections):
-            section.top_margin = max(section.top_margin or 0, below)
+            section.top_margin = max(section.top_margin or below, below)
             if has_content:  # in older files, a header's text does not make way for a picture
                 section.header_distance = max(section.header_distance or below, below)
             for header in (section.header, section.first_page_header, section.even_page_header):

@@ -25,7 +25,7 @@ VISITED = N_(
     "居民监督员到项目%(code)s“%(title)s”现场查看：%(seen)d项看过，%(wrong)d项不符合，照片%(photos)d张。"
 )
 POSTED = N_("项目%(code)s“%(title)s”有一张新的现场照片。")
-_POSTING_STAFF = ("worker", "officer")
+_POSTING_STAFF = frozenset({"worker", "officer"})
 
 
 def require_serving(by: Actor, project: Project) -> None:
@@ -74,7 +74,7 @@ def record(
 
 def may_post_photo(by: Actor | None, project: Project, supervisor_ids: Iterable[int]) -> bool:
     """Return whether the actor is among the project's staff or its serving supervisors, whose ids are given."""
-    return by is not None and (by.holds(_POSTING_STAFF, project.path) or by.person_id in supervisor_ids)
+    return by is not None and (by.holds(_POSTING_STAFF, project.path) or by.id in supervisor_ids)
 
 
 def require_poster(by: Actor, project: Project) -> None:
