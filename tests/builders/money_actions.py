@@ -384,5 +384,7 @@ WORDS = {
     "project.take_attendance",
     "project.remove_participant",
     "project.join_activity",
+    "project.enter_paper",  # a provider's answer by phone: `providers.rules.STATEMENTS`
+    "project.set_form_template",
 }
 """Informational actions, on which no payment depends."""

@@ -4,6 +4,7 @@ from io import BytesIO
 
 from builders.ledgers import RUNNING, write_ledger
 from builders.money_actions import WHY, pick
+from builders.papers import FIRM
 from builders.pictures import picture
 from builders.projects import credit
 from micro_projects.community.files.actions import attach_file
@@ -17,6 +18,10 @@ from micro_projects.execution.imported.opening_actions import confirm_balances
 from micro_projects.execution.imported.planning import plan_import
 from micro_projects.execution.imported.queries import list_waiting
 from micro_projects.execution.imported.review_actions import approve_import
+from micro_projects.execution.papers import actions as paper_actions
+from micro_projects.execution.papers.confirm_actions import confirm
+from micro_projects.execution.papers.models import Paper, PaperScan
+from micro_projects.execution.papers.queries import WAITING, list_papers
 from micro_projects.execution.project import award_queries
 from micro_projects.execution.providers import actions as provider_actions
 from micro_projects.kernel.money import Money
@@ -54,6 +59,17 @@ def review_import(works, by, now, n):
     approve_import(by, pick(list_waiting([works.project.path], 1), n), WHY, now, from_budget=True)
 
 
+def enter_payment(works, by, now, n):
+    scans = [PaperScan(file_id=attach_scan(works, by, now))]
+    payment = Paper(kind="payment", day=works.today(), amount=Money.yuan(800), party=FIRM, scans=scans)
+    paper_actions.enter(by, works.project, [payment], now)
+
+
+def confirm_paper(works, by, now, n):
+    waiting = list_papers(Paper.project_id == works.project.id, WAITING)
+    confirm(by, works.project, [pick(waiting, n)], now)
+
+
 ACTS = {
     "project.invite_provider": (invite_provider,),
     "project.issue_provider_code": (issue_provider_code,),
@@ -65,3 +81,5 @@ ACTS = {
     ),
     "funds.close_year_early": (lambda works, by, now, n: close_year_early(by, works.cycle, now),),
 }
+PAPER_ACTS = {"project.enter_papers": (enter_payment,), "project.confirm_papers": (confirm_paper,)}
+"""These book a payment that was made elsewhere, which takes two people rather than three."""

@@ -1,13 +1,14 @@
-"""Two people cannot make a payment, whatever their roles (invariant 9); nor can three, for unverified work.
+"""Two people cannot pay on screen, whatever their roles (invariant 9); nor can three, for unverified work.
 
 One is the contractor. Both hold each role of a pair, including a supervisor's seat where it applies. They repeat
 every financial action until nothing new succeeds, then try each reversing or blocking action and start again. A
-control with a third person shows that the search finds a path when one exists.
+control with a third person shows that the search finds a path when one exists. On paper, nobody can book a
+payment alone.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from datetime import timedelta
 from itertools import combinations_with_replacement
 
@@ -18,6 +19,7 @@ from builders import bank_actions, money_actions, staff_actions
 from builders.bank import Bank
 from builders.money_actions import SPOIL, WORDS
 from builders.money_actions import Attempt as Try
+from builders.staff_actions import PAPER_ACTS
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people.rules import BY_SEATS, ROLES
 from micro_projects.demo.founding import Founded
@@ -25,6 +27,8 @@ from micro_projects.execution import access as execution_access
 from micro_projects.execution.bank import access as bank_access
 from micro_projects.execution.funds import access as funds_access
 from micro_projects.execution.funds import queries as funds_queries
+from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.papers.queries import list_papers
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.money import ZERO, Money
@@ -54,7 +58,12 @@ class ColludingGroup:
     """People who act together, each with all of the same roles."""
 
     def __init__(
-        self, works: Bank, logins: Sequence[str], roles: Sequence[str], but: Collection[str] = ()
+        self,
+        works: Bank,
+        logins: Sequence[str],
+        roles: Sequence[str],
+        but: Collection[str] = (),
+        acts: Mapping[str, Sequence[Try]] = ACTS,
     ) -> None:
         self.works = works
         for login in logins:
@@ -75,7 +84,7 @@ class ColludingGroup:
                 if may(by, name, place.id, place.path)
                 for n in ((0, 1) if name in CHOICE else (0,))
             ]
-            for name, tries in ACTS.items()
+            for name, tries in acts.items()
             if name not in but
         }
 
@@ -127,7 +136,7 @@ def moment(works: Bank, databases: Databases, database_url: str) -> DatabaseSnap
 
 def test_collusion_search_covers_every_money_action() -> None:
     decided = {name for name, allowed in TABLES.items() if allowed.who not in ("anyone", "clock")}
-    assert decided == set(ACTS) | WORDS | bank_actions.LOOKS
+    assert decided == set(ACTS) | set(PAPER_ACTS) | WORDS | bank_actions.LOOKS
 
 
 def rights(pair: Sequence[str]) -> frozenset[str]:
@@ -165,3 +174,16 @@ def test_colluding_group_cannot_pay_for_unverified_work(works: Bank, logins: Seq
     most = ZERO if logins == TWO else Money.yuan(4_000 + 3_000)
     assert held.get("paid", ZERO) + held.get("retention", ZERO) <= most
     assert (ring.paid > ZERO) is (logins == THREE)
+
+
+@pytest.mark.parametrize(
+    ("logins", "is_booked"),
+    [(["contractor1"], False), (["council01", "council02"], False), (["council01", "council03"], True)],
+    ids=["the payee", "one household", "two households"],
+)
+def test_a_payment_on_paper_takes_two_households(works: Bank, logins: Sequence[str], is_booked: bool) -> None:
+    ring = ColludingGroup(works, logins, sorted(set(ROLES) - {"admin"}), acts={**PAPER_ACTS, **ACTS})
+    ring.goes_as_far_as_it_can()
+    assert list_papers(Paper.project_id == works.project.id, Paper.entered_at.is_not(None))
+    paid = funds_queries.balances(works.project.id).get("paid", ZERO)
+    assert (paid > ZERO) is is_booked
