@@ -6,10 +6,9 @@ import json
 import secrets
 from base64 import b32encode
 from collections.abc import Sequence
-from typing import Any
 
 from flask_babel import gettext as _
-from sqlalchemy import Row, select, union, update
+from sqlalchemy import select, union, update
 
 from micro_projects.execution.papers.display import describe_values
 from micro_projects.execution.papers.fields import HANDWRITTEN
@@ -64,8 +63,8 @@ def describe_changes(papers: Sequence[Paper]) -> dict[int, list[str]]:
     )
     printed = select(PrintedSheet.paper_id, PrintedSheet.version).where(PrintedSheet.paper_id.in_(by_id))
     changes: dict[int, list[str]] = {key: [] for key in by_id}
-    versions: Sequence[Row[Any]] = db.session.execute(union(scanned, printed)).all() if papers else ()
-    for key, version in sorted(versions):
+    versions = select(union(scanned, printed).subquery())
+    for key, version in sorted(db.session.execute(versions)) if papers else ():
         typed = json.loads(dump_printed_values(by_id[key]))
         for label in typed | (was := json.loads(version)) if version else ():
             old, new = (values.get(label, _("无")) for values in (was, typed))

@@ -89,8 +89,11 @@ def list_condition_records(subject: SubjectRow) -> list[Correctable]:
     promises = queries.promises(subject.id)[::-1]
     risks = [details.assessment for details in queries.assessments(subject.id)][::-1]
     records: list[Correctable] = []
-    rows: Sequence[WrittenPromise | RiskAssessment]
-    for build, rows in ((_Promise, promises), (_Risk, risks)):
+    groups: dict[type[RowRecord], Sequence[WrittenPromise | RiskAssessment]] = {
+        _Promise: promises,
+        _Risk: risks,
+    }
+    for build, rows in groups.items():
         kinds = [getattr(row, "kind", "risk") for row in rows]
         for number, (kind, row) in enumerate(zip(kinds, rows, strict=True), 1):
             owner = (subject, subject.code, row.id, build_message(rules.CONDITIONS[kind]), page)
