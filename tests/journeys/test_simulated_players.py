@@ -13,7 +13,14 @@ from builders.bank import Bank
 from micro_projects.cli.main import cli
 from micro_projects.community.audit_trail.models import DueWork
 from micro_projects.demo.browsing import browser
-from micro_projects.demo.simulation import catalogue, checks, procedure_mishaps, restoring, tour
+from micro_projects.demo.simulation import (
+    catalogue,
+    checks,
+    handover_mishaps,
+    procedure_mishaps,
+    restoring,
+    tour,
+)
 from micro_projects.demo.simulation.answers import SENTENCE, fill_form
 from micro_projects.demo.simulation.engine import Engine
 from micro_projects.demo.simulation.installation import SUCCESSOR
@@ -76,6 +83,15 @@ def test_players_find_leave_and_resignation_through_the_staff_menu(app, clock, s
     procedure_mishaps.resign_office(world, world.get_player("officer"), task)
     procedure_mishaps.take_leave(world, worker, task)
     assert (world.resigned, set(world.absences)) == ({"officer"}, {"worker"})
+
+
+@pytest.mark.parametrize("seed", [12, 13])
+def test_the_administrator_finds_the_form_of_a_reelection(app, clock, seed):
+    world = tour.create_world(app, clock, seed, print)
+    clock.forward(timedelta(days=1))
+    task = Task("", "", "", "", ready=True, optional=False, stuck=False, people=[], time=None)
+    handover_mishaps.reelect_council(world, world.get_player("finance"), task)
+    assert world.pending[-1].trigger == "handover.issue_slips"
 
 
 def test_thirty_seeds_choose_every_mishap_and_the_manual_lists_each():

@@ -24,7 +24,7 @@ def reelect_council(world: World, player: Player, task: Task) -> str | None:
     role = "finance" if world.scenario.standalone else "worker"
     members = (*installation.members[:-1], _NEW_MEMBER)
     admin = world.get_player(installation.admin)
-    page = admin.follow(world.open_home(admin), "/council", "/handover/new")
+    page = admin.follow(admin.open("/desk"), "/people", f"/{installation.place}/council", "/handover/new")
     admin.submit(
         page, answers={"members": "\n".join(NAMES[login] for login in members), role: NAMES[NEWCOMER]}
     )
