@@ -27,7 +27,9 @@ from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.web import sole_community
 from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import build_message
 
 SLIPS = "staff-slips.pdf"
 # In both languages, like the installer that shows them.
@@ -54,9 +56,12 @@ def ask_ended_roles(typed: str | None, now: datetime) -> set[int]:
         .where(RoleHolding.until_on.is_(None) | (RoleHolding.until_on > now.astimezone(ZONE).date()))
     )
     rows = db.session.execute(query.order_by(Place.path, RoleHolding.role, RoleHolding.id)).all()
+    sole_community.load()  # a standalone council has its own names for roles
     db.session.rollback()
     for number, place, role, name, login in rows:
-        click.echo(f"{number:>5}  {place}  {ROLES[role]} ({role})  {name}  {login or ''}")
+        click.echo(
+            f"{number:>5}  {place}  {build_message(ROLES[role]).chinese()} ({role})  {name}  {login or ''}"
+        )
 
     def parse(answer: str) -> set[int]:
         words = set() if answer.strip().lower() == "none" else set(re.split(r"[\s,，、]+", answer.strip()))

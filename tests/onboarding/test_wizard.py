@@ -18,6 +18,7 @@ from builders.sole_community import (
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places import queries as place_queries
 from micro_projects.onboarding import setup_code
+from micro_projects.ops import new_server
 from micro_projects.web import sole_community
 from micro_projects.web.i18n.messages import build_message, format_message
 
@@ -97,13 +98,15 @@ def test_wizard_errors_keep_answers_and_create_nothing(client, inside):
 
 
 @pytest.mark.parametrize(("preset", "approver"), [("standalone", "审批人"), ("standard", "街道专员")])
-def test_only_standalone_preset_renames_official_roles(app, preset, approver):
+def test_only_standalone_preset_renames_official_roles(app, clock, capsys, preset, approver):
     admin = run_wizard(app, preset=preset)
     assert f">{approver}<" in admin.get(f"/people/{PLACE}").text
     admin.client.cookies.set("lang", "en")
     assert (">Approver<" in admin.get(f"/people/{PLACE}").text) == (preset == "standalone")
     with app.app_context():
-        sole_community.load()
+        sole_community.forget()  # as in `restore`, which begins with an empty database
+        new_server.ask_ended_roles("none", clock.now())
+        assert f"{approver} (officer)" in capsys.readouterr().out
         assert build_message("街道专员").chinese() == approver
         assert format_message("这条街道太暗", {}, "zh") == "这条街道太暗"
 
