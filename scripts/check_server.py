@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import argparse
 import os
+import re
 import shutil
 import signal
 import sys
@@ -27,7 +28,7 @@ def wait_for_person(network: debian.Network) -> None:
     )
     network.write_script("stop", f"kill {os.getpid()}")
     print(
-        f"A fresh server is running. Its domain is {debian.DOMAIN}, and the source is in root's home folder.\n"
+        f"A fresh server is running. Its domain is {debian.DOMAIN}, and both releases are in root's home folder.\n"
         f"  {folder}/enter [-c COMMAND]   a root shell, in place of scp and ssh\n"
         f"  {folder}/visit PROGRAM…   run a browser on its network; the site's authority is {network.authority}\n"
         f"  {folder}/wipe   replace the server by a fresh one; the storage stays\n"
@@ -44,11 +45,18 @@ def wait_for_person(network: debian.Network) -> None:
         network.replace_server()
 
 
+def find_previous_release() -> str:
+    """Return the last commit on the compatibility page, where the release in the making has none yet."""
+    page = (debian.ROOT / "docs/reference/compatibility.md").read_text(encoding="utf-8")
+    return str(re.findall(r"(?m)^\| [\d.]+ \| `([0-9a-f]+)` \|", page)[-1])
+
+
 def main() -> None:
     """Download what is missing, then run again in private namespaces."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--suite", choices=debian.PYTHONS, default="bookworm")
     parser.add_argument("--folder", type=Path, default=debian.ROOT / ".cache/server-check")
+    parser.add_argument("--previous", default=find_previous_release(), help="the commit to upgrade from")
     parser.add_argument(
         "--by-hand", action="store_true", help="only boot a fresh server, for a person to try"
     )
@@ -59,11 +67,12 @@ def main() -> None:
         if os.geteuid() or not all(map(shutil.which, debian.PROGRAMS)):
             sys.exit(f"This needs root and these programs: {' '.join(debian.PROGRAMS)}")
         cache.mkdir(parents=True, exist_ok=True)
-        debian.download_system(cache, asked.suite)
+        debian.download_system(cache, asked.suite, asked.previous)
         sys.exit(debian.run_isolated([sys.executable, *sys.argv, "--isolated"]))
     if debian.run("ip", "-oneline", "link", "show", "up"):
         sys.exit("--isolated is only for the check's own, empty network namespace.")
-    with debian.start_network(cache, cache / ("by-hand" if asked.by_hand else "run")) as network:
+    folder = cache / ("by-hand" if asked.by_hand else "run")
+    with debian.start_network(cache, folder, asked.previous) as network:
         (wait_for_person if asked.by_hand else play_story)(network)
 
 

@@ -19,6 +19,7 @@ import tarfile
 import time
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
+from hashlib import sha256
 from pathlib import Path
 
 import httpx
@@ -39,6 +40,8 @@ OUTSIDE = "192.0.2.1"
 SERVER = "192.0.2.2"
 S3 = ("https://storage.test/backups", "volunteer", "storage-secret-1")
 SFTP = ("sftp://storage.test/backups", "volunteer", "sftp secret $1")
+SOURCE = "micro-projects.tar.gz"
+PREVIOUS_SOURCE = "previous.tar.gz"
 CLEAN_ENVIRONMENT = ("env", "-i", "PATH=/usr/local/bin:/usr/sbin:/usr/bin", "LANG=C.UTF-8", "TERM=xterm")
 
 
@@ -65,8 +68,8 @@ def _wait_for_port(port: int) -> None:
     wait_for(f"port {port}", lambda: socket.create_connection((OUTSIDE, port), 5).close() is None)
 
 
-def download_system(cache: Path, suite: str) -> None:
-    """Put a base system, the Debian packages and the locked wheels into `cache`, unless they are there."""
+def download_system(cache: Path, suite: str, previous: str) -> None:
+    """Put a base system, the Debian packages and both releases' wheels into `cache`, unless they are there."""
     base = cache / "base"
     if not base.exists():
         print(f"Downloading Debian {suite}…", flush=True)
@@ -87,21 +90,22 @@ def download_system(cache: Path, suite: str) -> None:
         run(*apt, "install", "--download-only", "--no-install-recommends", *wanted)
         (packages / "Packages").write_text(run("dpkg-scanpackages", ".", folder=packages), encoding="utf-8")
         stamp.write_text(" ".join(wanted), encoding="utf-8")
-    _download_wheels(cache, PYTHONS[suite])
+    names = ("requirements/run.txt", "requirements/build.txt")
+    locks = "".join((ROOT / name).read_text(encoding="utf-8") for name in names)
+    _download_wheels(cache, PYTHONS[suite], locks)
+    locks = run("git", "show", *(f"{previous}:{name}" for name in names), folder=ROOT)
+    _download_wheels(cache, PYTHONS[suite], locks)
 
 
-def _download_wheels(cache: Path, python: str) -> None:
+def _download_wheels(cache: Path, python: str, locks: str) -> None:
     """Download the locks for another Python, whose markers pip would read as this one's."""
-    locks = "".join(
-        (ROOT / "requirements" / name).read_text(encoding="utf-8") for name in ("run.txt", "build.txt")
-    )
     versions = {"python_version": python, "python_full_version": f"{python}.2"}
     pins = re.findall(r"^(\S+)(?: ; (.*?))? +(--hash.*)", locks.replace("\\\n", ""), re.M)
     lock = "".join(
         f"{pin} {hashes}\n" for pin, marker, hashes in pins if not marker or Marker(marker).evaluate(versions)
     )
-    stamp = cache / "wheels.txt"
-    if not stamp.exists() or stamp.read_text(encoding="utf-8") != lock:
+    stamp = cache / f"wheels-{sha256(lock.encode()).hexdigest()[:8]}.txt"
+    if not stamp.exists():
         (cache / "wanted.txt").write_text(lock, encoding="utf-8")
         pip = (sys.executable, "-m", "pip", "download", "--no-cache-dir", "--no-deps", "--only-binary=:all:")
         run(*pip, f"--python-version={python}", "-r", cache / "wanted.txt", "-d", cache / "packages/wheels")
@@ -250,11 +254,11 @@ class Network:
             (disk / name).write_text(text, encoding="utf-8")
 
     def replace_server(self) -> None:
-        """Wipe the server, and boot a fresh one with the source archive in root's home folder."""
+        """Wipe the server, and boot a fresh one with both releases' archives in root's home folder."""
         self.shut_down()
         shutil.rmtree(self.disk, ignore_errors=True)
         self._copy_base(self.disk)
-        shutil.copy(self.folder / "micro-projects.tar.gz", self.disk / "root")
+        run("cp", SOURCE, PREVIOUS_SOURCE, self.disk / "root", folder=self.folder)
         self.boot()
         self.run_on_server("update-ca-certificates")
 
@@ -319,11 +323,12 @@ def _pack_source(target: Path) -> None:
 
 
 @contextmanager
-def start_network(cache: Path, folder: Path) -> Iterator[Network]:
+def start_network(cache: Path, folder: Path, previous: str) -> Iterator[Network]:
     """Run the services and a fresh server during the block."""
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir(mode=0o700)
-    _pack_source(folder / "micro-projects.tar.gz")
+    _pack_source(folder / SOURCE)
+    run("git", "archive", "--prefix=micro-projects/", "-o", folder / PREVIOUS_SOURCE, previous, folder=ROOT)
     with ExitStack() as stack:
         network = Network(cache, folder, stack)
         network.start_services()
