@@ -1,4 +1,4 @@
-"""Find what calamine does not report about cells: formula errors, number formats and the merged cells of ODS."""
+"""Find what calamine does not report about cells: formula errors, number formats, comments, ODS merged cells."""
 
 from __future__ import annotations
 
@@ -14,6 +14,7 @@ from micro_projects.tables.workbook import FORMULA_ERRORS, NumberFormat
 _REFERENCE = re.compile(rb"([A-Z]{1,3})(\d{1,7})")
 _FORMAT = re.compile(rb"<(?:\w+:)?numFmt\s((?:[^<>\"]|\"[^\"<]*\")*)>")
 _MOST_COPIES = 100_000
+_COMMENT_BYTES = 8000
 _TAG = re.compile(rb"<[^<>]*>")
 
 
@@ -44,15 +45,30 @@ def add_xlsx_details(marks: RowMarks, body: bytes, formats: Mapping[bytes, Numbe
                 marks.formats[position] = number_format
 
 
+def iter_xlsx_comments(body: bytes) -> Iterator[tuple[int, int, str]]:
+    """Yield the row, column and text of each note or threaded comment in a part of an XLSX file."""
+    for comment, content in iter_elements(body, b"(?:threadedC|c)omment"):
+        # A thread is repeated as a note for older programs, behind a long notice.
+        is_copy = b"linkid=870924" in content
+        if not is_copy and (reference := _REFERENCE.fullmatch(comment.get(b"ref", b""))):
+            yield int(reference[2]) - 1, parse_letter(reference[1].decode()), _read_comment(content)
+
+
+def _read_comment(content: bytes) -> str:
+    return _decode(_TAG.sub(b"", content[:_COMMENT_BYTES].replace(b"</text:p>", b" ")))
+
+
 def add_ods_details(marks: RowMarks, table: bytes, *, with_formats: bool) -> None:
-    """Add to `marks` an ODS sheet's merged cells and errors, and optionally its number formats."""
-    if not (with_formats or b"-spanned" in table or b"formula=" in table):
+    """Add to `marks` an ODS sheet's merged cells, errors and comments, and optionally its number formats."""
+    if not (with_formats or b"-spanned" in table or b"formula=" in table or b"<office:annotation" in table):
         return
     for (row, column), cell, content in _iter_ods_cells(table):
         height, width = (int(cell.get(b"number-%b-spanned" % side, 1)) for side in (b"rows", b"columns"))
         if height > 1 or width > 1:
             marks.merged.append(((row, column), (row + height - 1, column + width - 1)))
-        shown = _decode(_TAG.sub(b"", content.rpartition(b"</office:annotation>")[2])).strip()
+        comment, _, text = content.rpartition(b"</office:annotation>")
+        marks.add_comment(row, column, _read_comment(comment[comment.find(b"<text:") :]))
+        shown = _decode(_TAG.sub(b"", text)).strip()
         if cell.get(b"value-type") == b"error" or shown in FORMULA_ERRORS:
             marks.errors[row, column] = _name_error(content)
         elif with_formats and (number_format := _infer_ods_format(cell, shown)):
@@ -67,7 +83,7 @@ def _iter_ods_cells(table: bytes) -> Iterator[tuple[tuple[int, int], Mapping[byt
         left = 0
         for cell, content in iter_elements(cells, b"(?:covered-)?table-cell"):
             right = left + int(cell.get(b"number-columns-repeated", 1))
-            if b"value-type" in cell and b"<text:" in content:
+            if (b"value-type" in cell or b"<office:annotation" in content) and b"<text:" in content:
                 count += max(bottom - top, 1) * max(right - left, 1)
                 if count > len(table) + _MOST_COPIES:
                     raise ValueError("too many repeated cells")

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 
 from micro_projects.tables.choices import parse_letter
 from micro_projects.tables.number_formats import parse_code
-from micro_projects.tables.workbook import FILTERED, HIDDEN, Merged, NumberFormat
+from micro_projects.tables.workbook import FILTERED, HIDDEN, LONGEST_COMMENT, Merged, NumberFormat
 
 _HIDDEN_ROW = re.compile(rb"<(?:\w+:)?row\b([^<>]*\b(?:hidden=[\"'](?:1|true)|ht=[\"']0)[\"'][^<>]*)>")
 _ATTRIBUTE = re.compile(rb"\b(\w[\w-]{0,40})=[\"']([^\"']*)")
@@ -29,6 +29,13 @@ class RowMarks:
     errors: dict[tuple[int, int], str] = field(default_factory=dict)
     formats: dict[tuple[int, int], NumberFormat] = field(default_factory=dict)
     merged: list[Merged] = field(default_factory=list)
+    comments: dict[int, dict[int, str]] = field(default_factory=dict)
+
+    def add_comment(self, row: int, column: int, text: str) -> None:
+        """Keep the beginning of a cell's comment, after any earlier one."""
+        if words := text.split():
+            cells = self.comments.setdefault(row, {})
+            cells[column] = " ".join([cells.get(column, ""), *words]).strip()[:LONGEST_COMMENT]
 
 
 def iter_elements(body: bytes, tag: bytes) -> Iterator[tuple[Mapping[bytes, bytes], bytes]]:
@@ -147,6 +154,8 @@ def scan_xls(data: bytes, *, with_formats: bool = False) -> Mapping[str, RowMark
                         ]
                     elif with_formats and (number_format := formats[sheet.cell_xf_index(index, position)]):
                         marks.formats[index, position] = number_format
+            for (index, position), note in sheet.cell_note_map.items():
+                marks.add_comment(index, position, note.text)
             marks_by_sheet[sheet.name] = marks
     except Exception:  # xlrd raises all kinds of errors on exports whose values calamine reads well
         return None

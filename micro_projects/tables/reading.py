@@ -64,6 +64,7 @@ LEFT_OUT = {
 }
 READ_ANYWAY = N_("第 %(rows)s 行已隐藏或带有删除线，系统已照常读取，请核对。")
 NO_FORMATTING = N_("无法判断该文件是否有隐藏或带删除线的行，已全部读取，请核对。")
+COMMENTED = N_("第 %(rows)s 行带有批注，请在原表格中核对。")
 REMARKED = N_("第 %(rows)s 行标有“%(typed)s”，系统已照常读取。如不应导入，请选择跳过这些行。")
 
 _SIGNER_SUFFIX = "(?:[人员处栏]|单位|部门|机关|日期|时间|意见|说明|事项|须知|盖章|签[字名章])"  # zh only
@@ -291,6 +292,9 @@ class _RowParser:
         faults: list[Fault],
     ) -> None:
         self._remember_cells(row, filled)
+        if comments := self.at.sheet.comments.get(number):
+            self.noted.setdefault((COMMENTED, ""), []).append(number + 1)
+            self._note_remark(number, " ".join(comments.values()))
         stray_faults = list(self._beside(number, row, filled))
         if stray_faults or faults:
             self.faults += stray_faults or faults
@@ -415,8 +419,11 @@ class _RowParser:
                 yield Fault(number + 1, NO_HEADING if self.at.sheet.typed else TOO_WIDE, facts)
             elif position in self.unknown:
                 self.filled.setdefault(position, number)
-                if self.table.warn_about and (remark := self.table.warn_about.search(str(row[position]))):
-                    self.noted.setdefault((REMARKED, remark[0]), []).append(number + 1)
+                self._note_remark(number, str(row[position]))
+
+    def _note_remark(self, number: int, text: str) -> None:
+        if self.table.warn_about and (remark := self.table.warn_about.search(text)):
+            self.noted.setdefault((REMARKED, remark[0]), []).append(number + 1)
 
     def result(self) -> ParsedTable:
         """Refuse conflicting duplicate columns, and unknown columns in a strict table."""

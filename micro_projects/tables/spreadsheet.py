@@ -18,7 +18,7 @@ from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.tables import cell_details, hidden_rows
 from micro_projects.tables.choices import parse_letter
 from micro_projects.tables.hidden_rows import RowMarks
-from micro_projects.tables.workbook import MOST_CELLS, OTHER_KIND, TOO_MUCH, Sheet
+from micro_projects.tables.workbook import MOST_CELLS, MOST_COMMENTS, OTHER_KIND, TOO_MUCH, Sheet
 
 UNPACKED = 256 * 1024 * 1024
 # Unpacked size limit: `SMALL` bytes plus `DENSEST` times the file size. Real spreadsheets compress about tenfold.
@@ -48,6 +48,7 @@ _ZIP = b"PK\x03\x04"
 _OLE = b"\xd0\xcf\x11\xe0"
 _ALLOWED_COMPRESSION = (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED)
 _SHEET = re.compile(r"xl/worksheets/[^/]+\.xml", re.IGNORECASE)
+_COMMENTS = re.compile(rb"Target=[\"'](?:\.\.|/xl)/((?:threaded)?comments[^\"'<>]*)", re.IGNORECASE)
 _UNCACHED_FORMULA = re.compile(
     rb"<c ([^>]*)>\s*<f\b(?:[^>]*/>|[^>]*>[^<]*</f>)\s*(?:<v\s*/>|<v>\s*</v>)?\s*</c>"
 )
@@ -133,10 +134,18 @@ def _scan_archive(data: bytes, names: Sequence[str], with_formats: bool) -> Mapp
         )
         formats = cell_details.find_number_formats(read_member("xl/styles.xml")) if with_formats else {}
         marks = {}
+        comment_count = 0
         for name, file in zip(names, files, strict=False):
             body = read_member(f"xl/worksheets/{file}")
             marks[name] = hidden_rows.scan_xlsx(body, styles, strings)
             cell_details.add_xlsx_details(marks[name], body, formats)
+            for target in _COMMENTS.findall(read_member(f"xl/worksheets/_rels/{file}.rels")):
+                # Popped, so that a part is unpacked once however often it is referred to.
+                path = paths.pop(f"xl/{target.decode().lower()}", None)
+                for comment in cell_details.iter_xlsx_comments(archive.read(path) if path else b""):
+                    comment_count += 1
+                    require(comment_count <= MOST_COMMENTS, TOO_MUCH)
+                    marks[name].add_comment(*comment)
         return marks or None
 
 
@@ -158,6 +167,7 @@ def _add_marks(sheet: Sheet, marks: Mapping[str, RowMarks] | None) -> Sheet:
         hidden=sheet_marks.hidden,
         struck=sheet_marks.struck,
         formats=sheet_marks.formats,
+        comments=sheet_marks.comments,
         formatting_known=marks is not None,
     )
 

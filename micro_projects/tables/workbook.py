@@ -15,6 +15,8 @@ LARGEST = 32 * 1024 * 1024
 MOST_CELLS = 6_000_000
 """In all sheets together. Empty cells before the last filled one count, because they also use memory."""
 _MOST_LINES = 1_048_576  # as in a worksheet
+MOST_COMMENTS = 200_000
+LONGEST_COMMENT = 200
 TOP_ROWS = 40
 HIDDEN = "hidden"
 FILTERED = "filtered"
@@ -85,6 +87,8 @@ class Sheet:
     formatting_known: bool = True
     formats: Mapping[tuple[int, int], NumberFormat] = field(default_factory=dict)
     """Number formats by zero-based (row, column), if they were loaded."""
+    comments: Mapping[int, Mapping[int, str]] = field(default_factory=dict)
+    """The beginning of each cell's comment, by zero-based row and then column."""
 
     @property
     def top_rows(self) -> range:

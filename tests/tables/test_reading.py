@@ -11,10 +11,11 @@ import openpyxl
 import pytest
 from openpyxl.cell.rich_text import CellRichText, TextBlock
 from openpyxl.cell.text import InlineFont
+from openpyxl.comments import Comment
 
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.tables import Column, Table, cell_types, read, read_workbook
+from micro_projects.tables import Column, Table, cell_types, read, read_workbook, reading, spreadsheet
 from micro_projects.tables.delimited import decoded
 from micro_projects.tables.workbook import pasted
 
@@ -382,6 +383,32 @@ def test_hidden_and_struck_rows_are_skipped_in_ods_html_and_rich_text():
     ):
         found = read_data(data)
         assert (cells(found), found.notes[0].facts["rows"]) == (GOOD[:1], "3")
+
+
+def test_comments_are_noted_and_bounded(monkeypatch):
+    book = openpyxl.load_workbook(io.BytesIO(xlsx(*ROWS)))
+    book.active["A3"].comment = Comment("已故" * 500, "物业")
+    book.save(commented := io.BytesIO())
+    note = f"<office:annotation><text:p>{'已故' * 500}</text:p></office:annotation><text:p>李禾"
+    with (
+        zipfile.ZipFile(io.BytesIO(ods(ROWS))) as plain,
+        zipfile.ZipFile(annotated := io.BytesIO(), "w") as copy,
+    ):
+        for name in plain.namelist():
+            copy.writestr(name, plain.read(name).decode().replace("<text:p>李禾", note))
+    for data in (commented.getvalue(), annotated.getvalue()):
+        loaded = read_workbook(data)
+        assert loaded.sheets[0].comments == {2: {0: "已故" * 100}}
+        found = read(loaded, PEOPLE)
+        assert (cells(found), found.notes[0].why, found.notes[0].facts["rows"]) == (
+            GOOD,
+            reading.COMMENTED,
+            "3",
+        )
+    monkeypatch.setattr(spreadsheet, "MOST_COMMENTS", 0)
+    with pytest.raises(Refused) as refused:
+        read_workbook(commented.getvalue())
+    assert refused.value.refusal is spreadsheet.TOO_MUCH
 
 
 def test_trailing_commas_and_missing_headings_are_tolerated():

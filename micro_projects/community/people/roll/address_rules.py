@@ -11,6 +11,7 @@ from micro_projects.community.people.roll.household_rules import prefix_door_num
 from micro_projects.community.people.roll.name_rules import is_name, read_names
 from micro_projects.community.people.roll.rules import LONGEST_HOUSEHOLD, is_none
 from micro_projects.kernel.chinese import to_simplified
+from micro_projects.kernel.text import normalize_width
 from micro_projects.tables.cell_types import compact
 
 PLACE_NAME = re.compile(
@@ -32,6 +33,17 @@ _BAND_NOISE = re.compile(
     r"\((?:[^()]*[户人套长][^()]*|[^()\d区期座元]*)\)|[共计]+\d+[户人套].*|(?:楼栋?|单元|栋|组)长.*|管家.*"  # zh only
     r"|(?:19|20)\d\d年(?:度|\d+月)?|^[一二三四五六七八九十]+、|^(?:以下[为是]?|楼[栋号]:)"  # zh only
 )
+_LIST_NAME = re.compile(r"名[单册]|台账|通讯录|一览|明细|表(?![^\W\d])")  # zh only
+_NUMBERS = (
+    rf"(?<![0-9A-Za-z一二两三四五六七八九十共计])(?:{_NUMBER}[、,至到和及~/-]){{0,30}}{_NUMBER} ?"  # zh only
+)
+_NAMED_PARTS = (
+    re.compile(rf"(?:(?<![第年]){_NUMBERS}[期区]|(?<!\w)[东南西北中]区)+"),  # zh only
+    re.compile(rf"{_NUMBERS}(?:号楼|#楼?|[栋幢座])"),  # zh only
+    re.compile(rf"(?:{_NUMBERS}|[东南西北中])单元"),  # zh only
+)
+_LABELLED_PART = re.compile(rf"(?:楼[栋号]|(单元))号? ?: *({_NUMBER})(?![\w#、,~-])")  # zh only
+_WHOLE_FLAT = re.compile(r"(?:[栋幢座楼元#]-?|\d-)\d{3,4}(?![\d年])")  # zh only
 _DECORATION = re.compile(r"^[\W_]+|[^\w#]+$|[()【】\[\]·:]")
 _REGION = re.compile(
     r"^(?:\w{2,7}?(?:省|自治区))?\w{2,6}?市(?:\w{1,5}?[区县])?(?:\w{2,5}?(?:街道|镇))?(?=\D)"  # zh only
@@ -86,6 +98,22 @@ def read_band(text: str) -> Address | None:
     """Return the address that a band, title or sheet name gives; None if it gives none, or also a door."""
     if len(text) > 60:
         return None
+    band = _match_band(text)
+    is_title = _LIST_NAME.search(simplified := to_simplified(text)) and not _WHOLE_FLAT.search(simplified)
+    if is_title and (named := find_address(text)) != Address():
+        return band.fill_from(named) if band else None if read_names(text).has_name else named
+    return band
+
+
+def find_address(text: str) -> Address:
+    """Return the area, building and staircase that a text names anywhere, each if it names only one."""
+    text = to_simplified(normalize_width(text[:200]))
+    text = _LABELLED_PART.sub(lambda part: f" {part[2]}{part[1] or '栋'}", text)  # zh only
+    found = ("、".join({*map(compact, pattern.findall(text))}) for pattern in _NAMED_PARTS)  # zh only
+    return Address("", *("" if re.search("[、,至到和及~/-]", part) else part for part in found))  # zh only
+
+
+def _match_band(text: str) -> Address | None:
     untitled = _TITLE.sub("", _BAND_NOISE.sub("", to_simplified(compact(text))))
     band = _BAND.fullmatch(_DECORATION.sub("", untitled))
     if band is None or not band[0] or is_name(band[0]):

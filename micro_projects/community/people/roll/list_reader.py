@@ -9,10 +9,19 @@ import re
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import reduce
 from itertools import groupby
 
 from micro_projects.community.people.roll import name_rules
-from micro_projects.community.people.roll.address_rules import Address, compose_flats, cut_door, list_doors
+from micro_projects.community.people.roll.address_rules import (
+    Address,
+    compose_flats,
+    cut_door,
+    find_address,
+    list_doors,
+    names_building,
+    read_band,
+)
 from micro_projects.community.people.roll.flat_rules import folded
 from micro_projects.community.people.roll.name_rules import Mention, NameCell
 from micro_projects.community.people.roll.rules import DoubtfulRow
@@ -28,7 +37,7 @@ _MOST_LISTED = 200
 
 _VACANT = N_("以下%(count)d处没有居民（空置、单位或未填姓名），不列入：%(items)s")
 _ABSENT = N_("以下%(count)d人已标注去世、迁出或未满 18 周岁，不列入：%(items)s")
-_UNUSED = N_("以下%(count)d处电话或证件号码不完整，或无法确定属于谁，未保存：%(items)s")
+_UNUSED = N_("以下%(count)d处有电话或证件号码未保存（不完整、无法确定属于谁，或一人有多个）：%(items)s")
 _REMARKS = N_("以下%(count)d处文字视为备注，未读取：%(items)s")
 _SHARED = N_("以下%(count)d处写有多个姓名，已分别列入，请核对：%(items)s")
 _SCATTERED = N_(
@@ -45,7 +54,10 @@ _ARE_TENANTS_LISTED = N_("标为“%(typed)s”的人是否列入名册？")
 _PARKING = re.compile("车[位库棚]|储[藏物]|杂物间|柴火?[间房]")  # zh only
 _WHAT = N_("%(flat)s的姓名旁写有“%(typed)s”，这是什么？")
 _WHAT_IN_FLAT = N_("房号“%(flat)s”中的“%(typed)s”是什么？")
+_WHAT_IN_COMMENT = N_("%(flat)s有批注“%(typed)s”，这是什么？")
 _WHICH_FLAT = N_("“%(typed)s”等处写有多个房号，应如何列入？")
+_IN_TITLE = N_("表格上方或工作表名中写有“%(typed)s”，是表中各户的地址吗？")
+_TITLE_ANSWERS = {YES: Note(N_("是，加在房号前")), NO: Note(N_("不是，房号照原样读取"))}
 _REMARK = Note(N_("备注，不影响列入"))
 _PART_OF_FLAT = Note(N_("房号的一部分，照原样保留"))
 _NOT_BEFORE = Note(N_("备注，写在它前面的那个人不列入"))
@@ -103,6 +115,7 @@ class Household:
     remarks: list[str] = field(default_factory=list)
     shared: dict[str, str] = field(default_factory=dict)
     """Values by column key that apply to everybody in the row."""
+    comments: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True, slots=True)
@@ -168,6 +181,26 @@ class ListReader:
     def note_remarks(self, flat: str, remarks: Iterable[str]) -> None:
         """Note words of this flat's row that change nothing."""
         self._listed[_REMARKS] += [f"{flat} {remark}" for remark in remarks]
+
+    def settle_titles(self, households: list[Household], titles: Iterable[str]) -> list[Household]:
+        """Return the households, once staff have said whether an address in the words above them is theirs."""
+        found = (find_address(title) for title in titles if not read_band(title))
+        named = reduce(lambda above, below: below.fill_from(above), found, Address())
+        if named == Address():
+            return households
+        area = Address(area=named.area)
+        moved = [
+            replace(each, address=each.address.fill_from(area if names_building(each.door) else named))
+            for each in households
+        ]
+        if group_by_flat(moved).keys() == group_by_flat(households).keys():
+            return households
+        prompt = Note(_IN_TITLE, {"typed": named.area + named.building + named.staircase})
+        answer = self.ask(_IN_TITLE, Source(0), prompt, _TITLE_ANSWERS)
+        if not answer:
+            for household in households:
+                self.set_aside(household.source, prompt)
+        return {YES: moved, NO: households}.get(answer, [])
 
     def finish(
         self, written: Mapping[str, str], unread: Sequence[str] = (), layouts: Sequence[Layout] = ()
@@ -254,10 +287,8 @@ class ListReader:
             if len(self._faults) == fault_count:
                 self._listed[_VACANT].append(" ".join([flat, *remarks]))
             return []
-        self.note_remarks(
-            flat, (each for each in remarks if name_rules.find_absent([*residents], each) == [])
-        )
-        self.note_remarks(flat, filter(name_rules.may_name_somebody, household.remarks))
+        unused = [*remarks, *filter(name_rules.may_name_somebody, household.remarks)]
+        self.note_remarks(flat, (each for each in unused if name_rules.find_absent([*residents], each) == []))
         for word in filter(name_rules.is_tenant, household.remarks):
             prompt = Note(_ARE_TENANTS_LISTED, {"typed": word})
             answer = self.ask(_ARE_TENANTS_LISTED, household.source, prompt, RESIDENT_ANSWERS)
@@ -266,6 +297,8 @@ class ListReader:
             if answer != YES:
                 return []
         present = self._leave_out_absent([*residents], [*remarks, *household.remarks], household.source, flat)
+        for comment in household.comments:
+            present = present and self._settle_comment(present, comment, household.source, flat)
         for names in cells:
             if len(listed := [name for name in names if name in present]) > 1:
                 self._listed[_SHARED].append(f"{flat} {'、'.join(listed)}")  # zh only
@@ -299,14 +332,30 @@ class ListReader:
             names = names[:-1] if answer == "before" else [*names, *offered.get(answer, ())]
         return names if len(self._faults) == fault_count else []
 
-    def _choose_names(
-        self, topic: object, readings: Sequence[Sequence[str]], prompt: Note, source: Source, flat: str
-    ) -> Sequence[str]:
-        offered = _number_readings(readings)
-        answer = self.ask(topic, source, prompt, {key: _describe(names) for key, names in offered.items()})
+    def _settle_comment(self, names: list[str], comment: str, source: Source, flat: str) -> list[str]:
+        """Return who is listed despite a cell's comment, which may be about anybody or anything in its row."""
+        if name_rules.find_absent(names, comment) != []:
+            named = [name for name in name_rules.list_named(comment) if name not in names]
+            return self._choose_present(names, named, comment, source, flat)
+        prompt = Note(_WHAT_IN_COMMENT, {"flat": flat, "typed": comment})
+        options = {NO: _REMARK, "none": Note(_NOBODY)}
+        answer = self.ask((prompt.why, _mask_figures(comment)), source, prompt, options, _ALL_REMARKS)
         if not answer:
             self.set_aside(source, prompt, flat)
-        return offered.get(answer, ())
+        return names if answer == NO else []
+
+    def _choose_present(
+        self, present: list[str], named: list[str], remark: str, source: Source, flat: str
+    ) -> list[str]:
+        """Ask who is listed after a remark that somebody has gone; `named` are the others whom it mentions."""
+        fewer = [[name for name in present if name != left_out] for left_out in present]
+        offered = _number_readings([present, *fewer, *([named, present + named] if named else [])])
+        prompt = Note(_WHO_IS_ABSENT, {"flat": flat, "typed": remark[:40]})
+        options = {key: _describe(names) for key, names in offered.items()}
+        answer = self.ask((source, flat, remark), source, prompt, options)
+        if not answer:
+            self.set_aside(source, prompt, flat)
+        return [*offered.get(answer, ())]
 
     def _share_details(self, people: People, names: Sequence[str], flat: str) -> list[dict[str, str]]:
         """Give each person their phone and other details, unless it is unclear whose they are."""
@@ -332,11 +381,8 @@ class ListReader:
         for remark in remarks:
             absent = name_rules.find_absent(names, remark)
             if absent is None and present:
-                fewer = [[name for name in present if name != left_out] for left_out in present]
-                prompt = Note(_WHO_IS_ABSENT, {"flat": flat, "typed": remark[:40]})
                 named = [name for name in name_rules.list_named(remark) if name not in names]
-                readings = [present, *fewer, *([named, present + named] if named else [])]
-                present = [*self._choose_names((source, flat, remark), readings, prompt, source, flat)]
+                present = self._choose_present(present, named, remark, source, flat)
             elif absent:
                 self._listed[_ABSENT] += [f"{flat} {name}" for name in absent if name in present]
                 present = [name for name in present if name not in absent]

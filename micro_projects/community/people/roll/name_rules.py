@@ -66,7 +66,9 @@ _LONGEST_CELL = 400
 _SOLD = re.compile(
     "过户|转让|继承|不在了|已不在|[卖售][给予出了掉]|已卖|已出售|[原前新现](?:业主|户主)|[原前]住户"  # zh only
 )
+_OTHER_NAME = re.compile(r"(曾用名|曾名|[原又别]名)[: ]*(?=\w\w)")  # zh only
 _SOMEBODY = re.compile(f"(?:{_ROLE}|{_TENANT}|由)[:： ]?[{SURNAMES}]{_HAN}")  # zh only
+_BEFORE_HEIR = re.compile(f"^(?:.*由|[给予至到为是])其?(?:{_ROLE})?")  # zh only
 _SPREAD_NAME = re.compile(
     rf"(?<!\w)(?:{_COMPOUND}|(?![男女妻夫子无空租和及与]){_HAN}(?! +[{COMMON_SURNAMES}]{_HAN})) +{_HAN}"  # zh only
     rf"(?:{_HAN}| +(?![{SURNAMES}] +{_HAN}|[男女妻夫]){_HAN})?(?!\w)"  # zh only
@@ -115,6 +117,7 @@ def read_names(text: str) -> NameCell:
     if _NOBODY.fullmatch(closed := text.replace(" ", "")) and len(closed) < 4:
         return NameCell(remarks=[closed])
     text = _SPREAD_NAME.sub(lambda name: name[0].replace(" ", ""), PHONE.sub(",", text))
+    text = _OTHER_NAME.sub(r"\1", text)
     for token in _WORD.finditer(text):
         if token["aside"] is None:
             _add_word(
@@ -135,6 +138,9 @@ def _add_word(cell: NameCell, word: str, *, is_listed: bool = False) -> None:
     parts: Sequence[str] = ()
     if len(word) > _LONGEST_WORD or _NOBODY.fullmatch(simplified):
         cell.mentions.append(Mention(word, ((),)))
+    elif other_name := _OTHER_NAME.search(word):
+        _add_word(cell, word[: other_name.start()])
+        cell.mentions.append(Mention(word[other_name.start() :], ((),)))
     elif remark := _ABSENT.search(simplified) or _SOLD.search(simplified):
         is_age = remark[0].endswith("岁") and not remark.start() and cell.mentions  # zh only
         cell.remarks.append(cell.mentions[-1].word + word if is_age else word)
@@ -222,7 +228,7 @@ def may_name_somebody(remark: str) -> bool:
 
 def list_named(remark: str) -> list[str]:
     """Return the full names in a remark, such as a buyer's or an heir's."""
-    words = (re.sub("^[给予至到为是由]", "", each.word) for each in read_names(remark).mentions)  # zh only
+    words = (_BEFORE_HEIR.sub("", each.word) for each in read_names(remark).mentions)
     return [*dict.fromkeys(filter(is_name, words))]
 
 

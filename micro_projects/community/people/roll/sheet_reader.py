@@ -28,7 +28,7 @@ from micro_projects.community.people.roll.list_reader import (
     group_by_flat,
 )
 from micro_projects.community.people.roll.name_rules import Mention, NameCell, read_names
-from micro_projects.community.people.roll.sheet_shapes import list_filled_cells, locate_row
+from micro_projects.community.people.roll.sheet_shapes import list_comments, list_filled_cells, locate_row
 from micro_projects.community.people.roll.table_columns import (
     ADDRESS_KEYS,
     PERSONAL,
@@ -49,6 +49,7 @@ BESIDE = N_(
 _FILLED_DOWN = N_("“%(column)s”为空的行，已按上一行读取。")
 _ARE_RESIDENTS = N_("“%(heading)s”列中的人是否列入名册？")
 _TELLS_APART = N_("房号相同的行，“%(heading)s”列却不同（如%(flat)s：%(typed)s）。它们是同一户吗？")
+_NOT_IMPORTED = N_("以下各列不导入：%(heading)s。")
 _APART_ANSWERS = {NO: Note(N_("不是，该列是地址的一部分")), YES: Note(N_("是同一户，不读取该列"))}
 _DOOR_HEADING = re.compile("^@|门牌|房间|室|(?<!楼栋)房号")  # zh only
 _LEADER = re.compile("(?:楼栋?|单元|组)长|管家")  # zh only
@@ -101,9 +102,10 @@ class SheetReader:
             keys |= dict.fromkeys(column.details.values(), "") | {column.position: OTHER_NAMES}
         return keys | {at: key for key, at in self._columns.names[0].details.items()}
 
-    def read(self, address: Address, staircase: str = "") -> ParsedTable:
+    def read(self, address: Address, titles: Sequence[str], staircase: str = "") -> ParsedTable:
         """Read the rows below a title that names `address`, and return what the columns were called.
 
+        `titles` are the other texts above the table.
         `staircase` also applies below later bands, as that of one of several tables side by side does.
         """
         table = ROLL if self._needs_id_number else _ROWS_WITHOUT_IDS
@@ -122,7 +124,7 @@ class SheetReader:
         parsed = reading.read_below(
             replace(found, chosen=keys | dict(found.chosen), twice=twice, layouts=()), table, self._defaults
         )
-        self._reader.notes += parsed.notes
+        self._reader.notes += parsed.notes if self._needs_id_number else self._reword_notes(parsed, keys)
         if beside := [found.written[position] for position in self._columns.address]:
             self._reader.notes.append(Note(BESIDE, {"heading": "、".join(beside)}))  # zh only
         for fault in (
@@ -132,9 +134,20 @@ class SheetReader:
             self._reader.set_aside(self._locate(fault.line), replace(fault, sheet=self._label))
         self._first_names = {row.cells["name"] for row in parsed.rows}
         households = [self._build_household(row) for row in parsed.rows if row.line not in self._spoilt]
+        households = self._reader.settle_titles(households, titles if self._has_doors else ())
         self._reader.households += self._tell_flats_apart(households)
         details = {key: found.written[at] for key, at in self._columns.names[0].details.items()}
         return replace(parsed, written={**parsed.written, **details})
+
+    def _reword_notes(self, parsed: ParsedTable, keys: Mapping[int, str]) -> list[Note]:
+        """Name the other columns by both heading rows, and not as unread: remarks in them count."""
+        unread = (
+            heading[:40]
+            for at, heading in self._columns.headings.items()
+            if at not in keys and self._found.written[at] in parsed.unread
+        )
+        others = Note(_NOT_IMPORTED, {"heading": "、".join(unread)})  # zh only
+        return [others if note.why == reading.UNREAD else note for note in parsed.notes]
 
     def _locate(self, line: int) -> Source:
         return locate_row(line, self._found.sheet.rows[line - 1], self._label)
@@ -313,6 +326,7 @@ class SheetReader:
         household = Household(
             self._locate(row.line), address, shorten_address(door), [], self._list_remarks(index), shared
         )
+        household.comments = list_comments(self._found.sheet, row.line)
         household.people.append(self._read_people(index, first, cells["name"], door))
         for column in further:
             self._named |= {

@@ -39,6 +39,13 @@ def locate_row(number: int, row: Sequence[Value], label: str) -> Source:
     return Source(number, ",".join(list_filled_cells(row).values()), label)
 
 
+def list_comments(sheet: Sheet, number: int, columns: range | None = None) -> list[str]:
+    """Return the comments on a row's cells, or on some of them."""
+    return [
+        text for at, text in sheet.comments.get(number - 1, {}).items() if columns is None or at in columns
+    ]
+
+
 def split_stack(found: Headings) -> list[Sheet]:
     """Return the tables that stand below each other with different headings, each with only its own rows."""
     rows = found.sheet.rows
@@ -99,7 +106,11 @@ def _select_columns(sheet: Sheet, columns: Sequence[int], first_width: int) -> S
         if left in moved
     ]
     struck = {index: [moved[at] for at in struck if at in moved] for index, struck in sheet.struck.items()}
-    return replace(sheet, rows=rows, merged=merged, struck=struck)
+    comments = {
+        index: {moved[at]: text for at, text in cells.items() if at in moved}
+        for index, cells in sheet.comments.items()
+    }
+    return replace(sheet, rows=rows, merged=merged, struck=struck, comments=comments)
 
 
 def read_grid(sheet: Sheet, address: Address, label: str) -> tuple[list[Household], list[Source]]:
@@ -130,7 +141,9 @@ def read_grid(sheet: Sheet, address: Address, label: str) -> tuple[list[Househol
                 unit = [Address(), *units.values()][bisect_right([*units], start)]
                 if doors[start]:
                     people = [People(read_names(text))]
-                    households.append(Household(source, unit.fill_from(address), doors[start], people))
+                    household = Household(source, unit.fill_from(address), doors[start], people)
+                    household.comments = list_comments(sheet, number, range(start, end))
+                    households.append(household)
                 elif text:
                     others.append(replace(source, text=text))
         elif words and not (doors and _FLOOR.fullmatch(source.text)):

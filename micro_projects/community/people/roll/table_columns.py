@@ -27,13 +27,13 @@ _ZONE = re.compile(
 _HOUSE_NUMBER = re.compile("门牌号?|号")  # zh only
 _SERIAL = re.compile("户号|编[号码]")  # zh only
 _MAIL = re.compile("通[讯信]|户[籍口]|联系|邮寄|身份证|工作|单位")  # zh only
-_FAMILY = re.compile("共有|共同|配偶|成员|同住|家属|家人|子女|其他|常住|居住人|住户|居民|^姓名.")  # zh only
+_FAMILY = re.compile("共有|共同|配偶|成员|同住|家属|家人|子女|其他|^姓名.")  # zh only
 _OWNER = re.compile("业主|产权|权利|户主|房主|购房|所有")  # zh only
 _OUTSIDER = re.compile(
     "紧急|网格|管家|[楼栋组元]长|经办|负责|责任|登记|录入|填表|[原前]业主|曾用|民警|顾问|销售|"  # zh only
     "代理"  # zh only
 )
-_TENANT = re.compile("租|使用人|房东|联系人")  # zh only
+_TENANT = re.compile("租|使用人|实际居?住[人户]|房东|联系人")  # zh only
 _DETAILS = {
     "phone": "电话|手机|联系方式",  # zh only
     "national_id": "身份证|证件",  # zh only
@@ -41,7 +41,10 @@ _DETAILS = {
     "age_band": "年龄段",  # zh only
     "sex": "性别",  # zh only
 }
-_NAMED = re.compile(f"{_FAMILY.pattern}|{_OWNER.pattern}|{_TENANT.pattern}|姓名")  # zh only
+_NAMED = re.compile(
+    f"{_FAMILY.pattern}|{_OWNER.pattern}|{_TENANT.pattern}|姓名|常住|居住人|住户|居民"
+)  # zh only
+_ORDINALS = "0123456789一二三四五六七八九()"  # zh only
 _GROUP_WORDS = re.compile("信息|情况|联系人|及.*")  # zh only
 _RELATION = re.compile("关系|称谓|身份(?!证)")  # zh only
 
@@ -83,7 +86,8 @@ def adopt_columns(found: Headings) -> Headings:
     owners = [
         at
         for at, heading in free.items()
-        if _OWNER.search(heading) and not (PERSONAL.search(heading) or _OUTSIDER.search(heading))
+        if (_OWNER.search(first := re.split("[/／、及]", heading)[0]) or first == "姓名")  # zh only
+        and not (PERSONAL.search(first) or _OUTSIDER.search(heading))
     ]
     guessed = [*found.guessed]
     if "name" not in places and owners and "household" in places:
@@ -127,9 +131,14 @@ def classify_columns(found: Headings, *, needs_id_number: bool) -> ListColumns:
         name = normalize_heading(found.written[position])
         key = keys.get(position, "address" if name in HOME["address"].headings else None)
         zone = _ZONE.fullmatch(name)
+        # Beside a building and a door, a present address is where an absent owner lives.
+        is_present = (
+            heading.startswith("现") and "building" in found.places and not needs_id_number
+        )  # zh only
+        is_elsewhere = is_present or _MAIL.search(heading)
         if zone and key in (None, "zone"):
             columns.address[position] = ("zone", "".join(filter(None, zone.groups())))
-        elif key == "address" and _MAIL.search(heading) and position not in found.chosen:
+        elif key == "address" and is_elsewhere and position not in found.chosen:
             columns.unknown.append(position)
         elif key in ADDRESS_KEYS:
             columns.address[position] = (key, "")
@@ -169,7 +178,7 @@ def _are_short(cells: Sequence[Value]) -> bool:
 def _add_name_columns(
     columns: ListColumns, keys: Mapping[int, str], samples: Mapping[int, Sequence[Value]]
 ) -> None:
-    """Put first the name a row is about. Tenants, and owners in a list of residents, are uncertain."""
+    """Put first the name a row is about. Tenants, occupants, and owners in a list of residents are uncertain."""
     chosen = [at for at, key in keys.items() if key in (OTHER_NAMES, "name")]
     found = [at for at in columns.unknown if _is_name_column(columns.headings[at], samples.get(at, ()))]
     columns.unknown = [at for at in columns.unknown if at not in found]
@@ -191,7 +200,8 @@ def _add_name_columns(
         first = owners[0]
     columns.names = [NameColumn(first, True)]
     for at, heading in headings.items():
-        is_family = _FAMILY.search(heading) or heading == headings[first] or (is_of_owners and at in owners)
+        is_alike = heading.rstrip(_ORDINALS) == headings[first].rstrip(_ORDINALS)
+        is_family = _FAMILY.search(heading) or is_alike or (is_of_owners and at in owners)
         if at != first:
             is_certain = keys.get(at) == OTHER_NAMES or bool(is_family and not _TENANT.search(heading))
             columns.names.append(NameColumn(at, is_certain))

@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import reduce
+from itertools import chain
 
 from micro_projects.community.people.roll import sheet_shapes, typed_list
 from micro_projects.community.people.roll.address_rules import Address, add_unit, read_band
 from micro_projects.community.people.roll.file_columns import WITH_HOME, WITHOUT_IDS
 from micro_projects.community.people.roll.list_reader import NO, YES, ListReader, ParsedList, Source
 from micro_projects.community.people.roll.sheet_reader import SheetReader
-from micro_projects.community.people.roll.sheet_shapes import list_filled_cells, locate_row
+from micro_projects.community.people.roll.sheet_shapes import list_comments, list_filled_cells, locate_row
 from micro_projects.community.people.roll.table_columns import adopt_address, adopt_columns
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.tables import Choices, Layout, Note, Sheet, Table, Workbook, cell_types, headings, reading
@@ -38,6 +39,7 @@ class _Part:
     address: Address
     """What its name and titles say."""
     is_block: bool = False
+    titles: Sequence[str] = ()
 
 
 def read_sheets(book: Workbook, choices: Choices, *, needs_id_number: bool) -> ParsedList:
@@ -56,15 +58,17 @@ def read_sheets(book: Workbook, choices: Choices, *, needs_id_number: bool) -> P
     for part in parts:
         label = part.sheet.name if is_several else ""
         if part.found is None:
+            start = len(reader.households)
             _read_without_columns(reader, part, label)
+            rows = (locate_row(number, row, label) for number, row in enumerate(part.sheet.rows, 1))
+            typed_list.settle_first_lines(reader, start, chain([Source(0, part.sheet.name)], rows))
             layouts[part.sheet.name] = Layout(part.sheet.name, READ, choices)
         else:
             sheet_reader = SheetReader(reader, part.found, label, needs_id_number=needs_id_number)
             layouts[part.sheet.name] = sheet_reader.describe()
             with headings.offer_layouts([*layouts.values()]):
-                tables.append(
-                    sheet_reader.read(part.address, part.address.staircase if part.is_block else "")
-                )
+                staircase = part.address.staircase if part.is_block else ""
+                tables.append(sheet_reader.read(part.address, part.titles, staircase))
     written = {key: heading for parsed in tables for key, heading in parsed.written.items()}
     unread = [*dict.fromkeys(heading for parsed in tables for heading in parsed.unread)]
     listed = reader.finish(written or typed_list.WRITTEN, unread, [*layouts.values()])
@@ -104,8 +108,15 @@ def _split_sheet(sheet: Sheet, name: str, table: Table, choices: Choices) -> lis
     blocks = [_locate(block, table, choices) for block in tables] if len(tables) > 1 else [found]
     named = read_band(name) or Address()
     if all(set(table.needed) <= block.places.keys() for block in blocks):
+        shared = [sheet.name, *(_list_titles(found) if sides else ())]
         return [
-            _Part(block.sheet, block, named.fill_from(_read_titles(block)), bool(sides))
+            _Part(
+                block.sheet,
+                block,
+                named.fill_from(_read_titles(block)),
+                bool(sides),
+                [*shared, *_list_titles(block)],
+            )
             for block in blocks
             if any(map(any, block.sheet.rows[block.below :]))
         ]
@@ -113,7 +124,7 @@ def _split_sheet(sheet: Sheet, name: str, table: Table, choices: Choices) -> lis
         return []
     part = _Part(sheet, None, named)
     trial = ListReader(choices)
-    is_grid = _read_without_columns(trial, part, "")
+    is_grid = _read_without_columns(trial, replace(part, sheet=replace(sheet, comments={})), "")
     listed = trial.finish({})
     has_headings = len(found.places) > len(found.guessed)
     is_list = len(listed.rows) > len(listed.faults) or any(
@@ -125,6 +136,11 @@ def _split_sheet(sheet: Sheet, name: str, table: Table, choices: Choices) -> lis
 def _locate(sheet: Sheet, table: Table, choices: Choices) -> Headings:
     found = headings.locate(sheet, table, choices)
     return adopt_address(found) if table is WITH_HOME else adopt_columns(found)
+
+
+def _list_titles(found: Headings) -> list[str]:
+    """Return the text of each row above the headings."""
+    return [" ".join(list_filled_cells(row).values()) for row in found.sheet.rows[: found.first] if any(row)]
 
 
 def _read_titles(found: Headings) -> Address:
@@ -172,5 +188,8 @@ def _read_without_columns(reader: ListReader, part: _Part, label: str) -> bool:
     else:
         rows = enumerate(part.sheet.rows, 1)
         others = [source for number, row in rows if (source := locate_row(number, row, label)).text]
+    count = len(reader.households)
     typed_list.read_lines(reader, others, part.address)
+    for household in reader.households[count:]:
+        household.comments = list_comments(part.sheet, household.source.line)
     return is_grid

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import astuple, dataclass, replace
-from itertools import pairwise
+from itertools import pairwise, takewhile
 
 from micro_projects.community.people.roll import name_rules
 from micro_projects.community.people.roll.address_rules import (
@@ -100,6 +100,7 @@ def read_typed_list(text: str, choices: Choices | None = None) -> ParsedList | N
         reader.notes.append(Note(SKIPPED, {"rows": format_rows([index + 1 for index in sorted(skipped)])}))
     sources = [Source(number, line.strip()) for number, line in enumerate(text.splitlines(), 1)]
     read_lines(reader, [source for source in sources if source.text and source.line - 1 not in skipped])
+    settle_first_lines(reader, 0, sources)
     parsed = reader.finish(WRITTEN)
     if _has_more_columns(lines) and len(parsed.faults) > len(parsed.rows) and not parsed.questions:
         return None
@@ -146,6 +147,14 @@ def read_lines(reader: ListReader, sources: Sequence[Source], address: Address |
                 reader.households += _read_line(source, text, address, places)
             except CellError as error:
                 reader.set_aside(source, Note(error.why, quote))
+
+
+def settle_first_lines(reader: ListReader, start: int, sources: Iterable[Source]) -> None:
+    """Ask about an address in the lines above the households from `start` on, unless it is an example's."""
+    if households := reader.households[start:]:
+        above = takewhile(lambda source: source.line < households[0].source.line, sources)
+        titles = (source.text for source in above if not _find_flats(source.text[:_LONGEST_LINE]))
+        reader.households[start:] = reader.settle_titles(households, titles)
 
 
 def _join_fields(sources: Sequence[Source]) -> list[Source]:

@@ -120,6 +120,10 @@ def test_flat_splits_before_its_door_and_joins_again(flat, building, door):
     assert compare_flats(join_flat(building, door), flat) is not FlatMatch.DIFFERENT
 
 
+def test_lettered_floor_belongs_to_the_door():
+    assert split_flat("2幢12A01室") == FlatParts("2幢", "12A01室")
+
+
 def test_one_odd_spelling_does_not_rename_a_staircase():
     assert set(name_buildings(["1-1-301", "1栋1单元101", "1栋1单元102"]).values()) == {"1栋1单元"}
 

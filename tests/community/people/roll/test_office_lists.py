@@ -1,10 +1,13 @@
 """Lists as property offices keep them are read without losing or inventing anybody in silence."""
 
+import io
 import random
 from collections import Counter
 from datetime import date
 
+import openpyxl
 import pytest
+from openpyxl.comments import Comment
 
 from micro_projects.community.people.roll import rules
 from micro_projects.community.people.roll.file_parser import read_list, read_table
@@ -55,6 +58,20 @@ def list_noted(parsed):
         ("路名,弄,号,室,产权人\n中山路,128,6,302,刘芳", "中山路128弄6号302刘芳"),
         ("地址,室号,姓名\n长乐路339弄5号,201,刘芳", "长乐路339弄5号201刘芳"),
         ("户号,姓名,现住址\n001,刘芳,柳荫路3栋201", "柳荫路3栋201刘芳"),
+        (
+            {"表": "2026年度物业费收缴台账（6号楼）\n房号,业主,,房号,业主\n1-101,刘芳,,2-101,张明"},
+            "6号楼1单元101刘芳 6号楼2单元101张明",
+        ),
+        ({"表": "桂花苑业主名单（六号楼）\n房号,姓名\n101,刘芳"}, "六号楼101刘芳"),
+        ({"表": "6号楼物业费收缴表（2单元）\n房号,姓名\n101,刘芳"}, "6号楼2单元101刘芳"),
+        ({"业主名单(6栋)": "楼层,01,02\n2,刘芳,张明"}, "6栋201刘芳 6栋202张明"),
+        ("业主名单（1栋）\n101 刘芳\n业主名单（2栋）\n101 张明", "1栋101刘芳 2栋101张明"),
+        ("房号,姓名\n1栋,\n101,刘芳\n业主名单（2栋）,\n101,张明", "1栋101刘芳 2栋101张明"),
+        ({"表": "1-3栋业主名单（第2期，共3栋）\n房号,姓名\n1-101,刘芳"}, "1-101刘芳"),
+        ({"表": "6栋收费情况\n房号,姓名\n6-101,刘芳\n6栋102,张明"}, "6-101刘芳 6栋102张明"),
+        ("房号,住户,住户2,共同居住人\n101,刘芳,张明,何静", "101刘芳 101张明 101何静"),
+        ("房号,业主,实际居住人\n101,刘芳,刘芳", "101刘芳"),
+        ("楼栋/房号,业主/电话\n1栋101,刘芳13800000011", "1栋101刘芳"),
         ("棟,房號,業主姓名\n1,101,劉芳", "1栋101劉芳"),
         ("1栋,\n房号,业主\n101,刘芳\n2栋,\n业主,房号\n张明,101", "1栋101刘芳 2栋101张明"),
         ("房号,姓名\n3幢(老楼),\n101,刘芳\n9栋,楼长：张明\n101,何静", "3幢101刘芳 9栋101何静"),
@@ -142,6 +159,16 @@ def test_somebody_marked_as_dead_gone_or_a_child_is_left_out_and_named(cells):
         ("房号,姓名\n101,刘芳（张明）", "", "1", "101刘芳 101张明"),
         ("房号,姓名,备注\n101,刘芳、张明,丈夫已故", "", "3", "101刘芳"),
         ("房号,业主,租户\n101,刘芳,赵强", "101刘芳", "yes", "101刘芳 101赵强"),
+        ("房号,业主,实际居住人\n101,刘芳,赵强\n102,张明,何静", "101刘芳 102张明", "no", "101刘芳 102张明"),
+        ("房号,业主,住户\n101,刘芳,赵强", "101刘芳", "yes", "101刘芳 101赵强"),
+        ({"表": "6号楼收费情况\n房号,姓名\n2-101,刘芳"}, "", "yes", "6号楼2单元101刘芳"),
+        ({"表": "6号楼收费情况\n楼层,01,02\n2,刘芳,张明"}, "", "yes", "6号楼201刘芳 6号楼202张明"),
+        ("6号楼的邻居请接龙\n101 刘芳", "", "yes", "6号楼101刘芳"),
+        ({"表": "楼号：,6\n房号,姓名\n101,刘芳"}, "", "yes", "6栋101刘芳"),
+        ({"表": "填报单位：3栋业委会\n房号,姓名\n2-101,刘芳"}, "", "no", "2-101刘芳"),
+        ("房号,姓名\n101,刘芳（曾用名刘小芳）", "", "no", "101刘芳"),
+        ("房号,姓名\n101,刘芳 曾用名：刘小芳", "", "no", "101刘芳"),
+        ("房号,姓名,备注\n101,刘芳,已故，房屋由女儿冯晓燕继承", "", "2", "101冯晓燕"),
         ("苑别,房号,姓名\n梅,101,刘芳\n兰,101,张明", "", "no", "梅101刘芳 兰101张明"),
         ("1-101 刘芳 全款", "", "no", "1-101刘芳"),
         ("房号,姓名\n101,何春生 高血压\n102,罗夏兰 高血压", "", "no", "101何春生 102罗夏兰"),
@@ -171,6 +198,50 @@ def test_doubt_is_one_question_and_its_rows_wait_for_the_answer(source, certain,
     assert (list_adults(parsed), len(parsed.questions), bool(parsed.faults)) == (certain, 1, True)
     answered = read(source, answer)
     assert (list_adults(answered), answered.faults) == (expected, [])
+
+
+def write_commented(text, **comments):
+    book = openpyxl.Workbook()
+    for row in text.split():
+        book.active.append(row.split(","))
+    for cell, comment in comments.items():
+        book.active[cell].comment = Comment(comment, "物业")
+    book.save(data := io.BytesIO())
+    return data.getvalue()
+
+
+@pytest.mark.parametrize(
+    ("text", "cell"),
+    [
+        ("房号,姓名 101,刘芳 102,张明", "B3"),
+        ("房号,姓名,房号,姓名 101,刘芳,102,张明", "D2"),
+        ("楼层,01,02 1,刘芳,张明", "C2"),
+        ("101,刘芳 102,张明", "B2"),
+    ],
+)
+def test_cell_comment_is_asked_about_for_its_own_flat(text, cell):
+    data = write_commented(text, **{cell: "2026年8月去世"})
+    parsed = read_list(data, None)
+    (question,) = parsed.questions
+    assert (list_adults(parsed), question.prompt.facts) == (
+        "101刘芳",
+        {"flat": "102", "typed": "2026年8月去世"},
+    )
+    answered = read_list(data, Choices(meanings={"same_as": {question.key: "no"}}))
+    assert (list_adults(answered), answered.faults) == ("101刘芳", [])
+
+
+def test_one_answer_settles_all_comments_but_a_death():
+    data = write_commented("房号,姓名 101,刘芳 102,张明 103,何静", B2="欠费", A3="养狗", B4="物业:\n已故")
+    parsed = read_list(data, Choices(meanings={"same_as": {"remarks": "no"}}))
+    assert (list_adults(parsed), len(parsed.questions)) == ("101刘芳 102张明", 1)
+
+
+def test_other_columns_are_named_by_both_heading_rows():
+    parsed = read(
+        {"表": "楼栋,房号,原业主,,现业主,,现住址\n,,姓名,电话,姓名,电话,\n1,101,张明,,刘芳,,翠竹园5栋404"}
+    )
+    assert [note.facts["heading"] for note in parsed.notes] == ["原业主姓名、现住址", "楼栋"]
 
 
 def test_one_answer_settles_all_remarks_but_those_with_their_own():
