@@ -162,7 +162,7 @@ def test_winner_pulls_out_and_work_typed_after_its_deadline_is_in_time(year, tmp
     year.finish(SLIDE, FIRM, "25500")
 
     facts = visitor.client.get(f"/notices/{SLIDE}-E3.json").json()["facts"]
-    assert (facts["done_on"], facts["entered_on"]) == (str(due_on), str(entered_on))
+    assert (facts["accepted_on"], facts["entered_on"]) == (str(due_on), str(entered_on))
     assert "何师傅来电放弃" in visitor.get(f"/projects/{SLIDE}").text
     with year.app.app_context():
         project = project_queries.project(SLIDE)
