@@ -52,8 +52,10 @@ def sign_in_resident(account: Account, now: datetime, *, shown_policy: str = "",
     """
     is_in_use = account.password_hash or ties([account.person_id], now)[account.person_id].roles
     require(account.closed_at is None and is_in_use, rules.NO_ACCOUNT)
-    two_step_views.start_session(account, remember_from=now, shown_policy=shown_policy, claimed=claimed)
-    if current_user.limit:
+    user = two_step_views.start_session(
+        account, remember_from=now, shown_policy=shown_policy, claimed=claimed
+    )
+    if user.limit:  # a limited user becomes `current_user` only with the next request
         phone_limits.allow_setting_code()
 
 
