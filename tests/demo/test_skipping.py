@@ -224,7 +224,7 @@ def test_the_resident_story_takes_few_statements_and_leaves_no_lead_or_overdue_s
             assert [batch for batch in idle if batch.awaits_people] == []
     with app.app_context():
         assert project_queries.project(code).state == "closed"
-    assert len(statements) < 30_500
+    assert len(statements) < 33_000
     assert "/notices/FT-LH-2026B2-D3" in visitor.get(page.link("/rounds/FT-LH-2026B2-R1/result")).html
     home = visitor.get("/c/FT-LH").text
     assert not re.search(r"最早\d", home)

@@ -170,8 +170,9 @@ def _takes_papers(project: Project) -> bool:
 def plan_papers(community: Community) -> Iterator[Task]:
     """Confirm the papers that a visitor entered, and then record those that each project on paper lacks."""
     waiting = {paper.project_id for paper in paper_queries.list_papers(paper_queries.WAITING)}
+    awaiting_account = worker.find_project()
     for project in community.list_rows(Project, Project.state.in_(STAGES[:-1]) | Project.id.in_(waiting)):
-        if community.is_aside(project) and project is worker.find_project():
+        if community.is_aside(project) and project is awaiting_account:
             continue  # left to the worker's story
         if project.id in waiting:
             yield Task(project.code, partial(small_purchase.confirm, community.stage, project.code))

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from datetime import datetime
+from datetime import datetime, timedelta
 
-from sqlalchemy import select
+from sqlalchemy import Exists, exists, select
 
+from micro_projects.community.audit_trail.models import DueWork
+from micro_projects.community.audit_trail.time_placeholders import NOW, Moment
 from micro_projects.execution.papers import marks, publishing
 from micro_projects.execution.papers.models import LoggedMarks, Paper
 from micro_projects.execution.project import queries
@@ -16,10 +18,17 @@ from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.jobs import Due, Job
 from micro_projects.web.formatting import ZONE
 
+_JOB = "project.paper_marks"
+
+
+def _is_due(now: Moment) -> Exists:
+    is_today = (DueWork.due_at > now - timedelta(days=1)) & (DueWork.due_at <= now)
+    return exists().where(Project.on_paper, ~exists().where(DueWork.job == _JOB, is_today))
+
 
 def list_days(now: datetime) -> Iterator[Due]:
     today = now.astimezone(ZONE).date()
-    if db.session.scalar(select(Project.id).where(Project.on_paper).limit(1)):
+    if db.session.scalar(select(_is_due(now))):
         yield Due(today.isoformat(), midnight(today, ZONE))
 
 
@@ -39,6 +48,4 @@ def disclose_outdated(due: Due, now: datetime, project_ids: set[int]) -> None:
         publishing.disclose_marks(queries.by_id(project_id), now)
 
 
-MARKS_JOB = Job(
-    "project.paper_marks", list_days, disclose_outdated, ahead=find_outdated, among=Project.on_paper
-)
+MARKS_JOB = Job(_JOB, list_days, disclose_outdated, ahead=find_outdated, among=_is_due(NOW))

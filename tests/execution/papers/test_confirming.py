@@ -16,12 +16,14 @@ from micro_projects.disclosure.log.models import LogEntry, Notice
 from micro_projects.execution.contracts import pause_actions
 from micro_projects.execution.papers import actions
 from micro_projects.execution.papers.facts import load_standing
+from micro_projects.execution.papers.jobs import MARKS_JOB
 from micro_projects.execution.papers.models import LoggedMarks
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.termination import replacement_actions, termination_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
+from micro_projects.server.scheduler import list_candidate_jobs
 from micro_projects.supervision.oversight.models import Finding
 from micro_projects.web.transactions import begin_write
 from support.integrity_checks import findings
@@ -267,6 +269,7 @@ def test_a_mark_that_another_record_causes_is_logged_within_a_day(approved):
     approved.pass_days(1)
     approved.pass_days(1)
     assert list_logged() == (count + 1, sorted([*codes, "tied_supplier"]))
+    assert MARKS_JOB not in list_candidate_jobs()  # a finished day costs the later passes nothing
 
 
 def test_sealed_quotations_are_opened_first(works):

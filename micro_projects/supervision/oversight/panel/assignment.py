@@ -41,8 +41,9 @@ class Shortlist(NamedTuple):
 
 def assign_projects(by: Actor, panel: SupervisorPanel, projects: Sequence[Project], now: datetime) -> None:
     """Fill the projects' vacancies. Each gets one supervisor, then a volunteer, before any gets a second volunteer."""
+    lacking = [project for project in projects if len(oversight_queries.serving(project.id)) < SEATS]
     for wanted in range(1, SEATS + 1):
-        for project in sorted(projects, key=_has_volunteer):
+        for project in sorted(lacking, key=_has_volunteer):
             serving = oversight_queries.serving(project.id)
             if len(serving) >= wanted:
                 continue
