@@ -22,7 +22,9 @@ from sqlalchemy import select
 from verification.verifying.conftest import run_verifier
 from werkzeug.exceptions import HTTPException
 
+from builders.visitors import Visits
 from micro_projects.cli.main import register_commands
+from micro_projects.community.next_steps.collector import build_area_scope, collect_steps
 from micro_projects.deliberation.viewpoints.models import Conversation
 from micro_projects.deliberation.viewpoints.sealed_answers import load_sheets
 from micro_projects.demo import snapshot
@@ -33,6 +35,7 @@ from micro_projects.execution.papers.facts import load_facts
 from micro_projects.execution.papers.rules import add_up
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
+from micro_projects.kernel.clock import ManualClock
 from micro_projects.ops import doctor
 from micro_projects.verification.evidence import bundle
 from micro_projects.web import sole_community
@@ -76,8 +79,6 @@ def database_url(home: Path, left: datetime) -> str:
 @pytest.fixture
 def clock(left: datetime):
     """The instant it was left."""
-    from micro_projects.kernel.clock import ManualClock
-
     return ManualClock(left)
 
 
@@ -199,6 +200,22 @@ def test_first_release_urls_still_open_with_all_json_keys(migrated: None, app: F
         answer = clients[who].get(path)
         assert (answer.status_code, answer.mimetype) == (200, kind), (who, path)
         assert set(old_keys) - set(json_key_paths(answer.json)) == set(), path
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("release", ["1.2.0"])
+def test_finance_pays_a_reimbursed_worker_who_has_no_account(
+    migrated: None, app: Flask, clock: ManualClock
+) -> None:
+    def list_steps() -> list[str]:
+        with app.test_request_context():
+            steps = collect_steps(build_area_scope("QH/FT/FT-ML/", clock.now()))
+        return [step.name for step in steps if step.record.kind in ("payment", "payee_account")]
+
+    form = "/projects/FT-ML-2025-001/payments/1/sent"
+    assert list_steps() == ["payment.record_sending"]
+    Visits(app, clock).presses("finance", form, form, sent_via="transfer")
+    assert list_steps() == []
 
 
 @pytest.mark.slow

@@ -65,7 +65,7 @@ def list_bank_steps(scope: Scope) -> list[NextStep]:
         return []
     payments = step_queries.list_unsent_payments(scope.place_ids)
     sendable = [row for row in payments if not (row.is_held or row.is_frozen or row.is_confirmed)]
-    to_order = [row for row in sendable if row.uses_bank and row.order_id is None]
+    to_order = [row for row in sendable if row.uses_bank and row.order_id is None and _is_orderable(row)]
     unpayable = [row for row in to_order if not row.has_account]
     payees = step_queries.list_payees(scope.place_ids, [row.project_id for row in unpayable])
     refunds = step_queries.list_refunds(scope.place_ids)
@@ -86,6 +86,11 @@ def list_bank_steps(scope: Scope) -> list[NextStep]:
 
 def _link_payment(endpoint: str, row: UnsentRow) -> Link:
     return Link(endpoint, {"code": row.code, "number": row.number})
+
+
+def _is_orderable(row: PaymentRow) -> bool:
+    """Return whether the payee has, or can still get, an account for a payment order."""
+    return row.has_account or row.can_enter_account or row.entered_by is not None
 
 
 def _build_payment_step(assigner: Assigner, row: PaymentRow) -> NextStep | None:
@@ -130,6 +135,9 @@ def _build_payment_step(assigner: Assigner, row: PaymentRow) -> NextStep | None:
     if not row.uses_bank:
         step = replace(sending, what=RECORD, due=row.due_at)
         return assigner.assign(step, "project.record_sending", untied_from=row.contractor_id)
+    if not _is_orderable(row):
+        step = replace(sending, what=PAY_OTHERWISE)
+        return assigner.assign(step, "project.record_sending", untied_from=row.contractor_id)
     return None if row.has_account else replace(wait, blocked=(NO_ACCOUNT,))
 
 
@@ -172,18 +180,14 @@ def _list_payee_steps(
                 signs=True,
             )
             continue
-        page = _link_payment("projects.record_sending", payment) if payment else None
-        if page and row.on_paper:  # it cannot sign in to enter an account
-            step = replace(step, name="payment.record_sending", what=PAY_OTHERWISE, page=page)
-            yield assigner.assign(step, "project.record_sending", untied_from=row.contractor_id)
-            continue
         step = _assign_account_entry(assigner, replace(step, optional=payment is None), row)
-        if page:
+        if payment:
             finance = frozenset({"finance"})
+            page = _link_payment("projects.record_sending", payment)
             yield replace(
                 step, remedy=Remedy(PAY_OTHERWISE, page, finance, scope.find_people(finance, row.place_id))
             )
-        elif row.is_current and not (row.on_paper or row.kind == "staff"):
+        elif row.is_current:
             yield step
 
 

@@ -38,7 +38,6 @@ from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.payments.models import PAYEE_CODE, PaymentRequest, Reversal
 from micro_projects.execution.payments.queries import unearned_fen
 from micro_projects.execution.project.models import Project, ProjectTask
-from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.execution.project.rules import RUNNING
 from micro_projects.execution.sending import queries as sending_queries
 from micro_projects.extensions import db
@@ -87,6 +86,11 @@ def _uses_bank() -> ColumnElement[bool]:
     )
 
 
+def _can_enter_account() -> ColumnElement[bool]:
+    """Earlier releases also paid staff, sellers and firms on paper, none of whom signs in as a contractor."""
+    return ~Contractor.on_paper & Contractor.kind.not_in(PAYEE_KINDS)
+
+
 def _list_account_columns(
     is_own: ColumnElement[bool], name: Any
 ) -> tuple[ColumnElement[Any], ColumnElement[Any]]:
@@ -125,6 +129,7 @@ def _select_unsent_payments(place_ids: Sequence[int]) -> Executable:
             sending_queries.NET_AMOUNT.label("amount"),
             Contractor.id.label("contractor_id"),
             *_list_account_columns(PayeeAccount.contractor_id == Contractor.id, Contractor.name),
+            _can_enter_account().label("can_enter_account"),
             state.label("sending"),
             hold_start.is_not(None).label("is_held"),
             order_id.label("order_id"),
@@ -157,11 +162,6 @@ def _select_payees(place_ids: Sequence[int], project_ids: Sequence[int]) -> Exec
         Contract.ended_at.is_(None),
     )
     is_needed = Project.id.in_(project_ids) | (Project.state.in_(RUNNING) & is_current)
-    is_needed &= (Contractor.kind != "staff") | ~exists().where(
-        PaymentRequest.project_id == Project.id,
-        PaymentRequest.direct_payee != Contractor.credit_code,
-        PaymentRequest.state.not_in(VOID_PAYMENTS),
-    )
     is_paid_directly = Contractor.kind.in_(PAYEE_KINDS) & exists().where(
         PaymentRequest.project_id == Project.id, PaymentRequest.direct_payee == Contractor.credit_code
     )
@@ -173,17 +173,11 @@ def _select_payees(place_ids: Sequence[int], project_ids: Sequence[int]) -> Exec
             entered_by,
             is_current.label("is_current"),
         )
-        .add_columns(
-            Contractor.name,
-            Contractor.credit_code,
-            Contractor.person_id,
-            Contractor.kind,
-            Contractor.on_paper,
-        )
+        .add_columns(Contractor.name, Contractor.credit_code, Contractor.person_id, Contractor.kind)
         .join_from(engaged, Contractor, Contractor.id == engaged.c.contractor_id)
         .join(Project, Project.id == engaged.c.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
-        .where(entered_by.is_not(None) | (is_needed & ~has_account))
+        .where(entered_by.is_not(None) | (is_needed & ~has_account & _can_enter_account()))
         .where(_uses_bank() | is_paid_directly)
     )
 

@@ -33,6 +33,7 @@ class PaymentRow(UnsentRow, Protocol):
     contractor_id: int
     released_by: int
     order_id: int | None
+    can_enter_account: bool
     sending: str
     is_held: bool
     is_unearned: bool
@@ -55,7 +56,6 @@ class PayeeRow(AccountRow, Protocol):
     credit_code: str
     kind: str
     is_current: bool
-    on_paper: bool
 
 
 class PayingAccountRow(Protocol):
