@@ -92,7 +92,7 @@ def test_upheld_substance_objection_to_d1_requires_amendment_and_new_notice(
     tasks = list_package_tasks("proposals", story.as_("resident01"), story.now)
     assert [item.what for item in tasks] == [next_steps.AMEND]
     until = last_minute(tasks[0].deadline)
-    first = f"<p>异议成立，提案人须在{until}前修改文本。修改后将补充公示，在此之前暂停办理。</p>"
+    first = f'<p id="status-sentence">异议成立，提案人须在{until}前修改文本。修改后将补充公示，在此之前暂停办理。</p>'
     assert (
         first
         in client.get(f"/proposals/{proposal.code}").text.partition("data-outcome")[2].partition("<dl")[0]

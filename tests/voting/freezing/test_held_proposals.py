@@ -35,7 +35,7 @@ def lede(client, address, lang="zh"):
     g.pop("language", None)  # the test's own context outlives the request
     page = client.get(address, headers={"Accept-Language": lang}).get_data(as_text=True)
     return re.sub(
-        r"<[^>]+>", "", re.search(r'(?:<h2 data-outcome>.*?<p>|<p class="lede">)(.*?)</p>', page, re.S)[1]
+        r"<[^>]+>", "", re.search(r'<p (?:id="status-sentence"|class="lede")>(.*?)</p>', page, re.S)[1]
     ).strip()
 
 

@@ -520,7 +520,7 @@ def test_proposal_timeline_links_to_round_and_shows_outcome(voting: VotingScenar
     with begin_write() as now:
         hooks.result_decided(voting.round.id, "carry", voting.actor("moderator"), now)
     page = voting.app.test_client().get(f"/proposals/{proposal.code}").text
-    assert f"<p>{after['reason']}</p>" in page
+    assert f'<p id="status-sentence">{after["reason"]}</p>' in page
 
 
 def test_unvoted_proposals_lapse_in_batches_when_cycle_ends(story: VotingScenario) -> None:
