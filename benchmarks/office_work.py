@@ -5,6 +5,7 @@ Target: cost grows no faster than the job. Name `papers`, `forms`, `corrections`
 
 from __future__ import annotations
 
+import gc
 import os
 import statistics
 import sys
@@ -81,6 +82,8 @@ class Meter:
         """Time one run of a job, and then the ordinary page."""
         db.session.rollback()
         self._requests.clear()
+        gc.collect()
+        gc.freeze()  # as `serve` does; nor should the job pay for collecting what the benchmark holds
         yield
         cpu, statements = map(sum, zip(*self._requests, strict=True))
         requests = len(self._requests)
