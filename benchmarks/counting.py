@@ -1,4 +1,4 @@
-"""Counting from a file, by greedy and equal shares. Target: no slower than 1d5b4ee; same winners as pabutools.
+"""Counting from a file, by greedy and equal shares. Target: no slower than 1a2058a; same winners as pabutools.
 
 Rounds are generated: 3,000, 10,000 and 60,000 ballots that are mostly distinct, and 130,000 of few kinds. Each program
 reads the file and counts it, by turns in the same run; winners must be the same, or the row says NO. Where a peer takes

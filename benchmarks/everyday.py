@@ -49,7 +49,7 @@ def compare_everyday(other: Path, runs: int) -> None:
     checkouts = (other, ROOT)
     rows = [
         ["13 pages in rotation, mean", *_format_ratio(*_time_rotation(checkouts, archive, runs)), "0.85 ×"],
-        ["`init`", *_format_ratio(*_time_inits(checkouts)), "0.5 ×"],
+        ["`init`", *_format_ratio(*_time_inits(checkouts)), "1.3 ×"],
     ]
     print("CPU on SQLite: least / median / most.\n")
     print(table(["what", "other checkout", "this checkout", "ratio", "target"], rows))
@@ -102,7 +102,7 @@ def _time_rotation(checkouts: Sequence[Path], archive: Path, runs: int) -> list[
 def _time_page(timers: Sequence[Timer], login: str, path: str) -> list[float]:
     answers = [time_request(timer, login, path) for timer in timers]
     if not all(answers):
-        sys.exit(f"{path} does not open for {login}; compare with a checkout that has the demo of b7a538e")
+        sys.exit(f"{path} does not open for {login}; compare with a checkout that has the demo of 1a2058a")
     return [cpu for cpu, _size in answers]
 
 

@@ -1,4 +1,4 @@
-"""From a fresh clone to the demo's first page, with `make run`. Target: at most 0.6 times `7f26d30`.
+"""From a fresh clone to the demo's first page, with `make run`. Target: at most 1.4 times `1a2058a`.
 
 Both commits download their dependencies without a cache, on a machine without uv. Uncommitted changes are left out.
 """
@@ -19,7 +19,7 @@ from urllib.request import ProxyHandler, build_opener
 from machine import Times, progress, table
 
 ROOT = Path(__file__).resolve().parent.parent
-BASELINE = "7f26d30"
+BASELINE = "1a2058a"
 RUNS = 3
 
 
@@ -63,7 +63,7 @@ def main() -> None:
     pairs = [(_time_first_page("HEAD"), _time_first_page(BASELINE)) for _ in range(RUNS)]
     ours, baseline = (Times(runs, warm_up=0) for runs in zip(*pairs, strict=True))
     ratio = f"{ours.median / baseline.median:.2f} ×"
-    print(table(["this commit", BASELINE, "ratio", "target"], [[ours, baseline, ratio, "0.6 ×"]]))
+    print(table(["this commit", BASELINE, "ratio", "target"], [[ours, baseline, ratio, "1.4 ×"]]))
 
 
 if __name__ == "__main__":

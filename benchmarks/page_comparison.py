@@ -55,7 +55,7 @@ def find_archive(checkout: Path) -> Path:
     """Return a checkout's demo snapshot, or exit."""
     archive = checkout / "micro_projects" / "demo" / "snapshot.tar.xz"
     if not archive.is_file():
-        sys.exit(f"{checkout} is not a checkout; make one with: git worktree add --detach FOLDER b7a538e")
+        sys.exit(f"{checkout} is not a checkout; make one with: git worktree add --detach FOLDER 1a2058a")
     return archive
 
 

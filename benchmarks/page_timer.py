@@ -1,10 +1,11 @@
 """Time single requests for `page_comparison.py`, inside one checkout: JSON lines in, JSON lines out.
 
-It also runs in older checkouts, so it imports only what every release has.
+It also runs in the baseline's checkout, so it imports only what 1.5.0 has.
 """
 
 from __future__ import annotations
 
+import gc
 import json
 import re
 import sys
@@ -22,8 +23,11 @@ import micro_projects
 import wsgi
 from config import from_environment
 from micro_projects.app import create_app
+from micro_projects.community.people.roll.blind_index_rules import initials
 from micro_projects.demo.snapshot import PASSWORD
 from micro_projects.kernel.clock import ManualClock
+from micro_projects.proposals.similar.rules import weights
+from micro_projects.server.supervisor import GARBAGE
 from support.routes import addresses
 
 SCRIPT_HEADERS = {"X-Page-Part": "outcome", "X-Page-Parts": "1"}
@@ -51,6 +55,18 @@ def prepare_post(client: FlaskClient, path: str, action: str, values: dict[str, 
     return partial(client.post, form[1], data=dict(hidden) | values, headers=headers, follow_redirects=True)
 
 
+def prepare_as_served(app: Flask) -> None:
+    """Do what `serve` does before its first request."""
+    with suppress(ImportError):  # since 2.0
+        from micro_projects.web import template_cache
+
+        template_cache.init(app, app.extensions["settings"].home)
+    weights("路灯", "")
+    initials("路灯")
+    gc.freeze()
+    gc.set_threshold(*GARBAGE)
+
+
 def main(now: str, *logins: str) -> None:
     """Migrate, list the pages, then answer each ``[login, path, *post]`` with CPU seconds and bytes (null: no page)."""
     assert Path.cwd() in Path(micro_projects.__file__).parents, "another checkout was imported"
@@ -59,10 +75,7 @@ def main(now: str, *logins: str) -> None:
     migrated = wsgi.app.test_cli_runner().invoke(args=["init"])
     assert migrated.exit_code == 0, migrated.output
     app = create_app(from_environment(), ManualClock(datetime.fromisoformat(now)))
-    with suppress(ImportError):  # as `serve` does since 2.0
-        from micro_projects.web import template_cache
-
-        template_cache.init(app, app.extensions["settings"].home)
+    prepare_as_served(app)
     clients = {login: sign_in(app, login) for login in logins}
     print(json.dumps(sorted({path for _, path in addresses(app) if path})), file=answers, flush=True)
     for line in sys.stdin:

@@ -1,4 +1,4 @@
-"""The waiting in the demo's Resident story. Target: 45 CPU-seconds, 12 a skip, and at most 0.3 times `7f26d30`.
+"""The waiting in the demo's Resident story. Target: 45 CPU-seconds, 12 a skip, and at most 0.85 times `1a2058a`.
 
 Each checkout serves its own snapshot with `serve`. A skip's CPU is that of all the server's processes, including the
 waiting page's refreshes. Needs Linux. The argument 0 leaves the baseline out.
@@ -23,7 +23,7 @@ from machine import progress, table
 from micro_projects.demo import moving
 from micro_projects.demo.visitor import Visitor
 
-BASELINE = "7f26d30"
+BASELINE = "1a2058a"
 REFRESH_SECONDS = 2
 IDEA = {
     "title": "Mooncake party in the garden",
@@ -117,7 +117,7 @@ def main() -> None:
     ]
     print(table(["CPU-seconds", "each skip", "longest", "in all"], [*rows, ["target", "", "12", "45"]]))
     if BASELINE in results:
-        print(f"\nRatio: {sum(results['this checkout']) / sum(results[BASELINE]):.2f} × (target: 0.3 ×)")
+        print(f"\nRatio: {sum(results['this checkout']) / sum(results[BASELINE]):.2f} × (target: 0.85 ×)")
 
 
 if __name__ == "__main__":
