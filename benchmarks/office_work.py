@@ -39,7 +39,7 @@ from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.demo.founding import again
 from micro_projects.execution.papers.models import Paper
-from micro_projects.execution.papers.printing.rules import TEMPLATES
+from micro_projects.execution.papers.printing.rules import FORMS, TEMPLATES
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.money import Money
@@ -198,7 +198,7 @@ def time_forms() -> Iterator[list[object]]:
         }
         template, url = build_large_template(), f"{ORDINARY}/form-templates/application"
         for _run in range(RUNS):
-            for kind in TEMPLATES:
+            for kind in sorted(FORMS.keys() & TEMPLATES.keys()):
                 with meter.time(f"Print: {kind}"):
                     staff.print(kind, **typed.get(kind, {}))
             with meter.time("Print: reimbursement with 40 receipts"):
