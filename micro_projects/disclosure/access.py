@@ -23,7 +23,7 @@ ACTS = {
     "log.succeed": THE_CLOCK,
     "log.witness": THE_CLOCK,
     # Each record names its own roles, among these.
-    "correction.request": role("worker", "officer", "moderator", "finance"),
+    "correction.request": role("worker", "officer", "moderator", "finance", "district"),
     "correction.decide": role(
         "worker", "officer", "moderator", "finance", "affairs", "district", "council_member"
     ),

@@ -276,6 +276,8 @@ CODES = {
         "screening": N_("初审理由"),
         "decision": N_("审定决定"),
         "visit": N_("现场踏勘"),
+        "answer": N_("异议答复"),
+        "reply": N_("对提问的答复"),
     },
     "cast": {"yes": N_("赞成"), "no": N_("反对"), "abstain": N_("弃权"), "none": N_("未表态")},
     "cause": {"all": N_("系统全面中断"), "pages": N_("网页无法访问")},

@@ -23,11 +23,13 @@ from micro_projects.disclosure.facts import redactable_parts
 from micro_projects.disclosure.log import event_listeners
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import Notice, RandomDraw
+from micro_projects.disclosure.log.notice_kinds import KINDS
 from micro_projects.disclosure.masks.redacted_records import sync_masks
 from micro_projects.disclosure.notices import actions, preview_page, ruleset_reuse, titles
 from micro_projects.disclosure.notices.correctable import list_notice_records, list_quoting_notices
 from micro_projects.disclosure.objections import handler_assignment
-from micro_projects.disclosure.objections import queries as objection_queries
+from micro_projects.disclosure.objections.answers import upheld_answer
+from micro_projects.disclosure.objections.correctable import list_answer_records, rebuild_answer
 from micro_projects.disclosure.objections.models import Objection, ObjectionAppeal
 from micro_projects.disclosure.redactions.queries import sentence_entered, sentence_withheld
 from micro_projects.extensions import db
@@ -50,7 +52,7 @@ REPEATED_RULES = N_(
 def post_ruleset_notice(cycle: Cycle, by: Actor, now: datetime, supersedes: Notice | None = None) -> None:
     """Post notice C1: the cycle's frozen rules in full, with their hash. `supersedes` is the notice it corrects."""
     assert cycle.pack_hash is not None
-    answer = objection_queries.upheld_answer(supersedes.id, cycle.id) if supersedes else None
+    answer = upheld_answer(supersedes.id, cycle.id) if supersedes else None
     reused = None
     if cycle.batch == 1:
         summary = build_message(PACK, year=cycle.year, pool=Money(cycle.pack.pool))
@@ -104,6 +106,8 @@ def erase_objections(person_id: int) -> None:
 BINDINGS = (
     people_hookspecs.person_erased.bind(erase_objections),
     hookspecs.list_correctable_in_notice.bind(list_notice_records),
+    hookspecs.list_correctable_in_notice.bind(list_answer_records),
+    *(hookspecs.rebuild_notice.bind(kind, rebuild_answer) for kind in KINDS),
     hookspecs.list_quoting_records.bind(list_quoting_notices),
     hookspecs.redaction_changed.bind(follow_redaction),
     hookspecs.redaction_changed.bind(sync_masks),

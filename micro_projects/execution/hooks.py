@@ -22,7 +22,7 @@ from micro_projects.deliberation.discussion.opinions import queries as opinion_q
 from micro_projects.deliberation.moderation import hookspecs as moderation_hookspecs
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.notices.actions import shut_gates
-from micro_projects.disclosure.objections.queries import upheld_answer
+from micro_projects.disclosure.objections.answers import upheld_answer
 from micro_projects.execution import hookspecs, job_queries
 from micro_projects.execution.acceptance import actions as acceptance_actions
 from micro_projects.execution.acceptance import queries as acceptance_queries

@@ -55,6 +55,13 @@ _ON_BALLOT = Refusal(
 )
 
 
+def find_ballot_obstacle(proposal: Proposal | None) -> Refusal | None:
+    if proposal is None or proposal.state != "on_ballot":
+        return None
+    ruleset = cycle_of(proposal).pack.for_procedure(proposal.simplified)
+    return None if ruleset.resolve_by == "council" else _ON_BALLOT
+
+
 @dataclass
 class _SharedRecord(Correctable):
     roles = frozenset({"worker", "officer", "moderator"})
@@ -69,13 +76,6 @@ class _SharedRecord(Correctable):
     def list_interested(self) -> Collection[int]:
         """Return the authors, contractors and their households."""
         return audit_trail_hookspecs.find_interested_people(self.subject.kind, self.subject.id)
-
-    def _find_ballot_obstacle(self) -> Refusal | None:
-        proposal = self._proposal
-        if proposal is None or proposal.state != "on_ballot":
-            return None
-        ruleset = cycle_of(proposal).pack.for_procedure(proposal.simplified)
-        return None if ruleset.resolve_by == "council" else _ON_BALLOT
 
     def _reindex(self, now: datetime) -> None:
         for row in self.rows:
@@ -98,7 +98,7 @@ class Title(_SharedRecord):
         """Refuse while the proposal is hidden, as its mask would cover the new title too, or residents vote on it."""
         if self._proposal is not None and self._proposal.title == HIDDEN:
             return TITLE_HIDDEN
-        return self._find_ballot_obstacle()
+        return find_ballot_obstacle(self._proposal)
 
     def is_own_draft(self, by: Actor) -> bool:
         """Return whether `by` typed the proposal, and nobody has seconded or screened it."""
@@ -151,7 +151,7 @@ class _SharedNote(_SharedRecord, Note):
         proposal = self._proposal
         if proposal is not None and carried_to(proposal.id):  # its continuation would show the note
             return _CARRIED
-        return self._find_ballot_obstacle()
+        return find_ballot_obstacle(self._proposal)
 
     def list_witnesses(self) -> Collection[int]:
         return authors(self._proposal.id) if self._proposal else ()

@@ -26,6 +26,7 @@ from micro_projects.disclosure import forms
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections import actions, holds, models, rules
 from micro_projects.disclosure.objections import queries as objection_queries
+from micro_projects.disclosure.objections.answers import list_answers
 from micro_projects.disclosure.objections.views import PROCEDURE
 from micro_projects.proposals.proposal.display import translate_sentence
 from micro_projects.web.access import allow
@@ -101,7 +102,7 @@ def get_objection(code: str) -> dict[str, Any]:
     row = _present_objection(objection, notice, about)
     if _is_own(objection):
         row["appeals"] = [appeal.text for appeal in objection_queries.appeals(objection.id)]
-    return row | {"answers": objection_queries.list_answers(objection.id)}
+    return row | {"answers": list_answers(objection.id)}
 
 
 def _is_own(objection: models.Objection) -> bool:

@@ -26,6 +26,7 @@ from micro_projects.deliberation.discussion.opinions.correctable import (
 )
 from micro_projects.deliberation.discussion.photos import queries as discussion_photo_queries
 from micro_projects.deliberation.discussion.questions import queries as question_queries
+from micro_projects.deliberation.discussion.questions.correctable import list_reply_records
 from micro_projects.deliberation.discussion.site_visits.actions import cancel_visits_of_ended
 from micro_projects.deliberation.discussion.site_visits.correctable import list_visit_records
 from micro_projects.deliberation.moderation import hookspecs as moderation_hookspecs
@@ -110,6 +111,7 @@ BINDINGS = (
     disclosure_hookspecs.list_correctable.bind("proposal", list_price_records),
     disclosure_hookspecs.list_correctable.bind("proposal", list_opinion_records),
     disclosure_hookspecs.list_correctable.bind("proposal", list_visit_records),
+    disclosure_hookspecs.list_correctable.bind("proposal", list_reply_records),
     proposal_hookspecs.select_legality_opinions.bind(page_queries.legality_rows),
     proposal_hookspecs.get_estimated_price.bind(opinion_queries.price),
     cycle_hookspecs.list_due_motions.bind("proposal.advance", agenda_due),

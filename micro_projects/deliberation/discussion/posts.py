@@ -10,7 +10,7 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.deliberation.discussion.comments.models import Comment, CommentText
 from micro_projects.deliberation.discussion.models import AgendaOpinion, Merge, MergePart
 from micro_projects.deliberation.discussion.opinions.models import Opinion
-from micro_projects.deliberation.discussion.questions.models import Answer, Question
+from micro_projects.deliberation.discussion.questions.models import IS_ANSWER_CORRECTED, Answer, Question
 from micro_projects.deliberation.discussion.site_visits.models import SiteVisit, VisitReport
 from micro_projects.deliberation.moderation.post_sources import (
     in_community,
@@ -118,6 +118,7 @@ SOURCES = {
         select_by_id(Question.proposal_id, Answer.question_id),
         Answer.by_id,
         [Answer.text],
+        ~IS_ANSWER_CORRECTED,  # its text is then in the log, and is redacted there
         page="/discussion",
     ),
     "agenda_opinion": in_community(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
+from functools import partial
 
 from flask import render_template
 from flask_babel import gettext as _
@@ -18,6 +19,7 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.deliberation.forums import actions, draw_actions, next_steps, queries, rules
 from micro_projects.deliberation.forums.models import Forum
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
+from micro_projects.disclosure.corrections.notes import list_own_note
 from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -73,6 +75,7 @@ def is_draw_needed() -> ColumnElement[bool]:
 
 
 BINDINGS = (
+    disclosure_hookspecs.list_correctable.bind("forum", partial(list_own_note, "forums.forum")),
     disclosure_hookspecs.select_lot_needed.bind(draw_actions.PURPOSE, is_draw_needed),
     inbox_hookspecs.describe_subjects.bind("forum", describe),
     audit_trail_hookspecs.find_interested_people.bind("forum", interested),

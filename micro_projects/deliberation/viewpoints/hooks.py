@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import partial
 
 from sqlalchemy import select
 
@@ -16,6 +17,8 @@ from micro_projects.deliberation.viewpoints import argument_card, next_steps
 from micro_projects.deliberation.viewpoints.arguments import queries as argument_queries
 from micro_projects.deliberation.viewpoints.arguments.models import Argument
 from micro_projects.deliberation.viewpoints.models import Conversation, Statement
+from micro_projects.disclosure import hookspecs as disclosure_hookspecs
+from micro_projects.disclosure.corrections.notes import list_own_note
 from micro_projects.extensions import db
 from micro_projects.kernel.subject import SubjectLink
 from micro_projects.proposals import hookspecs as proposal_hookspecs
@@ -60,6 +63,9 @@ def card_words(comment_id: int) -> list[str]:
 
 
 BINDINGS = (
+    disclosure_hookspecs.list_correctable.bind(
+        "conversation", partial(list_own_note, "viewpoints.conversation")
+    ),
     moderation_hookspecs.list_card_quotations.bind("comment", card_words),
     discussion_hookspecs.list_hidden_card_passages.bind(argument_queries.hidden_words),
     discussion_hookspecs.find_comments_on_card.bind(argument_queries.on_card),

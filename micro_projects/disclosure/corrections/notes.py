@@ -6,13 +6,15 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
-from micro_projects.community.audit_trail import hookspecs as audit_trail_hookspecs
+from micro_projects.community.audit_trail import interested_parties
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.inbox import actions as inbox
 from micro_projects.disclosure.corrections import queries, rules
 from micro_projects.disclosure.corrections.records import Assessment, Correctable, Edit, Field
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.next_steps import Link
 from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.subject import Subject
 from micro_projects.web.i18n.messages import build_message
 
 _CHANGES_NOTHING = N_("本说明不改变已签署的文本、金额和表决结果。")
@@ -21,7 +23,7 @@ _NOTED = N_("%(code)s新增了一条补充说明，请查看。")
 
 @dataclass
 class Note(Correctable):
-    """A note on a proposal, meeting or project. Notes add up, so that a later pair cannot replace an earlier one."""
+    """Notes add up, so that a later pair cannot replace an earlier one."""
 
     kind = "note"
     roles = frozenset({"worker", "officer", "moderator"})
@@ -35,7 +37,7 @@ class Note(Correctable):
         return [Field("note", rules.NOTE, "text", "", max_length=rules.MAX_REASON)]
 
     def list_interested(self) -> Collection[int]:
-        return audit_trail_hookspecs.find_interested_people(self.subject.kind, self.subject.id)
+        return interested_parties.in_any([Subject(self.subject.kind, self.subject.id)])
 
     def list_witnesses(self) -> Collection[int]:
         """Return the people who would know if the note were false; they are told of it."""
@@ -50,6 +52,12 @@ class Note(Correctable):
         inbox.send_notification(
             people, build_message(_NOTED, code=self.code), f"/corrections/{self.code}", now
         )
+
+
+def list_own_note(endpoint: str, subject: SubjectRow) -> list[Correctable]:
+    """Return the note of a subject that has nothing else to correct."""
+    page = Link(endpoint, {"code": subject.code})
+    return [Note(subject, subject.code, subject.id, build_message(rules.NOTE), page)]
 
 
 def read_noted(subject: SubjectRow, recorded: Mapping[str, str]) -> dict[str, str]:

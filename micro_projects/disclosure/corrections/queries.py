@@ -21,7 +21,7 @@ from micro_projects.disclosure.redactions.redacted_columns import WITHHELD
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require, require_found
 
-SUBJECT_KINDS = ("cycle", "proposal", "project", "session")
+SUBJECT_KINDS = ("cycle", "proposal", "project", "session", "forum", "conversation")
 
 
 class PublishedCorrection(NamedTuple):

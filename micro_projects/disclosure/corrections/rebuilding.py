@@ -35,7 +35,7 @@ def find_differences(source: Correctable) -> Iterator[tuple[Correctable, Sequenc
 
     Each is rebuilt only when asked for, so a notice sees the counts that the minutes before it have just stored.
     """
-    records = queries.list_records(source.code)
+    records = [*queries.list_records(source.code), *source.list_quoting()]
     for subject in list_subjects(source.code):
         for group in disclosure_hookspecs.list_quoting_records.emit(subject):
             records += group

@@ -130,6 +130,10 @@ class Correctable(ABC):
         """Return (code, title) of the records that it quotes, which are corrected at their source."""
         return ()
 
+    def list_quoting(self) -> Sequence[Correctable]:
+        """Return the records that may quote it, besides those that quote its subject."""
+        return ()
+
     def find_entry(self) -> LogEntry | None:
         """Return the log entry that a correction supersedes; it must be filed under the same code."""
         return None

@@ -19,6 +19,7 @@ from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.rules import ROLES
 from micro_projects.disclosure.blueprint import bp
 from micro_projects.disclosure.corrections import actions, queries, rules
+from micro_projects.disclosure.corrections.answers import AnswerText
 from micro_projects.disclosure.corrections.forms import PREFIX, DecideCorrectionForm, build_correction_form
 from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.disclosure.corrections.rebuilding import list_offered_records
@@ -156,6 +157,7 @@ def may_correct(path: str, roles: Sequence[str] = ("worker", "officer", "moderat
 
 
 bp.add_app_template_global(queries.list_notes)
+bp.add_app_template_global(partial(may_correct, roles=sorted(AnswerText.roles)), "may_correct_answer")
 
 
 def _find_title(records: Sequence[Correctable]) -> str:

@@ -62,7 +62,17 @@ def read_notice(
     elif void_codes:
         codes = _("、").join(void_codes)
         summary = _("%(summary)s%(codes)s的依据已失效，不随本公示生效。", summary=summary, codes=codes)
+    if facts and "proposals" in facts:
+        facts = {**facts, "proposals": [_annotate_text(row) for row in facts["proposals"]]}
     return summary, _mark_void(notice, facts) if facts and notice.void_codes else facts
+
+
+def _annotate_text(row: Any) -> Any:
+    """Let a text read the same, whether it was corrected after the notice or before, when its notes stand beside it."""
+    if not isinstance(row, dict) or not isinstance(row.get("text"), dict):
+        return row
+    names = row.keys() & row["text"].keys() & {"title", *correction_rules.NOTED_FIELDS}
+    return {**row, "text": row["text"] | {name: row[name] for name in names}}
 
 
 def _list_price_corrections(notice: Notice) -> list[str]:

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from collections.abc import Set as AbstractSet
 from datetime import datetime
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Executable, Row, Select, and_, case, exists, func, or_, select
+from sqlalchemy import ColumnElement, Executable, Select, and_, case, exists, func, or_, select
 
 from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.community.people import queries as people_queries
@@ -15,7 +15,7 @@ from micro_projects.community.people.identity import Newcomer, match_people
 from micro_projects.community.people.leave import queries as leave_queries
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
-from micro_projects.db.query_cache import built_once, get_alias
+from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import LogEntry, Notice, NoticeSubject, RandomDraw
 from micro_projects.disclosure.objections import conflict_queries
 from micro_projects.disclosure.objections.models import (
@@ -25,7 +25,6 @@ from micro_projects.disclosure.objections.models import (
     ObjectionVote,
 )
 from micro_projects.disclosure.objections.rules import AT_ONCE, NO_OBJECTION, OPEN
-from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.subject import Subject
@@ -102,20 +101,6 @@ def earlier_panelists(objection_id: int) -> set[int]:
 
 def of_draw(lot_id: int) -> Objection | None:
     return db.session.scalar(select(Objection).where(Objection.panel_lot_id == lot_id))
-
-
-def upheld_answer(notice_id: int, subject_id: int, outcome: str = "fact") -> str | None:
-    """Return the latest reply upheld as `outcome`, also on earlier notices of the kind and owner."""
-    corrected = get_alias(Notice, "corrected")
-    first = get_alias(Notice, "first")
-    query = (
-        select(_redact_answer(Objection.answer, Objection.decided_at))
-        .select_from(Objection)
-        .join(first, first.id == Objection.notice_id)
-        .join(corrected, (corrected.kind == first.kind) & (corrected.owner_code == first.owner_code))
-        .where(corrected.id == notice_id, first.id <= corrected.id, upheld(subject_id, outcome))
-    )
-    return db.session.scalar(query.order_by(Objection.decided_at.desc(), Objection.id.desc()).limit(1))
 
 
 def upheld(subject_id: int, outcome: str = "fact") -> ColumnElement[bool]:
@@ -222,29 +207,6 @@ def open_objectors(notice_id: int) -> set[int]:
 def decisions(objection_id: int) -> Sequence[ObjectionDecision]:
     query = select(ObjectionDecision).where(ObjectionDecision.objection_id == objection_id)
     return db.session.scalars(query.order_by(ObjectionDecision.level)).all()
-
-
-def list_answers(objection_id: int) -> Sequence[Row[*tuple[Any, ...]]]:
-    """Return the decisions on an objection as the public may read them, lowest level first."""
-    return db.session.execute(select_answers().where(ObjectionDecision.objection_id == objection_id)).all()
-
-
-def select_answers() -> Select[*tuple[Any, ...]]:
-    answer = _redact_answer(ObjectionDecision.answer, ObjectionDecision.at).label("answer")
-    return select(
-        ObjectionDecision.level,
-        ObjectionDecision.office,
-        ObjectionDecision.outcome,
-        ObjectionDecision.at,
-        answer,
-    ).order_by(ObjectionDecision.level)
-
-
-def _redact_answer(answer: Any, decided_at: Any) -> ColumnElement[str]:
-    """Return SQL for an answer, or a placeholder if its published copy is redacted."""
-    return redacted_columns.redact_column_among(
-        answer, "objection.decided", LogEntry.issued_at == decided_at, part="answer"
-    )
 
 
 def appeals(objection_id: int) -> Sequence[ObjectionAppeal]:

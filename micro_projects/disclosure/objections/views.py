@@ -39,6 +39,7 @@ from micro_projects.disclosure.objections import (
 from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections import rules as objection_rules
 from micro_projects.disclosure.objections.actions import ObjectionInput
+from micro_projects.disclosure.objections.answers import list_answers
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.disclosure.objections.queries import Case
 from micro_projects.kernel.actor import Actor
@@ -232,7 +233,7 @@ def _render_objection_page(case: Case, status: int = 200, **context: Any) -> Res
         words=objection_rules,
         effect=_describe_consequence(case.notice.kind, objection_row.outcome or "", is_moot),
         described=page_queries.described(subjects),
-        decisions=objection_queries.list_answers(objection_row.id),
+        decisions=list_answers(objection_row.id),
         appeals=objection_queries.appeals(objection_row.id),
         lots=objection_queries.panel_draws(objection_row)
         if objection_row.panel_lot_id or objection_row.level or panel

@@ -88,7 +88,7 @@ def request_together(
     wanted = dict(parts)
     corrected = load_corrected_subjects({entry.place_id for entry in parts})
     for entry, names in parts.items():
-        if entry.subject_id in corrected or any(name.startswith("said-") for name in names):
+        if entry.subject_id in corrected or any(name.startswith(("said-", "answer")) for name in names):
             for correction, repeated in find_in_corrections(entry, names, passages).items():
                 wanted[correction] = wanted.get(correction, set()) | repeated
     entries = sorted(wanted, key=lambda entry: (entry.log_id, entry.index))

@@ -34,7 +34,9 @@ def find_in_corrections(
     whose corrections must stay.
     """
     texts = _load_texts(entry)
-    owners = dict(iter_part_owners(json.loads(texts.get("facts", "{}")), ""))
+    stated = json.loads(texts.get("facts", "{}"))
+    owners = dict(iter_part_owners(stated, ""))
+    owners["answer"] = stated.get("notice", "")  # an objection's answer is corrected under its notice
     redacted = [texts[name] for name in names if name in texts]
     repeated: list[str] = []
     query = select(LogEntry).where(

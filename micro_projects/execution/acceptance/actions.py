@@ -11,7 +11,7 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.db.copying import copy_columns
 from micro_projects.disclosure.facts.redactable_parts import mark_user_text
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.disclosure.objections import queries as objection_queries
+from micro_projects.disclosure.objections.answers import upheld_answer
 from micro_projects.execution.acceptance import checklist_actions
 from micro_projects.execution.acceptance import rules as acceptance_rules
 from micro_projects.execution.acceptance.models import Acceptance
@@ -273,7 +273,7 @@ def acceptance_upheld(by: Actor, project: Project, outcome: str, notice: Notice,
     copy_columns(last, repeat, exclude=_NOT_REPEATED)
     _add_acceptance(project, repeat, now)
     if outcome == "substance":
-        fault_text = objection_queries.upheld_answer(notice.id, project.id, outcome) or SEE_DECISION
+        fault_text = upheld_answer(notice.id, project.id, outcome) or SEE_DECISION
         checklist_actions.fault_of_objection(by, project, repeat, fault_text, now)
     else:
         _create_checklist(project, repeat, now)

@@ -13,7 +13,7 @@ from micro_projects.disclosure.log import writer
 from micro_projects.disclosure.log.models import LogEntry, Notice
 from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.disclosure.objections import corrections
-from micro_projects.disclosure.objections import queries as objection_queries
+from micro_projects.disclosure.objections.answers import upheld_answer
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.actor import Actor
@@ -38,7 +38,7 @@ def post(
     corrects: Notice | None = None,
 ) -> Notice:
     """The new notice supersedes `corrects`, and includes the decision on the upheld objection."""
-    answer = objection_queries.upheld_answer(corrects.id, project.id) if corrects else None
+    answer = upheld_answer(corrects.id, project.id) if corrects else None
     return notice_actions.post_notice(
         by,
         kind,

@@ -19,7 +19,7 @@ from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices.actions import post_notice, require_gate, shut_gates
 from micro_projects.disclosure.notices.voiding import review_notices
-from micro_projects.disclosure.objections import queries as objection_queries
+from micro_projects.disclosure.objections.answers import upheld_answer
 from micro_projects.disclosure.redactions.redacted_columns import WITHHELD
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -321,7 +321,7 @@ def objection_upheld_each(ids: Sequence[int], notice: Notice, outcome: str, by: 
             proposals,
             now,
             reason_code="fact",
-            correction=objection_queries.upheld_answer(notice.id, ids[0]),
+            correction=upheld_answer(notice.id, ids[0]),
         )
     elif notice.kind == "D1" and outcome == "procedure":
         _post_supplements(

@@ -44,6 +44,15 @@ def follow_corrections(proposal_id: int, successors: Iterable[tuple[datetime, _R
     return corrected
 
 
+def find_corrected_version(version: ProposalVersion) -> ProposalVersion:
+    """Return the version that has this one's corrected category and estimate."""
+    query = (
+        select(ProposalVersion).filter_by(proposal_id=version.proposal_id).order_by(ProposalVersion.number)
+    )
+    later = db.session.scalars(query.where(ProposalVersion.number > version.number))
+    return follow_corrections(version.proposal_id, [(row.made_at, row) for row in later]) or version
+
+
 def list_corrected_rows(facts: dict[str, Any]) -> list[tuple[Proposal, dict[str, Any]]]:
     """Return the corrected proposals that a notice's facts name, each with its facts."""
     listed = facts.get("proposals") or facts.get("projects") or [facts]
@@ -61,8 +70,7 @@ def rebuild_texts(notice: Notice, facts: dict[str, Any], arguments: dict[str, An
         query = select(ProposalVersion).filter_by(proposal_id=proposal.id).order_by(ProposalVersion.number)
         versions = db.session.scalars(query).all()
         number = row.get("version") or sum(version.made_at <= notice.posted_at for version in versions)
-        later = [(version.made_at, version) for version in versions[number:]]
-        version = follow_corrections(proposal.id, later) or versions[number - 1]
+        version = find_corrected_version(versions[number - 1])
         text = row.get("text", {})
         built = {
             "kind": version.kind,

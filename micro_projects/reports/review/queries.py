@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 from collections.abc import Sequence
 from datetime import date, datetime
-from typing import Any
 
 from sqlalchemy import Row, exists, func, select
 
@@ -15,8 +14,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.text_search import match_words
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
-from micro_projects.disclosure.objections.models import Objection, ObjectionDecision
-from micro_projects.disclosure.objections.queries import select_answers
+from micro_projects.disclosure.objections.models import Objection
 from micro_projects.execution.bank.models import BankLine, BankMatch, BankStatement
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract, Variation
@@ -81,13 +79,6 @@ def list_objections(project: Project) -> Sequence[Row[str, Objection]]:
         .where(Objection.concerns(NoticeSubject.subject_id))
     )
     return db.session.execute(query.order_by(Objection.id)).all()
-
-
-def list_answers(objections: Sequence[Row[str, Objection]]) -> Sequence[Row[*tuple[Any, ...]]]:
-    key = ObjectionDecision.objection_id
-    return db.session.execute(
-        select_answers().add_columns(key).where(key.in_(row[1].id for row in objections))
-    ).all()
 
 
 def list_quotations(project: Project) -> Sequence[Row[str, Money | None, datetime, bool]]:

@@ -3,6 +3,7 @@
 from flask import render_template
 
 from micro_projects.disclosure.objections import queries, rules
+from micro_projects.disclosure.objections.answers import list_answers
 from micro_projects.supervision.audits.blueprint import bp
 from micro_projects.supervision.audits.objection_actions import record_reading
 from micro_projects.web.access import allow
@@ -22,6 +23,6 @@ def read_objection(code: str) -> str:
         "supervision/audits/objection.html",
         objection=case.objection,
         appeals=appeals,
-        answers=queries.list_answers(case.objection.id),
+        answers=list_answers(case.objection.id),
         words=rules,
     )

@@ -16,7 +16,7 @@ from micro_projects.disclosure.log.queries import entries_of
 from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.disclosure.notices.voiding import review_notices
-from micro_projects.disclosure.objections.queries import upheld_answer
+from micro_projects.disclosure.objections.answers import upheld_answer
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from sqlalchemy import text
 
+from builders.corrections import CorrectionForms
 from micro_projects.community.people.models import RollEntry
 from micro_projects.deliberation.forums import (
     actions,
@@ -290,6 +291,16 @@ def test_forum_page_promises_no_residents_vote(hall: ForumScenario, client) -> N
         part for part in client.get(f"/forums/{hall.code}").text.split("</p>") if "不作决定" in part
     )
     assert "居民投票" not in sentence
+
+
+def test_two_people_add_a_note_to_a_forum(hall: ForumScenario) -> None:
+    hall.call()
+    forms, path = CorrectionForms(hall), f"/forums/{hall.code}"
+    assert forms.read(path, "worker1").link("/note/1")
+    forms.correct("worker1", hall.code, "note", {"note": "地点应为三楼会议室。"}, reason="")
+    assert "三楼会议室" not in forms.read(path).text
+    forms.confirm("officer", hall.code)
+    assert "三楼会议室" in forms.read(path).text
 
 
 def test_cancelling_forum_removes_draw_task(hall: ForumScenario) -> None:

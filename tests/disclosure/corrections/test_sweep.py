@@ -17,7 +17,7 @@ from sqlalchemy import select, update
 
 from builders.conditions import risky
 from builders.corrections import CorrectionForms
-from builders.objections import latest_notice
+from builders.objections import Objecting, latest_notice
 from builders.old_purchases import accept_purchase, store_purchase
 from builders.projects import Works
 from builders.simplified import TEA, Batch
@@ -27,6 +27,7 @@ from micro_projects.community.files.models import File
 from micro_projects.community.people.roll.blind_index import decrypt_search_fields
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.deliberation.discussion.opinions.actions import OpinionInput, give_opinion
+from micro_projects.deliberation.discussion.questions import actions as question_actions
 from micro_projects.deliberation.discussion.site_visits.actions import Plan
 from micro_projects.deliberation.discussion.site_visits.actions import plan as plan_visit
 from micro_projects.demo.browsing import browser
@@ -36,6 +37,7 @@ from micro_projects.demo.visitor import Stuck, Visitor
 from micro_projects.disclosure.corrections import queries
 from micro_projects.disclosure.corrections.records import Correctable
 from micro_projects.disclosure.log.models import Notice
+from micro_projects.disclosure.objections.models import Objection
 from micro_projects.disclosure.printouts.pdf_generation import make_due
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -51,6 +53,7 @@ ON_PAPER = {"title", "location", "meeting", "attendance", "votes", "scan", "post
 ON_PAPER |= {"promise"}
 AFTER_THE_VOTE = {"voted_price", "decision"}
 """See test_batch_corrections.py."""
+OF_ANSWERS = {"answer", "reply", "price", "location"}
 OF_CONTRACTS = {"title", "contract", "photos", "quantities"}
 NOTHING_FORMER = {"note", "description", "rebuilding"}
 """They add to a record, or replace hidden text."""
@@ -66,7 +69,6 @@ _BOOKS = re.compile(r"/(money|postings)\b|\b(ledger|payments|receipts|papers)\."
 _NOT_RECORDS = re.compile(r"^/(static|sign-in|lang|help|docs|account|files)|-(a3|large)\.pdf$|\.(png|svg)$")
 _LABELLED = re.compile(
     r"（原记录：[^）]*）|¥[\d,.]+(?=（已更正为|\(sincecorrected)"
-    r'|"text":\{[^{}]*\},"text_hash"'  # a hashed version in JSON
     r'|"description":"[^"]*","url":"[^"]*/disclosures/'  # OCDS lists log entries as documents
     r"|原定[^，]*召开"
     r'|"former_name":"[^"]*"|更正前的标题：[^<]*|Titlebeforecorrection:[^<]*'
@@ -86,7 +88,13 @@ def list_kinds(base=Correctable):
 def test_every_kind_of_record_is_swept(app):
     assert (
         list_kinds()
-        == ON_SCREEN | ON_PAPER | OF_CONTRACTS | AFTER_THE_VOTE | NOTHING_FORMER | ONLY_IN_OLD_DATA
+        == ON_SCREEN
+        | ON_PAPER
+        | OF_ANSWERS
+        | OF_CONTRACTS
+        | AFTER_THE_VOTE
+        | NOTHING_FORMER
+        | ONLY_IN_OLD_DATA
     )
 
 
@@ -97,6 +105,7 @@ def read_site(app, place):
     with app.app_context():
         records = [f"/notices/{code}" for code in db.session.scalars(select(Notice.code))]
         subjects = select(SubjectRow).where(SubjectRow.kind.in_(("proposal", "project", "session", "round")))
+        records += [f"/objections/{code}" for code in db.session.scalars(select(Objection.code))]
         records += [f"/{row.kind}s/{row.code}" for row in db.session.scalars(subjects)]
     queue = [
         "/",
@@ -255,8 +264,9 @@ def test_meeting_on_screen_and_running_shortlist(inside, clock, founded, tmp_pat
     sweep.correct(kept.code, "author", staff, {"author": lambda row: name})
     assert author.id == db.session.scalar(select(Proposal.author_id).filter_by(id=kept.id))
     by_officer = ("officer", "finance")
+    amounts = {"price": lambda row: "2170", "estimate": lambda row: "2300"}
     sweep.correct(
-        priced.code, "price", by_officer, {"price": lambda row: "2170"}, ["7,210", "721000", "7210.00"]
+        priced.code, "price", by_officer, amounts, ["7,210", "721000", "7210.00", "7,300", "7300.00"]
     )
     sweep.correct(
         sorted_wrongly.code, "category", by_officer, {"kind": lambda row: "service"}, ['"kind":"goods"']
@@ -276,6 +286,37 @@ def test_meeting_on_screen_and_running_shortlist(inside, clock, founded, tmp_pat
     assert not re.search("实到|赞成\\d|召开", english)
     minutes = forms.read(f"/sessions/{session}/minutes").text
     assert all(text in minutes for text in ("开议之时", "实到15人", "在场15人", "共作出1项决定"))
+    forms.assert_sound(tmp_path)
+
+
+@pytest.mark.founded
+def test_answers_and_what_is_corrected_before_the_shortlist(inside, clock, founded, tmp_path):
+    batch = Batch(inside, clock, founded)
+    batch.begin(Ruleset(procedure="simplified"))
+    proposal = batch.review(replace(TEA, location="东门岗亭旁", estimate=Money.yuan(8_640)))
+    batch.close_window()
+    sweep, pages, first = sweep_with(batch), Objecting(batch), latest_notice(proposal, "D1")
+    staff = ("worker1", "finance")
+    upheld = pages.takes_up(pages.objects("resident02", first, proposal.code))
+    pages.sends(pages.handler(upheld), f"{upheld}/decide", outcome="fact", answer="每场实为三十人。")
+    assert "每场实为三十人" in CorrectionForms(batch).read(f"/notices/{first.code}.2").text
+    sweep.correct(first.code, "answer", staff, {"answer": lambda row: "每场实为十三人。"}, ["每场实为三十人"])
+    sweep.correct(proposal.code, "location", staff)
+    amounts = dict.fromkeys(("price", "estimate"), lambda row: "864")
+    sweep.correct(proposal.code, "price", ("officer", "finance"), amounts, ["8,640", "864000", "8640.00"])
+    db.session.rollback()
+    batch.clear_notice(proposal, "D1")
+    with begin_write() as now:
+        question = question_actions.ask(batch.as_("resident03"), proposal, "worker", "几点开始？", now)
+        question_actions.answer(batch.as_("worker2"), question, proposal, "下午四点开始。", now)
+    sweep.correct(proposal.code, "reply", staff)
+    batch.meet_conditions(proposal)
+    batch.carry_all()
+    assert sweep.kinds == OF_ANSWERS
+    assert_none(sweep.list_findings())
+    forms = CorrectionForms(batch)
+    assert all("每场实为十三人" in forms.read(path).text for path in (upheld, f"/notices/{first.code}.2"))
+    assert "下的午四点开始" in forms.read(f"/proposals/{proposal.code}/discussion").text
     forms.assert_sound(tmp_path)
 
 

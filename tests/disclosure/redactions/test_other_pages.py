@@ -29,7 +29,7 @@ from micro_projects.deliberation.discussion.opinions import actions as opinion_a
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.disclosure.masks.rules import REDACTED
-from micro_projects.disclosure.objections import queries as objection_queries
+from micro_projects.disclosure.objections.answers import upheld_answer
 from micro_projects.execution.contracts import pause_actions
 from micro_projects.execution.funds.pledges import actions as pledge_actions
 from micro_projects.extensions import db
@@ -93,11 +93,11 @@ def test_a_redacted_answer_leaves_the_objections_page_and_the_api(inside, clock,
     kept, url = (pages.takes_up(pages.objects(f"resident0{n}", posted[0], proposal.code)) for n in "23")
     pages.decides(kept, "rejected")
     pages.sends(pages.handler(url), f"{url}/decide", outcome="fact", answer=answer)
-    assert objection_queries.upheld_answer(posted[0].id, proposal.id) == answer
+    assert upheld_answer(posted[0].id, proposal.id) == answer
     redact_and_assert_hidden(pages, answer, [url], REDACTED)
     shown = [pages.browser("").get(f"/api/v1{path}").json["answers"][0]["text"] for path in (kept, url)]
     assert shown == ["经查属实。", REDACTED]
-    assert objection_queries.upheld_answer(posted[0].id, proposal.id) == REDACTED
+    assert upheld_answer(posted[0].id, proposal.id) == REDACTED
 
 
 @pytest.mark.each_database

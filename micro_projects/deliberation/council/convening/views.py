@@ -35,6 +35,7 @@ from micro_projects.disclosure.redactions.redacted_columns import WITHHELD
 from micro_projects.kernel.clock import days_ahead
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.kernel.text import adds_nothing
+from micro_projects.proposals.proposal.notice_facts import find_corrected_version
 from micro_projects.proposals.proposal.redacted_text import redact_versions
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, now
@@ -260,5 +261,8 @@ def papers(code: str) -> str:
         place=place,
         papers=circulated,
         texts=dict(zip(versions, redact_versions(versions), strict=True)),
+        estimates={
+            row: (find_corrected_version(row) if row.is_corrected else row).estimate for row in versions
+        },
         format_message=stored_messages.format_stored_message,
     )

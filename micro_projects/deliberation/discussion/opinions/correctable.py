@@ -9,6 +9,7 @@ from functools import cached_property
 
 from micro_projects.community.audit_trail import hookspecs as audit_trail_hookspecs
 from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.inbox import actions as inbox
 from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.deliberation.discussion.opinions import actions, queries, rules
 from micro_projects.deliberation.discussion.opinions.actions import OpinionInput
@@ -34,6 +35,7 @@ from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.actions import add_version
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.page_queries import authors
 from micro_projects.proposals.proposal.redacted_text import redact_version_and_reason
 from micro_projects.proposals.proposal.rules import OVER_CAP
 from micro_projects.proposals.proposal.transitions import require_no_interest, require_no_vote
@@ -77,6 +79,7 @@ _OVERSTATED = N_("价格应为%(price)s；交付表决的%(voted)s只作为资�
 _UNDERSTATED = N_(
     "价格应为%(price)s；交付表决的是%(voted)s，立项不得超过此数。差额须在立项后申请变更，或不予审定后重新提案。"
 )
+_REESTIMATED = N_("工作人员已更正您的提案%(code)s的估价，请查看。")
 _AS_VOTED = N_("价格仍为交付表决的%(voted)s，此前的更正有误。")
 
 
@@ -127,15 +130,19 @@ class _AssessedRecord(Correctable):
 
 @dataclass
 class Price(_AssessedRecord):
-    """The price entered at screening or in the price opinion."""
+    """The price entered at screening or in the price opinion, and the estimate from which it may be copied."""
 
     kind = "price"
-    hint = N_("系统将按更正后的价格，重新确定适用简易程序还是一般程序。")
+    hint = N_("估价也填错的，请一并更正。系统将按更正后的价格，重新确定适用简易程序还是一般程序。")
 
     def list_fields(self) -> Sequence[Field]:
-        """Return the price, or the unit price of each of its lines."""
+        """Return the price, or the unit price of each of its lines. Nobody changes the author's estimate alone."""
+        is_offered = self.proposal.estimate and not (self._is_estimate_by_staff() or self._is_unpublished())
+        estimate = (
+            [Field("estimate", N_("提案人的估价"), "money", self.proposal.estimate)] if is_offered else []
+        )
         if "price" in self._items:
-            return [Field("price", N_("核定价格"), "money", self._items["price"].unit_price)]
+            return [Field("price", N_("核定价格"), "money", self._items["price"].unit_price), *estimate]
         fields = []
         for name, item in self._items.items():
             fields.append(Field(name, N_("单价"), "money", item.unit_price, item.item))
@@ -143,13 +150,15 @@ class Price(_AssessedRecord):
                 fields.append(
                     Field(f"{name}-quantity", N_("数量"), "count", item.quantity // 1000, item.item)
                 )
-        return fields
+        return [*fields, *estimate]
 
     def is_own_draft(self, by: Actor) -> bool:
         """Return whether `by` screened the proposal, and neither an opinion nor a notice has followed."""
         screening = proposal_queries.screening(self.proposal.id)
-        is_own = screening is not None and screening.decided_by == by.id
-        return is_own and not self._opinions.of and not log_queries.newest(self.proposal.id, "D1")
+        return screening is not None and screening.decided_by == by.id and self._is_unpublished()
+
+    def _is_unpublished(self) -> bool:
+        return not self._opinions.of and not log_queries.newest(self.proposal.id, "D1")
 
     def assess(self, edit: Edit, now: datetime) -> Assessment:
         """Check the new price against the cap, and say which procedure follows."""
@@ -162,9 +171,11 @@ class Price(_AssessedRecord):
         require(
             all(value.fen > 0 for value in edit.values.values() if isinstance(value, Money)), PRICE_NEEDED
         )
-        require(price <= ruleset.cap(proposal.kind), OVER_CAP, estimate=price, cap=ruleset.cap(proposal.kind))
+        cost = max(price, edit.values.get("estimate", price))
+        require(cost <= ruleset.cap(proposal.kind), OVER_CAP, estimate=cost, cap=ruleset.cap(proposal.kind))
         if not self._is_estimate_by_staff():
-            slips.check_amount(proposal.code, price, proposal.estimate, slips.ESTIMATE)
+            estimate = edit.values.get("estimate", proposal.estimate)
+            slips.check_amount(proposal.code, price, estimate, slips.ESTIMATE)
         effects = [DISCUSSED_AGAIN] if proposal.state == "advanced" else []
         if self._becomes_simplified(price):
             effects.append(TO_SIMPLIFIED)
@@ -182,10 +193,13 @@ class Price(_AssessedRecord):
         if proposal.state == "advanced":
             disclosure_actions.reopen_deliberation(officer, proposal, now)
         joins_simplified = self._becomes_simplified(price)
-        has_new_text = self._is_estimate_by_staff()
+        has_new_text = "estimate" in edit.values or self._is_estimate_by_staff()
         if has_new_text:
             text = proposal_queries.version(proposal.id, proposal.version).words
-            add_version(proposal, replace(text, estimate=price), officer.id, now)
+            add_version(proposal, replace(text, estimate=edit.values.get("estimate", price)), officer.id, now)
+        if "estimate" in edit.values:
+            message = build_message(_REESTIMATED, code=self.code)
+            inbox.send_notification(authors(proposal.id), message, f"/corrections/{self.code}", now)
         proposal.screened_price = price
         proposal.simplified = proposal.simplified or joins_simplified
         if proposal.simplified or earlier:
@@ -317,8 +331,9 @@ def list_price_records(subject: SubjectRow) -> list[Correctable]:
     page = Link("proposals.proposal", {"code": subject.code})
     category = Category(*owner, build_message(N_("类别")), page, proposal)
     if proposal.state in (*OPEN_STATES, *_VOTED_STATES):
-        build = Price if proposal.state in OPEN_STATES else VotedPrice
-        return [build(*owner, build_message(N_("核定价格")), page, proposal), category]
+        is_open = proposal.state in OPEN_STATES
+        build, label = (Price, N_("核定价格或估价")) if is_open else (VotedPrice, N_("核定价格"))
+        return [build(*owner, build_message(label), page, proposal), category]
     return [category] if proposal.kind and proposal.number and proposal.state in procedure.UNSCREENED else []
 
 

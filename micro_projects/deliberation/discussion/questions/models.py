@@ -2,13 +2,15 @@
 
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, func, select
+from sqlalchemy import CheckConstraint, ForeignKey, Index, exists, func, select
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.community.audit_trail.models import was_assisted
+from micro_projects.community.audit_trail.models import SubjectRow, was_assisted
 from micro_projects.db.triggers import add_check_trigger, append_only
 from micro_projects.db.user_text import UserText
+from micro_projects.deliberation.discussion.questions.rules import RECORD_KIND
 from micro_projects.deliberation.moderation.models import ModerationDecision, ModerationReview
+from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.extensions import Base
 
 
@@ -68,6 +70,14 @@ class Answer(Base):
     text: Mapped[UserText]
     at: Mapped[datetime]
 
+
+IS_ANSWER_CORRECTED = exists().where(
+    Correction.subject_id == SubjectRow.id,
+    Correction.kind == RECORD_KIND,
+    Correction.record_id == Answer.question_id,
+    Correction.accepted,
+)
+"""For a query that reads the answer and its proposal's subject."""
 
 append_only("question")
 append_only("answer")

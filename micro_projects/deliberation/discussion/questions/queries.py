@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import cache
 from typing import Any
@@ -14,14 +14,18 @@ from sqlalchemy.orm import aliased
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.db.query_cache import built_once
-from micro_projects.deliberation.discussion.questions.models import Answer, Question
+from micro_projects.deliberation.discussion.questions.models import IS_ANSWER_CORRECTED, Answer, Question
 from micro_projects.deliberation.discussion.questions.rules import (
     NO_QUESTION,
+    RECORD_KIND,
     days_late,
     days_since,
 )
 from micro_projects.deliberation.moderation import queries as moderation_queries
 from micro_projects.deliberation.moderation.rules import ContributionText, Hidden
+from micro_projects.disclosure.corrections.answers import load_corrected_answers
+from micro_projects.disclosure.corrections.models import Correction
+from micro_projects.disclosure.masks.rules import HIDDEN, has_placeholder
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.proposal.endings import ENDED_STATES
@@ -38,6 +42,8 @@ class DisplayedQuestion:
     name: str
     answer: Answer | None
     answered_by: str | None
+    is_corrected: bool
+    answer_text: str = ""
     token: str = ""
     """Token for the URL at which the question can be reported."""
     hidden: Hidden | None = None
@@ -77,12 +83,7 @@ def of_cycle(
     cycle_id: int, after: int, limit: int, viewer: int | None, *, unanswered: bool
 ) -> list[DisplayedQuestion]:
     """Return a page after the id `after`, oldest first; `unanswered` keeps only visible open ones."""
-    query = (
-        _select_questions()
-        .join(SubjectRow, SubjectRow.id == Proposal.id)
-        .where(SubjectRow.cycle_id == cycle_id)
-    )
-    query = query.where(Question.id > after)
+    query = _select_questions().where(SubjectRow.cycle_id == cycle_id, Question.id > after)
     if unanswered:
         query = query.where(
             Answer.question_id.is_(None),
@@ -98,8 +99,9 @@ def _select_questions() -> Select[*tuple[Any, ...]]:
     asker = aliased(Person)
     answerer = aliased(Person)
     return (
-        select(Question, Proposal, asker.public_name, Answer, answerer.public_name)
+        select(Question, Proposal, asker.public_name, Answer, answerer.public_name, IS_ANSWER_CORRECTED)
         .join(Proposal, Proposal.id == Question.proposal_id)
+        .join(SubjectRow, SubjectRow.id == Proposal.id)
         .join(asker, asker.id == Question.author_id)
         .outerjoin(Answer, Answer.question_id == Question.id)
         .outerjoin(answerer, answerer.id == Answer.by_id)
@@ -107,19 +109,24 @@ def _select_questions() -> Select[*tuple[Any, ...]]:
 
 
 def _add_moderation_status(rows: Sequence[DisplayedQuestion], viewer: int | None) -> list[DisplayedQuestion]:
-    """Return the questions with their moderation status. A hidden question is readable only by its author."""
+    """Return the questions with their moderation status and current answer. Only its author reads a hidden one."""
     if not rows:
         return []
     statuses = moderation_queries.load_moderation_status({"question": [row.question.id for row in rows]})
+    ids = [row.question.id for row in rows if row.is_corrected]
+    texts = (
+        load_corrected_answers(Correction.kind == RECORD_KIND, Correction.record_id.in_(ids)) if ids else {}
+    )
+    corrected = {question_id: text for (question_id, _number), text in texts.items()}
     displayed = []
     for row in rows:
         status = statuses["question", row.question.id]
         readable = status.hidden is None or viewer == row.question.author_id
+        text = row.answer.text if row.answer else ""
+        if row.is_corrected:  # it may still say what was hidden in the original
+            text = HIDDEN if has_placeholder(text) else corrected[row.question.id]
         displayed.append(
-            DisplayedQuestion(
-                *(row.question, row.proposal, row.name, row.answer, row.answered_by),
-                *(status.token, status.hidden, readable),
-            )
+            replace(row, answer_text=text, token=status.token, hidden=status.hidden, readable=readable)
         )
     return displayed
 

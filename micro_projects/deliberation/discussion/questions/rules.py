@@ -6,6 +6,8 @@ from datetime import datetime, timedelta
 
 from micro_projects.kernel.refusal import N_, Refusal
 
+RECORD_KIND = "reply"
+"""The kind of correction of an answer."""
 AUTHOR = "author"
 ROLES_ASKED = {
     "worker": N_("社区工作者"),

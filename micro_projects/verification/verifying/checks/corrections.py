@@ -14,6 +14,7 @@ from micro_projects.verification.verifying.postings import posting_of
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
 _NEVER_CLERICAL = (
+    "answer",
     "attendance",
     "author",
     "category",
@@ -25,6 +26,7 @@ _NEVER_CLERICAL = (
     "photos",
     "quantities",
     "rebuilding",
+    "reply",
     "scan",
     "votes",
     "wording",
