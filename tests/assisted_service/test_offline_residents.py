@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 from datetime import timedelta
 
 import pytest
@@ -122,8 +123,9 @@ def test_merge_offer_is_relayed_by_workers_and_text_credited_to_author(story):
     first, second = proposal_queries.by_id(first.id), proposal_queries.by_id(second.id)
     for proposal in (first, second):
         never_signs_in(proposal)
+    joint = replace(TEXT, wish=TEXT.wish + OTHER.wish)
     with begin_write() as now:
-        offer = amendment_actions.offer_merge(story.as_("worker1"), first, [second], TEXT, now)
+        offer = amendment_actions.offer_merge(story.as_("worker1"), first, [second], joint, now)
     assert [OTHER.title in notification.facts for notification in relay_notifications()] == [True]
     with begin_write() as now:
         amendment_actions.answer_merge(story.as_("worker1"), offer, second, True, now)
