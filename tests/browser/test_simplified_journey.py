@@ -51,7 +51,7 @@ class BrowserVisitor(Visitor):
             uploads[name].append({"name": filename, "mimeType": media_type, "buffer": content})
         for name, chosen in uploads.items():
             form.locator(f'[name="{name}"]').set_input_files(chosen)
-        if action == "/second":  # the page updates in place
+        if form.get_attribute("data-in-place") is not None:
             button.click()
             self.tab.locator("[data-news]").wait_for()
             self.posts.append((self.name, urlsplit(wanted.action).path))
