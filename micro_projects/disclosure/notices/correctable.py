@@ -176,6 +176,13 @@ class NoticeText(Correctable):
             extension_actions.restart_after_correction(by, notice, now)
         voiding.ask_to_repost(notice, now)
 
+    def follow_redaction(self, now: datetime) -> None:
+        """Reindex the notice and its batch's corrected proposals, which are found by their corrected text."""
+        query = select(SubjectRow.id).filter_by(kind="proposal", cycle_id=self.subject.id, is_corrected=True)
+        for proposal_id in db.session.scalars(query).all():
+            disclosure_hookspecs.title_corrected.emit("proposal", proposal_id, now)
+        disclosure_hookspecs.title_corrected.emit("notice", self.notice.id, now)
+
     def find_entry(self) -> LogEntry:
         return current_text.find_latest_correction(self.notice) or log_queries.entry_of(self.notice)
 
