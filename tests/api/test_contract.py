@@ -89,7 +89,8 @@ def test_every_history_progress_and_own_list_fits_its_schema(connect, schema):
                 response = operation.Case(path_parameters={"code": item["code"]}).call()
             assert response.status_code == (404 if item["state"] == "imported" else 200)
             operation.validate_response(response)
-            assert len(statements) <= (22 if tail == "progress" else VISITOR), (tail, item["state"])
+            budget = VISITOR if tail != "progress" else 30 if response.json().get("papers") else 22
+            assert len(statements) <= budget, (tail, item["state"])  # marks on papers draw on many records
     finished = api.get(f"/projects/{api.get('/projects?state=closed')['items'][-1]['code']}/progress")
     for url in (finished["photo_after"], finished["milestones"][-1]["photo"]):
         assert api.browser.get(url, buffered=True).mimetype == "image/jpeg"
