@@ -29,7 +29,7 @@ def test_unsubmitted_draft_is_not_shown_to_other_users_on_any_page(story, client
         for rule in story.app.url_map.iter_rules()
         for method in sorted(rule.methods & {"GET", "POST"})
         if "code" in rule.arguments and rule.arguments <= set(url_args)
-        if "proposal" in rule.rule or "kind" in rule.arguments
+        if "proposal" in rule.rule or re.search(r"<(\w+:)?kind>", rule.rule)  # not a choice of other kinds
     ]
 
     def urls_showing_draft(login, methods=("GET", "POST")):
