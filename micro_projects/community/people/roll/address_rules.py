@@ -42,6 +42,7 @@ _NAMED_PARTS = (
     re.compile(rf"{_NUMBERS}(?:号楼|#楼?|[栋幢座])"),  # zh only
     re.compile(rf"(?:{_NUMBERS}|[东南西北中])单元"),  # zh only
 )
+_STREET_NUMBER = re.compile(r"[^\W\d]{1,12}[路街道巷]\d{1,5}[号弄](?:\d{1,4}号)?(?![楼\d])")  # zh only
 _LABELLED_PART = re.compile(rf"(?:楼[栋号]|(单元))号? ?: *({_NUMBER})(?![\w#、,~-])")  # zh only
 _WHOLE_FLAT = re.compile(r"(?:[栋幢座楼元#]-?|\d-)\d{3,4}(?![\d年])")  # zh only
 _DECORATION = re.compile(r"^[\W_]+|[^\w#]+$|[()【】\[\]·:]")
@@ -84,7 +85,7 @@ class Address:
 
     def fill_from(self, other: Address) -> Address:
         """Return this address with the other's parts in place of its empty ones."""
-        is_within = "期" in other.area and other.area not in self.area  # zh only
+        is_within = "期" in other.area and "期" not in self.area  # zh only
         return Address(
             self.place or other.place,
             other.area + self.area if is_within else self.area or other.area,
@@ -93,16 +94,29 @@ class Address:
             self.floor or other.floor,
         )
 
+    def contradicts(self, other: Address) -> bool:
+        """Return whether the two name different areas of one kind, buildings or staircases."""
+        pairs = [(self.building, other.building), (self.staircase, other.staircase)]
+        if self.area[-1:] == other.area[-1:]:
+            pairs.append((self.area, other.area))
+        return any(own and theirs and folded(own) != folded(theirs) for own, theirs in pairs)
+
 
 def read_band(text: str) -> Address | None:
     """Return the address that a band, title or sheet name gives; None if it gives none, or also a door."""
     if len(text) > 60:
         return None
     band = _match_band(text)
-    is_title = _LIST_NAME.search(simplified := to_simplified(text)) and not _WHOLE_FLAT.search(simplified)
-    if is_title and (named := find_address(text)) != Address():
-        return band.fill_from(named) if band else None if read_names(text).has_name else named
-    return band
+    title = _LIST_NAME.search(simplified := to_simplified(text))
+    if not title or _WHOLE_FLAT.search(simplified):
+        return band
+    named = find_address(text)
+    if street := _STREET_NUMBER.search(compact(simplified[title.end() :])):
+        named = replace(named, place=street[0] + (band.place if band else ""))
+        text = _STREET_NUMBER.sub("", simplified)
+    if band:
+        return replace(band, place=named.place or band.place).fill_from(named)
+    return None if named == Address() or read_names(text).has_name else named
 
 
 def find_address(text: str) -> Address:

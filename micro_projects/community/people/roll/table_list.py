@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import astuple, dataclass, field, replace
 from functools import reduce
 from itertools import chain
 
 from micro_projects.community.people.roll import sheet_shapes, typed_list
-from micro_projects.community.people.roll.address_rules import Address, add_unit, read_band
+from micro_projects.community.people.roll.address_rules import Address, add_unit, find_address, read_band
 from micro_projects.community.people.roll.file_columns import WITH_HOME, WITHOUT_IDS
 from micro_projects.community.people.roll.list_reader import NO, YES, ListReader, ParsedList, Source
 from micro_projects.community.people.roll.sheet_reader import SheetReader
@@ -28,6 +28,8 @@ _SHEET_ANSWERS = {
     NO: Note(N_("不读取上述工作表")),
 }
 _ONLY_SHEET = N_("只读取“%(sheet)s”")
+_NAME_OR_TITLE = N_("工作表“%(sheets)s”的名称与表内标题（%(typed)s）所写的地址不同，以哪个为准？")
+_NAME_ANSWERS = {"name": Note(N_("以工作表名为准")), "title": Note(N_("以表内标题为准"))}
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,6 +42,8 @@ class _Part:
     """What its name and titles say."""
     is_block: bool = False
     titles: Sequence[str] = ()
+    title: Address = field(default_factory=Address)
+    """What its own titles say, whatever its name does."""
 
 
 def read_sheets(book: Workbook, choices: Choices, *, needs_id_number: bool) -> ParsedList:
@@ -49,11 +53,12 @@ def read_sheets(book: Workbook, choices: Choices, *, needs_id_number: bool) -> P
     choices = choices.recall(sheets)
     reader = ListReader(choices)
     layouts = {sheet.name: Layout(sheet.name, choices=choices) for sheet in sheets if sheet.top_rows}
+    is_several = len({part.sheet.name for part in parts}) > 1
+    parts = _settle_names(reader, parts)
     if unplaced := _list_unplaced(parts):
         if needs_id_number:
             raise headings.refuse_several([part.sheet for part in parts], [*layouts.values()])
         parts = _choose_parts(reader, parts, unplaced)
-    is_several = bool(unplaced) or len({part.sheet.name for part in parts}) > 1
     tables = []
     for part in parts:
         label = part.sheet.name if is_several else ""
@@ -116,13 +121,15 @@ def _split_sheet(sheet: Sheet, name: str, table: Table, choices: Choices) -> lis
                 named.fill_from(_read_titles(block)),
                 bool(sides),
                 [*shared, *_list_titles(block)],
+                _find_title(_list_titles(block)),
             )
             for block in blocks
             if any(map(any, block.sheet.rows[block.below :]))
         ]
     if table is WITH_HOME or choices.columns or sheet.hidden or sheet.struck:
         return []
-    part = _Part(sheet, None, named)
+    first_row = " ".join(list_filled_cells(next(filter(any, sheet.rows), ())).values())
+    part = _Part(sheet, None, named, title=_find_title([first_row] if read_band(first_row) else []))
     trial = ListReader(choices)
     is_grid = _read_without_columns(trial, replace(part, sheet=replace(sheet, comments={})), "")
     listed = trial.finish({})
@@ -149,6 +156,46 @@ def _read_titles(found: Headings) -> Address:
     return reduce(lambda above, band: band.fill_from(above), filter(None, map(read_band, cells)), Address())
 
 
+def _find_title(titles: Sequence[str]) -> Address:
+    """Return the address in any of these texts. A number in a street may hold several buildings, so is none."""
+    bands = (band for text in titles if (band := read_band(text)) and not band.place)
+    return reduce(
+        lambda above, below: below.fill_from(above), [*bands, *map(find_address, titles)], Address()
+    )
+
+
+def _settle_names(reader: ListReader, parts: list[_Part]) -> list[_Part]:
+    """Ask which is right where a sheet's name and its title disagree, and return the parts to read."""
+    doubtful = [part for part in parts if part.address.contradicts(part.title)]
+    if not doubtful:
+        return parts
+    sheets = "、".join(part.sheet.name for part in doubtful)  # zh only
+    typed = "、".join("".join(astuple(part.title)) for part in doubtful)  # zh only
+    prompt = Note(_NAME_OR_TITLE, {"sheets": sheets, "typed": typed})
+    answer = reader.ask(_NAME_OR_TITLE, Source(0), prompt, _NAME_ANSWERS)
+    settled = []
+    for part in parts:
+        if not part.address.contradicts(part.title):
+            settled.append(part)
+        elif answer == "title":
+            settled.append(replace(part, address=part.title.fill_from(part.address)))
+        elif answer and part.found is None:  # its first row would be read as a band
+            first_row = next(filter(any, part.sheet.rows))
+            sheet = replace(part.sheet, rows=[[] if row is first_row else row for row in part.sheet.rows])
+            settled.append(replace(part, sheet=sheet, address=part.address.fill_from(part.title)))
+        elif answer:
+            settled.append(part)
+        else:
+            _set_aside(reader, part.sheet, prompt)
+    return settled
+
+
+def _set_aside(reader: ListReader, sheet: Sheet, prompt: Note) -> None:
+    fault = Fault(0, prompt.why, prompt.facts, sheet=sheet.name)
+    for number, row in enumerate(sheet.rows, 1):
+        reader.set_aside(locate_row(number, row, sheet.name), fault)
+
+
 def _list_unplaced(parts: Sequence[_Part]) -> list[str]:
     """Return the names of those among several sheets that name no place of their own."""
     places = {part.sheet.name: part.address for part in parts}
@@ -172,10 +219,7 @@ def _choose_parts(reader: ListReader, parts: Sequence[_Part], unplaced: Sequence
         elif answer == _PREFIX:
             chosen.append(replace(part, address=replace(part.address, area=cell_types.compact(name))))
         elif not answer:
-            for number, row in enumerate(part.sheet.rows, 1):
-                reader.set_aside(
-                    locate_row(number, row, name), Fault(0, prompt.why, prompt.facts, sheet=name)
-                )
+            _set_aside(reader, part.sheet, prompt)
     return chosen
 
 
