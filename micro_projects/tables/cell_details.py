@@ -15,6 +15,7 @@ _REFERENCE = re.compile(rb"([A-Z]{1,3})(\d{1,7})")
 _FORMAT = re.compile(rb"<(?:\w+:)?numFmt\s((?:[^<>\"]|\"[^\"<]*\")*)>")
 _MOST_COPIES = 100_000
 _COMMENT_BYTES = 8000
+_TEXT_END = re.compile(rb"</(?:\w+:)?text>")
 _TAG = re.compile(rb"<[^<>]*>")
 
 
@@ -51,31 +52,40 @@ def iter_xlsx_comments(body: bytes) -> Iterator[tuple[int, int, str]]:
         # A thread is repeated as a note for older programs, behind a long notice.
         is_copy = b"linkid=870924" in content
         if not is_copy and (reference := _REFERENCE.fullmatch(comment.get(b"ref", b""))):
-            yield int(reference[2]) - 1, parse_letter(reference[1].decode()), _read_comment(content)
+            text = _TEXT_END.split(content[:_COMMENT_BYTES])[0]  # the note's position may follow
+            yield int(reference[2]) - 1, parse_letter(reference[1].decode()), _read_comment(text)
+
+
+def iter_ods_comments(table: bytes) -> Iterator[tuple[int, int, str]]:
+    """Yield the row, column and text of each comment in an ODS sheet."""
+    if b"<office:annotation" in table:
+        for position, _cell, content in _iter_ods_cells(table, commented=True):
+            comment = content[:_COMMENT_BYTES].partition(b"</office:annotation>")[0]
+            yield *position, _read_comment(comment[comment.find(b"<text:") :])
 
 
 def _read_comment(content: bytes) -> str:
-    return _decode(_TAG.sub(b"", content[:_COMMENT_BYTES].replace(b"</text:p>", b" ")))
+    return _decode(_TAG.sub(b"", content.replace(b"</text:p>", b" ")))
 
 
 def add_ods_details(marks: RowMarks, table: bytes, *, with_formats: bool) -> None:
-    """Add to `marks` an ODS sheet's merged cells, errors and comments, and optionally its number formats."""
-    if not (with_formats or b"-spanned" in table or b"formula=" in table or b"<office:annotation" in table):
+    """Add to `marks` an ODS sheet's merged cells and errors, and optionally its number formats."""
+    if not (with_formats or b"-spanned" in table or b"formula=" in table):
         return
     for (row, column), cell, content in _iter_ods_cells(table):
         height, width = (int(cell.get(b"number-%b-spanned" % side, 1)) for side in (b"rows", b"columns"))
         if height > 1 or width > 1:
             marks.merged.append(((row, column), (row + height - 1, column + width - 1)))
-        comment, _, text = content.rpartition(b"</office:annotation>")
-        marks.add_comment(row, column, _read_comment(comment[comment.find(b"<text:") :]))
-        shown = _decode(_TAG.sub(b"", text)).strip()
+        shown = _decode(_TAG.sub(b"", content.rpartition(b"</office:annotation>")[2])).strip()
         if cell.get(b"value-type") == b"error" or shown in FORMULA_ERRORS:
             marks.errors[row, column] = _name_error(content)
         elif with_formats and (number_format := _infer_ods_format(cell, shown)):
             marks.formats[row, column] = number_format
 
 
-def _iter_ods_cells(table: bytes) -> Iterator[tuple[tuple[int, int], Mapping[bytes, bytes], bytes]]:
+def _iter_ods_cells(
+    table: bytes, *, commented: bool = False
+) -> Iterator[tuple[tuple[int, int], Mapping[bytes, bytes], bytes]]:
     """Yield cells with text; raise `ValueError` if repetition makes far too many for the file's size."""
     top = count = 0
     for row, cells in iter_elements(table, b"table-row"):
@@ -83,7 +93,9 @@ def _iter_ods_cells(table: bytes) -> Iterator[tuple[tuple[int, int], Mapping[byt
         left = 0
         for cell, content in iter_elements(cells, b"(?:covered-)?table-cell"):
             right = left + int(cell.get(b"number-columns-repeated", 1))
-            if (b"value-type" in cell or b"<office:annotation" in content) and b"<text:" in content:
+            if (
+                b"<office:annotation" in content if commented else b"value-type" in cell
+            ) and b"<text:" in content:
                 count += max(bottom - top, 1) * max(right - left, 1)
                 if count > len(table) + _MOST_COPIES:
                     raise ValueError("too many repeated cells")

@@ -12,6 +12,7 @@ from micro_projects.tables.number_formats import parse_code
 from micro_projects.tables.workbook import FILTERED, HIDDEN, LONGEST_COMMENT, Merged, NumberFormat
 
 _HIDDEN_ROW = re.compile(rb"<(?:\w+:)?row\b([^<>]*\b(?:hidden=[\"'](?:1|true)|ht=[\"']0)[\"'][^<>]*)>")
+_LONGEST_TAG = 100_000
 _ATTRIBUTE = re.compile(rb"\b(\w[\w-]{0,40})=[\"']([^\"']*)")
 _STRIKE = re.compile(rb"<(?:\w+:)?strike\b(?!\s+val=[\"'](?:0|false))")
 _CELL = re.compile(rb"([A-Z]{1,3})(\d{1,7})")
@@ -45,7 +46,7 @@ def iter_elements(body: bytes, tag: bytes) -> Iterator[tuple[Mapping[bytes, byte
     while current:
         following = next(starts, None)
         end = following.start() if following else len(body)
-        yield dict(_ATTRIBUTE.findall(current[1])), body[current.end() : end]
+        yield dict(_ATTRIBUTE.findall(current[1], 0, _LONGEST_TAG)), body[current.end() : end]
         current = following
 
 

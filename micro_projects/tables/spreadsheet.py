@@ -9,8 +9,9 @@ import subprocess  # nosec B404
 import sys
 import zipfile
 import zlib
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from itertools import count
 from pathlib import Path
 from threading import Lock
 
@@ -115,9 +116,15 @@ def _scan_archive(data: bytes, names: Sequence[str], with_formats: bool) -> Mapp
     """Return the marks of a checked XLSX or ODS file by sheet name; None for XLSB."""
     with zipfile.ZipFile(io.BytesIO(data)) as archive:
         paths = {path.lower(): path for path in archive.namelist()}
+        comment_count = count()
 
         def read_member(path: str) -> bytes:
             return archive.read(paths[path.lower()]) if path.lower() in paths else b""
+
+        def add_comments(sheet_marks: RowMarks, comments: Iterable[tuple[int, int, str]]) -> None:
+            for comment in comments:
+                require(next(comment_count) < MOST_COMMENTS, TOO_MUCH)
+                sheet_marks.add_comment(*comment)
 
         if "content.xml" in paths:
             body = read_member("content.xml")
@@ -126,6 +133,7 @@ def _scan_archive(data: bytes, names: Sequence[str], with_formats: bool) -> Mapp
                 cell_details.add_ods_details(
                     marks.setdefault(name, RowMarks()), table, with_formats=with_formats
                 )
+                add_comments(marks[name], cell_details.iter_ods_comments(table))
             return marks
         styles = hidden_rows.find_struck_styles(read_member("xl/styles.xml"))
         strings = hidden_rows.find_struck_strings(read_member("xl/sharedStrings.xml"))
@@ -134,7 +142,6 @@ def _scan_archive(data: bytes, names: Sequence[str], with_formats: bool) -> Mapp
         )
         formats = cell_details.find_number_formats(read_member("xl/styles.xml")) if with_formats else {}
         marks = {}
-        comment_count = 0
         for name, file in zip(names, files, strict=False):
             body = read_member(f"xl/worksheets/{file}")
             marks[name] = hidden_rows.scan_xlsx(body, styles, strings)
@@ -142,10 +149,9 @@ def _scan_archive(data: bytes, names: Sequence[str], with_formats: bool) -> Mapp
             for target in _COMMENTS.findall(read_member(f"xl/worksheets/_rels/{file}.rels")):
                 # Popped, so that a part is unpacked once however often it is referred to.
                 path = paths.pop(f"xl/{target.decode().lower()}", None)
-                for comment in cell_details.iter_xlsx_comments(archive.read(path) if path else b""):
-                    comment_count += 1
-                    require(comment_count <= MOST_COMMENTS, TOO_MUCH)
-                    marks[name].add_comment(*comment)
+                add_comments(
+                    marks[name], cell_details.iter_xlsx_comments(archive.read(path) if path else b"")
+                )
         return marks or None
 
 

@@ -15,7 +15,16 @@ from openpyxl.comments import Comment
 
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.tables import Column, Table, cell_types, read, read_workbook, reading, spreadsheet
+from micro_projects.tables import (
+    Column,
+    Table,
+    cell_details,
+    cell_types,
+    read,
+    read_workbook,
+    reading,
+    spreadsheet,
+)
 from micro_projects.tables.delimited import decoded
 from micro_projects.tables.workbook import pasted
 
@@ -406,9 +415,15 @@ def test_comments_are_noted_and_bounded(monkeypatch):
             "3",
         )
     monkeypatch.setattr(spreadsheet, "MOST_COMMENTS", 0)
-    with pytest.raises(Refused) as refused:
-        read_workbook(commented.getvalue())
-    assert refused.value.refusal is spreadsheet.TOO_MUCH
+    for data in (commented.getvalue(), annotated.getvalue()):
+        with pytest.raises(Refused) as refused:
+            read_workbook(data)
+        assert refused.value.refusal is spreadsheet.TOO_MUCH
+
+
+def test_position_of_a_comment_is_not_its_text():
+    note = '<comment ref="B6"><text><t>已故</t></text><commentPr><xdr:col>2</xdr:col></commentPr></comment>'
+    assert [*cell_details.iter_xlsx_comments(note.encode())] == [(5, 1, "已故")]
 
 
 def test_trailing_commas_and_missing_headings_are_tolerated():
