@@ -28,6 +28,7 @@ from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.news import list_news
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
+from micro_projects.reports.review.glance import load_findings
 from micro_projects.supervision.audits import sample_actions
 from micro_projects.supervision.audits.actions import open_audit
 from micro_projects.tables import Choices
@@ -155,6 +156,7 @@ def test_a_closed_finding_shows_its_addressees_deadline_and_unrecovered_money(wo
             assert expected in text
     oversight = works.app.url_map.bind("").build("oversight.project", {"code": works.code})
     assert "¥2,800.25" in visits.sees("", oversight)
+    assert load_findings([works.project.id]) == {works.code: [2]}  # closing does not clear the auditor's grid
     closed = read_first_row(works, f"{REGISTER}.xlsx")
     assert (closed["尚未追回"], closed["期限"]) == (2_800.25, row["期限"])
     assert "复查意见：余款另案追缴。" in closed["答复和复查"]

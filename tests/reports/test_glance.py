@@ -60,6 +60,12 @@ def test_project_takes_its_worst_mark_and_any_lead_puts_it_in_doubt():
     assert mark_rules.mark_project(["done", "none"], 1) == "doubt"
 
 
+def test_project_with_a_finding_is_worse_than_one_in_doubt_and_keeps_a_breach():
+    assert mark_rules.mark_project(["done"], 0, 1) == "finding"
+    assert mark_rules.mark_project(["doubt"], 1, 1) == "finding"
+    assert mark_rules.mark_project(["fault"], 0, 1) == "fault"
+
+
 def read_page(story, path="/audit", login="auditor"):
     return html.fromstring(Visits(story.app, story.clock).opens(login, path).html)
 

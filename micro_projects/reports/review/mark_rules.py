@@ -6,7 +6,7 @@ from collections.abc import Collection, Sequence
 
 from micro_projects.reports.compliance.rules import CHECKS, IMPORTED, URGENT, Cell
 
-RANKS = {"fault": 0, "late": 1, "doubt": 2, "pending": 3, "unchecked": 3, "done": 4, "none": 5}
+RANKS = {"fault": 0, "late": 1, "finding": 2, "doubt": 3, "pending": 4, "unchecked": 4, "done": 5, "none": 6}
 """The marks, worst first."""
 DELIVERY = 6
 _LATE = {CHECKS[name][1] for name in ("on_time", "answered_in_time")}
@@ -31,9 +31,14 @@ def mark_steps(cells: Sequence[Cell], doubted: Collection[int | None]) -> list[s
     ]
 
 
-def mark_project(marks: Sequence[str], lead_count: int) -> str:
-    """Return a project's worst mark. A lead about no particular step also puts it in doubt."""
-    return min([*marks, "doubt" if lead_count else "none"], key=RANKS.__getitem__)
+def add_finding(mark: str) -> str:
+    return min(mark, "finding", key=RANKS.__getitem__)
+
+
+def mark_project(marks: Sequence[str], lead_count: int, finding_count: int = 0) -> str:
+    """Return a project's worst mark. Leads and findings about no particular step count too."""
+    worst = min([*marks, "doubt" if lead_count else "none"], key=RANKS.__getitem__)
+    return add_finding(worst) if finding_count else worst
 
 
 def list_step_states(cells: Sequence[Cell]) -> list[str]:
