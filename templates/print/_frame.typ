@@ -14,6 +14,12 @@
 // Bold: the packaged fonts have one weight, so a line around each letter makes it heavier.
 #let heavy(body, weight: 0.35pt) = text(stroke: weight * scale + ink, body)
 
+// A zero-width space lets a long word break, but would be copied with it and spoil an address. An empty box is not.
+#let copyable(body) = {
+  show "\u{200b}": box()
+  body
+}
+
 // Text that people wrote keeps its line ends.
 #let words(value) = {
   let lines = str(value).split("\n").filter(line => line.trim() != "")
@@ -98,6 +104,7 @@
   set par(leading: if dense { 0.62em } else { 0.72em }, spacing: if dense { 0.8em } else { 0.95em }, justify: false)
   set table(stroke: 0.5pt + line-ink, inset: (x: 0.5em, y: if dense { 0.34em } else { 0.42em }))
   show regex("[A-Z]{2,}(-[A-Z0-9.]+)+"): box // a code is not broken at its hyphens
+  show: copyable
   show heading.where(level: 1): it => align(center, text(
     font: serif, size: if paper == "large" { 34pt } else { 22pt * scale }, heavy(it.body, weight: 0.5pt)))
   show heading.where(level: 2): it => block(above: 1.1em, below: 0.6em, sticky: true,

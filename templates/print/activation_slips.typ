@@ -1,6 +1,6 @@
 // Slips by which people get into their account: four to an A4 sheet, cut along three lines
 // (micro_projects/community/people/activation/slip_pdf.py).
-#import "_frame.typ": beside, d, heavy, ink, inside, line-ink, sans, serif, soft, trial-note, words
+#import "_frame.typ": beside, copyable, d, heavy, ink, inside, line-ink, sans, serif, soft, trial-note, words
 
 #set document(
   title: d.title,
@@ -10,6 +10,7 @@
 )
 #set page(paper: "a4", margin: 0mm)
 #set text(font: sans, lang: "zh", region: "cn", size: 14pt, fill: ink, number-width: "tabular")
+#show: copyable
 #set par(leading: 0.58em, spacing: 0.8em)
 #show heading: it => text(font: serif, size: 22pt, heavy(it.body, weight: 0.5pt))
 

@@ -12,6 +12,7 @@
 #let row-size = size.text
 #set page(paper: "a4", margin: (x: 15mm, top: 10mm, bottom: 12mm))
 #set text(font: sans, lang: "zh", region: "cn", size: 12pt, fill: ink, number-width: "tabular")
+#show: copyable
 #set par(leading: 0.62em, spacing: 0.8em)
 #show regex("[A-Z]{2,}(-[A-Z0-9.]+)+"): box
 #show heading: it => it.body

@@ -4,13 +4,14 @@
 
 #let piece = (
   lead: p => lead(p.text),
-  prose: p => indented(p.text),
+  prose: p => if "sticky" in p { block(width: 100%, indented(p.text)) } else { indented(p.text) },
   heading: p => heading(level: 2, titled(p.text)),
   facts: p => facts(p.lines),
   table: p => listing(p),
   signatures: p => sign-lines(p.labels),
   issuer: p => signed(p.office, p.day),
   numbered: p => for (n, item) in p.items.enumerate(start: 1) {
+    set block(sticky: false) if n < p.items.len()
     grid(columns: (2.2em, 1fr), [#n.], {
       set par(justify: true)
       words(item.at(0))
@@ -24,4 +25,7 @@
   },
 )
 
-#for p in d.pieces { piece.at(p.kind)(p) }
+#for p in d.pieces {
+  set block(sticky: true) if "sticky" in p
+  piece.at(p.kind)(p)
+}

@@ -1,6 +1,6 @@
 // Slips of an evaluation: two to an A4 sheet, the name above a line along which it is cut off
 // (micro_projects/supervision/evaluations/printing.py).
-#import "_frame.typ": beside, d, heavy, ink, inside, line-ink, sans, serif, soft, words
+#import "_frame.typ": beside, copyable, d, heavy, ink, inside, line-ink, sans, serif, soft, words
 
 #set document(
   title: d.title,
@@ -10,6 +10,7 @@
 )
 #set page(paper: "a4", margin: (x: 18mm, top: 10mm, bottom: 10mm))
 #set text(font: sans, lang: "zh", region: "cn", size: 17pt, fill: ink, number-width: "tabular")
+#show: copyable
 #set par(leading: 0.6em, spacing: 0.85em)
 #show heading: it => text(font: serif, size: 24pt, heavy(it.body, weight: 0.5pt))
 

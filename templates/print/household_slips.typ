@@ -1,6 +1,6 @@
 // Activation slips by household: eight to an A4 sheet, each for up to three people
 // (micro_projects/community/people/activation/slip_pdf.py).
-#import "_frame.typ": beside, d, heavy, ink, inside, line-ink, sans, soft, trial-note, words
+#import "_frame.typ": beside, copyable, d, heavy, ink, inside, line-ink, sans, soft, trial-note, words
 
 #set document(
   title: d.title,
@@ -10,6 +10,7 @@
 )
 #set page(paper: "a4", margin: 4mm)
 #set text(font: sans, lang: "zh", region: "cn", size: 9pt, fill: ink, number-width: "tabular")
+#show: copyable
 #set par(leading: 0.5em, spacing: 1em)
 
 #let person(one) = {

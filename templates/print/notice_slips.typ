@@ -1,6 +1,6 @@
 // What everybody is told, for whom no message reaches: five slips to an A4 sheet, cut along four lines
 // (micro_projects/community/messaging/notice_slips.py).
-#import "_frame.typ": beside, d, heavy, ink, inside, line-ink, sans, serif, soft, trial-note, words
+#import "_frame.typ": beside, copyable, d, heavy, ink, inside, line-ink, sans, serif, soft, trial-note, words
 
 #set document(
   title: d.title,
@@ -10,6 +10,7 @@
 )
 #set page(paper: "a4", margin: 0mm)
 #set text(font: sans, lang: "zh", region: "cn", size: 16pt, fill: ink, number-width: "tabular")
+#show: copyable
 #set par(leading: 0.55em, spacing: 0.7em)
 #show heading: it => text(font: serif, size: 18pt, heavy(it.body, weight: 0.4pt))
 

@@ -1,5 +1,5 @@
 // What neighbours pass on: a picture for a telephone (`card`), or a poster for the wall.
-#import "_frame.typ": d, heavy, ink, sans, serif, soft, titled, trial-note, words
+#import "_frame.typ": copyable, d, heavy, ink, sans, serif, soft, titled, trial-note, words
 
 #let card = d.card
 #let photos = json(bytes(sys.inputs.images))
@@ -11,6 +11,7 @@
   header: align(center, trial-note(if card { 8pt } else { 18pt }, more: " · Trial: not for residents")),
   header-ascent: 20%)
 #set text(font: sans, lang: "zh", region: "cn", size: if card { 10pt } else { 20pt }, fill: ink)
+#show: copyable
 #set par(leading: 0.7em, spacing: 1em)
 
 // Title and text at a share of their size.

@@ -1,5 +1,5 @@
 // Letters with a voting code: one A4 page each, in large print (micro_projects/voting/codes/printing.py).
-#import "_frame.typ": at-share, beside, d, fitting, heavy, ink, line-ink, sans, serif, soft, trial-note, words
+#import "_frame.typ": at-share, beside, copyable, d, fitting, heavy, ink, line-ink, sans, serif, soft, trial-note, words
 
 #set document(
   title: d.title,
@@ -15,6 +15,7 @@
   footer-descent: 30%,
 )
 #set text(font: sans, lang: "zh", region: "cn", size: 18pt, fill: ink, number-width: "tabular")
+#show: copyable
 #set par(leading: 0.62em, spacing: 0.8em)
 #show heading.where(level: 1): it => align(center, text(font: serif, size: 28pt, heavy(it.body, weight: 0.5pt)))
 #show heading.where(level: 2): it => block(above: 0.9em, below: 0.5em, text(size: 19pt, heavy(it.body)))

@@ -21,7 +21,7 @@ def test_a_notice_is_reprinted_only_when_the_demo_is_served_on_another_port(app:
 
     app.extensions["settings"] = replace(app.extensions["settings"], base_url="http://127.0.0.1:8123")
     text = "".join("".join(page.extract_text().split()) for page in PdfReader(BytesIO(download())).pages)
-    assert f"127.0.0.1:8123/notices/{NOTICE}" in text.replace("\u200b", "")
+    assert f"127.0.0.1:8123/notices/{NOTICE}" in text
     assert ":8000" not in text
     assert "提出异议" in text
 

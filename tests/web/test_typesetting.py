@@ -154,6 +154,28 @@ def test_pdf_lists_characters_missing_from_font() -> None:
     assert unprintable({"a": ["𠮷", {"b": "𠮷👍"}], "n": 3}) == sorted("𠮷👍")
 
 
+def test_a_long_address_is_copied_as_it_is() -> None:
+    address = "https://minsheng.example.org/notices/FT-LH-2026-002-E4"
+    pdf = typeset("document", document(documents.facts([("网上", address)])), dated=AT)
+    assert address in pypdfium2.PdfDocument(pdf)[0].get_textpage().get_text_bounded()
+
+
+@pytest.mark.parametrize("count", [22, 25, 28, 31, 34])
+def test_signatures_keep_the_end_of_the_text_on_their_page(count: int) -> None:
+    ending = (
+        documents.numbered(["发言。"] * count + ["散会。"]),
+        documents.prose("纪要已签署。"),
+        documents.table("签署", [("姓名", "text")], [["魏浩然"]] * 3),
+        documents.signatures(["召集人"]),
+    )
+    data = document(*map(documents.keep_with_next, ending), documents.issued_by("议事会", "3月1日"))
+    sheets = [
+        page.extract_text() for page in pypdf.PdfReader(BytesIO(typeset("document", data, dated=AT))).pages
+    ]
+    assert all(word in sheets[-1] for word in ("散会", "纪要已签署", "魏浩然", "召集人", "议事会"))
+    assert sheets[0].count("发言") > 20
+
+
 def test_a_very_long_word_stays_on_the_page() -> None:
     word = "a1b2" * 100
     pdf = typeset("document", document(documents.lead(word), documents.facts([("校验值", word)])), dated=AT)

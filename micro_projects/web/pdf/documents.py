@@ -126,6 +126,11 @@ def signatures(labels: Sequence[str]) -> Data:
     return {"kind": "signatures", "labels": [str(label) for label in labels]}
 
 
+def keep_with_next(piece: Data) -> Data:
+    """Return a block whose end stays on the page on which the next block begins."""
+    return piece | {"sticky": True}
+
+
 def issued_by(office: str, day: str) -> Data:
     return {"kind": "issuer", "office": str(office), "day": day}
 

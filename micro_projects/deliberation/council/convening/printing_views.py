@@ -151,23 +151,26 @@ def build_minutes(code: str) -> Document:
         documents.facts([(_("时间"), moment(session.opened_at)), (_("地点"), session.venue), *attendance]),
         *([] if minutes.is_withheld else _build_decisions(session)),
         documents.heading(_("会议经过")),
+    ]
+    ending = [
         documents.numbered(paragraphs, notes),
         documents.prose(stored_messages.format_minutes_status(minutes, drafted)),
         *late,
     ]
     if session.subject.is_corrected:
-        pieces += [documents.facts([(_("补充说明"), text)]) for text, _published in list_notes(code)]
-        pieces.append(documents.prose(describe_history(code)))
+        ending += [documents.facts([(_("补充说明"), text)]) for text, _published in list_notes(code)]
+        ending.append(documents.prose(describe_history(code)))
     if signers:
         rows = [
             [_format_signer_role(line, minutes), line.name, moment(line.at) if line.at else ""]
             for line in signers
         ]
         columns = [(_("身份"), "text"), (_("姓名"), "text"), (_("签署"), "text")]
-        pieces += [
+        ending += [
             documents.table(_("签署"), columns, rows),
             documents.signatures([f"{_format_signer_role(line, minutes)} {line.name}" for line in signers]),
         ]
+    pieces += map(documents.keep_with_next, ending)  # nobody should sign a page without any of the text
     for departure in list_departures(session.ref) if session.has_departures else ():
         reason = _("原因：%(reason)s", reason=departure.reason) if departure.reason else ""
         pieces.append(documents.prose(f"{_('与计划不符事项')}{_('：')}{departure.summary} {reason}"))
