@@ -7,6 +7,7 @@ from io import BytesIO
 import pytest
 from deliberation.council.paper_records.test_paper_records import confirm, enter, format_time, hold_on_paper
 from docx import Document
+from pypdf import PdfReader
 from voting.samples.test_voter_sample import draw_sample
 
 from builders.council import Council
@@ -63,6 +64,10 @@ def test_review_and_draft_give_the_votes_dates_meeting_and_sample(year):
     assert before.endswith('is-doubt"')
     began = re.search(r"表决开始日.*?</tr>", vote, re.S)[0].rpartition("<td>")[2]
     assert short_day(year.round.opens_at) in began
+    dossier = PdfReader(BytesIO(year.app.test_client().get(f"/projects/{winner}/dossier.pdf").data))
+    text = "".join("".join(page.extract_text() for page in dossier.pages).split())
+    last_day = day(year.round.closes_at - timedelta(seconds=1), weekday=False)
+    assert f"决议{day(year.round.opens_at, weekday=False)}居民投票至{last_day}" in text
 
 
 @pytest.mark.each_database

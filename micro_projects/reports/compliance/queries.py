@@ -318,6 +318,7 @@ def _load_rounds(scope: Scope, verified: dict[str, Check]) -> dict[int | None, D
     query = (
         select(RoundProject.proposal_id, SubjectRow.code, voted_at, late)
         .add_columns(RoundProject.proposal_id.in_(disputed), met_at.scalar_subquery())
+        .add_columns(case((Round.resolve_by == "residents", Round.closes_at)))
         .join_from(RoundProject, Round, Round.id == RoundProject.round_id)
         .join(SubjectRow, SubjectRow.id == Round.id)
         .where(Round.id.in_(scope.select_subjects("round")), Round.state == "adopted")
@@ -331,6 +332,8 @@ def _load_rounds(scope: Scope, verified: dict[str, Check]) -> dict[int | None, D
             verified.get(code),
             bool(is_disputed),
             at,
+            rules.BY_RESIDENTS if closes_at else rules.BY_COUNCIL,
+            closes_at,
         )
-        for proposal_id, code, at, overdue, is_disputed, held_at in db.session.execute(query)
+        for proposal_id, code, at, overdue, is_disputed, held_at, closes_at in db.session.execute(query)
     }

@@ -26,6 +26,8 @@ CHECKS = {
 """Each check's label when it passes and when it fails."""
 BY_SUMMARY = N_("商议小结")
 BY_SESSION = N_("议事会会议")
+BY_RESIDENTS = N_("居民投票")
+BY_COUNCIL = N_("议事会表决")
 IMPORTED = N_("导入项目，未在本系统办理")
 URGENT = N_("应急项目，不适用")
 STOPPED = N_("应急项目，因异议成立而停止")
@@ -61,6 +63,8 @@ class Cell:
     """The notices that were checked."""
     marks: Sequence[str] = ()
     """For the delivery, the label of each mark on its papers."""
+    closes_at: datetime | None = None
+    """The end of a residents' vote."""
 
     @property
     def failures(self) -> list[tuple[str, str]]:
@@ -93,6 +97,8 @@ class Discussion(NamedTuple):
     """Whether the meeting's paper record is in doubt, or was found untrue and awaits a new vote."""
     effective_at: datetime | None = None
     """When the votes of a meeting with a disclosed departure, or a council's resolution, took effect."""
+    form: str = ""
+    closes_at: datetime | None = None
 
 
 class Disclosure(NamedTuple):
@@ -128,7 +134,7 @@ def check_discussion(discussion: Discussion | None, project_url: str) -> Cell:
     }
     if discussion.verified is not None:
         checks["verified"] = discussion.verified
-    return Cell(checks, discussion.url, discussion.at)
+    return Cell(checks, discussion.url, discussion.at, form=discussion.form, closes_at=discussion.closes_at)
 
 
 def check_deliberation(session: Discussion | None, notices: Sequence[Disclosure], project_url: str) -> Cell:

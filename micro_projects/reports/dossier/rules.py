@@ -8,7 +8,7 @@ from micro_projects.kernel.refusal import N_
 
 CHAPTERS = {
     "application": N_("申报"),
-    "meetings": N_("会议纪要和签到表"),
+    "meetings": N_("会议记录"),
     "notices": N_("公示和张贴记录"),
     "papers": N_("单据"),
     "photos": N_("照片"),

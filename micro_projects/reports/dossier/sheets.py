@@ -90,6 +90,8 @@ def describe_front(records: Records, scope: Scope, row: ComplianceRow, *, with_s
 def _describe_form(cell: Cell) -> str:
     if cell.parts:
         return "、".join(dict.fromkeys(_(part.form) for part in cell.parts))
+    if cell.closes_at:
+        return str(_("居民投票至%(end)s", end=last_minute(cell.closes_at)))
     ends = [notice.ends_at for notice in cell.notices if notice.ends_at]
     return _("公示至%(end)s", end=last_minute(max(ends))) if ends else _(cell.form) if cell.form else ""
 
