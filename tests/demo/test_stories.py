@@ -146,6 +146,8 @@ def play_worker(visitor: Newcomer) -> None:
     visitor.expect_step(7)
     link = visitor.strip.locator("a[href*='dossier.pdf']").get_attribute("href")
     assert page.request.get(link or "").body().startswith(b"%PDF")
+    page.goto("/projects/FT-LH-2026-002")
+    visitor.expect_step(7)
 
 
 def play_moderator(visitor: Newcomer) -> None:
@@ -189,6 +191,9 @@ def play_auditor(visitor: Newcomer) -> None:
     visitor.expect_step(6)
     visitor.page.goto("/audit?year=2025")
     expect(visitor.main).to_contain_text(re.compile("1 finding raised|已登记1个问题"))
+    row = visitor.page.locator("#glance tbody tr:has(a[href*='FT-LH-2025-003'])")
+    expect(row.locator(".verdict-finding")).to_have_count(1)
+    expect(visitor.page.locator(".glance-totals li:has(.sign-finding) strong")).not_to_have_text("0")
 
 
 def test_a_worker_takes_a_form_to_a_complete_dossier(

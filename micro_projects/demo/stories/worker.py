@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from flask import request, url_for
+from flask import request, session, url_for
 from sqlalchemy import select
 
 from micro_projects.community.people import queries as people_queries
@@ -18,6 +18,8 @@ from micro_projects.kernel.refusal import N_
 
 _TOTAL = 7
 _CONFIRMERS = ("finance", "officer", "worker2")
+_DOSSIER_SEEN = "demo_dossier_seen"
+"""The session key that keeps the story finished: opening the dossier leaves no record."""
 
 
 def find_project() -> Project | None:
@@ -44,7 +46,9 @@ def describe_step(person_id: int | None) -> Step:
     code, account = project.code, find_account(project)
     if account and account.confirmed_at:
         url = url_for("reports.show_dossier", code=code)
-        if request.path != url:
+        if request.path == url:
+            session[_DOSSIER_SEEN] = True
+        if not session.get(_DOSSIER_SEEN):
             return Step(6, _TOTAL, N_("决算已确认并公开，项目档案也已生成。"), url, N_("查看项目档案"))
         sentence = N_("申报表、会议纪要、公示、签字单据和照片已合成一份 PDF，可以交给街道。")
         pdf = N_("打开档案 PDF"), url_for("reports.export_dossier", code=code, scans=1)
