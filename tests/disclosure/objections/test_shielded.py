@@ -66,6 +66,7 @@ def pages(story):
         f"/notices/{story.code}.json",
         "/c/FT-LH/notices",
         "/c/FT-LH/objections",
+        "/me/objections",
         f"/objections/{code}",
         "/log/QH/entries",
         *(f"/disclosures/QH/{n}.json" for n in range(story_size())),
@@ -300,4 +301,4 @@ def test_privacy_check_covers_every_route(app):
     """The list above holds every kind of page on which an objection can stand."""
     rules = {endpoint for endpoint, _ in addresses(app) if "objection" in endpoint}
     rules -= {"api_v1.get_objection", "api_v1.list_my_objections"}  # tests/api/test_own_records.py
-    assert rules <= {"notices.objection", "notices.objections_of_place", "notices.object_form"}
+    assert rules <= {"notices.objection", "notices.objections_of_place", "notices.open_own_objections"}
