@@ -291,6 +291,7 @@ def add_items(
         item.id = key  # without ids, SQLite inserts the rows one at a time
     db.session.add_all(items)
     db.session.flush()
+    db.session.scalars(select(AgendaItem).filter_by(session_id=session.id)).all()  # loads their corrections
     _notify_authors(session, due, now)
     pass_on_to_appellants(session, items, notifications.TELL_OF_SESSION, now)
     return items
