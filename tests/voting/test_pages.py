@@ -206,6 +206,5 @@ def test_round_pages_stay_within_query_budget(
         for_next_steps = 5 if login == "moderator" and not rest else 0
         if for_next_steps and state == "counted":
             for_next_steps += 13  # who may take each call of the vote check
-        for_check = {"counted": 1, "adopted": 2}.get(state, 0)  # its findings also count missing ballots
-        for_roll_and_check = {"/result": 5, "": for_check}.get(rest, 0)
+        for_roll_and_check = 5 if rest == "/result" else int(state in ("counted", "adopted") and not rest)
         assert len(asked) <= (12 if login else 8) + for_next_steps + for_roll_and_check, (rest, asked)

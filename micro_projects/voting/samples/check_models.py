@@ -2,11 +2,12 @@
 
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
-from sqlalchemy.orm import Mapped, mapped_column, relationship
+from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint, func, select
+from sqlalchemy.orm import Mapped, column_property, mapped_column, relationship
 
 from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.extensions import Base
+from micro_projects.voting.rounds.models import MissingBallot
 
 
 class VoteCall(Base):
@@ -48,6 +49,12 @@ class VoteCheck(Base):
     safe_winners: Mapped[str | None]
     """Space-separated codes of the winners that `most_false` ballots cannot unseat."""
     drawn: Mapped[list[VoteCall]] = relationship(order_by=VoteCall.rank, lazy="joined")
+    missing_ballots: Mapped[int] = column_property(
+        select(func.count())
+        .where(MissingBallot.round_id == round_id)
+        .correlate_except(MissingBallot)
+        .scalar_subquery()
+    )
 
 
 for table in ("vote_check", "vote_call"):

@@ -19,7 +19,6 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.voting.counting.calls import count_calls
 from micro_projects.voting.rounds import provenance
 from micro_projects.voting.rounds.models import Round, RoundProject
-from micro_projects.voting.rounds.queries import count_missing_ballots
 from micro_projects.voting.samples import rules
 from micro_projects.voting.samples.check_models import VoteCall, VoteCheck
 from micro_projects.voting.samples.models import MarkAsked, MarkSample
@@ -83,7 +82,7 @@ def describe_findings(check: VoteCheck) -> Sentence:
         most_false=check.most_false,
         safe=build_message(rules.SAFE, codes=", ".join(safe)) if safe else build_message(rules.NONE_SAFE),
     )
-    missing = count_missing_ballots(check.round_id)
+    missing = check.missing_ballots
     return build_message(_WITH_MISSING, n=missing, findings=findings) if missing else findings
 
 
