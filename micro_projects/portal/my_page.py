@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
-from sqlalchemy import case, func, select
+from sqlalchemy import Select, case, func, select
 
+from micro_projects.db.query_cache import built_once
 from micro_projects.execution.activities.queries import Listing, list_for_person
 from micro_projects.execution.project.card_queries import UNFINISHED, select_photo
 from micro_projects.execution.project.ending import get_resident_status
@@ -52,8 +53,9 @@ def load_own_records(actor: Actor, now: datetime) -> OwnRecords:
     )
 
 
-def _list_proposals(author_id: int) -> list[OwnProposal]:
-    rows = db.session.execute(
+@built_once
+def _select_proposals(author_id: int) -> Select[*tuple[Any, ...]]:
+    return (
         select(
             Proposal,
             func.coalesce(select_photo(), photo_queries.first(Proposal.id)),
@@ -67,6 +69,10 @@ def _list_proposals(author_id: int) -> list[OwnProposal]:
         .where(Proposal.author_id == author_id)
         .order_by(Proposal.id.desc())
     )
+
+
+def _list_proposals(author_id: int) -> list[OwnProposal]:
+    rows = db.session.execute(*_select_proposals(author_id))
     return [
         OwnProposal(proposal, photo, *_get_status(proposal, project_state, is_stopped=bool(stopped)))
         for proposal, photo, project_state, stopped in rows

@@ -27,6 +27,7 @@ from sqlalchemy.orm import aliased
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.cycles.models import Cycle
+from micro_projects.db.query_cache import built_once
 from micro_projects.db.text_search import match_words
 from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.contractors.models import Contractor
@@ -194,17 +195,25 @@ def _select_imported_cards(place_id: int, columns: Sequence[str]) -> Select[*tup
     return query.where(imported.place_id == place_id, *_ONLY_IMPORTED)
 
 
-def list_cards(
-    place_id: int, wanted: ProjectFilter, now: datetime, after: str, limit: int
-) -> Sequence[Row[*tuple[Any, ...]]]:
-    """Return a page of cards that follows the project whose code (or id) is `after`."""
+def _get_sort_key(card: Any, sort: str) -> Any:
+    return {"dearest": -card.approved, "cheapest": card.approved}.get(sort, -card.year)
+
+
+@built_once
+def _select_page(place_id: int, now: datetime, *, sort: str, limit: int) -> Select[*tuple[Any, ...]]:
     native_cards = select_cards(place_id, now)
     cards = union_all(
         native_cards, _select_imported_cards(place_id, native_cards.selected_columns.keys())
     ).cte("cards")
-    card = cards.c
-    sort_key = {"dearest": -card.approved, "cheapest": card.approved}.get(wanted.sort, -card.year)
-    query = select(cards).order_by(sort_key, card.code).limit(limit)
+    return select(cards).order_by(_get_sort_key(cards.c, sort), cards.c.code).limit(limit)
+
+
+def list_cards(
+    place_id: int, wanted: ProjectFilter, now: datetime, after: str, limit: int
+) -> Sequence[Row[*tuple[Any, ...]]]:
+    """Return a page of cards that follows the project whose code (or id) is `after`."""
+    query, values = _select_page(place_id, now, sort=wanted.sort, limit=limit)
+    card = query.selected_columns
     stage = case((card.stage == "unfinished", "terminated"), else_=card.stage)
     for column, value in ((stage, wanted.stage), (card.kind, wanted.kind), (card.year, wanted.year)):
         if value:
@@ -214,11 +223,12 @@ def list_cards(
     if wanted.words:
         query = query.where(match_words(wanted.words, card.title, card.code))
     if after:
+        sort_key = _get_sort_key(card, wanted.sort)
         cursor = select(sort_key, card.code).where(
             (card.code == after) | (card.id == (parse_integer(after) or 0))
         )
         query = query.where(tuple_(sort_key, card.code) > cursor.correlate(None).scalar_subquery())
-    return db.session.execute(query).all()
+    return db.session.execute(query, values).all()
 
 
 def list_years(place_id: int) -> list[int]:
