@@ -284,7 +284,7 @@ def test_interests_are_append_only_and_home_is_encrypted(council: Council) -> No
     run_action(interest_actions.end, by, place, row.id)
     assert kinds(council)[0] == "member.interests"
     items = [i.what for i in list_package_tasks("council_seats", council.member(21), council.now)]
-    assert any("利害关系" in task for task in items)
+    assert not any("利害关系" in task for task in items)  # until a meeting is called: test_reminders.py
 
 
 @pytest.mark.parametrize("kind", ["kin", "property", "other"])
