@@ -52,7 +52,7 @@ def test_seconding_updates_the_page_in_place(phone, story):
     url = f"/proposals/{story.submitted().code}"
     open_as_resident(phone, url)
     phone.evaluate("window.isSamePage = true")
-    with phone.expect_response(f"**{url}") as answer:
+    with phone.expect_response(f"**{url}/second") as answer:
         phone.get_by_role("button", name="附议", exact=True).click()
     expect(phone.get_by_text("您已经附议过这件提案")).to_be_focused()
     assert phone.evaluate("window.isSamePage")
