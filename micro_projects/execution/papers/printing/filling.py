@@ -18,6 +18,7 @@ from lxml import etree
 from micro_projects.execution.papers.printing import refusals
 from micro_projects.execution.papers.printing.cleaning import W
 from micro_projects.kernel.refusal import require
+from micro_projects.tables.reproducible_output import pin_timestamps
 
 MOST_PLACEHOLDERS = 300
 MOST_REPEATED = 30
@@ -97,7 +98,7 @@ class Template:
             self._add_to_headers(code)
         output = BytesIO()
         self._document.save(output)
-        return output.getvalue()
+        return pin_timestamps(output)
 
     def read_body(self) -> list[list[list[tuple[str, int]]] | str]:
         """Return each paragraph's text, and each table as rows of (text, columns spanned)."""
