@@ -178,4 +178,4 @@ def test_year_end_plan_is_offered_for_year_of_its_dates(inside, clock, founded) 
     typed = (
         Objecting(Story(inside, clock, founded)).opens("moderator", "/c/FT-LH/cycles/new").form("new").values
     )
-    assert (typed["year"], typed["proposing_from"]) == ("2027", "2027-01-12")
+    assert (typed["year"], typed["proposing_from"]) == ("2027", "2027-01-11")
