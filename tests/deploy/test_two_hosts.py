@@ -62,9 +62,9 @@ def downgrade():
 '''
 RELEASE = """
 from pathlib import Path
-from micro_projects import migrating, schema
-migrating.FOLDER = Path({folder!r})
-schema.MIGRATIONS = migrating.FOLDER / "versions"
+from micro_projects.ops import migrations, schema
+migrations.FOLDER = Path({folder!r})
+schema.MIGRATIONS = migrations.FOLDER / "versions"
 """
 
 
