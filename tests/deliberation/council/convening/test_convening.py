@@ -142,7 +142,7 @@ def test_residents_can_petition_for_session(council: Council, waiting: FakeAgend
     entry = db.session.query(RollEntry).filter_by(person_id=council.as_("resident02").id).one().code
     with refused("counter_only"):
         run_action(petition_actions.sign, council.as_("resident03"), petition, entry_code=entry)
-    with refused("not_on_roll"):
+    with refused("name_the_resident"):
         run_action(petition_actions.sign, council.as_("worker1"), petition)
     run_action(petition_actions.sign, council.as_("worker1"), petition, entry_code=entry)
     with refused("already_signed"):
