@@ -41,6 +41,7 @@ OBJECTORS_ENDPOINTS = frozenset(
     {
         *(f"notices.{name}" for name in "object_form object_post objection slip".split()),
         *(f"notices.{name}" for name in "withdraw accept appeal renew_objection".split()),
+        *(f"notices.{name}" for name in "open_own_objections close_own_objections set_reading_code".split()),
         *(f"api_v1.{name}" for name in "file_objection get_objection list_my_objections".split()),
         *(f"api_v1.{name}" for name in "withdraw_objection accept_objection_answer appeal_objection".split()),
     }
