@@ -214,7 +214,8 @@ def _create_session(
 
 def may_convene(by: Actor, place: Place, form: str) -> bool:
     """Return whether `by` may call a session of this form now, be it only a third attempt."""
-    overdue = form == "council" and any(petition.overdue_at for petition in petition_queries.unmet(place.id))
+    may_step_in = form == "council" and by.holds(frozenset({"officer"}), place.path)
+    overdue = may_step_in and any(petition.overdue_at for petition in petition_queries.unmet(place.id))
     for third in (False, True):
         with suppress(Refused):
             _require_may_convene(by, place, form, third=third, overdue=overdue)
