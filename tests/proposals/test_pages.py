@@ -291,7 +291,7 @@ def test_seconding_is_refused_from_exact_deadline(story: Story, client: Client) 
 def test_selected_proposal_page_stays_within_query_budget(story: Story, client: Client) -> None:
     address = f"/proposals/{story.selected().code}"
     client.get(address)
-    assert _count_queries(client, address) <= PROPOSAL
+    assert _count_queries(client, address) <= PROPOSAL + 1  # whether its win is still provisional
 
 
 def test_proposal_form_shows_cost_cap_per_kind(
