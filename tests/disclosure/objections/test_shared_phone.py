@@ -81,6 +81,17 @@ def test_objector_reads_the_answer_and_appeals_only_with_the_code(story, notice,
     assert TEXT not in phone.get(url).text
 
 
+def test_closing_hides_the_objection_until_the_code_is_typed_again(story, notice, couple):
+    phone = admit_phone(story.app, *couple)
+    url = file(phone, notice, reading_code="246810").location
+    assert f"{OWN}/close" in phone.get(url).text
+    assert phone.post(f"{OWN}/close").status_code == 303
+    assert TEXT not in phone.get(url).text
+    assert url not in phone.get(OWN).text
+    assert phone.post(OWN, data={"reading_code": "246810"}).location == OWN
+    assert TEXT in phone.get(url).text
+
+
 def test_housemate_cannot_reset_guess_or_provoke_the_code(story, notice, couple):
     phone = admit_phone(story.app, *couple)
     url = file(phone, notice, reading_code="246810").location

@@ -13,6 +13,7 @@ from builders.bank import NUMBERS, OWN, Bank, Entry, csv_of, name
 from builders.page_navigation import PageNavigator
 from builders.projects import credit
 from builders.visitors import Visits
+from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -88,6 +89,24 @@ def test_payment_flow_from_account_entry_to_receipt(bank: Bank, client: Client) 
     receipt = contractor.get(f"{payment}/receipt.pdf")
     assert receipt.mimetype == "application/pdf"
     assert receipt.get_data()[:5] == b"%PDF-"
+
+
+def test_only_finance_sees_a_confirmed_number_in_full_and_is_audited(bank: Bank, client: Client) -> None:
+    bank.to_execution().entered()
+    call = f"/contractors/{credit(1)}/account"
+    reveal = f"{call}/number"
+    finance = signed_in(client, "finance")
+    assert finance.post(reveal).status_code == 409
+    assert finance.post(call, data={"called": "0000-1", "heard": NUMBERS[1]}).status_code == 303
+    page = text(finance, call)
+    assert reveal in page
+    assert NUMBERS[1] not in page
+
+    shown = finance.post(reveal)
+    assert NUMBERS[1] in shown.text
+    assert "no-store" in shown.headers["Cache-Control"]
+    assert signed_in(client, "worker1").post(reveal).status_code == 403
+    assert len(db.session.scalars(select(AuditEntry).filter_by(act="bank.reveal_account")).all()) == 1
 
 
 def test_invalid_statement_reports_lines_and_imports_nothing(bank: Bank, client: Client) -> None:

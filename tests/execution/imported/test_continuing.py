@@ -138,6 +138,17 @@ def test_imported_project_without_contract_is_procured_from_current_budget(works
     assert_records_and_pages_valid(works, tmp_path)
 
 
+def test_imported_project_with_a_signed_contract_continues_before_the_start_of_work(works, tmp_path):
+    import_rows(works.as_("officer"), RUNNING.rpartition(",")[0] + ",已签合同")
+    pool = funds_queries.balance(works.cycle_id, "pool")
+    assert confirm(works).status_code == 303
+    assert works.project.state == "contracted"
+    standing = load_paper_standing(works.project.id)
+    assert (standing.contracted, standing.paid) == (Money.yuan(50_000), Money.yuan(15_000))
+    assert funds_queries.balance(works.cycle_id, "pool") == pool - Money.yuan(50_000)
+    assert_records_and_pages_valid(works, tmp_path)
+
+
 def test_imported_project_needs_unconflicted_verifier(works):
     import_rows(works.as_("worker1"), "莲花社区,凉亭翻新,工程,18000,,,,2025.12.1,待采购")
     confirm(works)
