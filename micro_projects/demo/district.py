@@ -152,7 +152,7 @@ def _simulate_until_vote(stage: Stage) -> None:
     stations.to_council(year)
     _screen_waiting_proposals(stage)
     stations.to_vote(year)
-    stage.go(stage.clock.at + timedelta(hours=10))
+    stage.to_hour(10)  # ballots cast at night would raise a lead
     ballot_codes = year.in_state("on_ballot")
     for n, login in enumerate(resolving.VOTERS[:VOTED]):
         resolving.cast(
