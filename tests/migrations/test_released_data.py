@@ -61,6 +61,10 @@ RESHAPED = {
     "place": "unused_features",
 }
 """Columns whose content a migration stores in another form. Other tests follow it there."""
+SEALED_ANSWERS = {"2.0.0": 208, "2.0.0-council": 0}
+"""How many answers to open surveys each release from 2.0.0 on could unseal."""
+OPEN_BOXES = {"2.0.0": ["FT-GY-2026-R1", "FT-LH-2026B2-R1"]}
+"""Backups leave these out, from 2.0.0 on."""
 COUNCIL_PAGES = ("/c/SQ-LHXQ/2025", "/log/SQ-LHXQ")
 
 
@@ -113,8 +117,10 @@ def before(home: Path, left: datetime) -> dict[str, Counter[Any]]:
 
 
 @pytest.fixture
-def survey_answers(home: Path, left: datetime) -> set[tuple[int, ...]]:
-    """The release's answers to open surveys: survey, roll entry, group, statement number and value."""
+def survey_answers(home: Path, left: datetime, release: str) -> set[tuple[int, ...]] | None:
+    """The release's answers to open surveys, unless sealed: survey, roll entry, group, statement number and value."""
+    if release in SEALED_ANSWERS:
+        return None
     with closing(sqlite3.connect(home / snapshot.DATABASE)) as old:
         return set(
             old.execute(
@@ -135,14 +141,16 @@ def survey_answers(home: Path, left: datetime) -> set[tuple[int, ...]]:
         ("1.1.0", {True, False}),
         ("1.2.0", {True, False}),
         ("1.3.0", {True, False}),
-        pytest.param("1.4.0", {True, False}, marks=pytest.mark.essential),
+        ("1.4.0", {True, False}),
         ("1.4.0-council", {True, False}),
         pytest.param("1.5.0-council", {True, False}, marks=pytest.mark.essential),
+        pytest.param("2.0.0", {True, False}, marks=pytest.mark.essential),
+        ("2.0.0-council", {True, False}),
     ],
 )
 def test_released_data_survives_upgrade_and_pages_open(
     before: dict[str, Counter[Any]],
-    survey_answers: set[tuple[int, ...]],
+    survey_answers: set[tuple[int, ...]] | None,
     migrated: None,
     home: Path,
     app: Flask,
@@ -157,12 +165,16 @@ def test_released_data_survives_upgrade_and_pages_open(
         sole_community.forget()  # the `app` fixture presumes a district
         sole_community.load()
         assert [str(finding) for finding in doctor.examine(app)] == []
-        assert survey_answers == {
+        answers = {
             (survey, entry, sheet.cluster, *answer)
             for survey in db.session.scalars(select(Conversation.id)).all()
             for entry, sheet in load_sheets(survey).items()
             for answer in sheet.values.items()
         }
+        if survey_answers is None:
+            assert len(answers) == SEALED_ANSWERS[release]
+        else:
+            assert answers == survey_answers
         gates = select(Notice.ends_at.is_not(None), NoticeSubject.gated).join(NoticeSubject)
         assert set(map(tuple, db.session.execute(gates))) == {(is_gated, is_gated) for is_gated in gated}
     client.post("/sign-in", data={"login": "auditor", "password": PASSWORD, "next": ""})
@@ -174,7 +186,12 @@ def test_released_data_survives_upgrade_and_pages_open(
 @pytest.mark.slow
 @pytest.mark.parametrize("release", sorted(path.name.removesuffix(".tar.xz") for path in DATA.glob("*.xz")))
 def test_released_data_is_backed_up_and_restored_without_upgrading_first(
-    before: dict[str, Counter[Any]], environment: dict[str, str], home: Path, left: datetime, tmp_path: Path
+    before: dict[str, Counter[Any]],
+    environment: dict[str, str],
+    home: Path,
+    left: datetime,
+    tmp_path: Path,
+    release: str,
 ) -> None:
     environment = environment | {"MICRO_PROJECTS_CLOCK": left.isoformat()}
     backed_up = CliRunner().invoke(register_commands(), ["backup", str(tmp_path)], env=environment)
@@ -184,9 +201,11 @@ def test_released_data_is_backed_up_and_restored_without_upgrading_first(
     shutil.rmtree(home / snapshot.FILES)
 
     restored = CliRunner().invoke(register_commands(), ["restore", str(tmp_path)], env=environment)
-    assert (restored.exit_code, restored.output) == (0, "restored\n")
+    said = [line.partition(":")[0] for line in restored.output.splitlines()]
+    assert (restored.exit_code, said) == (0, [*OPEN_BOXES.get(release, ()), "restored"])
     with closing(sqlite3.connect(home / snapshot.DATABASE)) as new:
-        assert [query for query, rows in before.items() if rows - Counter(new.execute(query))] == []
+        lost = [query.split()[-1] for query, rows in before.items() if rows - Counter(new.execute(query))]
+    assert lost == (['"ballot_box"'] if release in OPEN_BOXES else [])
 
 
 @pytest.mark.slow
@@ -247,7 +266,9 @@ def test_a_released_bundle_with_unit_prices_in_fen_still_verifies() -> None:
 
 
 @pytest.mark.essential
-@pytest.mark.parametrize("release", ["1.2.0", "1.3.0", "1.4.0", "1.4.0-council", "1.5.0-council"])
+@pytest.mark.parametrize(
+    "release", ["1.2.0", "1.3.0", "1.4.0", "1.4.0-council", "1.5.0-council", "2.0.0", "2.0.0-council"]
+)
 def test_a_released_bundle_with_corrections_and_redactions_still_verifies(release: str) -> None:
     status, report = run_verifier(DATA / f"{release}-bundle.zip")
     assert (status, report["findings"]) == (3, [])
