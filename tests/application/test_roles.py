@@ -48,8 +48,9 @@ COUNTED = ("", "resident01", "council01", "moderator", "worker1", "officer", "au
 """The users whose queries are counted."""
 MORE = {
     "notices.correct_record": 16,  # the record, its siblings and its earlier corrections
-    "audits.desk": 79,  # one statement for each group of red flags, and the compliance report
-    "reports.review_grid": 73,  # the same
+    "notices.show_corrections": 12,  # with the answers to a notice's objections
+    "audits.desk": 80,  # one statement for each group of red flags, the compliance report and the findings
+    "reports.review_grid": 74,  # the same
     "reports.review_project": 120,  # the same, with its compliance row, each step's evidence and payments
     **dict.fromkeys(
         (
