@@ -155,7 +155,13 @@ def test_vote_of_member_leaving_concurrently_is_not_counted(hall: Council, form:
     answers = run_concurrently(
         hall.app, [*votes(hall, {8: "yes"}), leave, *votes(hall, {9: "yes", 10: "no"})]
     )
-    assert refusals(answers).keys() <= {"not_here"}
+    if form == "secret" and not isinstance(answers[0], Refused):
+        # A secret ballot cannot be taken out of the box, so the vote is called off and taken again.
+        assert (hall.motion(1).state, hall.hall.voted(hall.motion(1))) == ("seconded", set())
+        hall.call(1, form)
+        hall.vote(1, yes=(*range(1, 8), 9), no=(10,))
+    else:
+        assert refusals(answers).keys() <= {"not_here"}
     assert hall.hall.voted(hall.motion(1)) == {hall.member(n).id for n in (*range(1, 8), 9, 10)}
     assert hall.declare(1) == "carried"
     assert (hall.motion(1).ayes, hall.motion(1).entitled) == (8, 15)
