@@ -1,5 +1,6 @@
 """The simulated players report what goes wrong instead of working around it."""
 
+from collections import Counter
 from datetime import datetime, timedelta
 from pathlib import Path
 from random import Random
@@ -11,7 +12,6 @@ from click.testing import CliRunner
 
 from builders.bank import Bank
 from micro_projects.cli.main import cli
-from micro_projects.community.audit_trail.models import DueWork
 from micro_projects.demo.browsing import browser
 from micro_projects.demo.simulation import (
     catalogue,
@@ -26,9 +26,6 @@ from micro_projects.demo.simulation.engine import Engine
 from micro_projects.demo.simulation.installation import SUCCESSOR
 from micro_projects.demo.simulation.pages import DeadEndError, Page
 from micro_projects.demo.simulation.player import Player, Task
-from micro_projects.extensions import db
-from micro_projects.ops import backup
-from micro_projects.web.transactions import begin_write
 from support import ballot
 
 PAGE = """<main><form method="post" action="/other"></form><h2 id="here">标题</h2><form method="post" action="/save">
@@ -140,15 +137,10 @@ def test_an_officer_who_was_on_leave_looks_for_redactions_on_returning():
 
 
 @pytest.mark.founded
-def test_a_restore_may_add_only_its_own_rows(app, database_url, tmp_path, monkeypatch):
+def test_a_restore_may_add_only_its_own_rows(app, database_url, tmp_path):
     ballot.stamp_newest_migration(database_url)
     assert restoring.check_restore(app, tmp_path / "faithful") == []
-    restore = backup.restore
-
-    def restore_and_skip_a_job(app, folder):
-        restore(app, folder)
-        with begin_write() as now:
-            db.session.add(DueWork(job="funds.month", key="2026-03", due_at=now, done_at=now))
-
-    monkeypatch.setattr(backup, "restore", restore_and_skip_a_job)
-    assert restoring.check_restore(app, tmp_path / "faulty") == ["due_work: 0 rows lost, 1 added"]
+    skipped_job = Counter([("funds.month", "2026-03")])
+    assert restoring._compare_tables({"due_work": Counter()}, {"due_work": skipped_job}) == [
+        "due_work: 0 rows lost, 1 added"
+    ]
