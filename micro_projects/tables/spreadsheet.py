@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import io
 import os
+import pickle  # nosec B403
 import re
 import subprocess  # nosec B404
 import sys
@@ -13,8 +14,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import count
 from pathlib import Path
-from threading import Lock
 
+from micro_projects.kernel import memory_budget
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.tables import cell_details, hidden_rows
 from micro_projects.tables.choices import parse_letter
@@ -26,10 +27,10 @@ UNPACKED = 256 * 1024 * 1024
 SMALL = 8 * 1024 * 1024
 DENSEST = 50
 MEMBERS = 2000
-MOST_MEMORY = 768 * 1024 * 1024
+MOST_MEMORY = memory_budget.LARGEST
 MOST_SECONDS = 60
 _TRIAL = Path(__file__).with_name("trial_load.py")
-_ONE_TRIAL = Lock()
+_LARGE_LOAD = Path(__file__).with_name("large_load.py")
 
 BROKEN = Refusal(
     "not_a_table",
@@ -43,6 +44,9 @@ LOCKED = Refusal(
     N_("请在表格软件中取消密码，另存后重新上传。"),
     422,
 )
+_LOAD_REFUSALS = {refusal: refusal for refusal in (BROKEN, LOCKED, TOO_MUCH)}
+"""Turns an unpickled refusal into the original, since callers compare by identity."""
+_Positions = list[list[tuple[int, int]]]
 NO_RESULT = "#=?"
 """Placeholder for a formula without a cached result: ignored in a total row, an error in a data row."""
 _ZIP = b"PK\x03\x04"
@@ -60,35 +64,70 @@ def is_spreadsheet(data: bytes) -> bool:
     return data.startswith((_ZIP, _OLE))
 
 
-def sheets(data: bytes, *, with_formats: bool = False) -> tuple[Sheet, ...]:
-    """Return the visible worksheets. Raises `Refused` if the file is damaged, password-protected or too big."""
-    import python_calamine as calamine
+def sheets(data: bytes, share: int, *, with_formats: bool = False) -> tuple[Sheet, ...]:
+    """Return the visible worksheets. Raises `Refused` if the file is damaged, password-protected or too big.
 
-    uncached_formulas: list[list[tuple[int, int]]] = []
+    Only a small file that proves to fit into `share` bytes is loaded in this process.
+    """
+    uncached_formulas: _Positions = []
     if data.startswith(_ZIP):
         uncached_formulas = _validate_archive(data)
     elif "EncryptedPackage".encode("utf-16-le") in data:
         raise Refused(LOCKED)
-    _require_loadable(data, Path(calamine.__file__).parents[1])
+    if share <= memory_budget.SMALL and _fits(data, share):
+        return load_sheets(data, uncached_formulas, with_formats)
+    memory_budget.hold(MOST_MEMORY)
+    loader = subprocess.run(  # nosec B603
+        [sys.executable, "-P", _LARGE_LOAD],
+        input=pickle.dumps((data, uncached_formulas, with_formats)),
+        capture_output=True,
+        env={**os.environ, "PYTHONPATH": str(Path(__file__).parents[2])},
+        check=False,
+    )
+    require(loader.returncode == 0, TOO_MUCH)
+    answer: tuple[Sheet, ...] | Refusal = pickle.loads(loader.stdout)  # noqa: S301 # nosec B301 - our own script
+    if isinstance(answer, Refusal):
+        raise Refused(_LOAD_REFUSALS[answer])
+    return answer
+
+
+def _fits(data: bytes, memory_bytes: int) -> bool:
+    """Return whether a separate process loads the file within the limits on cells, memory and time."""
+    import python_calamine as calamine
+
+    trial = subprocess.run(  # nosec B603
+        [sys.executable, "-S", "-P", _TRIAL, *map(str, (MOST_CELLS, memory_bytes, MOST_SECONDS))],
+        input=data,
+        capture_output=True,
+        env={**os.environ, "PYTHONPATH": str(Path(calamine.__file__).parents[1])},
+        check=False,
+    )
+    return trial.returncode == 0
+
+
+def load_sheets(data: bytes, uncached_formulas: _Positions, with_formats: bool) -> tuple[Sheet, ...]:
+    """Load a checked file. Call it after a trial, or in a process whose memory is limited."""
+    import python_calamine as calamine
+
     try:
         book = calamine.load_workbook(io.BytesIO(data))
-        visible = [
-            (number, metadata.name)
-            for number, metadata in enumerate(book.sheets_metadata)
-            if metadata.visible == calamine.SheetVisibleEnum.Visible
-            and metadata.typ == calamine.SheetTypeEnum.WorkSheet
-        ]
-        loaded = [
-            _load_sheet(book, name, uncached_formulas[number] if number < len(uncached_formulas) else [])
-            for number, name in visible
-        ]
         names = [metadata.name for metadata in book.sheets_metadata]
-        marks = (
+        marks = (  # first, so that the unpacked file and the cells are not in memory together
             _scan_archive(data, names, with_formats)
             if data.startswith(_ZIP)
             else hidden_rows.scan_xls(data, with_formats=with_formats)
         )
-        return tuple(_add_marks(sheet, marks) for sheet in loaded)
+        loaded, room = [], MOST_CELLS
+        for number, metadata in enumerate(book.sheets_metadata):
+            if (metadata.visible, metadata.typ) == (
+                calamine.SheetVisibleEnum.Visible,
+                calamine.SheetTypeEnum.WorkSheet,
+            ):
+                formulas = uncached_formulas[number] if number < len(uncached_formulas) else []
+                sheet = _load_sheet(book, metadata.name, formulas, room)
+                room -= sum(map(len, sheet.rows))
+                loaded.append(_add_marks(sheet, marks))
+        return tuple(loaded)
     except Refused:
         raise
     except calamine.PasswordError as error:
@@ -96,20 +135,7 @@ def sheets(data: bytes, *, with_formats: bool = False) -> tuple[Sheet, ...]:
     except (KeyboardInterrupt, SystemExit, MemoryError):
         raise
     except BaseException as error:  # a damaged file can cause a Rust panic, which is not an Exception
-        raise Refused(BROKEN) from error
-
-
-def _require_loadable(data: bytes, libraries: Path) -> None:
-    """Raise `Refused` (413) unless a separate process loads the file within the limits on cells, memory and time."""
-    with _ONE_TRIAL:
-        trial = subprocess.run(  # nosec B603
-            [sys.executable, "-S", "-P", _TRIAL, *map(str, (MOST_CELLS, MOST_MEMORY, MOST_SECONDS))],
-            input=data,
-            capture_output=True,
-            env={**os.environ, "PYTHONPATH": str(libraries)},
-            check=False,
-        )
-    require(trial.returncode == 0, TOO_MUCH)
+        raise Refused(TOO_MUCH if "limit exceeded" in str(error) else BROKEN) from error
 
 
 def _scan_archive(data: bytes, names: Sequence[str], with_formats: bool) -> Mapping[str, RowMarks] | None:
@@ -178,7 +204,9 @@ def _add_marks(sheet: Sheet, marks: Mapping[str, RowMarks] | None) -> Sheet:
     )
 
 
-def _load_sheet(book: object, name: str, uncached_formulas: Sequence[tuple[int, int]]) -> Sheet:
+def _load_sheet(
+    book: object, name: str, uncached_formulas: Sequence[tuple[int, int]], most_cells: int
+) -> Sheet:
     import python_calamine as calamine
 
     assert isinstance(book, calamine.CalamineWorkbook)
@@ -191,16 +219,23 @@ def _load_sheet(book: object, name: str, uncached_formulas: Sequence[tuple[int, 
     except unsupported:
         sheet = book.get_sheet_by_name(name, **dict.fromkeys(options, False))
         merged = ()
+    last_row, last_column = sheet.end or (0, 0)
+    require((last_row + 1) * (last_column + 1) <= most_cells, TOO_MUCH)
     rows = sheet.to_python(skip_empty_area=False)
+    del sheet
+    texts: dict[str, str] = {}  # most columns repeat a few words, which then take memory once
     for cells in rows:  # older systems pad cells with NUL
-        cells[:] = [cell.replace("\0", "") if isinstance(cell, str) else cell for cell in cells]
+        cells[:] = [
+            texts.setdefault(cell, cell.replace("\0", "")) if isinstance(cell, str) else cell
+            for cell in cells
+        ]
     for row, column in uncached_formulas:
         if row < len(rows) and column < len(rows[row]) and rows[row][column] == "":
             rows[row][column] = NO_RESULT
-    return Sheet(sheet.name, rows, merged, typed=True)
+    return Sheet(name, rows, merged, typed=True)
 
 
-def _validate_archive(data: bytes) -> list[list[tuple[int, int]]]:
+def _validate_archive(data: bytes) -> _Positions:
     """Check a ZIP-based spreadsheet and return, per sheet, the positions of formulas without a cached result.
 
     Raises `Refused` if the archive is not a spreadsheet, misstates its sizes or unpacks too large.

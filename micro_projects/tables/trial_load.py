@@ -35,11 +35,15 @@ def fits(data: bytes, most_cells: int) -> bool:
     return True
 
 
-if __name__ == "__main__":
-    cells, memory_bytes, seconds = map(int, sys.argv[1:])
+def limit_process(memory_bytes: int, seconds: int) -> None:
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
-    signal.alarm(seconds)
+    signal.setitimer(signal.ITIMER_PROF, seconds)  # CPU time, or a busy host would call a good file too large
     if sys.platform == "linux":  # macOS rejects this limit
         with suppress(ValueError):  # the server's own limit is lower
             resource.setrlimit(resource.RLIMIT_AS, (memory_bytes, memory_bytes))
+
+
+if __name__ == "__main__":
+    cells, *limits = map(int, sys.argv[1:])
+    limit_process(*limits)
     sys.exit(not fits(sys.stdin.buffer.read(), cells))

@@ -15,7 +15,7 @@ from flask import Response, request
 from micro_projects.kernel.refusal import N_, Refusal, require
 
 SEATS = 2
-"""Slots per process: half of a worker's threads."""
+"""Slots per process. Uploads, spreadsheets and dossiers wait for `kernel/memory_budget.py` instead."""
 PATIENCE = 1.0
 """Seconds to wait for a slot."""
 AGAIN_SECONDS = 10

@@ -58,10 +58,10 @@ class StreamingZip:
         self._outlet = _DrainableBuffer()
         self._archive = zipfile.ZipFile(self._outlet, "w", allowZip64=True)
 
-    def begin(self, path: str) -> IO[bytes]:
+    def begin(self, path: str, compression: int = zipfile.ZIP_DEFLATED) -> IO[bytes]:
         """Open the next member for writing; the previous one must be closed first."""
         member = _build_zip_info(path)
-        member.compress_type = zipfile.ZIP_DEFLATED
+        member.compress_type = compression
         return self._archive.open(member, "w", force_zip64=True)
 
     def emptied(self) -> bytes:

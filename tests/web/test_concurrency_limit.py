@@ -97,6 +97,7 @@ def test_request_without_free_slot_gets_503_with_retry_after(
     busy = client.get("/disclosures/QH/0.pdf")
     assert (busy.status_code, busy.headers["Retry-After"]) == (503, str(concurrency_limit.AGAIN_SECONDS))
     assert busy.refusal == "busy"
+    assert "系统出现故障" not in busy.text
     assert client.get("/disclosures/QH/0").status_code == 200  # pages need none
     all_taken.pop().close()
     assert client.get("/disclosures/QH/0.pdf").status_code == 200

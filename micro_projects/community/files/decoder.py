@@ -43,7 +43,12 @@ PLUGINS = {
     "HEIF": ("TiffImagePlugin",),
 }
 """What Pillow would import halfway through an image, when files can no longer be opened. EXIF is in TIFF format."""
+BASE_BYTES = 50 * 1024**2
+"""What a script takes before it reads its file."""
+BYTES_PER_PIXEL = {"JPEG": 11, "PNG": 14, "WEBP": 19, "AVIF": 14, "HEIF": 11}
+"""The most that a decoded pixel takes, with the copies for turning, scaling and finding codes."""
 
+_share_bytes: int | None = None
 _Loader = Callable[[str], None]
 _Decoder = Callable[[IO[bytes], dict[str, Any]], tuple[dict[str, Any], list[bytes]]]
 
@@ -77,14 +82,36 @@ def load_plugins(image_format: str) -> None:
         register_heif_opener(thumbnails=False, depth_images=False, aux_images=False, decode_threads=1)
 
 
-def confine_process(cpu_seconds: int, memory_bytes: int) -> None:
-    """Irreversibly limit time and memory, and give up opening files and sockets."""
+def confine_process(cpu_seconds: int, memory_bytes: int, share_bytes: int | None = None) -> None:
+    """Irreversibly limit time and memory, and give up opening files and sockets.
+
+    `share_bytes` is what the script may use of the host's memory budget without asking for more.
+    """
+    global _share_bytes
+    _share_bytes = share_bytes
     if sys.platform == "linux":
         _apply_landlock()
         _lower_limit(resource.RLIMIT_AS, memory_bytes)  # macOS rejects this limit
     _lower_limit(resource.RLIMIT_CPU, cpu_seconds)
     for limit in (resource.RLIMIT_CORE, resource.RLIMIT_FSIZE, resource.RLIMIT_NOFILE):
         _lower_limit(limit, 0)
+
+
+def claim_memory(size: int) -> None:
+    """End the script if `size` more bytes exceed its share. It is started again when that much is free."""
+    if _share_bytes is not None and BASE_BYTES + size > _share_bytes:
+        os.write(sys.stdout.fileno(), b"needs %d" % min(BASE_BYTES + size, 2**40))
+        os._exit(0)
+
+
+def render_pdf_page(page: Any, side: int, *, grayscale: bool = False) -> Image.Image:
+    """Return a PDF's page with `side` pixels on its longer side. PDFium unpacks its pictures at their full size."""
+    from pypdfium2 import raw
+
+    sizes = (image.get_px_size() for image in page.get_objects(filter=[raw.FPDF_PAGEOBJ_IMAGE]))
+    claim_memory(BYTES_PER_PIXEL["JPEG"] * side**2 + 4 * sum(width * height for width, height in sizes))
+    picture: Image.Image = page.render(scale=side / max(page.get_size()), grayscale=grayscale).to_pil()
+    return picture
 
 
 def _lower_limit(limit: int, value: int) -> None:
@@ -181,9 +208,12 @@ def load_picture(stream: IO[bytes], image_format: str, width: int) -> Image.Imag
 def _load_reduced(stream: IO[bytes], image_format: str, width: int) -> Image.Image:
     """Decode an image; a JPEG at the smallest scale that is `width` pixels wide when upright."""
     image = Image.open(stream, formats=(image_format,))
+    # A progressive JPEG is held whole, however small it is decoded.
+    coefficients = 6 * image.width * image.height if image.info.get("progressive") else 0
     if image_format == "JPEG":
         is_sideways = image.getexif().get(ExifTags.Base.Orientation) in (5, 6, 7, 8)
         image.draft("RGB", (1, width) if is_sideways else (width, 1))
+    claim_memory(coefficients + BYTES_PER_PIXEL[image_format] * image.width * image.height)
     image.load()
     return image
 
@@ -277,7 +307,7 @@ def _run_job(job: dict[str, Any], load: _Loader, decode: _Decoder) -> tuple[dict
     """Load the libraries, enter the sandbox and decode stdin; return the JSON header and the JPEG files."""
     warnings.simplefilter("ignore")
     load(job["format"])
-    confine_process(job["cpu_seconds"], job["memory_bytes"])
+    confine_process(job["cpu_seconds"], job["memory_bytes"], job["share_bytes"])
     try:
         return decode(BytesIO(sys.stdin.buffer.read()), job)
     except Image.DecompressionBombError:

@@ -21,10 +21,10 @@ from dataclasses import dataclass
 from functools import cache
 from importlib.util import find_spec
 from pathlib import Path
-from threading import BoundedSemaphore
 from typing import IO, Any
 
 from micro_projects.community.files import rules
+from micro_projects.kernel import memory_budget
 from micro_projects.kernel.refusal import Refused, require
 
 DECODER = Path(__file__).with_name("decoder.py")
@@ -33,10 +33,8 @@ TIMEOUT_SECONDS = 50
 """Below the 60 seconds for which nginx waits by default."""
 MEMORY_BYTES = 1024**3
 MAX_ANSWER_BYTES = 64 * 1024**2
-SIDE_BY_SIDE = 2
-"""How many decoders a web worker runs at once: each may need several hundred megabytes."""
 
-_SLOTS = BoundedSemaphore(SIDE_BY_SIDE)
+_CLAIM = re.compile(rb"needs (\d{1,18})")
 _REFUSALS = {"too_many_pixels": rules.TOO_MANY_PIXELS, "unreadable": rules.NOT_A_PHOTO}
 HASHES = re.compile(r"([0-9a-f]{36}( [0-9a-f]{36}){0,7})?")
 _log = logging.getLogger(__name__)
@@ -105,22 +103,32 @@ def run_decoder(
 
 
 def run_script(script: Path, job: Mapping[str, Any], body: bytes, libraries: tuple[str, ...]) -> bytes:
-    """Run a script that confines itself on an upload, and return its raw output. Raises `OSError` if it gives none."""
+    """Run a script that confines itself on an upload, and return its raw output.
+
+    Only the script may read how large the picture is. It starts as a small job, and again as a large one if it says
+    that it needs more. Raises `OSError` if it gives no output, and `Refused` (503) if the host is too busy.
+    """
+    with memory_budget.reserve(memory_budget.SMALL):
+        output = _run_process(script, {**job, "share_bytes": memory_budget.SMALL}, body, libraries)
+    if claim := _CLAIM.fullmatch(output):
+        with memory_budget.reserve(int(claim[1])):
+            return _run_process(script, {**job, "share_bytes": None}, body, libraries)
+    return output
+
+
+def _run_process(script: Path, job: Mapping[str, Any], body: bytes, libraries: tuple[str, ...]) -> bytes:
     job = {**job, "cpu_seconds": CPU_SECONDS, "memory_bytes": MEMORY_BYTES}
     # -S and -P: neither start-up hooks of installed packages nor the script's folder are loaded.
-    with (
-        _SLOTS,
-        subprocess.Popen(  # nosec B603
-            [sys.executable, "-S", "-P", script, json.dumps(job)],
-            stdin=subprocess.PIPE,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.DEVNULL,
-            env=_build_environment(libraries),
-            cwd="/",
-            close_fds=True,
-            start_new_session=True,
-        ) as process,
-    ):
+    with subprocess.Popen(  # nosec B603
+        [sys.executable, "-S", "-P", script, json.dumps(job)],
+        stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.DEVNULL,
+        env=_build_environment(libraries),
+        cwd="/",
+        close_fds=True,
+        start_new_session=True,
+    ) as process:
         assert process.stdin is not None
         assert process.stdout is not None
         try:

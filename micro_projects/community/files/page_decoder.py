@@ -70,7 +70,7 @@ def _is_scanned(page: Any) -> bool:
 
 
 def _render(page: Any) -> Image.Image:
-    picture: Image.Image = page.render(scale=PAGE_PIXELS / max(page.get_size())).to_pil().convert("RGB")
+    picture = decoder.render_pdf_page(page, PAGE_PIXELS).convert("RGB")
     page.close()
     return picture
 

@@ -5,10 +5,12 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
+from contextvars import copy_context
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from micro_projects.community.files import decoder_sandbox, rules
+from micro_projects.kernel.memory_budget import BUSY
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 
 MOST_PAGES = 60
@@ -25,6 +27,7 @@ _DECODER = Path(__file__).with_name("page_decoder.py")
 _LIBRARIES = ("PIL", "pillow_heif", "pypdfium2", "zxingcpp", "micro_projects")
 _PAGES_PER_PROCESS = 5
 """Keeps each process far below its limit of CPU time."""
+_SIDE_BY_SIDE = 2
 
 
 class Page(NamedTuple):
@@ -56,9 +59,12 @@ def decode_pile(bodies: Sequence[bytes], pattern: str) -> list[list[Page] | Refu
         plans.append(plan)
         count += sum(len(job["pages"]) for job in plan)
         require(count <= MOST_PAGES, TOO_MANY_PAGES, most=MOST_PAGES)
-    with ThreadPoolExecutor(decoder_sandbox.SIDE_BY_SIDE) as pool:
+    with ThreadPoolExecutor(_SIDE_BY_SIDE) as pool:
+        # The context tells the memory budget which request waits.
         started = [
-            plan if isinstance(plan, Refused) else [pool.submit(_decode, body, job) for job in plan]
+            plan
+            if isinstance(plan, Refused)
+            else [pool.submit(copy_context().run, _decode, body, job) for job in plan]
             for body, plan in zip(bodies, plans, strict=True)
         ]
     outcomes: list[list[Page] | Refused] = []
@@ -107,6 +113,6 @@ def _run(body: bytes, job: dict[str, Any]) -> tuple[dict[str, Any], bytes]:
     try:
         return decoder_sandbox.run_decoder(_DECODER, job, body, _LIBRARIES)
     except Refused as refused:
-        if job["format"] == "PDF":
+        if job["format"] == "PDF" and refused.refusal != BUSY:
             raise Refused(_UNREADABLE_PDF) from refused
         raise

@@ -54,6 +54,9 @@ class Store(Protocol):
     def tokens(self) -> Iterator[str]:
         """Iterate over the tokens of all stored files."""
 
+    def list_all_parts(self) -> dict[str, list[str]]:
+        """Return `parts` for every stored file, by token."""
+
     def old(self, before: float) -> Iterator[str]:
         """Iterate over the stored and half-written files last modified before the Unix time `before`."""
 
@@ -106,14 +109,19 @@ class Folder:
 
     def parts(self, token: str) -> list[str]:
         """Return the sorted part names (photo sizes or `document`), or none for a missing upload."""
-        directory = self.place(token)
-        return sorted(part.name for part in directory.iterdir()) if directory.is_dir() else []
+        try:
+            return sorted(part.name for part in self.place(token).iterdir())
+        except (FileNotFoundError, NotADirectoryError):
+            return []
 
     def discard(self, token: str) -> None:
         shutil.rmtree(self.place(token), ignore_errors=True)
 
     def tokens(self) -> Iterator[str]:
         return (directory.name for directory in self._places() if TOKEN.fullmatch(directory.name))
+
+    def list_all_parts(self) -> dict[str, list[str]]:
+        return {token: self.parts(token) for token in self.tokens()}
 
     def old(self, before: float) -> Iterator[str]:
         """Yield the directories last modified before the Unix time `before`; half-written ones start with a dot."""
@@ -184,6 +192,14 @@ class Bucket:
 
     def tokens(self) -> Iterator[str]:
         return iter(self._touched())
+
+    def list_all_parts(self) -> dict[str, list[str]]:
+        """Read one listing, instead of one for each file."""
+        parts: dict[str, list[str]] = {}
+        for entry in self._listed(self._prefix):
+            token, name = f"/{entry.object_name}".split("/")[-2:]
+            parts.setdefault(token, []).append(name)
+        return parts
 
     def old(self, before: float) -> Iterator[str]:
         """Iterate over the tokens last modified before the Unix time `before`, by the storage server's clock."""

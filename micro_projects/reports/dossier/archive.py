@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import shutil
+import time
 import zipfile
 from collections.abc import Sequence
 from typing import IO
@@ -18,7 +20,7 @@ from micro_projects.reports.queries import get_local_date
 from micro_projects.reports.spreadsheet import Row, Sheet, write_workbook
 
 
-def write_archive(output: IO[bytes], project: Project, attachments: Sequence[File], pdf: bytes) -> None:
+def write_archive(output: IO[bytes], project: Project, attachments: Sequence[File], pdf: IO[bytes]) -> None:
     """Write a ZIP of the PDF, the attachments and their index. Each attachment is named for what it shows."""
     rows = []
     descriptions = describe_attachments(project, attachments)
@@ -28,7 +30,8 @@ def write_archive(output: IO[bytes], project: Project, attachments: Sequence[Fil
         descriptions[file_id] = " ".join(words if stands else (*words, _("已撤回")))
         days[file_id] = paper.day
     with zipfile.ZipFile(output, "w") as archive:
-        archive.writestr("dossier.pdf", pdf)
+        with archive.open(zipfile.ZipInfo("dossier.pdf", time.localtime()[:6]), "w") as member:
+            shutil.copyfileobj(pdf, member)
         for number, file in enumerate(attachments, 1):
             folder = "public" if file.public else "protected"
             description = f"{days[file.id]:%Y%m%d} {descriptions[file.id]}"

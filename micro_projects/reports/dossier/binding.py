@@ -1,67 +1,113 @@
-"""Bind a folder's contents into one PDF. Pages wait on disk, so that memory holds few at a time."""
+"""Bind a folder's contents into one PDF. Pages wait on disk, so that memory holds few at a time.
+
+Each step waits for its own share of the memory budget, so that other jobs take turns with a large folder.
+"""
 
 from __future__ import annotations
 
-import json
-import logging
+import shutil
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from datetime import datetime
-from io import BytesIO
+from io import BufferedReader
 from itertools import groupby
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-import pylopdf_fonts_zh_cn
+from flask import current_app
 from flask_babel import gettext as _
 
-from micro_projects.community.files import storage
-from micro_projects.community.files.decoder_sandbox import run_script
 from micro_projects.community.files.models import DOCUMENT, PHOTO
-from micro_projects.community.files.rules import WIDTHS
 from micro_projects.disclosure.printouts.pdf_generation import load_current_pdf
+from micro_projects.kernel import memory_budget
+from micro_projects.kernel.memory_budget import MEBIBYTE
+from micro_projects.kernel.refusal import N_, Refusal, require
+from micro_projects.reports.dossier.cache import Cache, make_work_directory
 from micro_projects.reports.dossier.contents import Folder, Item, Scan
+from micro_projects.reports.dossier.rendering import Rendered, render_files
 from micro_projects.reports.dossier.rules import CHAPTERS
+from micro_projects.web import site_identity
 from micro_projects.web.formatting import moment
 from micro_projects.web.i18n.locale import force_chinese
 from micro_projects.web.pdf import render
 from micro_projects.web.pdf.documents import Data, typeset_document
 
-MAX_FILE_PAGES = 60
 MAX_PICTURES = 400
 """Scanned pages and photos in one folder."""
 SCAN_PIXELS = 1600
 """The longer side of a scan: 150 to the inch as printed."""
 PHOTO_PIXELS = 960
+WORKING_BYTES = 300 * MEBIBYTE
+"""The disk space for the pages of the largest folder and its PDF."""
+NO_SPACE = Refusal(
+    "no_space",
+    N_("服务器磁盘空间不足，无法生成项目档案。"),
+    N_("请联系管理员清理磁盘，留出至少 %(least)d MB 空间后重新下载。"),
+    503,
+)
 _BATCH = 12
 """Photos per start of the sandbox."""
-_RENDERER = Path(__file__).with_name("page_renderer.py")
-_log = logging.getLogger(__name__)
+_TYPST_BYTES = 100 * MEBIBYTE
+_TYPST_COPIES = 4
+"""How many times Typst holds the pages that it places."""
 
 
-def bind_folder(folder: Folder, now: datetime) -> bytes:
-    with TemporaryDirectory() as directory, force_chinese():
-        binder = _Binder(Path(directory))
-        chapters = [
-            {"title": _(CHAPTERS[key]), "items": [binder.add_item(item) for item in items]}
-            for key, items in groupby(folder.items, lambda item: item.chapter)
-        ]
-        data = folder.front | {"chapters": chapters, "made_at": moment(now)}
-        return render.typeset_with_pages("dossier", data, Path(directory), dated=now)
+def open_pdf(folder: Folder, now: datetime) -> BufferedReader:
+    """Return the folder's PDF, which the caller closes. Raises `Refused` (503) if the host is too busy or full."""
+    cache = Cache()
+    path = cache.locate(
+        folder.name, "pdf", folder, site_identity.get(), current_app.extensions["settings"].base_url
+    )
+    with suppress(FileNotFoundError):
+        return path.open("rb")
+    require_space()
+    with cache.lock(folder.name):
+        with suppress(FileNotFoundError):  # built while this request waited
+            return path.open("rb")
+        cache.remove(folder.name)
+        with TemporaryDirectory(dir=make_work_directory()) as directory, force_chinese():
+            binder = _Binder(Path(directory), cache)
+            pdf = binder.bind(folder, now).open("rb")
+        if not binder.has_failed:  # or the gap would outlast the file's repair
+            cache.add(path, pdf)
+    pdf.seek(0)
+    return pdf
+
+
+def require_space() -> None:
+    free = 0
+    with suppress(OSError):  # no room even for the directory
+        free = shutil.disk_usage(make_work_directory()).free
+    require(free >= WORKING_BYTES, NO_SPACE, least=WORKING_BYTES // MEBIBYTE)
 
 
 class _Binder:
-    """Writes the PDFs that ``dossier.typ`` places, and returns the data that names them."""
+    """Writes the PDFs that ``dossier.typ`` places, and the data that names them."""
 
-    def __init__(self, directory: Path) -> None:
+    def __init__(self, directory: Path, cache: Cache) -> None:
+        self.has_failed = False
+        """Whether a file that should be shown is lost, damaged or unreadable."""
         self._directory = directory
+        self._cache = cache
         self._written = 0
+        self._written_bytes = 0
         self._room = MAX_PICTURES
 
-    def add_item(self, item: Item) -> Data:
+    def bind(self, folder: Folder, now: datetime) -> Path:
+        chapters = [
+            {"title": _(CHAPTERS[key]), "items": [self._add_item(item) for item in items]}
+            for key, items in groupby(folder.items, lambda item: item.chapter)
+        ]
+        data = folder.front | {"chapters": chapters, "made_at": moment(now)}
+        with memory_budget.reserve(_TYPST_BYTES + _TYPST_COPIES * self._written_bytes):
+            return render.typeset_with_pages("dossier", data, self._directory, dated=now)
+
+    def _add_item(self, item: Item) -> Data:
         notes, pages, photos = [item.note], [], []
-        ready = typeset_document(item.document) if item.document else None
-        if item.notice and not (ready := load_current_pdf(item.notice, "a4")):
-            notes.append(_("公示已依法遮盖，未收入。"))
+        with memory_budget.reserve(_TYPST_BYTES if item.document or item.notice else 0):
+            ready = typeset_document(item.document) if item.document else None
+            if item.notice and not (ready := load_current_pdf(item.notice, "a4")):
+                notes.append(_("公示已依法遮盖，未收入。"))
         if ready:
             name = self._write(ready)
             pages = [[name, number] for number in range(1, render.pages(ready) + 1)]
@@ -71,8 +117,8 @@ class _Binder:
         for photo, names, note in self._add_files(item.photos, PHOTO_PIXELS):
             photos += [[name, photo.caption] for name in names]
             notes.append(note)
-        said = "".join(dict.fromkeys(notes))
-        return {"title": item.title, "day": item.day, "note": said, "pages": pages, "photos": photos}
+        remark = "".join(dict.fromkeys(notes))
+        return {"title": item.title, "day": item.day, "note": remark, "pages": pages, "photos": photos}
 
     def _add_files(self, files: Sequence[Scan], side: int) -> Iterator[tuple[Scan, list[str], str]]:
         """Yield each file with the names of its pages, and a note if any are left out."""
@@ -81,37 +127,16 @@ class _Binder:
             for start in range(0, len(run), step):
                 batch = run[start : start + step]
                 is_shown = media in (PHOTO, DOCUMENT) and self._room > 0
-                results = _render_files(batch, side) if is_shown else [([], 0)] * len(batch)
-                for file, (pages, count) in zip(batch, results, strict=True):
+                results = render_files(batch, side, self._cache) if is_shown else [Rendered()] * len(batch)
+                for file, (pages, total) in zip(batch, results, strict=True):
+                    self.has_failed |= is_shown and not pages
                     names = [self._write(page) for page in pages[: self._room]]
                     self._room -= len(names)
-                    is_whole = 0 < count == len(names)
+                    is_whole = 0 < total == len(names)
                     yield file, names, "" if is_whole else _("有文件未能全部收入，原件见 ZIP 附件。")
 
     def _write(self, pdf: bytes) -> str:
         self._written += 1
+        self._written_bytes += len(pdf)
         (self._directory / f"{self._written}.pdf").write_bytes(pdf)
         return f"{self._written}.pdf"
-
-
-def _render_files(files: Sequence[Scan], side: int) -> list[tuple[list[bytes], int]]:
-    """Return the pages of each file and how many it has in all; none for one that is lost or unreadable."""
-    bodies = [_read_file(file, side) for file in files]
-    font = str(pylopdf_fonts_zh_cn.serif_path()) if files[0].media == DOCUMENT else ""
-    job = {"lengths": list(map(len, bodies)), "side": side, "most": MAX_FILE_PAGES, "font": font}
-    try:
-        output = BytesIO(run_script(_RENDERER, job, b"".join(bodies), ("PIL", "pypdfium2", "micro_projects")))
-        answers = zip(files, json.loads(output.readline()), strict=True)
-        return [(list(map(output.read, sizes)), int(count)) for _file, (sizes, count) in answers]
-    except (OSError, TypeError, ValueError) as error:
-        _log.warning("a file was left out of a folder because the renderer failed: %.300r", error)
-        return [([], 0)] * len(files)
-
-
-def _read_file(file: Scan, side: int) -> bytes:
-    """Return a document, or the smallest rendition of a photo whose longer side has `side` pixels."""
-    width = next((width for width in WIDTHS if width * max(1, file.aspect) >= side), WIDTHS[-1])
-    try:
-        return storage.read(file.token, str(width) if file.media == PHOTO else "document")
-    except FileNotFoundError:
-        return b""

@@ -34,6 +34,7 @@ class Scan(NamedTuple):
 
     token: str
     media: str
+    sha256: bytes
     aspect: float
     caption: str = ""
 
@@ -113,7 +114,7 @@ class _Shelf:
         file = self._records.files.get(file_id or 0)
         if file is None or not (file.public or self._with_scans):
             return []
-        return [Scan(file.token, file.media, (file.height or 1) / (file.width or 1), caption)]
+        return [Scan(file.token, file.media, file.sha256, (file.height or 1) / (file.width or 1), caption)]
 
     def _file(self, chapter: str, title: str, day: str, file_ids: Sequence[int]) -> Item:
         scans = [scan for file_id in file_ids for scan in self._take(file_id)]

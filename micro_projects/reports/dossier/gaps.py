@@ -51,7 +51,7 @@ def list_gaps(records: Records) -> list[Gap]:
             gaps.append(Gap(name, url_for("notices.notice", code=notice.code)))
         elif postings and not any(row.file_id for row in postings):  # the record of posting is the proof
             url = url_for("notices.correct_record", code=notice.code, kind="posting", number=1)
-            gaps.append(Gap(name, url, is_due=False, is_optional=True))
+            gaps.append(Gap(name, url, is_due=False, permission="notice.report_posted", is_optional=True))
     photos = [*records.site_photos, *(file for file in records.loose_files if file.public and file.is_photo)]
     if not any(file.subject_id == project.id for file in photos) and not _has_stopped(project):
         is_due = rules.has_reached(project.state, "accepted")

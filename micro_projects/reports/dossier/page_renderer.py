@@ -1,4 +1,4 @@
-"""The sandboxed script that turns photos and uploaded PDFs into small pages; `binding.py` starts it.
+"""The sandboxed script that turns photos and uploaded PDFs into small pages; `rendering.py` starts it.
 
 Each page is a PDF around one JPEG, which Typst copies. Given the JPEG itself, it would keep all its pixels in memory.
 """
@@ -51,7 +51,7 @@ def render_file(body: bytes, side: int, most: int) -> tuple[list[bytes], int]:
     pages = []
     for index in range(min(len(document), most)):
         page = document[index]
-        pages.append(encode_page(page.render(scale=side / max(page.get_size())).to_pil(), side))
+        pages.append(encode_page(decoder.render_pdf_page(page, side), side))
         page.close()
     return pages, len(document)
 
@@ -88,7 +88,7 @@ def main() -> None:
     encode_page(Image.new("RGB", (8, 8)), 8)
     if job["font"]:
         _prepare_pdfium(Path(job["font"]).read_bytes())
-    decoder.confine_process(job["cpu_seconds"], job["memory_bytes"])
+    decoder.confine_process(job["cpu_seconds"], job["memory_bytes"], job["share_bytes"])
     results = []
     for body in [sys.stdin.buffer.read(length) for length in job["lengths"]]:
         result: tuple[list[bytes], int] = ([], 0)

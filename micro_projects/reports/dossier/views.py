@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import hashlib
+from collections.abc import Generator, Sequence
 from datetime import datetime
+from io import BufferedReader
 from tempfile import TemporaryFile
+from zipfile import ZIP_STORED
 
 from flask import Response, copy_current_request_context, render_template, request, send_file
 from flask.typing import ResponseReturnValue
+from werkzeug.wsgi import wrap_file
 
 from micro_projects.community.files.models import File
 from micro_projects.community.files.rules import READERS
@@ -15,12 +19,14 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.models import Project
+from micro_projects.kernel import memory_budget
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.reports.blueprint import bp
 from micro_projects.reports.compliance.queries import ComplianceRow, load_report
 from micro_projects.reports.dossier import queries, rules
 from micro_projects.reports.dossier.archive import write_archive
-from micro_projects.reports.dossier.cache import load_pdf
+from micro_projects.reports.dossier.binding import open_pdf, require_space
+from micro_projects.reports.dossier.cache import make_work_directory
 from micro_projects.reports.dossier.contents import list_items, load_folder
 from micro_projects.reports.dossier.gaps import list_gaps
 from micro_projects.reports.dossier.records import load_records
@@ -29,17 +35,17 @@ from micro_projects.reports.scope import load_scope
 from micro_projects.supervision.audits.flags.unmask_actions import unmask_file
 from micro_projects.supervision.audits.forms import Unmask
 from micro_projects.web.access import NOT_ALLOWED, allow, may, permit
-from micro_projects.web.concurrency_limit import SlotHoldingStream, acquire_slot
+from micro_projects.web.concurrency_limit import SlotHoldingStream
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.downloads import save_as
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.i18n.messages import translate_message
-from micro_projects.web.pdf.documents import pdf
 from micro_projects.web.transactions import begin_write
-from micro_projects.web.zip_stream import zipped
+from micro_projects.web.zip_stream import StreamingZip
 
 _PRIVATE = "private, no-store"
+_CHUNK_BYTES = 1024**2
 
 
 @bp.get("/projects/<code>/dossier")
@@ -77,10 +83,14 @@ def export_dossier(code: str) -> Response:
     project = project_queries.project(code)
     with_scans = bool(request.args.get("scans"))
     require(not with_scans or _may_see_scans(project.path), NOT_ALLOWED)
-    with acquire_slot():
-        response = pdf(_load_pdf(project, with_scans), f"{code}-dossier{'-internal' if with_scans else ''}")
-    if with_scans:
-        response.headers["Cache-Control"] = _PRIVATE
+    pdf = _open_pdf(project, with_scans)
+    response = Response(wrap_file(request.environ, pdf), mimetype="application/pdf", direct_passthrough=True)
+    save_as(response, f"{code}-dossier{'-internal' if with_scans else ''}.pdf", inline=True)
+    response.set_etag(hashlib.file_digest(pdf, "sha256").hexdigest())
+    response.content_length = pdf.tell()
+    pdf.seek(0)
+    response.headers["Cache-Control"] = _PRIVATE if with_scans else "no-cache"  # it may be redacted later
+    response.make_conditional(request)
     return response
 
 
@@ -109,15 +119,16 @@ def export_protected_archive(code: str) -> ResponseReturnValue:
             for file in queries.list_attachments(project)
         ]
 
-    with acquire_slot():  # first, so that a busy server records no access
-        return handle_form(
-            form,
-            unmask_attachments,
-            lambda refused: _render_page(project, form, refused),
-            # Without a protected file, nothing has checked that an audit is open.
-            lambda files: _send_archive(project, files, not all(file.public for file in files)),
-            within=begin_write,
-        )
+    memory_budget.admit(is_slow=True)  # first, so that a busy or full server records no access
+    require_space()
+    return handle_form(
+        form,
+        unmask_attachments,
+        lambda refused: _render_page(project, form, refused),
+        # Without a protected file, nothing has checked that an audit is open.
+        lambda files: _send_archive(project, files, not all(file.public for file in files)),
+        within=begin_write,
+    )
 
 
 @bp.get("/reports/<place>/<int:year>/dossiers.zip")
@@ -128,18 +139,27 @@ def export_dossiers(place: str, year: int) -> Response:
     require(scope.place.level == "community", NO_REPORT)
     permit(get_actor(), "reports.download_attachments", scope.place.id, scope.place.path)
     with_scans = _may_see_scans(scope.place.path)
-
+    require_space()  # once the download has begun, it can only break off
     rows = sorted(
         (row for row in load_report(scope, now()).rows if row.has_dossier), key=lambda row: row.code
     )
 
     @copy_current_request_context  # once for each, so that a slow download holds no transaction open
-    def build(row: ComplianceRow) -> tuple[str, bytes]:
+    def build(row: ComplianceRow) -> BufferedReader:
         project = project_queries.project(row.code)
         folder = load_folder(project, load_scope(place, year), row, now(), with_scans=with_scans)
-        return f"{row.code}.pdf", load_pdf(folder, now())
+        return open_pdf(folder, now())
 
-    body = SlotHoldingStream(chunk for chunk in zipped(map(build, rows)))
+    def stream() -> Generator[bytes, None, None]:
+        archive = StreamingZip()
+        for row in rows:
+            with build(row) as pdf, archive.begin(f"{row.code}.pdf", ZIP_STORED) as member:
+                while chunk := pdf.read(_CHUNK_BYTES):
+                    member.write(chunk)
+                    yield archive.emptied()
+        yield archive.ended()
+
+    body = SlotHoldingStream(stream())
     response = Response(body, mimetype="application/zip", headers={"Cache-Control": _PRIVATE})
     response.implicit_sequence_conversion = False
     save_as(response, f"{place}-{year}-dossiers.zip")
@@ -152,19 +172,20 @@ def _may_see_scans(path: str) -> bool:
     return actor is not None and actor.holds(READERS, path)
 
 
-def _load_pdf(project: Project, with_scans: bool) -> bytes:
+def _open_pdf(project: Project, with_scans: bool) -> BufferedReader:
+    memory_budget.admit()
     assert project.cycle_id is not None
     scope = load_scope(place_queries.by_id(project.place_id).code, cycle_queries.by_id(project.cycle_id).year)
     at = now()
     row = next(row for row in load_report(scope, at).rows if row.code == project.code)
-    return load_pdf(load_folder(project, scope, row, at, with_scans=with_scans), at)
+    return open_pdf(load_folder(project, scope, row, at, with_scans=with_scans), at)
 
 
 def _send_archive(project: Project, attachments: Sequence[File], with_scans: bool) -> Response:
     """Build the archive on disk, since attachments can be large, and send it."""
-    with acquire_slot():
-        output = TemporaryFile()  # noqa: SIM115 - the response closes it
-        write_archive(output, project, attachments, _load_pdf(project, with_scans))
+    with _open_pdf(project, with_scans) as pdf:
+        output = TemporaryFile(dir=make_work_directory())  # noqa: SIM115 - the response closes it
+        write_archive(output, project, attachments, pdf)
     output.seek(0)
     response = send_file(output, as_attachment=True, download_name=f"{project.code}-dossier.zip")
     response.headers["Cache-Control"] = _PRIVATE

@@ -22,11 +22,14 @@ own_process = False
 
 
 def run(job: Mapping[str, Any]) -> bytes:
-    """Run `typst.compile(**job)` with the packaged fonts; a failed subprocess raises `RuntimeError`."""
+    """Run `typst.compile(**job)` with the packaged fonts; a failed subprocess raises `RuntimeError`.
+
+    A job that names an `output` file returns nothing.
+    """
     if not own_process:
         import typst
 
-        output = typst.compile(**job, font_paths=_load_fonts())
+        output = typst.compile(**job, font_paths=_load_fonts()) or b""
         assert isinstance(output, bytes)
         return output
     command = [sys.executable, "-P", __file__]

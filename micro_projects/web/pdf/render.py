@@ -65,12 +65,17 @@ def typeset(template: str, data: Mapping[str, Any], *, dated: datetime, images: 
     )
 
 
-def typeset_with_pages(template: str, data: Mapping[str, Any], folder: Path, *, dated: datetime) -> bytes:
-    """Render a template that places pages of the PDFs in `folder`, which Typst cannot do under `STANDARDS`."""
+def typeset_with_pages(template: str, data: Mapping[str, Any], folder: Path, *, dated: datetime) -> Path:
+    """Render a template that places pages of the PDFs in `folder`, which Typst cannot do under `STANDARDS`.
+
+    The result can be large, so it is written into the same folder.
+    """
     for name in ("_frame", template):
         shutil.copyfile(TEMPLATES / f"{name}.typ", folder / f"{name}.typ")
-    where = {"input": str(folder / f"{template}.typ"), "root": str(folder)}
-    return _compile_template(template, data, dated, (), timestamp=int(dated.timestamp()), **where)
+    output = folder / f"{template}.pdf"
+    where = {"input": str(folder / f"{template}.typ"), "root": str(folder), "output": str(output)}
+    _compile_template(template, data, dated, (), timestamp=int(dated.timestamp()), **where)
+    return output
 
 
 def picture(template: str, data: Mapping[str, Any], *, dated: datetime, images: Sequence[str] = ()) -> bytes:

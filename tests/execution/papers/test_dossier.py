@@ -18,9 +18,9 @@ from micro_projects.disclosure.masks import actions as mask_actions
 from micro_projects.execution.papers.integrity import check_paper_hands
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.queries import list_papers
-from micro_projects.reports.dossier.binding import _render_files
-from micro_projects.reports.dossier.cache import remove_stale_copies
+from micro_projects.reports.dossier.cache import Cache, remove_stale_copies
 from micro_projects.reports.dossier.contents import Scan
+from micro_projects.reports.dossier.rendering import render_files
 from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
@@ -84,7 +84,7 @@ def test_only_the_staffs_version_has_the_scans_that_count(approved):
 def test_an_invoice_without_its_own_font_keeps_its_chinese(app):
     def render(text):
         upload = prepare(BytesIO(build_pdf([(40, 200, text)], "01")))
-        [([page], _count)] = _render_files([Scan(upload.token, upload.media, 1)], 400)
+        [([page], _count)] = render_files([Scan(upload.token, upload.media, upload.sha256, 1)], 400, Cache())
         return PdfReader(BytesIO(page)).pages[0].images[0].data
 
     with app.app_context():

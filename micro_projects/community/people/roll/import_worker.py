@@ -21,6 +21,7 @@ from micro_projects.community.people.roll.models import RollImport
 from micro_projects.community.people.roll.rules import ROLL_BROKEN_OFF
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
+from micro_projects.kernel import memory_budget
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.refusal import Refused
 from micro_projects.tables import Choices
@@ -64,7 +65,8 @@ def run_pending_imports(app: Flask) -> int:
                 count += 1
                 code = place.code  # unreadable once the transaction has failed
                 try:
-                    _run_import(db.session.get_one(RollImport, key), place, by, chain)
+                    with memory_budget.run_task(is_request=False):
+                        _run_import(db.session.get_one(RollImport, key), place, by, chain)
                 except Exception:
                     log.error("the roll import of community %s failed; retrying in a few minutes", code)
                     raise
