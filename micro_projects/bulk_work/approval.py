@@ -13,6 +13,7 @@ from wtforms import SelectField, StringField
 from micro_projects.bulk_work.proposal_table import ProposalTable
 from micro_projects.bulk_work.table import Column, Row, RowForm, build_choices
 from micro_projects.deliberation.discussion.opinions.queries import in_force
+from micro_projects.disclosure.corrections.prices import mark_price_of
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
@@ -84,7 +85,7 @@ class ApprovalTable(ProposalTable):
 
     def get_amount(self, proposal: Proposal) -> Money:
         """Return the cost as decided, which approval commits."""
-        return self.prices.get(proposal.id) or proposal.estimate
+        return mark_price_of(self.prices.get(proposal.id) or proposal.estimate, proposal.subject)
 
     def build_form(self, proposal: Proposal) -> RowForm:
         return ApprovalRow(prefix=proposal.code)

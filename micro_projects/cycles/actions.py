@@ -9,7 +9,7 @@ from sqlalchemy import delete
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.places.models import Place
-from micro_projects.cycles import hookspecs, queries, rules
+from micro_projects.cycles import hookspecs, queries, rules, schedule
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.cycles.rules import MACHINE
 from micro_projects.cycles.ruleset import validation
@@ -128,19 +128,28 @@ def open_cycle(by: Actor, cycle: Cycle, now: datetime) -> None:
 
 
 def start_cycle(by: Actor, cycle: Cycle, now: datetime) -> None:
-    """Freeze the rules of a cycle that has just been opened, and announce it."""
+    """Freeze the rules of a cycle that has just been opened, and announce it with the dates that it can keep."""
     cycle.pack_hash = hashlib.sha256(cycle.pack_json.encode()).digest()
     db.session.flush()
+    effective_at = schedule.find_effective_time(cycle, now)
+    _shift_phases(
+        by, cycle, schedule.count_opening_delay(queries.phases(cycle.id)["proposing"], effective_at), now
+    )
     hookspecs.cycle_opened.emit(cycle, by, now)
 
 
 def postpone(by: Actor, cycle: Cycle, begins: datetime, now: datetime) -> None:
     """Shift all phases alike so that proposing starts on the day of `begins`, if that is later."""
     permit(by, "cycle.postpone", cycle.place_id, cycle.path)
-    phases = queries.phases(cycle.id)
-    if not (days := rules.days_late(phases["proposing"].starts_at, begins, ZONE)):
+    _shift_phases(
+        by, cycle, rules.days_late(queries.phases(cycle.id)["proposing"].starts_at, begins, ZONE), now
+    )
+
+
+def _shift_phases(by: Actor, cycle: Cycle, days: int, now: datetime) -> None:
+    if not days:
         return
-    for phase in phases.values():
+    for phase in queries.phases(cycle.id).values():
         phase.starts_at += timedelta(days=days)
         phase.ends_at = phase.ends_at and phase.ends_at + timedelta(days=days)
     audit_trail.write_audit_entry(by, "cycle.postpone", cycle.ref, now, days=days)

@@ -7,6 +7,8 @@ from datetime import date, datetime, timedelta
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.calendar_rules import notice_period
+from micro_projects.cycles import hookspecs, rules
+from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.kernel.clock import midnight
 from micro_projects.web.formatting import ZONE
@@ -50,6 +52,19 @@ def find_later_days(cut_off: date, ruleset: Ruleset, chosen: Mapping[str, date])
 def _find_effective_day(posted_at: datetime, notice_days: int) -> date:
     period = notice_period(posted_at, notice_days, place_queries.calendar())
     return period.gate_confirmed.astimezone(ZONE).date()
+
+
+def find_effective_time(cycle: Cycle, now: datetime) -> datetime:
+    """Return the earliest time at which a batch that is opened now could take proposals."""
+    if hookspecs.find_reusable_notice(cycle):
+        return now
+    return notice_period(now, cycle.pack.notice_days["C1"], place_queries.calendar()).gate_confirmed
+
+
+def count_opening_delay(proposing: Phase, effective_at: datetime) -> int:
+    """Return the days by which all phases move, if the notice of the rules would leave too little for proposals."""
+    is_short = proposing.ends_at is not None and proposing.ends_at < effective_at + rules.LEAST_LEFT
+    return rules.days_late(proposing.starts_at, effective_at, ZONE) if is_short else 0
 
 
 def build_phases(days: dict[str, date]) -> dict[str, tuple[datetime, datetime | None]]:

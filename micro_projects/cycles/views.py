@@ -187,12 +187,17 @@ def opening(place: str, year: Slug) -> str:
     cycle = queries.cycle(place, year)
     before = queries.before(community.id, year)
     require(may(get_actor(), "cycle.open", cycle.place_id, cycle.path), NOT_ALLOWED)
+    phases = queries.phases(cycle.id)
+    effective_at = schedule.find_effective_time(cycle, now()) if cycle.state == "moved" else None
+    delay = schedule.count_opening_delay(phases["proposing"], effective_at) if effective_at else 0
     return render_template(
         "cycles/open.html",
         form=OpenCycle(),
         place=community,
         cycle=cycle,
-        phases=queries.phases(cycle.id),
+        phases=phases,
+        effective_at=effective_at,
+        delay=timedelta(days=delay),
         previous_cycle=before,
         parts=display.parts(cycle.pack, before=before.pack if before else None),
     )

@@ -16,7 +16,7 @@ from sqlalchemy import Engine
 from sqlalchemy.exc import OperationalError, SQLAlchemyError
 
 from micro_projects.kernel import atomic_file
-from micro_projects.kernel.refusal import N_, Refusal, require
+from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 
 MOVING = Refusal(
     "database_moving",
@@ -30,6 +30,8 @@ WAL_BYTES = 4 * 1024 * 1024
 WAL_PAGES = {True: 1000, False: 10_000}
 """Automatic checkpoint threshold in pages, for shared (True) and exclusive (False) write transactions."""
 BUSY_MS = 10_000
+_EMPTYING_SECONDS = 0.25
+"""How long the scheduler waits for the write lock to empty the WAL. Its next pass tries again."""
 PRAGMAS = (
     "journal_mode=WAL",
     "synchronous=FULL",
@@ -82,13 +84,22 @@ def checkpoint(engine: Engine) -> None:
                 connection.cursor().execute("PRAGMA wal_checkpoint(PASSIVE)").fetchall()
 
 
-def empty_log(engine: Engine, wait_ms: int = 0) -> None:
+def empty_log(engine: Engine) -> None:
+    """Empty the WAL from outside a write transaction, unless a writer keeps the lock. See `checkpoint` for why."""
+    if engine.dialect.name == "sqlite":
+        with suppress(OSError, OperationalError, Refused):
+            if Path(f"{engine.url.database}-wal").stat().st_size:
+                with queue(engine.url.database, _EMPTYING_SECONDS):
+                    empty_log_under_lock(engine)
+
+
+def empty_log_under_lock(engine: Engine, wait_ms: int = 0) -> None:
     """Move the WAL into the database and truncate it, so that no earlier version of a page remains.
 
     It gives up if a reader still needs the log after `wait_ms`. Errors are ignored, as in `checkpoint`.
     """
     with suppress(OSError, sqlite3.Error, SQLAlchemyError):
-        if engine.dialect.name == "sqlite" and Path(f"{engine.url.database}-wal").stat().st_size:
+        if Path(f"{engine.url.database}-wal").stat().st_size:
             with closing(engine.raw_connection()) as connection:
                 cursor = connection.cursor()
                 cursor.execute(f"PRAGMA busy_timeout={wait_ms}")

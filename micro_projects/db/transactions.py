@@ -9,6 +9,7 @@ from typing import Any
 
 import sqlalchemy as sa
 from blinker import Signal
+from flask import has_app_context
 from sqlalchemy import event
 from sqlalchemy.engine import Connection, Engine
 from sqlalchemy.exc import OperationalError
@@ -17,6 +18,7 @@ from sqlalchemy.orm import Session
 from micro_projects.db import sqlite
 from micro_projects.db.engine import configure_engine
 from micro_projects.db.session import db
+from micro_projects.kernel import memory_budget
 
 LOCK_SECONDS = 30
 """Longest wait for the write lock, in all."""
@@ -84,6 +86,15 @@ def begin_snapshot() -> None:
     """Start a new read transaction that sees one consistent snapshot until the next rollback."""
     db.session.rollback()
     db.session.connection(execution_options={"one_moment": True})
+
+
+@memory_budget.queueing.connect
+def _end_reading(_sender: object) -> None:
+    """On SQLite an open read delays every ballot, and keeps earlier versions of the box in the log."""
+    if has_app_context() and (session := db.session()).in_transaction():
+        has_changes = session.new or session.dirty or session.deleted
+        if not has_changes and not session.connection().get_execution_options().get("write"):
+            session.commit()  # a rollback would expire the loaded rows
 
 
 def read_alone(question: sa.Executable, values: Mapping[str, Any]) -> Sequence[Any]:

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from contextvars import Context
+from wsgiref.types import StartResponse, WSGIEnvironment
 
 import httpx
 from flask import Flask
@@ -19,6 +21,11 @@ class _IsolatedTransport(httpx.WSGITransport):
 def browser(app: Flask) -> httpx.Client:
     """Return a new in-process HTTP client that requests Chinese pages, which the scripts rely on."""
     base_url = app.extensions["settings"].base_url
+
+    def serve(environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
+        # httpx decodes a path as UTF-8, where WSGI asks for Latin-1.
+        return app(environ | {"PATH_INFO": environ["PATH_INFO"].encode().decode("latin-1")}, start_response)
+
     return httpx.Client(
-        transport=_IsolatedTransport(app=app), base_url=base_url, headers={"Accept-Language": "zh"}
+        transport=_IsolatedTransport(app=serve), base_url=base_url, headers={"Accept-Language": "zh"}
     )

@@ -62,7 +62,7 @@ class ObjectionForm(Form):
 class ReadingCodeForm(Form):
     reading_code = StringField(
         _l("保密码"),
-        [Regexp(r"[0-9]{6}\Z", message=_l("请填写6位数字。"))],
+        [required(_l("请填写6位数字。")), Regexp(r"[0-9]{6}\Z", message=_l("请填写6位数字。"))],
         filters=[lambda typed: "".join(unicodedata.normalize("NFKC", typed or "").split())],
         description=_l("由您自己定的6位数字。家人不知道它，就看不到您的异议。"),
         render_kw={"inputmode": "numeric", "autocomplete": "off"},

@@ -16,6 +16,7 @@ from micro_projects.community.places import hookspecs as place_hookspecs
 from micro_projects.cycles import hookspecs as cycle_hookspecs
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.models import Cycle
+from micro_projects.cycles.schedule import find_effective_time
 from micro_projects.disclosure import hookspecs, next_steps
 from micro_projects.disclosure.corrections.actions import follow_redaction
 from micro_projects.disclosure.corrections.next_steps import list_correction_steps
@@ -71,7 +72,9 @@ def post_ruleset_notice(cycle: Cycle, by: Actor, now: datetime, supersedes: Noti
             "cycle": cycle.code,
             "pack": canonical.load(cycle.pack_json.encode()),
             "pack_hash": cycle.pack_hash.hex(),
-            "phases": event_listeners.phases_of(cycle),
+            "phases": event_listeners.phases_of(
+                cycle, None if supersedes else find_effective_time(cycle, now)
+            ),
             "roll": people_queries.roll_size(cycle.place_id),
             "year": cycle.year,
             **({"correction": redactable_parts.mark_user_text(answer)} if answer else {}),

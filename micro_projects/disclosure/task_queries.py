@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import Executable, case, exists, func, select, true
+from sqlalchemy import Executable, case, exists, func, or_, select, true
 from sqlalchemy.sql.elements import ColumnElement
 
 from micro_projects.community.places.models import Place
@@ -60,11 +60,12 @@ def select_board_chore(now: datetime) -> ColumnElement[str | None]:
 
 
 def _is_printout_outdated() -> ColumnElement[bool]:
-    """Return the SQL condition that a `Notice` was extended, corrected or voided after its last posting."""
+    """Return the SQL condition that a `Notice` was extended, corrected, voided or postponed after its last posting."""
     last_posted_at = select(func.max(PostingReport.at)).where(PostingReport.notice_id == Notice.id)
     posted_at = last_posted_at.correlate(Notice).scalar_subquery()
     is_extended = exists().where(NoticeExtension.notice_id == Notice.id, NoticeExtension.at >= posted_at)
-    return is_extended | (Notice.corrected_at > posted_at) | (Notice.void_changed_at > posted_at)
+    changes = (Notice.corrected_at, Notice.void_changed_at, Notice.postponed_at)
+    return or_(is_extended, *(changed_at > posted_at for changed_at in changes))
 
 
 def is_draw_needed() -> ColumnElement[bool]:

@@ -186,6 +186,7 @@ AUDIT_LABELS = {
     "project.return_to_rectify": N_("退回整改"),
     "project.review_import": N_("复核导入的项目"),
     "project.review_suspension": N_("维持暂停承接"),
+    "project.review_numbers": N_("处理已公开的私人号码"),
     "project.save_draft_papers": N_("保存单据草稿"),
     "project.say_impression": N_("反馈使用感受"),
     "project.say_its_side": N_("承接单位说明情况"),

@@ -10,6 +10,7 @@ from micro_projects.disclosure.corrections.records import Correctable
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.execution.acceptance.actions import build_delivery_figures
+from micro_projects.execution.acceptance.correctable import list_fault_records
 from micro_projects.execution.contracts.correctable import list_contract_records
 from micro_projects.execution.milestones.correctable import list_delivery_records
 from micro_projects.execution.project import queries as project_queries
@@ -26,7 +27,8 @@ def list_project_records(subject: SubjectRow) -> list[Correctable]:
     proposals = [proposal] if proposal and proposal.is_public else []
     papers = [] if project.purchase else list_contract_records(project)
     title, *notes = list_shared_records([project, *proposals], "projects.project")
-    return [title, *list_description_records(project), *papers, *list_delivery_records(project), *notes]
+    deliveries = [*list_delivery_records(project), *list_fault_records(subject)]
+    return [title, *list_description_records(project), *papers, *deliveries, *notes]
 
 
 def rebuild_project_notice(notice: Notice, facts: dict[str, Any], arguments: dict[str, Any]) -> None:

@@ -40,7 +40,7 @@ from micro_projects.execution.imported.review_actions import apply_upheld_object
 from micro_projects.execution.imported.review_queries import describe_subjects, find_interested_people
 from micro_projects.execution.next_steps.steps import list_awaited_motions, list_steps
 from micro_projects.execution.papers.booking import rebalance
-from micro_projects.execution.papers.disputes import is_withdrawn
+from micro_projects.execution.papers.disputes import may_open_disputed_scan
 from micro_projects.execution.papers.next_steps import list_steps as list_paper_steps
 from micro_projects.execution.papers.publishing import disclose_marks
 from micro_projects.execution.procurement import actions as procurement_actions
@@ -334,12 +334,12 @@ BINDINGS = (
     ),
     disclosure_hookspecs.list_correctable.bind("project", list_project_records),
     inbox_hookspecs.describe_subjects.bind("project", describe),
-    inbox_hookspecs.has_record_changed.bind("paper", is_withdrawn),
     inbox_hookspecs.find_milestones.bind("project", find_milestones),
     audit_trail_hookspecs.find_interested_people.bind("project", interested),
     disclosure_hookspecs.select_has_interest.bind("project", hook_queries.has_interest_in),
     council_hookspecs.list_involved_firms.bind("project", contractor_codes),
     file_hookspecs.check_file_owner.bind("project", hook_queries.owns_file),
+    file_hookspecs.check_file_owner.bind("paper", may_open_disputed_scan),
     proposal_hookspecs.get_location.bind("project", site),
     disclosure_hookspecs.check_waits_for_notice.bind("project", waits_for),
     disclosure_hookspecs.check_project_on_paper.bind(is_on_paper),

@@ -133,7 +133,7 @@ def plans() -> Iterator[Finding]:
         .join(Round, and_(Round.id == RoundProject.round_id, Round.state == "adopted"))
         .join(Allocation, and_(Allocation.project_id == RoundProject.id, Allocation.funded))
     )
-    for code in db.session.scalars(voted.where(Project.approved != FINAL_COST)):
+    for code in db.session.scalars(voted.where(~Allocation.is_in_doubt, Project.approved != FINAL_COST)):
         yield Finding(LEDGER, f"project {code}: the approved amount differs from the cost on the ballot")
     parts = func.coalesce(func.sum(Milestone.amount), 0)
     plan = (

@@ -46,7 +46,6 @@ WRITTEN = {
     "impression": ("author_id", N_("实地看过的印象")),
     "policy_acceptance": ("person_id", N_("同意过的隐私政策和使用条款")),
     "person_request": ("person_id", N_("请社区核对的登记")),
-    "record_dispute": ("person_id", N_("对纸面记录的意见")),
     "own_dispute": ("person_id", N_("对本人记录的反映")),
     "staff_leave": ("person_id", N_("请假记录")),
     "activity_participant": ("person_id", N_("活动报名和签到")),

@@ -51,6 +51,7 @@ from micro_projects.voting.ballots import queries as ballot_queries
 from micro_projects.voting.freezing.queries import find_join_deadline
 from micro_projects.voting.rounds import pages as round_pages
 from micro_projects.voting.rounds import queries as round_queries
+from micro_projects.voting.rounds.corrected_costs import mark_cost
 from micro_projects.web.converters import parse_integer
 from micro_projects.web.formatting import (
     ZONE,
@@ -219,9 +220,11 @@ def _summarize_round(code: str, now: datetime) -> ShareContent:
     projects = [(line.title, line.cost) for line in candidates]
     if voting_round.state == "adopted" and not voting_round.is_adoption_void:
         results = round_queries.result(voting_round.id)
-        funded = [row for row in results if row.allocation and row.allocation.funded]
+        funded = [row for row in results if row.wins]
         money_type = round_pages.amounts(voting_round.currency)
-        projects = [(row.project.current_title, money_type(row.cost.fen)) for row in funded]
+        projects = [
+            (row.project.current_title, mark_cost(money_type(row.cost.fen), row.project)) for row in funded
+        ]
         summary = _("表决结果已经确认，以下项目入选。") if funded else _("没有项目入选")
     return _build_share_content(
         round_pages.title_of(voting_round),

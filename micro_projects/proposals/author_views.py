@@ -12,6 +12,7 @@ from micro_projects.community.files.uploads import discard_on_failure
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
+from micro_projects.disclosure.notices.postponement import describe_postponement, is_postponed
 from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.proposals import expired_drafts, hookspecs
@@ -313,8 +314,14 @@ def receipt(code: str) -> str:
             "proposals/pool_receipt.html", sheet=details, proposal=details.proposal, status=status
         )
     until = queries.seconding_until(details.cycle)
+    postponement = describe_postponement(details.cycle.id) if is_postponed(details.cycle.id) else ""
     return render_template(
-        "proposals/receipt.html", sheet=details, proposal=details.proposal, until=until, **WORDS
+        "proposals/receipt.html",
+        sheet=details,
+        proposal=details.proposal,
+        until=until,
+        postponement=postponement,
+        **WORDS,
     )
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 from functools import partial
@@ -30,7 +31,7 @@ from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.pool.rules import compute_draft_expiry
 from micro_projects.proposals.proposal import authorship, hidden_text, outage_extensions, rules
-from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.proposals.step_queries import (
     PendingProposal,
     assign_to_author,
@@ -235,6 +236,31 @@ def _find_first_notice_times(scope: Scope) -> dict[int, datetime]:
     return {notice.cycle_id: notice.posted_at for notice in notices}
 
 
+def _find_keepable(scope: Scope) -> set[int]:
+    """Return the proposals with an outdated condition that their new text leaves true, so that one tick keeps it."""
+    outdated = [
+        (proposal_id, kind, status.standing.version)
+        for proposal_id, statuses in scope.load_once(load_unmet_conditions).items()
+        for kind, status in statuses.items()
+        if status.standing and status.state == "outdated" and kind in condition_rules.RESTS_ON
+    ]
+    if not outdated:
+        return set()
+    query = select(ProposalVersion).where(ProposalVersion.proposal_id.in_({row[0] for row in outdated}))
+    texts: dict[int, dict[int, ProposalVersion]] = defaultdict(dict)
+    for text in db.session.scalars(query):
+        texts[text.proposal_id][text.number] = text
+    return {
+        proposal_id
+        for proposal_id, kind, number in outdated
+        if condition_rules.is_unchanged(
+            texts[proposal_id][number],
+            texts[proposal_id][max(texts[proposal_id])],
+            condition_rules.RESTS_ON[kind],
+        )
+    }
+
+
 def _iter_condition_steps(scope: Scope, row: PendingProposal, batch: OpenBatch) -> Iterator[NextStep]:
     """Yield the steps for unmet ballot conditions. The legality opinion belongs to deliberation."""
     proposal = row.proposal
@@ -265,6 +291,7 @@ def _iter_condition_steps(scope: Scope, row: PendingProposal, batch: OpenBatch) 
     if proposal.state == "advanced":
         # Only the risk assessment needs an impartial person.
         barred_ids = scope.load_once(load_interested_ids)[proposal.id] if kinds == ["risk"] else set()
+        carry_over = Link("bulk.edit_table", {"code": batch.cycle.code, "step": "keeping"})
         lacking = _("、").join(_(condition_rules.CONDITIONS[kind]) for kind in kinds)
         yield assign_step(
             scope,
@@ -272,7 +299,7 @@ def _iter_condition_steps(scope: Scope, row: PendingProposal, batch: OpenBatch) 
             get_roles("proposal.condition"),
             name="proposal.conditions",
             what=CONDITIONS,
-            page=page,
+            page=carry_over if proposal.id in scope.load_once(_find_keepable) else page,
             excluding=barred_ids,
             due=due,
             facts={"lacking": lacking},

@@ -49,13 +49,15 @@ class Limit:
     refusal: Refusal
     acts: frozenset[str]
     endpoints: frozenset[str]
+    ends_with_sign_in: bool = False
+    """Whether a link to any other page leads through the sign-in page, as a visitor's does."""
 
     def admits(self, endpoint: str | None) -> bool:
-        return endpoint in self.endpoints or _find_view_act(endpoint) in self.acts
+        return endpoint in self.endpoints or find_view_act(endpoint) in self.acts
 
     def hides_user(self) -> bool:
         """Return whether the requested view is open to anyone, but must not learn who is signed in."""
-        return TABLE.get(_find_view_act(request.endpoint)) == ANYONE and not self.admits(request.endpoint)
+        return TABLE.get(find_view_act(request.endpoint)) == ANYONE and not self.admits(request.endpoint)
 
 
 def role(*roles: str) -> Allowed:
@@ -112,9 +114,18 @@ def may(by: Actor | None, act: str, place_id: int, path: str) -> bool:
     return True
 
 
-def is_offered(act: str, place: Any) -> bool:
-    """Return whether a page links to an action in this area. A visitor signs in on the way."""
-    return not current_user.is_authenticated or may(current_user.actor, act, place.id, place.path)
+def is_offered(act: str, place: Any = None) -> bool:
+    """Return whether a page links to an action, in this area if it needs one. A visitor signs in on the way."""
+    if not current_user.is_authenticated or TABLE[act] == ANYONE:
+        return True
+    area = (place.id, place.path) if place else (0, "")
+    return is_within_limit(act) and may(current_user.actor, act, *area)
+
+
+def is_within_limit(act: str) -> bool:
+    """Return False if the reader's phone may not do this, whatever their own rights."""
+    limit = current_user.limit if current_user.is_authenticated else None
+    return limit is None or act in limit.acts
 
 
 View = TypeVar("View", bound=Callable[..., Any])
@@ -138,7 +149,7 @@ def allow(act: str, *, first: Callable[..., Any] | None = None) -> Callable[[Vie
                 return response
             allowed = TABLE[act]
             if allowed.who != "anyone":
-                if not current_user.is_authenticated:
+                if _must_sign_in():
                     g.signed_out = True
                     return redirect(_build_sign_in_url())
                 if limit := current_user.limit:
@@ -159,13 +170,22 @@ def allow(act: str, *, first: Callable[..., Any] | None = None) -> Callable[[Vie
 
 def get_view_roles() -> frozenset[str]:
     """Return the roles to which the requested view is restricted; empty if it needs none."""
-    allowed = TABLE.get(_find_view_act(request.endpoint), ANYONE)
+    allowed = TABLE.get(find_view_act(request.endpoint), ANYONE)
     return allowed.roles if allowed.who == "role" else frozenset()
 
 
-def _find_view_act(endpoint: str | None) -> str:
+def find_view_act(endpoint: str | None) -> str:
     view = current_app.view_functions.get(endpoint or "")
     return GUARDED.get(view, "") if view else ""
+
+
+def _must_sign_in() -> bool:
+    if not current_user.is_authenticated:
+        return True
+    limit = current_user.limit
+    return bool(
+        limit and limit.ends_with_sign_in and request.method == "GET" and not limit.admits(request.endpoint)
+    )
 
 
 def _build_sign_in_url() -> str:

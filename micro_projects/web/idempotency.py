@@ -22,7 +22,7 @@ from werkzeug.datastructures import FileStorage
 from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal
-from micro_projects.web.logout_marker import get_sign_out_prefix
+from micro_projects.web.logout_marker import get_sign_out_prefix, read_turn
 from micro_projects.web.models import SentForm
 
 PAGE = "page"
@@ -148,7 +148,7 @@ def _measure_upload(file: FileStorage) -> int:
 
 
 def has_signed_out_since_render() -> bool:
-    """Return whether a user signed out of this browser after the submitted form's page was rendered."""
+    """Return whether a turn ended in this browser, as by signing out, after the submitted form's page was rendered."""
     return not request.form.get(ONCE, "").startswith(get_sign_out_prefix())
 
 
@@ -159,6 +159,8 @@ def get_original_redirect() -> str:
 
 
 def init(app: Flask) -> None:
+    app.add_template_global(read_turn)
+
     @app.template_global("page_number")
     def page_number() -> str:
         """Return the page's random token, which its forms submit so that duplicates can be detected."""

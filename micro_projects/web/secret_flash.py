@@ -43,10 +43,16 @@ def read_secret(at: str, now: datetime, life: timedelta | None = LIFE) -> Any:
     )
 
 
-def clear_secret(at: str, now: datetime) -> None:
-    """Remove the secret stored for the path `at`, so that the browser's next user cannot see it."""
-    if read_secret(at, now, None) is not None:
+def clear_secret(at: str, now: datetime) -> bool:
+    """Remove the secret stored for the path `at`, so that the browser's next user cannot see it; False if none."""
+    is_stored = read_secret(at, now, None) is not None
+    if is_stored:
         del session[_KEY]
+    return is_stored
+
+
+def clear_any_secret() -> None:
+    session.pop(_KEY, None)
 
 
 def _build_cipher() -> SecretBox:

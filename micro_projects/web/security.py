@@ -9,6 +9,7 @@ from flask import Flask, Response, current_app, g, request
 from werkzeug.exceptions import SecurityError
 
 from micro_projects.kernel.hostnames import host_of
+from micro_projects.web.security_notes import get_security_notes
 
 FORM_PAGE_FIELD = "preview-from"
 """Name of the field in which a preview carries the address of the form behind it."""
@@ -64,7 +65,9 @@ def init(app: Flask, base_url: str) -> None:
         """Add the security and Cache-Control headers that the response does not already set."""
         defaults = {"Content-Security-Policy": build_policy(), **fixed_headers}
         if request.endpoint != "static":
-            defaults["Cache-Control"] = "no-store" if request.method != "GET" else "private, no-cache"
+            # Back shows a `no-cache` page without asking, even to the browser's next user.
+            is_personal = request.method != "GET" or get_security_notes().account is not None
+            defaults["Cache-Control"] = "no-store" if is_personal else "private, no-cache"
         present = set(response.headers.keys(lower=True))
         for name, value in defaults.items():
             if name.lower() not in present:

@@ -11,7 +11,7 @@ from jinja2 import pass_eval_context
 from jinja2.nodes import EvalContext
 from markupsafe import Markup, escape
 
-from micro_projects.web.access import is_offered
+from micro_projects.web.access import is_offered, is_within_limit
 from micro_projects.web.i18n.locale import PluralMessage, adapt_chinese, adapt_to_site, catalogue, language
 from micro_projects.web.trial import is_trial
 
@@ -74,3 +74,4 @@ def init(app: Flask) -> None:
     app.jinja_env.globals.update(pgettext=_pgettext, npgettext=_npgettext, limit_text=limit_text)
     app.add_template_global(is_trial)
     app.add_template_global(is_offered)
+    app.add_template_global(is_within_limit)

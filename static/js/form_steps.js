@@ -34,7 +34,7 @@ function show(index) {
 
 // Each step is a history entry, so that the phone's back button goes to the previous question.
 function go(index) {
-  history.pushState({ step: index }, "");
+  history.pushState({ ...history.state, step: index }, "");
   show(index);
   count.focus();
 }
@@ -50,7 +50,7 @@ function advance() {
 error.setAttribute("role", "alert");
 next.addEventListener("click", advance);
 back.addEventListener("click", () => go(current - 1));
-window.addEventListener("popstate", (event) => event.state && show(event.state.step));
+window.addEventListener("popstate", (event) => event.state?.step >= 0 && show(event.state.step));
 form.addEventListener("keydown", (event) => {
   if (event.key !== "Enter" || event.isComposing || next.hidden || !event.target.matches("input:not([type=file])"))
     return;
@@ -78,4 +78,4 @@ show(
     steps.findIndex((step) => step.querySelector(".wrong")),
   ),
 );
-history.replaceState({ step: current }, "");
+history.replaceState({ ...history.state, step: current }, "");

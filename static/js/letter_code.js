@@ -7,7 +7,7 @@ function take() {
   if (!field || !/^[0-9A-Za-z-]{12,30}$/.test(code)) return;
   field.value = code;
   field.closest("details")?.setAttribute("open", "");
-  history.replaceState(null, "", location.pathname);
+  history.replaceState(history.state, "", location.pathname);
 }
 
 take();

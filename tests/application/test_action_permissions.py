@@ -13,6 +13,7 @@ from support.code import ROOT, nodes, parsed
 PACKAGE = ROOT / "micro_projects"
 WITHOUT = {
     "disclosure/corrections/actions.py require_second_person": "itself a guard: who may confirm",
+    "disclosure/corrections/actions.py require_unconcerned": "itself a guard: who may confirm",
     "execution/funds/statement/closing_actions.py close_past_years": "by whoever operates the machine",
     "deliberation/council/convening/actions.py may_convene": "a question, for showing the form",
     "deliberation/moderation/review_actions.py may_decide": "a question, for showing the form",
@@ -96,7 +97,7 @@ def _calls_permit(name: str, known: dict[str, ast.FunctionDef], seen: frozenset[
     here = {node.name: node for node in top if isinstance(node, ast.FunctionDef)}
     for node in ast.walk(here[own]):
         called = getattr(node.func, "id", "") if isinstance(node, ast.Call) else ""
-        if called == "permit":
+        if called in ("permit", "permit_step"):
             return True
         if (
             called in here
@@ -117,17 +118,28 @@ def test_every_externally_called_action_checks_permission() -> None:
     assert set(WITHOUT) - silent == set(), "these ask now, or are not called: take their line away"
 
 
+def _iter_permission_names(*functions: str) -> Iterator[tuple[str, object]]:
+    """Yield the place and the literal permission of each call of these functions."""
+    for path in sorted(PACKAGE.rglob("*.py")):
+        for node in nodes(path.relative_to(ROOT)):
+            if isinstance(node, ast.Call) and getattr(node.func, "id", "") in functions:
+                at = 0 if getattr(node.func, "id", "") == "allow" else 1
+                if len(node.args) > at and isinstance(act := node.args[at], ast.Constant):
+                    yield f"{path.relative_to(PACKAGE)}:{node.lineno}", act.value
+
+
 def test_every_permission_name_used_is_declared() -> None:
     """Every literal passed to `permit` or `may` is in some package's `access.ACTS`."""
     from micro_projects import registry
 
     table = {act for module in registry.modules("access") for act in getattr(module, "ACTS", {})}
-    unknown = []
-    for path in sorted(PACKAGE.rglob("*.py")):
-        for node in nodes(path.relative_to(ROOT)):
-            if isinstance(node, ast.Call) and getattr(node.func, "id", "") in ("permit", "may", "allow"):
-                at = 0 if getattr(node.func, "id", "") == "allow" else 1
-                act = node.args[at] if len(node.args) > at else None
-                if isinstance(act, ast.Constant) and act.value not in table:
-                    unknown.append(f"{path.relative_to(PACKAGE)}:{node.lineno} {act.value}")
-    assert not unknown, "Add these to ACTS in the package's access.py"
+    used = _iter_permission_names("permit", "permit_step", "may", "allow")
+    assert not [pair for pair in used if pair[1] not in table], "Add these to ACTS in the package's access.py"
+
+
+def test_every_step_on_screen_is_refused_on_paper() -> None:
+    from micro_projects.execution.project.step_rules import ON_SCREEN
+
+    steps = {f"project.{act}" for act in ON_SCREEN}
+    assert not [pair for pair in _iter_permission_names("permit") if pair[1] in steps], "Call permit_step"
+    assert {act for _where, act in _iter_permission_names("permit_step")} == steps

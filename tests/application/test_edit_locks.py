@@ -29,10 +29,10 @@ EXEMPT = {
         audits.look bank.review_explanations council.decide_suggestion council.end_member council.give_word
         council.rule_on_point founding.show_deaths funds.end_pledge neighbourhood.answer_question neighbourhood.sort
         projects.cancel_activity projects.complete_invoice projects.review_import voting.paper_count
-        letters.answer_dispute projects.answer_hearing
+        projects.answer_hearing
     """,
     "It answers what its page shows, and checks that with require_unchanged.": """
-        bank.undo_match council.decide_disputes council.return_record funds.decline_strike
+        bank.undo_match council.return_record funds.decline_strike letters.answer_dispute
         neighbourhood.change_category projects.decline_reversal projects.say_its_side proposals.screen voting.explain
     """,
     "It edits several records at once, and checks the version of each.": "projects.papers projects.show_pile",

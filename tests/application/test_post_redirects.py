@@ -13,6 +13,7 @@ from flask import Flask
 from support.resubmission import LISTED
 
 pytestmark = pytest.mark.fast
+REDIRECTS = {"redirect", "sign_out_and_redirect", "clear_session_and_redirect", "put_secrets_away"}
 
 
 def test_every_post_view_redirects_unless_listed(app: Flask) -> None:
@@ -33,9 +34,7 @@ def redirects(view: Any, depth: int, seen: set[Any]) -> bool:
     names = {f.id for f in called if isinstance(f, ast.Name)}
     parts = {f.attr for f in called if isinstance(f, ast.Attribute)}
     modules = {n.id for n in ast.walk(tree) if isinstance(n, ast.Name)}
-    if names & {"redirect", "sign_out_and_redirect", "clear_session_and_redirect"} or any(
-        map(_is_redirecting_form_handler, ast.walk(tree))
-    ):
+    if (names | parts) & REDIRECTS or any(map(_is_redirecting_form_handler, ast.walk(tree))):
         return True
     return depth > 0 and any(
         redirects(function, depth - 1, seen)

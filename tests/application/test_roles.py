@@ -48,7 +48,7 @@ COUNTED = ("", "resident01", "council01", "moderator", "worker1", "officer", "au
 """The users whose queries are counted."""
 MORE = {
     "notices.correct_record": 16,  # the record, its siblings and its earlier corrections
-    "notices.show_corrections": 12,  # with the answers to a notice's objections
+    "notices.show_corrections": 13,  # with the answers to a notice's objections, and its corrected prices
     "audits.desk": 80,  # one statement for each group of red flags, the compliance report and the findings
     "reports.review_grid": 74,  # the same
     "reports.review_project": 120,  # the same, with its compliance row, each step's evidence and payments

@@ -70,3 +70,32 @@ def test_comments_appear_newest_first_and_a_refused_one_shows_why(story, page):
     page.locator("#say [type=submit]").click()
     expect(page.locator("#say [name=text]")).to_have_attribute("aria-invalid", "true")
     expect(page.locator("article.post")).to_have_count(2)
+
+
+def tap_twice(page, button, *, waits_for=None):
+    """Tap the same spot twice, at once or as soon as the answer is shown. Return the list of posts."""
+    posts = []
+    page.on("request", lambda request: request.method == "POST" and posts.append(request.url))
+    page.clock.set_fixed_time("2026-03-02")  # however slow the server, the taps belong together
+    button.scroll_into_view_if_needed()
+    box = button.bounding_box()
+    spot = box["x"] + box["width"] / 2, box["y"] + box["height"] / 2
+    page.mouse.click(*spot)
+    if waits_for:
+        waits_for.wait_for()
+    page.mouse.click(*spot)
+    return posts
+
+
+@pytest.mark.parametrize("is_answered_between", [False, True])
+def test_double_tap_posts_once_and_stays(story, page, is_answered_between):
+    open_as_neighbour(page, story.submitted())
+    supported = page.locator(".outcome", has_text="您已经附议过这件提案")
+    button = page.get_by_role("button", name="附议", exact=True)
+    posts = tap_twice(page, button, waits_for=is_answered_between and supported)
+    supported.wait_for()
+    page.fill("#say [name=text]", "再加一盏灯。")
+    comments = page.locator("article.post")
+    tap_twice(page, page.locator("#say [type=submit]"), waits_for=is_answered_between and comments)
+    expect(comments).to_have_count(1)
+    assert (len(posts), page.evaluate("window.isSamePage")) == (2, True)

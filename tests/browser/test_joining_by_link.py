@@ -56,7 +56,7 @@ def test_households_join_from_one_link_and_vote_five_weeks_later(app, clock, pag
 
     page.set_viewport_size({"width": 390, "height": 760})
     screens = []
-    page.on("framenavigated", lambda frame: screens.append(frame.url))
+    page.on("domcontentloaded", lambda loaded: screens.append(loaded.url))
     page.goto(f"/proposals/{CODE}")
     page.get_by_role("link", name="附议", exact=True).click()
     page.get_by_label("姓名").fill("刘芳")

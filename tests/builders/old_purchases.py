@@ -3,6 +3,7 @@
 from dataclasses import dataclass
 from io import BytesIO
 
+import pytest
 from sqlalchemy import select
 
 from builders.projects import SUPERVISOR
@@ -25,7 +26,7 @@ from micro_projects.execution.funds import project_actions
 from micro_projects.execution.milestones.models import Evidence, EvidenceFile
 from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.project import award_queries, queries, task_actions
+from micro_projects.execution.project import award_queries, on_screen, queries, task_actions
 from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.machine import MACHINE, MILESTONE, PAYMENT
 from micro_projects.execution.purchases.models import PurchaseReceipt
@@ -185,8 +186,9 @@ def _store_claim(works, rows, now, direct_payee=None):
 
 
 def accept_purchase(works):
-    """Let the supervisor pass it, and the officer verify the claim and post notice E3."""
-    with begin_write() as now:
+    """Let the supervisor pass it, and the officer verify the claim and post notice E3, as both could then."""
+    with pytest.MonkeyPatch.context() as patch, begin_write() as now:
+        patch.setattr(on_screen, "ON_SCREEN", frozenset())
         project, officer = works.project, works.as_("officer")
         items = queries.check_items(queries.acceptance(project.id).id)
         checklist_actions.tick(works.as_(SUPERVISOR), project, {item.number: "passed" for item in items}, now)

@@ -3,9 +3,12 @@
 from datetime import timedelta
 from io import BytesIO
 
+from sqlalchemy import func, select
+
 from builders.objections import Objecting, latest_notice
 from builders.page_navigation import Person
 from builders.pictures import picture
+from micro_projects.community.inbox.disputes.models import Dispute
 from micro_projects.community.places.queries import community
 from micro_projects.deliberation.council.convening.actions import convene
 from micro_projects.deliberation.council.sessions.queries import members
@@ -64,6 +67,12 @@ class Meeting:
 
     def send(self, login, tail, status=303, **fields):
         return Objecting(self.batch).sends(login, self.url + tail, status, **fields)
+
+    def examine(self, login, status=303, **fields):
+        """Answer the newest dispute."""
+        db.session.rollback()
+        number = db.session.scalar(select(func.max(Dispute.id)))
+        return Objecting(self.batch).sends(login, f"/disputes/{number}", status, **fields)
 
     def list_steps(self, login):
         return {step.name: step for step in list_own_steps(self.batch.as_(login), self.batch.now)}

@@ -24,13 +24,13 @@ class PaperPages:
     def open(self, who=papers.TYPIST, query=""):
         return self.visits.opens(who, f"/projects/{self.works.code}/papers{query}")
 
-    def type(self, page, button="enter", status=200, reason="", **parts):
+    def type(self, page, button="enter", status=200, reason="", who=papers.TYPIST, **parts):
         """Fill in papers, by key such as `payment1`. Each gets a scan unless it says `scans`."""
         values = {"button": button, "reason": reason}
         for key, fields in parts.items():
             for name, value in {"scans": (BytesIO(papers.scan()), "单据.pdf"), **fields}.items():
                 values[f"{key}-{name}"] = value.isoformat() if isinstance(value, date) else value
-        return self._send(papers.TYPIST, page.form("/papers"), values, status)
+        return self._send(who, page.form("/papers"), values, status)
 
     @property
     def forms(self):

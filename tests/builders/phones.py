@@ -6,9 +6,13 @@ from urllib.parse import urlsplit
 
 from flask import Flask
 from flask.testing import FlaskClient
+from sqlalchemy import update
 
+from micro_projects.community.people import queries
+from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.sign_in import resident_actions
 from micro_projects.community.people.sign_in.resident_views import sign_in_resident
+from micro_projects.extensions import db
 from micro_projects.web.context import now
 from micro_projects.web.transactions import begin_write
 
@@ -42,6 +46,14 @@ def copy_browser(browser: FlaskClient) -> FlaskClient:
 def close_browser(phone: FlaskClient) -> None:
     """Drop the session cookie, as closing the browser does."""
     phone.delete_cookie("login", domain=_get_host(phone))
+
+
+def move_in_together(*logins: str) -> list[int]:
+    """List these residents in one flat, so that they may share a phone, and return their ids."""
+    ids = [queries.account(login).person_id for login in logins]
+    with begin_write():
+        db.session.execute(update(RollEntry).where(RollEntry.person_id.in_(ids)).values(household="9-901"))
+    return ids
 
 
 def admit_phone(app: Flask, *person_ids: int, cookie: str = "") -> FlaskClient:

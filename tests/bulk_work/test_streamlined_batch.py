@@ -18,6 +18,7 @@ from micro_projects.cycles.presets import build_ruleset
 from micro_projects.deliberation.discussion.amendments.actions import amend, may_amend, may_merge
 from micro_projects.deliberation.discussion.opinions.queries import price
 from micro_projects.deliberation.discussion.questions.actions import ask
+from micro_projects.demo.browsing import browser
 from micro_projects.kernel.money import Money
 from micro_projects.ops.doctor import examine
 from micro_projects.proposals.conditions.queries import assessments, promise, unmet
@@ -137,6 +138,8 @@ def test_duplicates_merged_at_screening_keep_their_conditions_and_lose_no_day(ba
     agree_to_merge(batch, "resident01")
     assert (twin.state, tea.version, tea.seconds, unmet(tea)) == ("merged", 1, 4, [])
     batch.close_window()
+    rows = browser(batch.app).get("/notices/FT-LH-2026-D1.json").json()["facts"]["proposals"]
+    assert {row["outcome"]: bool(row["reason"]) for row in rows} == {"screened_in": True, "merged": False}
     batch.clear_notice(tea, "D1")
     Person(batch.app, "moderator").press(SUMMARY_URL, "预览小结")
     assert tea.state == "advanced"

@@ -21,9 +21,11 @@ from micro_projects.deliberation.council.convening.next_steps import list_awaite
 from micro_projects.deliberation.council.minutes.sentence_templates import ENDED
 from micro_projects.kernel.money import Money
 from micro_projects.ops.doctor import examine
+from micro_projects.ops.rehearsal import list_stops
 from micro_projects.ops.stuck_records import check_stuck_records
 from micro_projects.proposals import hooks
 from micro_projects.proposals.proposal import actions as proposal_actions
+from micro_projects.server.scheduler import add_due_times
 from micro_projects.voting.rounds import queries as round_queries
 from micro_projects.web.transactions import begin_write
 from support.statements import WITH_STEPS, record_statements
@@ -147,6 +149,23 @@ def test_a_proposal_left_out_of_the_summary_follows_while_money_remains(batch, b
     batch.clear_notice(seats, "D2")
     expected = ("on_ballot", ["session.convene"], True) if budget == 200_000 else ("deferred", [], False)
     assert (seats.state, list_ready_steps(batch, seats), hooks.unfinished(batch.cycle_id)) == expected
+
+
+def test_rehearsal_that_jumps_past_a_meeting_freezes_its_list_beforehand(batch):
+    tea, _seats = batch.begin(build_ruleset()).open_pair()
+    batch.pass_days(2)
+    batch.summarise()
+    batch.meet_conditions(tea)
+    council = batch.council
+    council.tick()
+    days = (latest_notice(tea, "D2").gate_unconfirmed_at - batch.now).days + 2
+    starts_at = council.convene(days=days).starts_at
+    batch.clear_notice(tea, "D2")
+    assert (batch.now < starts_at, tea.state) == (True, "advanced")
+    for stop in add_due_times(list_stops(batch.now, starts_at + timedelta(days=1))):
+        batch.go_to(stop)
+    assert tea.state == "on_ballot"
+    assert starts_at - timedelta(minutes=10) <= tea.state_since < starts_at - timedelta(minutes=9)
 
 
 def test_a_latecomer_that_never_meets_its_conditions_does_not_keep_the_batch_open(batch):

@@ -145,7 +145,8 @@ def test_doctor_reports_missing_file_but_not_concurrently_destroyed_file(inside,
 
 def test_file_content_check_skips_file_destroyed_mid_scan(inside, founded) -> None:
     damaged, destroyed = two_photos(founded)
-    storage.store().sendable(damaged, "960").unlink()
+    hashed_parts = {file.token: file.part for file in file_queries.list_recorded_files()}
+    storage.store().sendable(damaged, hashed_parts[damaged]).write_bytes(b"damaged")
     reading = file_integrity.check_file_hashes()
     assert damaged in str(next(reading))
     destroy(destroyed)

@@ -51,7 +51,7 @@ EXPLICIT_CASES: dict[str, TriggerCase] = {
     "appointment_fixed": ({"appointment": ""}, "UPDATE appointment SET role = 'other'"),
     "handover_fixed": ({"handover": ""}, "UPDATE handover SET scan_id = scan_id + 1"),
     "handover_duty_fixed": ({"handover_duty": ""}, "UPDATE handover_duty SET person_id = person_id + 1"),
-    "record_dispute_fixed": ({"record_dispute": ""}, "UPDATE record_dispute SET reason = 'other'"),
+    "own_dispute_fixed": ({"own_dispute": ""}, "UPDATE own_dispute SET reason = 'other'"),
     "imported_project_e9": (
         {"imported_project": "subject_id IS NOT NULL AND withdrawn_at IS NULL"},
         "UPDATE imported_project SET confirmed_by = 999",

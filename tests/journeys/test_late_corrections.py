@@ -31,14 +31,12 @@ def correct_vote(year, session):
     year.submit("moderator", path, reason="录入有误。", **{votes[0]: "no"})
     year.submit("affairs", f"/corrections/{session}", "/1")
     for login in list_examiners(year, session)[:2]:
-        year.submit(
-            login, f"/sessions/{session}/disputes", "/decide", outcome="corrected", answer="查阅记录。"
-        )
+        year.submit(login, "/disputes/1", outcome="corrected", answer="查阅记录。")
 
 
 def list_examiners(year, session):
     path = f"/sessions/{session}/disputes"
-    return [login for login, person in year.staff.items() if f"{path}/decide" in person.get(path).text]
+    return [login for login, person in year.staff.items() if 'href="/disputes/' in person.get(path).text]
 
 
 def correct_claim(year, amount):
@@ -100,9 +98,9 @@ def correct_attendance(year, session):
     form = f"{history}/attendance/1"
     boxes = [name for name in year.staff["worker"].get(form).form().choices if name.startswith("new-present")]
 
-    def submit_box(box, value, confirmer="affairs"):
+    def submit_box(box, value):
         year.submit("worker", form, reason="签到表上没有签名。", **{box: value})
-        confirm(year, confirmer, history)
+        confirm(year, "officer", history)
         year.wait(minutes=5)
 
     submit_box(boxes[-1], "")
@@ -136,12 +134,12 @@ def correct_attendance(year, session):
         assert "改在凉亭" in (str(response.json()) if "api" in path else response.text)
     with pytest.raises(Stuck, match="记录尚未更正"):
         Visitor(year.staff[list_examiners(year, session)[0]].client).submit(
-            f"/sessions/{session}/disputes", "/decide", outcome="corrected", answer="见说明。"
+            "/disputes/2", outcome="corrected", answer="见说明。"
         )
 
     submit_box(boxes[-1], "")
     submit_box(boxes[-2], "")
-    submit_box(boxes[-3], "", "district")
+    submit_box(boxes[-3], "")
     assert reader.get(f"/sessions/{session}/minutes").text.count("。表决无效，须重新表决。") == 4
     assert f"/c/{PLACE}/sessions/new" in year.staff["moderator"].get("/desk").text
 

@@ -54,6 +54,7 @@ RESHAPED = {
     "sealed_ballot": "*",
     "secret_sealed": "*",
     "stance": "*",
+    "record_dispute": "*",
     "participant": "answers cluster key",
     "statement": "agree disagree passed",
     "evaluation_replaceable": "*",
@@ -205,7 +206,10 @@ def test_released_data_is_backed_up_and_restored_without_upgrading_first(
     assert (restored.exit_code, said) == (0, [*OPEN_BOXES.get(release, ()), "restored"])
     with closing(sqlite3.connect(home / snapshot.DATABASE)) as new:
         lost = [query.split()[-1] for query, rows in before.items() if rows - Counter(new.execute(query))]
-    assert lost == (['"ballot_box"'] if release in OPEN_BOXES else [])
+        losses = new.execute("SELECT subject_id FROM log_entry WHERE kind = 'round.restored'").fetchall()
+        voting = new.execute("SELECT id FROM round WHERE state = 'open' AND public_key NOT NULL").fetchall()
+    assert sorted(losses) == sorted(voting), "later ballots may be lost, and the log says so"
+    assert lost == ['"ballot_box"'] * (release in OPEN_BOXES) + ['"log"'] * bool(losses)
 
 
 @pytest.mark.slow

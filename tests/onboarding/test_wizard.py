@@ -85,6 +85,7 @@ def test_wizard_errors_keep_answers_and_create_nothing(client, inside):
         ({"members": "陈一\n林二 黄三\n周四"}, "第2行无法识别"),
         ({"members": "陈一 1380000000\n林二\n周四"}, "第1行无法识别"),
         ({"members": "陈一\n林二\n陈 一"}, "第3行姓名重复"),
+        ({"members": "陈一\n林二　１３８００００００５１\n林二"}, "第3行姓名重复"),
         ({"members": "陈一"}, "3至60位"),
         ({"budget": "很多"}, "最多保留两位小数"),
         ({"password": "short"}, "密码太短"),

@@ -1,78 +1,75 @@
-"""The suggested action depends on the cycle's stage and the user's permissions."""
-
-from __future__ import annotations
+"""Links that a walk found dead are shown only to those who may follow them."""
 
 import pytest
 
-from micro_projects.cycles.stage_rules import (
-    AFTER,
-    BEFORE,
-    D1,
-    DELIBERATE,
-    EXECUTE,
-    PROPOSE,
-    RESOLVE,
-    CycleProgress,
-)
-from micro_projects.portal import rules
-from micro_projects.portal.rules import Visitor, offers
+from builders.phones import admit_phone, move_in_together
+from builders.projects import Works
+from builders.proposals import Story
+from builders.visitors import Visits
+from micro_projects.community.people.actions import add_role_holding
+from micro_projects.community.places.queries import community
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.web.transactions import begin_write
 
-ALL_PAGES = {
-    "plan",
-    "convene",
-    "open",
-    "propose",
-    "proposals",
-    "notice",
-    "ballot",
-    "vote",
-    "projects",
-    "session",
-}
+pytestmark = pytest.mark.founded
 
 
-def first_offer(who, at, why):
-    found = offers(who, CycleProgress(at, why), ALL_PAGES)
-    return found[0] if found else None
+@pytest.fixture
+def works(inside, clock, founded):
+    return Works(inside, clock, founded).begin()
 
 
-@pytest.mark.parametrize(
-    ("who", "at", "why", "expected"),
-    [
-        (Visitor(), PROPOSE, "proposing", rules.PROPOSE_NOW),
-        (Visitor(), PROPOSE, "screening", rules.SECOND),
-        (Visitor(), D1, "shown", rules.OBJECT),
-        (Visitor(), DELIBERATE, "deliberating", rules.DISCUSS),
-        (Visitor(on_roll=True), RESOLVE, "voting", rules.CAST),
-        (Visitor(), RESOLVE, "voting", rules.VOTE),
-        (Visitor(signed_in=True), RESOLVE, "voting", rules.NOT_A_VOTER),
-        (Visitor(on_roll=True, voted=True), RESOLVE, "voting", rules.VOTED),
-        (Visitor(), RESOLVE, "counting", rules.RESULT),
-        (Visitor(), EXECUTE, "executing", rules.PROJECTS),
-        (Visitor(), AFTER, "ended", rules.PAST),
-        (Visitor(), BEFORE, "pack", rules.READ_RULES),
-        (Visitor(), BEFORE, "planned", None),
-        (Visitor(frozenset({"moderator"})), BEFORE, "planned", rules.CONVENE),
-        (Visitor(frozenset({"officer"})), BEFORE, "moved", rules.OPEN),
-        (Visitor(frozenset({"worker"})), AFTER, "ended", rules.PLAN),
-        (Visitor(frozenset({"council_member"})), DELIBERATE, "deliberating", rules.SESSION),
-    ],
-)
-def test_first_suggested_action_depends_on_visitor_and_cycle_stage(who, at, why, expected):
-    assert first_offer(who, at, why) == expected
+def test_a_shared_phone_is_not_led_to_private_pages(inside):
+    own = admit_phone(inside, *move_in_together("resident03"))
+    shared = admit_phone(inside, *move_in_together("resident02", "resident01"))
+    for page, link in (
+        ("/me", 'href="/letters"'),
+        ("/search?q=消息", 'href="/letters"'),
+        ("/privacy", ">我的数据</a>"),
+        ("/c/FT-LH/mediation", 'href="/private"'),
+        ("/c/FT-LH/council", ">换届交接</a>"),
+    ):
+        assert link in own.get(page).text, page
+        assert link not in shared.get(page).text, page
 
 
-def test_action_without_page_is_not_suggested():
-    assert offers(Visitor(), CycleProgress(PROPOSE, "proposing"), {"proposals"}) == [rules.SECOND]
-    assert offers(Visitor(), CycleProgress(PROPOSE, "proposing"), set()) == []
+def test_a_dossier_asks_only_the_poster_for_a_photo_of_the_board(works):
+    works.to_execution()
+    visits, dossier = Visits(works.app, works.clock), f"/projects/{works.code}/dossier"
+    assert "/posting/1" in visits.opens("worker1", dossier).html
+    assert "/posting/1" not in visits.opens("finance", dossier).html
 
 
-def test_without_cycle_only_staff_are_offered_planning():
-    assert offers(Visitor(), None, ALL_PAGES) == []
-    assert offers(Visitor(frozenset({"worker"})), None, ALL_PAGES) == [rules.PLAN]
+@pytest.mark.parametrize("page", ["/c/FT-LH/2026/proposals", "/c/FT-LH/pool"])
+def test_only_those_who_may_propose_are_asked_to(works, page):
+    visits = Visits(works.app, works.clock)
+    assert "/c/FT-LH/propose" in visits.opens("resident01", page).html
+    assert "/c/FT-LH/propose" not in visits.opens("contractor1", page).html
 
 
-def test_voter_is_offered_round_page_when_ballot_page_is_missing() -> None:
-    assert offers(Visitor(on_roll=True), CycleProgress(RESOLVE, "voting"), ALL_PAGES - {"ballot"}) == [
-        rules.VOTE
-    ]
+def test_a_call_for_proposals_is_passed_on_without_a_link_to_the_form(works):
+    page = Visits(works.app, works.clock).opens("contractor1", "/pass-on/call/FT-LH-2026").html
+    assert "/proposals/new" in page
+    assert '/proposals/new"' not in page
+
+
+def test_a_phone_that_is_handed_over_leaves_a_draft(works):
+    phone = admit_phone(works.app, *move_in_together("resident02", "resident01"))
+    saved = phone.post("/c/FT-LH/2026/proposals/new", data={"title": "添置长椅", "save": "1"})
+    page = phone.get(saved.location.partition("/edit")[0]).text
+    assert "添置长椅" in page
+    assert 'name="next" value="/me"' in page
+
+
+def test_a_new_role_holders_phone_loses_buttons_and_its_links_lead_to_signing_in(inside, clock, founded):
+    proposal = Story(inside, clock, founded).begin().deliberating()
+    (person_id,) = move_in_together("resident09")
+    phone = admit_phone(inside, person_id)
+    offers = {"/me": 'href="/roll"', f"/proposals/{proposal.code}": "/follow"}
+    assert all(offer in phone.get(page).text for page, offer in offers.items())
+    with begin_write() as now:
+        add_role_holding(CLOCK_ACTOR, community("FT-LH").id, person_id, "moderator", now.date(), None, now)
+    assert not any(offer in phone.get(page).text for page, offer in offers.items())
+    page = phone.get("/roll", follow_redirects=True)
+    assert (page.status_code, page.request.path) == (200, "/sign-in")
+    assert "我有社区发放的激活单" in page.text

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import timedelta
+from datetime import datetime, timedelta
 
 import pytest
 from sqlalchemy import select
@@ -16,9 +16,11 @@ from micro_projects.community.messaging.models import Announcement
 from micro_projects.cycles import actions as cycle_actions
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.demo.browsing import browser
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.objections import actions as objection_actions
 from micro_projects.disclosure.objections import decision_actions
+from micro_projects.disclosure.printouts.pdf_generation import make_due
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal import urgent_actions
 from micro_projects.web.formatting import last_minute, short_deadline
@@ -99,6 +101,46 @@ def test_proposal_window_is_postponed_when_cycle_opens_late(year: Story) -> None
     wait_until_ruleset_takes_effect(year)
     assert_window_was_postponed(year, PLANNED - timedelta(days=5))  # nobody looked into the letter box
     assert count_postponements(year) == 1
+
+
+def read_announced_window(year: Story) -> tuple[datetime, datetime]:
+    phases = browser(year.app).get("/notices/FT-LH-2026-C1.json").json()["facts"]["phases"]
+    (proposing,) = (phase for phase in phases if phase["phase"] == "proposing")
+    return datetime.fromisoformat(proposing["starts_at"]), datetime.fromisoformat(proposing["ends_at"])
+
+
+def test_rules_notice_gives_the_dates_that_its_own_period_allows(year: Story) -> None:
+    moderator = year.as_("moderator")
+    with begin_write() as now:
+        dates = cycle_makers.dates(now) | {"proposing": (now, now + timedelta(days=10))}
+        cycle = cycle_actions.plan(moderator, year.founded.place(), 2026, Ruleset(), dates, now)
+        cycle_actions.apply_council_decision(cycle.id, True, moderator, now)
+    year.cycle_id, visits = cycle.id, Visits(year.app, year.clock)
+    preview = visits.sees("officer", "/c/FT-LH/2026/open")
+    with begin_write() as now:
+        cycle_actions.open_cycle(year.as_("officer"), cycle, now)
+    opens, ends = latest_notice(cycle, "C1").gate_confirmed_at, window(year).ends_at
+    assert ends - opens > timedelta(days=9)
+    assert read_announced_window(year) == (opens, ends)
+    assert last_minute(ends) in preview
+    assert "顺延8天" in preview
+    assert "已顺延" not in visits.sees("", "/notices/FT-LH-2026-C1")
+
+
+def test_later_postponement_is_marked_on_the_notice_and_on_receipts(year: Story) -> None:
+    year.begin()
+    visits, path = Objecting(year), "/notices/FT-LH-2026-C1"
+    make_due(year.app)
+    sheet = browser(year.app).get(f"{path}.pdf").content
+    receipt = f"/proposals/{year.submitted().code}/receipt"
+    assert "已顺延" not in visits.sees("resident01", receipt)
+    visits.takes_up(visits.letter(latest_notice(year.cycle, "C1"), "procedure"))
+    year.pass_days(10)
+    mark = f"已顺延，提案征集于{last_minute(window(year).ends_at)}截止"
+    assert mark in visits.sees("", path)
+    assert mark in visits.sees("resident01", receipt)
+    assert read_announced_window(year)[1] == window(year).ends_at
+    assert browser(year.app).get(f"{path}.pdf").content != sheet
 
 
 def test_proposal_window_is_postponed_when_outage_covers_it(year: Story) -> None:

@@ -85,8 +85,10 @@ def test_decision_on_a_disputed_record_counts_as_not_checked(inside, clock, foun
 
     assert list_results() == [True, True]
     sql(
-        "INSERT INTO record_dispute (session_id, person_id, reason, at, due_at, answer) "
-        "SELECT id, :member, '我没有到会', ended_at, ended_at, '' FROM council_session WHERE ended_at IS NOT NULL",
+        "INSERT INTO own_dispute (kind, session_id, place_id, person_id, is_unreached, at, due_at, answer) "
+        "SELECT 'paper_record', id, :place, :member, FALSE, ended_at, ended_at, '' FROM council_session "
+        "WHERE ended_at IS NOT NULL",
+        place=proposal.place_id,
         member=batch.as_("council02").id,
     )
     assert list_results() == [None, None]

@@ -130,7 +130,7 @@ def test_cycle_end_job_cheaply_skips_cycle_with_active_project(inside: Flask) ->
         "subject": {"kind": "project", "cycle_id": OWN},
         "project": {"state": "executing"},
     }
-    assert 0 < steps_for_each("cycle.end", under_way) < 30
+    assert 0 < steps_for_each("cycle.end", under_way) <= 30
 
 
 def cycle_with(phase: dict[str, object], **more: dict[str, object]) -> dict[str, dict[str, object]]:

@@ -56,9 +56,13 @@ def new(settings: Settings, clock: Clock) -> Flask:
     return app
 
 
-def reuse_app(settings: Settings, clock: Clock) -> Flask:
-    """Return the cached application for these settings, reset and pointed at their database and clock."""
-    key = settings.database_url.split(":")[0], *(str(getattr(settings, name)) for name in BUILT_IN_SETTINGS)
+def reuse_app(settings: Settings, clock: Clock, purpose: str = "test") -> Flask:
+    """Return the cached application for these settings, reset and pointed at their database and clock.
+
+    One for another `purpose` can be used beside the test's own.
+    """
+    built_in = (str(getattr(settings, name)) for name in BUILT_IN_SETTINGS)
+    key = purpose, settings.database_url.split(":")[0], *built_in
     if key not in _APPS:
         app = new(settings, clock)
         assert app.jinja_env  # create the lazy Jinja environment so that it is kept

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from playwright.sync_api import Page
 
-LIMITS = {"page": 3200, "outcome": 850, "main action": 850}
-"""Where each must end, in pixels. The page's 3,000 has a margin for differences between fonts."""
+LIMITS = {"page": 3260, "outcome": 850, "main action": 850}
+"""Where each must end, in pixels. The page's 3,000 has a margin for fonts, and for a sentence about extra cost."""
 MEASURE = """() => {
   const box = (selector) => document.querySelector(selector)?.getBoundingClientRect();
   const bottom = (selector) => box(selector)?.height ? Math.round(box(selector).bottom + scrollY) : null;

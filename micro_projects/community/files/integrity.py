@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Iterator
 
-from micro_projects.community.files import queries, rules, storage
+from micro_projects.community.files import queries, storage
 from micro_projects.db.transactions import begin_snapshot
 from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
@@ -15,8 +15,15 @@ def check_files_exist() -> Iterator[Finding]:
     if fault := storage.store().fault():
         yield Finding("files", fault)
         return
-    for token in sorted(_exclude_destroyed(queries.lost())):
-        yield Finding("files", f"the file {token} is recorded in the database, but missing from storage")
+    recorded = queries.list_recorded_files()
+    stored = storage.store().list_all_parts()
+    missing = {file.token: file.list_missing(stored.get(file.token, ())) for file in recorded}
+    for token in sorted(_exclude_destroyed({token for token, names in missing.items() if names})):
+        if not stored.get(token):
+            yield Finding("files", f"the file {token} is recorded in the database, but missing from storage")
+            continue
+        for name in missing[token]:
+            yield Finding("files", f"the file {token}/{name} is missing")
 
 
 def _exclude_destroyed(tokens: set[str]) -> set[str]:
@@ -30,10 +37,9 @@ def _exclude_destroyed(tokens: set[str]) -> set[str]:
 
 
 def check_file_hashes() -> Iterator[Finding]:
-    """Yield a doctor finding for each stored file that is unreadable, has a wrong hash or lacks a photo size.
+    """Yield a doctor finding for each stored file that is unreadable or has a wrong hash.
 
-    This reads every file, so only ``doctor --files`` runs it. Files that are missing entirely are reported by
-    `check_files_exist`.
+    This reads every file, so only ``doctor --files`` runs it. `check_files_exist` reports what is missing.
     """
     store = storage.store()
     recorded = queries.list_recorded_files()
@@ -41,11 +47,7 @@ def check_file_hashes() -> Iterator[Finding]:
     tokens = set() if store.fault() else set(store.tokens())
     for token, part, sha256 in (file for file in recorded if file.token in tokens):
         try:
-            stored_parts = store.parts(token)
-            for name in map(str, rules.WIDTHS) if part.isdecimal() else [part]:
-                if name not in stored_parts and _exclude_destroyed({token}):
-                    yield Finding("files", f"the file {token}/{name} is missing")
-            if part in stored_parts and hashlib.sha256(store.read(token, part)).digest() != sha256:
+            if part in store.parts(token) and hashlib.sha256(store.read(token, part)).digest() != sha256:
                 yield Finding("files", f"the file {token}/{part} is damaged: it does not match its hash")
         except OSError as error:
             if _exclude_destroyed({token}):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from base64 import b64encode
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, Executable, Select, func, null, select
@@ -141,6 +141,17 @@ class RecordedFile(NamedTuple):
     token: str
     part: str
     sha256: bytes
+
+    def list_missing(self, stored: Collection[str]) -> list[str]:
+        """Return the parts that it needs and that are not `stored`."""
+        needed = map(str, rules.WIDTHS) if self.part.isdecimal() else [self.part]
+        return [name for name in needed if name not in stored]
+
+
+def is_intact(row: File) -> bool:
+    """Return whether the storage has all parts of a file. Do not call it inside a write transaction."""
+    stored = storage.store().parts(row.token)
+    return not RecordedFile(row.token, part_name(row), row.sha256).list_missing(stored)
 
 
 def list_recorded_files() -> list[RecordedFile]:

@@ -10,7 +10,7 @@ ACTS = {
     "letters.unfollow": SIGNED_IN,
     "letters.dispute": ANYONE,  # a signed-out phone or a voting code also proves whose record it is
     "letters.close_dispute": THE_CLOCK,
-    "letters.answer_dispute": role("affairs", "district", "auditor", "council_member"),
+    "letters.answer_dispute": role("affairs", "officer", "district", "auditor", "council_member"),
 }
 
 AUDIT_LABELS = {

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
@@ -59,12 +58,10 @@ def group_by_subject(rows: Sequence[InboxRow]) -> list[Group]:
 
 def list_public_news(person_id: int) -> list[tuple[datetime, str, str]]:
     """Return the time, text and page of the latest news of proposals and projects, for a phone without an inbox."""
-    news = [
+    return [
         (row.at, format_message(_(row.msgid), row.facts, language()), row.url or f"/{row.kind}s/{row.code}")
-        for row in queries.inbox(person_id, 0, 100)
-        if re.fullmatch("/proposals/[^/]+", row.url) or (not row.url and row.kind in ("proposal", "project"))
+        for row in queries.list_public_rows(person_id, 10)
     ]
-    return news[:10]
 
 
 def _build_repeat_key(row: InboxRow) -> str:

@@ -11,10 +11,11 @@ from markupsafe import Markup
 from sqlalchemy import delete, func, literal, select
 
 from micro_projects.community.audit_trail import interested_parties
-from micro_projects.community.inbox import actions, milestones, queries
+from micro_projects.community.inbox import actions, hookspecs, milestones, queries
+from micro_projects.community.inbox.disputes import kinds
 from micro_projects.community.inbox.disputes import next_steps as dispute_steps
 from micro_projects.community.inbox.disputes.actions import ask_in_person
-from micro_projects.community.inbox.disputes.models import OwnDispute
+from micro_projects.community.inbox.disputes.models import Dispute
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.next_steps import hookspecs as next_step_hookspecs
 from micro_projects.community.people import hookspecs as people_hookspecs
@@ -91,14 +92,20 @@ def select_unread_count(person_id: Any) -> Any:
 
 def delete_notifications(person_id: int) -> None:
     """Delete a person's notifications, except those that a dispute is about."""
-    is_disputed = Notification.id.in_(select(OwnDispute.letter_id))
+    is_disputed = Notification.id.in_(select(Dispute.letter_id).where(Dispute.letter_id.is_not(None)))
     db.session.execute(delete(Notification).where(Notification.person_id == person_id, ~is_disputed))
 
 
 BINDINGS = (
     people_hookspecs.person_erased.bind(delete_notifications),
     people_hookspecs.inbox_unreachable.bind(ask_in_person),
-    next_step_hookspecs.list_next_steps.bind("own_disputes", dispute_steps.list_steps),
+    hookspecs.load_disputed_record.bind("account", kinds.Account),
+    hookspecs.load_disputed_record.bind("ballot", kinds.Ballot),
+    hookspecs.load_disputed_record.bind("flat", kinds.Flat),
+    hookspecs.load_disputed_record.bind("role", kinds.EndedRole),
+    hookspecs.load_disputed_record.bind("roll", kinds.Removal),
+    hookspecs.load_disputed_record.bind("seat", kinds.EndedSeat),
+    next_step_hookspecs.list_next_steps.bind("disputes", dispute_steps.list_steps),
     people_hookspecs.resident_corrected.bind(notify_of_roll_correction),
     people_hookspecs.notify_people.bind(actions.send_notification),
     people_hookspecs.extend_sign_in_query.bind(select_unread_count),

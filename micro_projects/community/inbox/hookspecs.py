@@ -3,16 +3,16 @@
 # mypy: disable-error-code="empty-body"
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Sequence
 from datetime import datetime
-from typing import Any
 
 from sqlalchemy import ColumnElement, ScalarSelect, SQLColumnExpression
 
-from micro_projects.community.inbox.disputes.models import OwnDispute
+from micro_projects.community.inbox.disputes.models import Dispute
+from micro_projects.community.inbox.disputes.records import DisputedRecord
 from micro_projects.community.inbox.rules import Milestone
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import Event, Hook, KindHook
+from micro_projects.kernel.hooks import Hook, KindHook
 from micro_projects.kernel.subject import SubjectLink
 from micro_projects.web.i18n.messages import Sentence
 
@@ -37,14 +37,9 @@ def reinstate_seat(by: Actor, holding_id: int, term_until: str, now: datetime, /
     """Resume a member's term, which was to end on the ISO date `term_until` (or never, if empty)."""
 
 
-@Event
-def paper_examined(dispute: OwnDispute, by: Actor, now: datetime, /) -> None:
-    """Emitted when the dispute of a paper has been answered."""
-
-
 @KindHook
-def has_record_changed(person_id: int, code: str, told: Mapping[str, Any], /) -> bool:
-    """Return whether a meeting's or project's record now differs from the facts and ``msgid`` that were `told`."""
+def load_disputed_record(dispute: Dispute, /) -> DisputedRecord:
+    """Return what is particular to the kind of record that a dispute is about."""
 
 
 @Hook

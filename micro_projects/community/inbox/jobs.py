@@ -9,10 +9,10 @@ from sqlalchemy import func, select
 
 from micro_projects.community.audit_trail.queries import newest_act
 from micro_projects.community.inbox import actions
-from micro_projects.community.inbox.disputes.actions import close_dispute
-from micro_projects.community.inbox.disputes.models import AWAITS_REPAIR
-from micro_projects.community.inbox.disputes.repairs import is_settled, list_unrepaired
-from micro_projects.community.inbox.models import Mailing, Notification
+from micro_projects.community.inbox.disputes.actions import close_dispute, load_record
+from micro_projects.community.inbox.disputes.models import AWAITS_REPAIR, Dispute
+from micro_projects.community.inbox.disputes.queries import list_disputes
+from micro_projects.community.inbox.models import Mailing
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job
@@ -29,14 +29,15 @@ def finish_mailings(due: Due, now: datetime) -> None:
 
 
 def list_settled_disputes(now: datetime) -> Iterator[Due]:
-    for record in list_unrepaired():
-        if is_settled(record):
-            yield Due(str(record.letter.id), now)
+    for dispute in list_disputes(AWAITS_REPAIR):
+        if load_record(dispute).find_ending():
+            yield Due(
+                f"dispute:{dispute.id}", now
+            )  # a bare number could repeat the key of an earlier release
 
 
 def close_settled_dispute(due: Due, now: datetime) -> None:
-    for record in list_unrepaired(Notification.id == int(due.key)):
-        close_dispute(CLOCK_ACTOR, record, now)
+    close_dispute(CLOCK_ACTOR, db.session.get_one(Dispute, int(due.key.partition(":")[2])), now)
 
 
 JOBS = (

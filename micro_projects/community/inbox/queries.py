@@ -103,7 +103,11 @@ class InboxRow(NamedTuple):
 def inbox(person_id: int, before: int, limit: int) -> Sequence[InboxRow]:
     """Return a person's notifications with ids below `before` (0: no limit), newest first."""
     query, parameters = _select_inbox(person_id, limit)
-    rows = db.session.execute(query.where(Notification.id < before) if before else query, parameters)
+    return _load_inbox_rows(query.where(Notification.id < before) if before else query, parameters)
+
+
+def _load_inbox_rows(query: Select[*tuple[Any, ...]], parameters: Mapping[str, Any]) -> list[InboxRow]:
+    rows = db.session.execute(query, parameters)
     return [InboxRow(row[0], row[1], row[2], canonical.load(row[3].encode()), *row[4:]) for row in rows]
 
 
@@ -126,6 +130,28 @@ def _select_inbox(person_id: int, limit: int) -> Select[*tuple[Any, ...]]:
         .order_by(Notification.id.desc())
         .limit(limit)
     )
+
+
+_IS_PUBLIC_NEWS = (Notification.url.like("/proposals/_%") & Notification.url.not_like("/proposals/%/%")) | (
+    (Notification.url == "") & SubjectRow.kind.in_(("proposal", "project"))
+)
+"""Notifications that lead to a proposal's or project's public page, which the others on a phone may see."""
+
+
+def list_public_rows(person_id: int, limit: int) -> list[InboxRow]:
+    """Like `inbox`, for only the latest public news."""
+    query, parameters = _select_inbox(person_id, limit)
+    return _load_inbox_rows(query.where(_IS_PUBLIC_NEWS), parameters)
+
+
+def find_unread_public_news(people: Collection[int]) -> dict[int, int]:
+    """Return the recipient of each unread item of public news, by the notification's id."""
+    query = (
+        select(Notification.id, Notification.person_id)
+        .outerjoin(SubjectRow, SubjectRow.id == Notification.subject_id)
+        .where(Notification.person_id.in_(people), Notification.read_at.is_(None), _IS_PUBLIC_NEWS)
+    )
+    return {row.id: row.person_id for row in db.session.execute(query)}
 
 
 def titles(subjects: Iterable[Subject]) -> dict[int, str]:

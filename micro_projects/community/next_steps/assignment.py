@@ -9,6 +9,7 @@ from typing import TypedDict, Unpack
 
 from micro_projects.community.next_steps.scope import Scope
 from micro_projects.community.people import second_person
+from micro_projects.community.people.household_queries import load_households
 from micro_projects.community.people.leave.duty_roster import DutyRoster, load_roster
 from micro_projects.community.people.leave.rules import APPOINTERS
 from micro_projects.community.people.office_queries import load_barred_signers
@@ -86,8 +87,15 @@ def assign_confirmation(
     )
 
 
-def keep_signers(scope: Scope, step: NextStep) -> NextStep:
-    """Leave a step about money to independent signers; if all are too new, it waits for the first of them."""
+def keep_signers(scope: Scope, step: NextStep, first_ids: Collection[int | None] = ()) -> NextStep:
+    """Leave a step to those whom `second_person.require_independent` admits after the people in `first_ids`.
+
+    If all their accounts are too new, the step waits for the first of them.
+    """
+    if first_ids and step.people:
+        households = scope.load_once(_load_households)
+        apart = (key for key in step.people if households.get(key, {key}).isdisjoint(first_ids))
+        step = replace(step, people=frozenset(apart))
     barred = scope.load_once(_load_barred_signers) if step.people else {}
     ready = step.people.difference(barred)
     waiting = {key: until for key in step.people - ready if (until := barred[key])}
@@ -96,6 +104,10 @@ def keep_signers(scope: Scope, step: NextStep) -> NextStep:
     return replace(
         step, people=frozenset(waiting), not_before=min(waiting.values()), wait_reason=NEW_PASSWORD_WAIT
     )
+
+
+def _load_households(scope: Scope) -> dict[int, set[int]]:
+    return load_households(scope.actors)
 
 
 def _load_barred_signers(scope: Scope) -> dict[int, datetime | None]:

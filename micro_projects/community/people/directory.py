@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import datetime
 from typing import NamedTuple
 
@@ -15,11 +16,11 @@ from micro_projects.community.people.identity import phone_forms
 from micro_projects.community.people.matching import bare
 from micro_projects.community.people.models import Account, Person, RoleHolding, RollEntry
 from micro_projects.community.people.roll.flat_rules import FlatMatch, compare_flats
-from micro_projects.community.people.rules import UNNAMED
+from micro_projects.community.people.rules import NO_ENTRY, UNNAMED
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_, Refusal, require
+from micro_projects.kernel.refusal import N_, Refusal, require, require_found
 from micro_projects.kernel.text import public_name
 from micro_projects.web.access import may
 from micro_projects.web.formatting import ZONE
@@ -148,6 +149,13 @@ def resolve_roll_code(by: Actor, place_id: int, typed: str) -> str:
     person = find_typed(place, typed) if may(by, "people.roll", place.id, place.path) else None
     entry = queries.entry_of(person.id) if person else None
     return entry.code if entry else typed
+
+
+def get_typed_entry(by: Actor, place_id: int, typed: str) -> RollEntry:
+    """Return the entry whose name or code was typed in a form. An unknown one is wrong input, not a missing page."""
+    code = resolve_roll_code(by, place_id, typed)
+    query = select(RollEntry).filter_by(code=code, place_id=place_id, removed_at=None)
+    return require_found(db.session.scalar(query), replace(NO_ENTRY, status=422))
 
 
 def list_role_accounts(role: str, now: datetime, *conditions: ColumnElement[bool]) -> list[KnownPerson]:

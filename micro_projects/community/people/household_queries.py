@@ -29,6 +29,15 @@ def with_households(people: Collection[int]) -> set[int]:
     return {*people, *db.session.scalars(*_select_with_households(list(people)))} if people else set()
 
 
+def load_households(people: Collection[int]) -> dict[int, set[int]]:
+    """Return each person's household, including themselves, in one query."""
+    households = {person_id: {person_id} for person_id in people}
+    query = select_households(list(people)).add_columns(get_alias(RollEntry, "mine").person_id)
+    for member_id, person_id in db.session.execute(query):
+        households[person_id].add(member_id)
+    return households
+
+
 @built_once
 def _select_with_households(people: Sequence[int]) -> Select[int]:
     return select_households(people)

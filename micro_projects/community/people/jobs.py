@@ -1,4 +1,4 @@
-"""Scheduled jobs for people: index the roll, expire requests and substitutions, and erase old personal data."""
+"""Scheduled jobs for people: index the roll, end requests, substitutions and sign-ins, and erase old personal data."""
 
 from __future__ import annotations
 
@@ -20,6 +20,8 @@ from micro_projects.community.people.requests.actions import lapse
 from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.people.requests.rules import LAPSES
 from micro_projects.community.people.roll import blind_index, change_detection
+from micro_projects.community.people.sign_in import pending_sign_outs, tokens
+from micro_projects.community.people.sign_in.token_models import SignInToken
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.clock import midnight
@@ -106,6 +108,27 @@ def expire_substitution(due: Due, now: datetime) -> None:
     leave_actions.expire_substitution(CLOCK_ACTOR, leave_queries.get_acting_term(int(due.key)), now)
 
 
+def list_pending_sign_outs(now: datetime) -> Iterator[Due]:
+    for key in pending_sign_outs.list_keys():
+        yield Due(f"{key.hex()}:{now.isoformat()}", now)
+
+
+def _read_sign_in_key(due: Due) -> bytes:
+    return bytes.fromhex(due.key.partition(":")[0])
+
+
+def delete_signed_out(due: Due, now: datetime) -> bool:
+    """A piece of its own, because the file may go only once the deletion is committed."""
+    is_ended = tokens.match_keys([_read_sign_in_key(due)])
+    has_rows = db.session.scalar(select(SignInToken.id).where(is_ended).limit(1)) is not None
+    tokens.end_tokens(is_ended)
+    return has_rows
+
+
+def finish_sign_out(due: Due, now: datetime) -> None:
+    pending_sign_outs.remove(_read_sign_in_key(due))
+
+
 _RESIDENTS = any_of(
     data_retention_queries.select_forgotten(
         NOW - data_retention_rules.KEPT, TODAY - data_retention_rules.KEPT
@@ -127,6 +150,7 @@ JOBS = (
         expire_substitution,
         among=Substitution.state == "acting",
     ),
+    Job("people.sign_outs", list_pending_sign_outs, finish_sign_out, piece=delete_signed_out),
     Job("people.requests", old_requests, lapse_request, among=_UNDECIDED),
     Job(
         "people.forget",

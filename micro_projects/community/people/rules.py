@@ -116,14 +116,14 @@ NOT_THEIR_ACCOUNT = Refusal(
 REMOVED_ALREADY = Refusal("removed_already", N_("此人已被移出名册。"), N_("请刷新名册。"))
 GIVES_ACCOUNTS = Refusal(
     "gives_accounts",
-    N_("管理员有权开设账号、重设密码，存在一人冒用多个身份的风险，因此不得经手付款。"),
+    N_("管理员有权开设账号、重设密码，存在一人冒用多个身份的风险，因此不能办理此项。"),
     N_("请由财务、社区工作者或监督员办理。"),
     403,
 )
 NOT_YET_THEIRS = Refusal(
     "not_yet_theirs",
-    N_("您的账号刚由他人开通，或密码刚由他人重设，%(until)s前不得经手付款。"),
-    N_("设置等待期是为了便于本人及时发现账号被冒用。如需紧急付款，请交由其他同事办理。"),
+    N_("您的账号刚由他人开通，或密码刚由他人重设，%(until)s前不能办理此项。"),
+    N_("设置等待期是为了便于本人及时发现账号被冒用。如有急事，请交由其他同事办理。"),
     403,
 )
 JUST_RESET = Refusal(

@@ -1,14 +1,20 @@
-"""Who may confirm a colleague's removals from the roll, or the ratings that they entered."""
+"""Who may confirm what a colleague entered.
+
+Money and corrections follow `require_independent`, whose tasks use `keep_signers`. Payments and papers apply the same
+tests of household and account to more people, such as payees. Removals from the roll and entered ratings follow
+`find_involved` and `require_proven`, like appointments.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Collection
 from datetime import datetime
 
+from micro_projects.community.people.actions import require_independent_signer
 from micro_projects.community.people.appointments.queries import load_unproven
 from micro_projects.community.people.household_queries import with_households
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_, Refusal, require
+from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 
 NOTHING_CHOSEN = Refusal(
     "nothing_to_confirm",
@@ -22,6 +28,35 @@ _UNPROVEN = Refusal(
     N_("请由其他工作人员确认。"),
     403,
 )
+_SAME_HOUSEHOLD = Refusal(
+    "same_household",
+    N_("该事项由您的同住人经办，须由其他人确认。"),
+    N_("请由其他有权限的人员办理；如无其他人员，请管理员在“待办”中指定代理人。"),
+    403,
+)
+
+
+def require_independent(
+    by: Actor, first_ids: Collection[int | None], now: datetime, own_work: Refusal
+) -> None:
+    """Raise `Refused` unless `by` is really a second person to those who have had a part so far.
+
+    That excludes these people, who get `own_work`, their households, and any account that one of them could be using.
+    """
+    require(by.id not in first_ids, own_work)
+    require(by.id not in with_households(list(filter(None, first_ids))), _SAME_HOUSEHOLD)
+    require_independent_signer(by, now)
+
+
+def find_obstacle(
+    by: Actor, first_ids: Collection[int | None], now: datetime, own_work: Refusal
+) -> Refused | None:
+    """Return what `require_independent` would raise, for a page to show instead of its button."""
+    try:
+        require_independent(by, first_ids, now, own_work)
+    except Refused as refused:
+        return refused
+    return None
 
 
 def find_involved(by: Actor) -> set[int]:

@@ -41,8 +41,6 @@ ACTS = {
     "session.review_record": role("council_member"),
     "session.read_record": role("moderator", "council_member", "worker", "officer", "district", "auditor"),
     "session.dispute_record": SIGNED_IN,  # a member who has since left can still dispute
-    "session.decide_dispute": role("officer", "district", "council_member"),
-    "session.close_dispute": THE_CLOCK,
     "session.separate_item": role("moderator", "council_member"),
     "item.open": role("moderator"),
     "item.put_off": role("moderator"),

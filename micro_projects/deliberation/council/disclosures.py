@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from micro_projects.deliberation.council.disputes.rules import OUTCOMES as DISPUTE_OUTCOMES
+from micro_projects.community.inbox.disputes.rules import STATUSES as DISPUTE_OUTCOMES
 from micro_projects.deliberation.council.seats import disclosures as seat_disclosures
 from micro_projects.kernel.disclosure import DisclosureKind, Fact
 from micro_projects.kernel.refusal import N_

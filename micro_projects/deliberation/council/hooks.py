@@ -20,18 +20,18 @@ from micro_projects.cycles import hookspecs as cycle_hookspecs
 from micro_projects.deliberation.council import next_steps, proposal_page_section
 from micro_projects.deliberation.council.committee import actions as committee_actions
 from micro_projects.deliberation.council.committee import rules as committee_rules
-from micro_projects.deliberation.council.disputes import next_steps as dispute_next_steps
 from micro_projects.deliberation.council.disputes.approval_holds import check_vote_reversed, select_hold_ends
+from micro_projects.deliberation.council.disputes.records import DisputedMeeting, DisputedPaperRecord
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.minutes import notice_facts
 from micro_projects.deliberation.council.minutes.actions import LOT_PURPOSE
 from micro_projects.deliberation.council.minutes.correctable import list_quoting_records, list_session_records
-from micro_projects.deliberation.council.minutes.member_records import has_record_changed
 from micro_projects.deliberation.council.minutes.models import Minutes
 from micro_projects.deliberation.council.motions import repeat_votes, vote_effects
 from micro_projects.deliberation.council.motions.queries import select_with_office
 from micro_projects.deliberation.council.paper_records.queries import may_open_scan
 from micro_projects.deliberation.council.seats import next_steps as seat_next_steps
+from micro_projects.deliberation.council.seats.correctable import list_seat_records
 from micro_projects.deliberation.council.seats.renewal_actions import reinstate_after_dispute
 from micro_projects.deliberation.council.sessions import actions, queries
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
@@ -140,6 +140,7 @@ def _compose_minutes(session_id: int) -> str:
 
 BINDINGS = (
     disclosure_hookspecs.compose_minutes.bind(_compose_minutes),
+    disclosure_hookspecs.list_correctable.bind("seat", list_seat_records),
     disclosure_hookspecs.list_correctable.bind("session", list_session_records),
     disclosure_hookspecs.list_quoting_records.bind(list_quoting_records),
     disclosure_hookspecs.rebuild_notice.bind("D2", notice_facts.rebuild_votes),
@@ -165,8 +166,8 @@ BINDINGS = (
     next_step_hookspecs.list_next_steps.bind("council", next_steps.list_steps),
     next_step_hookspecs.list_next_steps.bind("council_seats", seat_next_steps.list_steps),
     next_step_hookspecs.list_next_steps.bind("council_summaries", summary_next_steps.list_steps),
-    inbox_hookspecs.has_record_changed.bind("meeting", has_record_changed),
-    next_step_hookspecs.list_next_steps.bind("council_disputes", dispute_next_steps.list_steps),
+    inbox_hookspecs.load_disputed_record.bind("meeting", DisputedMeeting),
+    inbox_hookspecs.load_disputed_record.bind("paper_record", DisputedPaperRecord),
     disclosure_hookspecs.notice_posted.bind(announce_discussion),
     cycle_hookspecs.list_due_motions.bind(committee_rules.SET, committee_actions.list_due_establishment),
     cycle_hookspecs.apply_motion_decision.bind(

@@ -7,7 +7,6 @@ from datetime import datetime, timedelta
 
 from micro_projects.community.people.leave.duty_roster import load_roster
 from micro_projects.deliberation.council.convening.agenda_additions import items_of
-from micro_projects.deliberation.council.disputes.jobs import CLOSE_JOB
 from micro_projects.deliberation.council.live import queries as live_queries
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.minutes.models import Minutes
@@ -127,7 +126,6 @@ JOBS = (
     Job("secret_vote.key", keys_left, destroy_key),
     *seat_jobs.JOBS,
     repeat_votes.JOB,
-    CLOSE_JOB,
     Job("session.forgotten", list_abandoned_sessions, adjourn, among=CouncilSession.state.in_(queries.LIVE)),
     Job(
         "session.unrecalled",

@@ -7,7 +7,6 @@ from datetime import datetime
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.inbox import actions as inbox
 from micro_projects.community.people import directory
-from micro_projects.community.people import queries as people_queries
 from micro_projects.deliberation.forums import actions, draw_actions, notifications, queries, refusals, rules
 from micro_projects.deliberation.forums.models import Forum, ForumParticipant
 from micro_projects.extensions import db
@@ -139,7 +138,6 @@ def _get_participant_person_id(by: Actor, forum: Forum, entry_code: str) -> int:
     """Return `by`, who must be on the roll, or the resident whom a worker names by `entry_code`."""
     if entry_code:
         require(by.holds(frozenset({"worker"}), forum.path), refusals.NOT_MINE)
-        code = directory.resolve_roll_code(by, forum.place_id, entry_code)
-        return people_queries.get_roll_listing(code, forum.place_id).entry.person_id
+        return directory.get_typed_entry(by, forum.place_id, entry_code).person_id
     require(by.roll_entry(forum.place_id) is not None, NOT_ON_ROLL)
     return by.id

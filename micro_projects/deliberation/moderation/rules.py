@@ -169,7 +169,6 @@ NO_IMPARTIAL_CONFIRMER = Refusal(
     "no_impartial_confirmer",
     N_("这项监督记录涉及负责确认遮盖的部门，不能直接遮盖。"),
     N_("请先举报，由无利害关系的人员隐藏后再遮盖。如已有法院裁判，请选择“法院裁判”作为遮盖理由。"),
-    403,
 )
 NO_PASSAGE = Refusal(
     "no_passage",

@@ -6,7 +6,7 @@ from micro_projects.demo.simulation.answers import ANYTHING, Answers
 from micro_projects.demo.simulation.pages import DeadEndError, Page
 from micro_projects.demo.simulation.player import Player, Task, require_form
 from micro_projects.demo.simulation.routines import list_when_taken, take_task
-from micro_projects.demo.simulation.world import World
+from micro_projects.demo.simulation.world import Mishap, World
 from micro_projects.kernel.money import Money
 
 
@@ -28,6 +28,9 @@ def correct_notice(world: World, player: Player, task: Task) -> str | None:
     if url is None:
         raise DeadEndError(f"{task.code} offers no correction")
     page = player.open(url)
+    if not page.find_form():  # nobody typed any of its text
+        world.pending.append(Mishap("notice_typo", "notice.post", correct_notice))
+        return ""
     field = next(field for name, field in require_form(page).fields.items() if name.startswith("new-"))
     answers = {field.name: field.values[0].removesuffix("。") + "！"}
     return _submit_correction(

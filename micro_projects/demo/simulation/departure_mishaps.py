@@ -63,8 +63,11 @@ def _chair_early(world: World, player: Player, task: Task) -> str | None:
 
 def forget_record(world: World, player: Player, task: Task) -> str:
     """Let a meeting's record lapse, and enter it when asked to call the meeting again."""
+    members = world.installation.members
 
     def record_late(world: World, player: Player, _convening: Task) -> str | None:
+        if CANDIDATE in world.players or world.installation.members != members:
+            return None  # a changed council must meet again
         if "late_reason" not in player.open(task.url).root.xpath("//input/@name"):
             return None
         take_task(world, player, task, {"late_reason": "召集人住院。"})

@@ -13,8 +13,8 @@ from sqlalchemy import func, select
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.inbox import actions as inbox
-from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people import second_person
 from micro_projects.community.people.household_queries import with_households
 from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.corrections import clerical_rules, queries, rules
@@ -63,8 +63,7 @@ def request_correction(
     require(all(name in fields and not fields[name].derived for name in values), rules.NO_RECORD)
     changed = {name: value for name, value in values.items() if value != fields[name].value}
     require(changed, rules.UNCHANGED)
-    waiting = {(pending.kind, pending.record_number) for pending in queries.list_pending(record.code)}
-    require((record.kind, record.number) not in waiting, rules.PENDING)
+    require(not queries.is_pending(record), rules.PENDING)
     edit = Edit(changed, reason.strip(), by, not is_material and _is_clerical(record, fields, changed))
     assessment = record.assess(edit, now)
     if record.is_own_draft(by):
@@ -99,10 +98,20 @@ def require_second_person(by: Actor, correction: Correction, path: str, now: dat
     """Raise `Refused` unless `by` may confirm a correction, and could not be its requester under another name."""
     require(by.id not in correction.barred_ids, rules.SECOND_PERSON)
     require(by.holds(correction.confirming_roles, path), NOT_ALLOWED)
-    if correction.kind in rules.MONEY_RECORDS | rules.NOTE_RECORDS or any(
+    if needs_independent_signer(correction):
+        second_person.require_independent(by, [correction.requested_by], now, rules.SECOND_PERSON)
+
+
+def require_unconcerned(by: Actor, assessment: Assessment) -> None:
+    """Raise `Refused` if a correction changes the record of `by`, or of anybody now in their household."""
+    require(by.id not in with_households(assessment.concerned), rules.SECOND_PERSON)
+
+
+def needs_independent_signer(correction: Correction) -> bool:
+    """Return whether a correction changes money, attendance or another number, or adds a note."""
+    return correction.kind in rules.MONEY_RECORDS | rules.NOTE_RECORDS or any(
         isinstance(new, int) for _old, new in json.loads(correction.changes).values()
-    ):  # money, attendance
-        people_actions.require_independent_signer(by, now)
+    )
 
 
 def confirm_correction(by: Actor, correction: Correction, now: datetime) -> None:
@@ -115,6 +124,7 @@ def confirm_correction(by: Actor, correction: Correction, now: datetime) -> None
     require(by.id not in record.list_interested(), rules.SECOND_PERSON)
     edit = load_edit(correction, record, now)
     assessment = record.assess(edit, now)
+    require_unconcerned(by, assessment)
     require(by.holds(assessment.confirmers, subject.path), rules.OUTDATED)
     _write_audit_entry(by, "correction.confirm", correction, now)
     _apply_correction(by, correction, record, edit, assessment, now)
@@ -200,7 +210,8 @@ def _is_clerical(record: Correctable, fields: Mapping[str, Field], values: Mappi
 def _store_correction(record: Correctable, edit: Edit, assessment: Assessment, now: datetime) -> Correction:
     fields = _load_fields(record, edit.rebuilt)
     last_number = db.session.scalar(select(func.max(Correction.number)).filter_by(code=record.code))
-    barred = {edit.requester.id, *with_households([edit.requester.id]), *record.list_interested()}
+    concerned = () if edit.rebuilt else assessment.concerned  # nobody is asked to confirm what only follows
+    barred = {*with_households([edit.requester.id, *concerned]), *record.list_interested()}
     changes = {
         name: [encode_value(fields[name].value), encode_value(new)] for name, new in edit.values.items()
     }

@@ -3,11 +3,12 @@
 from collections.abc import Iterable, Mapping
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
+from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, SQLColumnExpression, UniqueConstraint, and_
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.indexes import index_where
 from micro_projects.db.triggers import add_check_trigger, never_deleted
+from micro_projects.disclosure.corrections.rules import VOTED_PRICE
 from micro_projects.disclosure.masks.rules import REDACTED
 from micro_projects.extensions import Base
 
@@ -57,6 +58,13 @@ class Correction(Base):
     @property
     def barred_ids(self) -> frozenset[int]:
         return frozenset(map(int, self.barred.split()))
+
+
+def corrects_price(
+    proposal_id: SQLColumnExpression[int] | SQLColumnExpression[int | None],
+) -> ColumnElement[bool]:
+    """Return the condition that a correction of this proposal's voted price took effect."""
+    return and_(Correction.subject_id == proposal_id, Correction.kind == VOTED_PRICE, Correction.accepted)
 
 
 def build_fixed_sql(table: str, record_ids: Mapping[str, str], texts: str, values: str = "") -> str:

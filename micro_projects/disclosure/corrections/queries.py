@@ -15,13 +15,13 @@ from micro_projects.disclosure.corrections import rules
 from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.disclosure.corrections.records import Correctable, Field
 from micro_projects.disclosure.facts.redactable_parts import RedactedText
-from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, Notice
+from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, Notice, NoticeSubject
 from micro_projects.disclosure.notices import display, page_queries
 from micro_projects.disclosure.redactions.redacted_columns import WITHHELD
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require, require_found
 
-SUBJECT_KINDS = ("cycle", "proposal", "project", "session", "forum", "conversation")
+SUBJECT_KINDS = ("cycle", "proposal", "project", "session", "forum", "conversation", "round", "seat")
 
 
 class PublishedCorrection(NamedTuple):
@@ -72,6 +72,12 @@ def list_pending(code: str) -> Sequence[Correction]:
     return db.session.scalars(query.order_by(Correction.number)).all()
 
 
+def is_pending(record: Correctable) -> bool:
+    return any(
+        (row.kind, row.record_number) == (record.kind, record.number) for row in list_pending(record.code)
+    )
+
+
 def list_published(code: str, *kinds: str) -> list[PublishedCorrection]:
     """Return the corrections of these kinds, or of all, in the order in which they took effect; one query.
 
@@ -98,6 +104,16 @@ def list_published_in_notices(subject: SubjectRow) -> list[PublishedCorrection]:
             for change in published.facts.get("changes", ())
         )
     ]
+
+
+def list_price_corrections(notice_code: str) -> list[PublishedCorrection]:
+    """Return the corrections of the voted prices in a notice, which are filed under their proposals; one query."""
+    listed = (
+        select(NoticeSubject.subject_id)
+        .join(Notice, Notice.id == NoticeSubject.notice_id)
+        .where(Notice.code == notice_code, Notice.kind.in_(rules.PRICED_NOTICES))
+    )
+    return load_published(Correction.kind == rules.VOTED_PRICE, Correction.subject_id.in_(listed))
 
 
 def load_published(*conditions: ColumnElement[bool]) -> list[PublishedCorrection]:

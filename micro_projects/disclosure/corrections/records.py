@@ -73,6 +73,8 @@ class Assessment:
     """Further fields that change with it."""
     confirmers: frozenset[str] = STAFF
     """The roles of the second person, if one is needed."""
+    concerned: Collection[int] = ()
+    """The people whose own record the edit changes. Neither they nor their households confirm it."""
 
 
 @dataclass
@@ -125,6 +127,14 @@ class Correctable(ABC):
     def list_interested(self) -> Collection[int]:
         """Return the people who may not confirm a correction."""
         return ()
+
+    def list_findings(self) -> Sequence[Sequence[str]]:
+        """Return what examiners have found wrong and is still to be corrected: for each, a heading and its lines."""
+        return ()
+
+    def list_dependents(self) -> Mapping[str, Sequence[str]]:
+        """Return, by the name of a flag, the fields that apply only once it is ticked."""
+        return {}
 
     def list_related(self) -> Sequence[tuple[str, str]]:
         """Return (code, title) of the records that it quotes, which are corrected at their source."""

@@ -12,6 +12,7 @@ SUMMARY = "summary"
 """The field name of a notice's opening sentence, and the prefix of its arguments. Facts go by their path."""
 VOTED_PRICE = "voted_price"
 """The kind of correction that stands beside a price, since a vote rests on the wrong one."""
+PRICED_NOTICES = ("D2", "D3")
 MAX_REASON = 500
 MAX_COUNT = 1_000_000
 CONFIRM_DAYS = 3

@@ -15,6 +15,7 @@ from flask_babel import gettext as _
 from micro_projects.community.files.actions import attach_file
 from micro_projects.community.files.models import File
 from micro_projects.community.files.previews import show_photo
+from micro_projects.community.next_steps.scope import Scope
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.rules import ROLES
 from micro_projects.disclosure.blueprint import bp
@@ -22,6 +23,8 @@ from micro_projects.disclosure.corrections import actions, queries, rules
 from micro_projects.disclosure.corrections.answers import AnswerText
 from micro_projects.disclosure.corrections.forms import PREFIX, DecideCorrectionForm, build_correction_form
 from micro_projects.disclosure.corrections.models import Correction
+from micro_projects.disclosure.corrections.next_steps import compute_deadline
+from micro_projects.disclosure.corrections.prices import mark_price_of
 from micro_projects.disclosure.corrections.rebuilding import list_offered_records
 from micro_projects.disclosure.corrections.records import (
     FILE_TYPES,
@@ -58,6 +61,7 @@ class PendingCorrection(NamedTuple):
 
     correction: Correction
     requester: str
+    due_at: datetime
     changes: list[dict[str, Any]]
     files: list[File]
     obstacle: str
@@ -123,6 +127,7 @@ def correct_record(code: str, kind: str, number: int) -> ResponseReturnValue:
             form=form,
             has_inputs=bool(fields),
             is_draft=is_draft,
+            pending=rules.PENDING if refused is None and queries.is_pending(record) else None,
             photos={PREFIX + name: photo for name, photo in queries.load_photos(fields).items()},
             extra=format_refusal_lines(refused),
             translate=translate_message,
@@ -156,6 +161,7 @@ def may_correct(path: str, roles: Sequence[str] = ("worker", "officer", "moderat
     return viewer is not None and viewer.holds(frozenset(roles), path)
 
 
+bp.add_app_template_filter(mark_price_of, "mark_price")
 bp.add_app_template_global(queries.list_notes)
 bp.add_app_template_global(partial(may_correct, roles=sorted(AnswerText.roles)), "may_correct_answer")
 
@@ -222,11 +228,13 @@ def _present_pending(correction: Correction, records: Sequence[Correctable]) -> 
     obstacle = ""
     try:
         actions.require_second_person(get_actor(), correction, records[0].subject.path, now())
+        actions.require_unconcerned(get_actor(), assessment)
     except Refused as refused:
         obstacle = format_refusal(refused)
     return PendingCorrection(
         correction,
         requester=people_queries.names([correction.requested_by])[correction.requested_by],
+        due_at=compute_deadline(Scope({correction.place_id: records[0].subject.path}, now()), correction),
         changes=[describe_change(field, values[field.name]) for field in fields if field.name in values],
         files=[db.session.get_one(File, new) for _old, new in file_ids],
         obstacle=obstacle,
@@ -252,6 +260,8 @@ def _render_history(code: str, form: DecideCorrectionForm, refused: Refused | No
     history = queries.list_published(code)
     if proposal := next((row.subject for row in records if row.subject.kind == "proposal"), None):
         history += queries.list_published_in_notices(proposal)
+    elif any(record.kind == "notice" for record in records):
+        history += queries.list_price_corrections(code)
     is_staff = records and may(
         viewer, "correction.decide", records[0].subject.place_id, records[0].subject.path
     )

@@ -15,6 +15,7 @@ from flask_babel import gettext as _
 
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.corrections.rules import NOTED_FIELDS
+from micro_projects.disclosure.facts.corrected_price import read_money
 from micro_projects.disclosure.facts.key_types import BOOLEANS, MAPS
 from micro_projects.disclosure.facts.redactable_parts import RedactedText
 from micro_projects.disclosure.facts.values import (
@@ -27,7 +28,6 @@ from micro_projects.disclosure.facts.values import (
     label,
 )
 from micro_projects.kernel.disclosure import disclosure_codes, disclosure_facts
-from micro_projects.kernel.money import Money
 from micro_projects.kernel.payee_codes import get_official_code, is_reimbursement
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.formatting import day
@@ -169,7 +169,7 @@ def _format_changed_value(change: Mapping[str, Any], key: str) -> FormattedFact 
         return FormattedFact(_("原文件") if key == "old_value" else _("已换为新文件"))
     last = str(name).rpartition("-")[2]
     fact = _format_cell(
-        last if last in ("kind", "cast", "party", "level", "choice") else key, change.get(key)
+        last if last in ("kind", "cast", "party", "level", "choice", "left_why") else key, change.get(key)
     )
     return FormattedFact(fact.text) if fact and fact.kind == "hash" else fact
 
@@ -391,7 +391,7 @@ def _build_overview_row(row: Mapping[str, Any]) -> list[FormattedFact | None]:
         _format_cell("proposal", row.get("proposal")),
         _format_return(row) or _format_cell("outcome", row.get("outcome")),
         FormattedFact(reason) if reason else None,
-        FormattedFact(str(Money(amount)), "money") if type(amount) is int else None,
+        FormattedFact(str(read_money(amount)), "money") if isinstance(amount, int) else None,
         _format_vote_counts(row.get("vote")),
     ]
 

@@ -10,6 +10,7 @@ from typing import Any
 
 from flask_babel import gettext as _
 
+from micro_projects.disclosure.facts.corrected_price import read_money
 from micro_projects.disclosure.facts.key_types import CHANGES
 from micro_projects.disclosure.facts.part_labels import part_name
 from micro_projects.disclosure.facts.redactable_parts import RedactedText
@@ -80,7 +81,7 @@ def format_fact(key: str, value: Any, at: FactContext = NOWHERE) -> FormattedFac
         if (at.named, key) in CHANGES:
             return FormattedFact(change(Money(value)), "money")
         return (
-            FormattedFact(str(Money(value)), "money")
+            FormattedFact(str(read_money(value)), "money")
             if get_format(key) == "money"
             else FormattedFact(_format_number(key, value), "number")
         )

@@ -234,13 +234,13 @@ def _publish_role_holders(place: Place, paths: list[str], now: datetime) -> None
     )
 
 
-def phases_of(cycle: Cycle) -> list[dict[str, str | None]]:
-    """Return a cycle's phases with ISO start and end times, as published in the log."""
+def phases_of(cycle: Cycle, earliest: datetime | None = None) -> list[dict[str, str | None]]:
+    """Return a cycle's phases with ISO start and end times, as published in the log. None starts before `earliest`."""
     return [
         {
             "ends_at": phase.ends_at.isoformat() if phase.ends_at else None,
             "phase": phase.name,
-            "starts_at": phase.starts_at.isoformat(),
+            "starts_at": max(phase.starts_at, earliest or phase.starts_at).isoformat(),
         }
         for phase in cycle_queries.phases(cycle.id).values()
     ]

@@ -9,7 +9,9 @@ from sqlalchemy import (
     ForeignKeyConstraint,
     Index,
     UniqueConstraint,
+    exists,
     false,
+    func,
     literal_column,
     select,
     true,
@@ -26,6 +28,8 @@ from micro_projects.db.triggers import (
     never_deleted,
 )
 from micro_projects.disclosure.boards import models as board_models
+from micro_projects.disclosure.corrections.models import Correction, corrects_price
+from micro_projects.disclosure.corrections.rules import PRICED_NOTICES
 from micro_projects.disclosure.extensions import models as extension_models
 from micro_projects.disclosure.extensions import uptime_models
 from micro_projects.disclosure.masks.models import ShownPart
@@ -148,66 +152,6 @@ class ContentPart(Base):
         return self.shown_instead if self.body not in (None, self.shown_instead) else None
 
 
-class Notice(Base):
-    """A public notice (公示): a log entry with a period, in working days, that holds back the next step."""
-
-    __tablename__ = "notice"
-    __table_args__ = (
-        ForeignKeyConstraint(["log_id", "log_index"], ["log_entry.log_id", "log_entry.index"]),
-        UniqueConstraint("owner_code", "kind", "number"),
-        Index("ix_notice_log_index", "log_index"),
-        Index("ix_notice_place_id", "place_id"),
-        CheckConstraint("ends_at IS NULL OR ends_at > posted_at", name="period"),
-    )
-
-    id: Mapped[int] = mapped_column(primary_key=True)
-    code: Mapped[str] = mapped_column(unique=True)
-    """The owner's code, the kind and a sequence number, such as `FT-LH-2026-D2.2`."""
-    owner_code: Mapped[str]
-    kind: Mapped[str]
-    number: Mapped[int]
-    ordinal: Mapped[int | None]
-    """For a batch's later notices, the number within their own procedure, which the title shows."""
-    place_id: Mapped[int] = mapped_column(ForeignKey("place.id"))
-    path: Mapped[str]
-    cycle_id: Mapped[int] = mapped_column(ForeignKey("cycle.id"), index=True)
-    log_id: Mapped[int]
-    log_index: Mapped[int]
-    posted_at: Mapped[datetime]
-    ends_at: Mapped[datetime | None] = mapped_column(index=True)
-    """The exclusive end: 24:00 local time on the last day. None if the notice has no period."""
-    gate_confirmed_at: Mapped[datetime | None]
-    gate_unconfirmed_at: Mapped[datetime | None] = mapped_column(index=True)
-    simplified: Mapped[bool] = mapped_column(default=False, server_default=false())
-    """Whether it has the period of the simplified procedure."""
-    provisional: Mapped[bool]
-    """Whether the dates depend on a year whose holidays have not been announced."""
-    calendar_version: Mapped[str]
-    letter_box_at: Mapped[datetime | None]
-    """When a worker confirmed emptying the letter box after the period ended."""
-    corrected_at: Mapped[datetime | None] = mapped_column(default=None)
-    """When its text was last corrected; see `notices.current_text`."""
-    void_codes: Mapped[str] = mapped_column(default="", server_default="")
-    """The subjects whose basis is void, separated by spaces, or its own code for all; see `notices.voiding`."""
-    void_changed_at: Mapped[datetime | None] = mapped_column(default=None)
-    awaits_vote: Mapped[bool] = mapped_column(default=False, server_default=false())
-    """Whether it releases nothing until the council has repeated a void vote."""
-
-    @property
-    def is_void(self) -> bool:
-        """Whether all of it has lost its basis."""
-        return self.void_codes == self.code
-
-    def is_void_for(self, code: str) -> bool:
-        """Return whether it has lost its basis for the subject with this code."""
-        return self.is_void or code in self.void_codes.split()
-
-    @hybrid_property
-    def has_box(self) -> bool:
-        """Whether an objection box must be checked. Under `no_objection_box`, both release times are the early one."""
-        return self.gate_confirmed_at != self.gate_unconfirmed_at
-
-
 class NoticeSubject(Base):
     """A subject that a notice holds back until the scheduler releases it."""
 
@@ -232,6 +176,82 @@ class NoticeSubject(Base):
         fifth of the table and scans it all; a range with an opaque bound makes it expect few rows.
         """
         return cls.released_at.is_(None) & cls.gated.between(select(true()).scalar_subquery(), true())
+
+
+class Notice(Base):
+    """A public notice (公示): a log entry with a period, in working days, that holds back the next step."""
+
+    __tablename__ = "notice"
+    __table_args__ = (
+        ForeignKeyConstraint(["log_id", "log_index"], ["log_entry.log_id", "log_entry.index"]),
+        UniqueConstraint("owner_code", "kind", "number"),
+        Index("ix_notice_log_index", "log_index"),
+        Index("ix_notice_place_id", "place_id"),
+        CheckConstraint("ends_at IS NULL OR ends_at > posted_at", name="period"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    code: Mapped[str] = mapped_column(unique=True)
+    """The owner's code, the kind and a sequence number, such as `FT-LH-2026-D2.2`."""
+    owner_code: Mapped[str]
+    kind: Mapped[str] = mapped_column()
+    number: Mapped[int]
+    ordinal: Mapped[int | None]
+    """For a batch's later notices, the number within their own procedure, which the title shows."""
+    place_id: Mapped[int] = mapped_column(ForeignKey("place.id"))
+    path: Mapped[str]
+    cycle_id: Mapped[int] = mapped_column(ForeignKey("cycle.id"), index=True)
+    log_id: Mapped[int]
+    log_index: Mapped[int]
+    posted_at: Mapped[datetime] = mapped_column()
+    ends_at: Mapped[datetime | None] = mapped_column(index=True)
+    """The exclusive end: 24:00 local time on the last day. None if the notice has no period."""
+    gate_confirmed_at: Mapped[datetime | None]
+    gate_unconfirmed_at: Mapped[datetime | None] = mapped_column(index=True)
+    simplified: Mapped[bool] = mapped_column(default=False, server_default=false())
+    """Whether it has the period of the simplified procedure."""
+    provisional: Mapped[bool]
+    """Whether the dates depend on a year whose holidays have not been announced."""
+    calendar_version: Mapped[str]
+    letter_box_at: Mapped[datetime | None]
+    """When a worker confirmed emptying the letter box after the period ended."""
+    corrected_at: Mapped[datetime | None] = mapped_column(default=None)
+    """When its text was last corrected; see `notices.current_text`."""
+    void_codes: Mapped[str] = mapped_column(default="", server_default="")
+    """The subjects whose basis is void, separated by spaces, or its own code for all; see `notices.voiding`."""
+    void_changed_at: Mapped[datetime | None] = mapped_column(default=None)
+    awaits_vote: Mapped[bool] = mapped_column(default=False, server_default=false())
+    """Whether it releases nothing until the council has repeated a void vote."""
+    has_corrected_price: Mapped[bool] = column_property(
+        exists()
+        .where(
+            kind.in_(PRICED_NOTICES), NoticeSubject.notice_id == id, corrects_price(NoticeSubject.subject_id)
+        )
+        .correlate_except(NoticeSubject, Correction)
+    )
+    """Whether a voted price in it was corrected, before or after it was published."""
+    postponed_at: Mapped[datetime | None] = column_property(
+        select(func.max(LogEntry.issued_at))
+        .where(kind == "C1", LogEntry.subject_kind == "cycle", LogEntry.subject_id == cycle_id)
+        .where(LogEntry.kind == "cycle.postponed", LogEntry.issued_at > posted_at)
+        .correlate_except(LogEntry)
+        .scalar_subquery()
+    )
+    """When the dates that a notice of the rules announced were last postponed."""
+
+    @property
+    def is_void(self) -> bool:
+        """Whether all of it has lost its basis."""
+        return self.void_codes == self.code
+
+    def is_void_for(self, code: str) -> bool:
+        """Return whether it has lost its basis for the subject with this code."""
+        return self.is_void or code in self.void_codes.split()
+
+    @hybrid_property
+    def has_box(self) -> bool:
+        """Whether an objection box must be checked. Under `no_objection_box`, both release times are the early one."""
+        return self.gate_confirmed_at != self.gate_unconfirmed_at
 
 
 class PostingReport(Base):

@@ -11,6 +11,7 @@ from sqlalchemy import select
 from micro_projects.community.files import actions as file_actions
 from micro_projects.community.files.models import File
 from micro_projects.community.files.rules import WITHHELD_ALT
+from micro_projects.db import user_text
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.masks import (
     copies,
@@ -21,7 +22,7 @@ from micro_projects.disclosure.masks import (
     shown_parts,
     signed_parts,
 )
-from micro_projects.disclosure.masks.cells import Record
+from micro_projects.disclosure.masks.cells import Record, read_cells
 from micro_projects.disclosure.masks.layers import Layers, load_layers
 from micro_projects.disclosure.masks.models import Mask
 from micro_projects.disclosure.masks.sources import Sources
@@ -65,12 +66,23 @@ def _apply_and_disclose(mask: Mask, now: datetime) -> None:
         log_entries.disclose_mask(mask, added, now)
 
 
-def redact(cause: str, record: Record, phrases: Collection[str], place_id: int, now: datetime) -> None:
+def redact(cause: str, record: Record, phrases: Collection[str], place_id: int, now: datetime) -> Mask:
     """Mask only these texts of a record, in all its versions and copies."""
     mask = Mask(cause=cause, **record._asdict(), place_id=place_id, at=now, placeholder=rules.REDACTED)
     mask.phrases = json.dumps(sorted(phrases), ensure_ascii=False)
     db.session.add(mask)
     _apply_mask(mask)
+    return mask
+
+
+def redact_numbers(
+    cause: str, record: Record, passages: Collection[str], place_id: int, now: datetime
+) -> None:
+    """Like `redact`, and also in the record's columns that its hiding would leave."""
+    mask = redact(cause, record, passages, place_id, now)
+    values = read_cells(record.table_name, user_text.list_columns(record.table_name), record.match())
+    Layers(values, Sources()).add(mask, dict.fromkeys(values, passages))
+    _announce_change(record, now)
 
 
 def reapply(record: Record) -> None:

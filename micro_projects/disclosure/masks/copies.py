@@ -163,6 +163,8 @@ def iter_copy_rows(record: Record, place_id: int) -> Iterator[Rows]:
         yield from _iter_council_rows(item.subject_id.in_(list(family)) | item.subject_id.in_(rounds))
     elif record.table_name == "activity":  # its title is prefilled in the delivery record
         yield _match("delivery_line", "project_id", [record.load()["project_id"]])
+    elif record.table_name == "paper":  # the library repeats who looks after the result
+        yield _match("past_project", "project_id", [record.load()["project_id"]])
     elif record.table_name in _READ_IN_COUNCIL:
         row = record.load()
         sessions = select(SubjectRow.id).filter_by(kind="session", place_id=place_id)

@@ -116,22 +116,26 @@ def load_disclosed_copies(
 
 
 def publish_replacements(redactions: Sequence[Redaction], now: datetime) -> None:
-    """Publish what else the sealed parts say, for the redactions that followed a hiding.
+    """Publish what else the sealed parts say, for the redactions that followed a hiding or remove numbers.
 
     For any other, the passage is unknown. The redacted entries are then rendered from their replacements.
     """
     sources = Sources()
     entries = load_texts({(row.log_id, row.index) for row in redactions})
     quoted = shown_parts.load_quotations(entries, sources)
+    numbers = _load_numbers([row.code for row in redactions if row.removes_numbers])
     with batch_log_writes():
         for row in redactions:
             key = (row.log_id, row.index)
-            if row.replacement or not row.follows_hiding:
+            if row.replacement or not (row.follows_hiding or row.removes_numbers):
                 continue
             names = {part.name.removeprefix(rules.COPY) for part in redaction_queries.parts(row.id)}
             if "text" in names:
                 names.add(rules.ARGUMENTS)
             masked = entries[key].mask({name: found for name, found in quoted[key].items() if name in names})
+            if row.removes_numbers:  # also from names and figures, which no mask covers
+                bodies = {name: masked.get(name, entries[key].bodies[name]) for name in names}
+                masked = {name: rules.remove_numbers(body, numbers) for name, body in bodies.items()}
             if rest := {
                 name: body
                 for name, body in masked.items()
@@ -139,6 +143,11 @@ def publish_replacements(redactions: Sequence[Redaction], now: datetime) -> None
             }:
                 _publish_replacement(row, entries[key].entry, rest, now)
     shown_parts.refresh_entries(entries, sources)
+
+
+def _load_numbers(causes: Sequence[str]) -> set[str]:
+    stored = db.session.scalars(select(Mask.phrases).where(Mask.cause.in_(causes))) if causes else ()
+    return {passage for phrases in stored for passage in json.loads(phrases or "[]")}
 
 
 def _publish_replacement(row: Redaction, entry: LogEntry, bodies: Mapping[str, str], now: datetime) -> None:

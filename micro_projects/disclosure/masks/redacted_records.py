@@ -27,7 +27,9 @@ def sync_masks(log_id: int, index: int) -> None:
     for redaction in db.session.scalars(select(Redaction).filter_by(log_id=log_id, index=index)).all():
         if redaction.state == "restored":
             actions.lift(redaction.code)
-        elif redaction.state == "hidden" and not queries.list_masks(redaction.code):
+        elif redaction.state == "hidden" and not (
+            redaction.removes_numbers or queries.list_masks(redaction.code)
+        ):
             found = _find_hidden_texts(redaction) if redaction.follows_hiding else None
             for record, phrases in (
                 _find_redacted_texts(redaction, entry) if found is None else found

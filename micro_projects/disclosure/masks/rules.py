@@ -69,6 +69,14 @@ def replace_phrases(text: str, phrases: Collection[str], placeholder: str) -> st
     return text
 
 
+def remove_numbers(text: str, passages: Collection[str]) -> str:
+    """Return a text or JSON without these numbers. A longer number that contains one stays."""
+    spellings = {spelling for passage in passages for spelling in list_spellings(passage)}
+    for spelling in sorted(spellings, key=len, reverse=True):
+        text = re.sub(rf"(?<!\d){re.escape(spelling)}(?!\d)", REDACTED, text)
+    return text
+
+
 def find_rewording(phrase: str, *, old: str, new: str) -> str:
     """Return what a phrase became when `old` was corrected to `new`; empty if it is absent, unchanged or removed."""
     bare = strip_final_stop(phrase)

@@ -8,17 +8,20 @@ from typing import Any, NamedTuple
 from flask_babel import gettext as _
 from sqlalchemy import select
 
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.disclosure.corrections import queries as correction_queries
 from micro_projects.disclosure.corrections import rules as correction_rules
 from micro_projects.disclosure.corrections.models import Correction
-from micro_projects.disclosure.log.models import LogEntry, Notice, NoticeSubject
+from micro_projects.disclosure.corrections.prices import mark_facts
+from micro_projects.disclosure.log.event_listeners import phases_of
+from micro_projects.disclosure.log.models import LogEntry, Notice
 from micro_projects.disclosure.notices import display
+from micro_projects.disclosure.notices.postponement import describe_postponement
 from micro_projects.extensions import db
 from micro_projects.web.i18n.locale import language, translate_signed
 from micro_projects.web.i18n.messages import format_message
 
 KIND = "notice"
-PRICED_NOTICES = ("D2", "D3")
 
 
 class Published(NamedTuple):
@@ -55,16 +58,29 @@ def read_notice(
     if not entry.shown_facts:
         summary = display.sentence(entry)
     summary = summary or format_message(translate_signed(entry.sentence), arguments, language())
-    if notice.corrected_at and notice.kind in PRICED_NOTICES:
-        summary = (" " if language() == "en" else "").join([summary, *_list_price_corrections(notice)])
+    gap = " " if language() == "en" else ""
+    if notice.has_corrected_price:
+        facts = facts and mark_facts(facts)
+        summary = gap.join([summary, *_list_price_corrections(notice)])
+    if notice.postponed_at:
+        facts = facts and facts | {"phases": phases_of(cycle_queries.by_id(notice.cycle_id))}
+        summary = gap.join([summary, describe_postponement(notice.cycle_id)])
     if notice.is_void:
         summary = _("本公示的依据已失效，不予生效。原内容：%(summary)s", summary=summary)
     elif void_codes:
         codes = _("、").join(void_codes)
         summary = _("%(summary)s%(codes)s的依据已失效，不随本公示生效。", summary=summary, codes=codes)
     if facts and "proposals" in facts:
-        facts = {**facts, "proposals": [_annotate_text(row) for row in facts["proposals"]]}
+        facts = {**facts, "proposals": [_annotate_text(_drop_pass_reason(row)) for row in facts["proposals"]]}
     return summary, _mark_void(notice, facts) if facts and notice.void_codes else facts
+
+
+def _drop_pass_reason(row: Any) -> Any:
+    """Leave out why a merged or withdrawn proposal passed screening, which would read as the reason for its end."""
+    has_left = (
+        isinstance(row, dict) and row.get("outcome") in ("merged", "withdrawn") and not row.get("ground")
+    )
+    return {**row, "reason": None} if has_left and row.get("reason") else row
 
 
 def _annotate_text(row: Any) -> Any:
@@ -76,10 +92,7 @@ def _annotate_text(row: Any) -> Any:
 
 
 def _list_price_corrections(notice: Notice) -> list[str]:
-    listed = select(NoticeSubject.subject_id).filter_by(notice_id=notice.id)
-    history = correction_queries.load_published(
-        Correction.kind == correction_rules.VOTED_PRICE, Correction.subject_id.in_(listed)
-    )
+    history = correction_queries.list_price_corrections(notice.code)
     return list({row.correction.code: display.sentence(row.entry) for row in history}.values())
 
 

@@ -10,6 +10,7 @@ from flask_babel import gettext as _
 from flask_babel import pgettext
 
 from micro_projects.disclosure.facts import layout as fact_layout
+from micro_projects.disclosure.facts.corrected_price import read_money
 from micro_projects.disclosure.facts.redactable_parts import RedactedText
 from micro_projects.disclosure.facts.values import format_fact
 from micro_projects.disclosure.log.notice_kinds import KINDS
@@ -98,6 +99,7 @@ def build_digest(kind: str, facts: _Facts | None) -> Digest:
     if kind == "E1" and facts.get("tied"):  # the grounds stay in the full text
         key_facts["tied"] = list(dict.fromkeys(map(_describe_tie, facts["tied"])))
     is_unusual = any(map(facts.get, ("supplement", "method", "void"))) or facts.get("resolve_by") == "council"
+    is_unusual |= facts.get("vote_check") in ("revote", "council")
     return Digest(
         headline=headline or _(KINDS[kind].name),
         items=items,
@@ -133,7 +135,7 @@ def _build_item(row: _Facts) -> Item:
         code=code,
         title=_("%(title)s（居委会提案）", title=title) if row.get("by_committee") else title,
         location=_read_text(row, "location"),
-        amount=Money(fen) if fen else None,
+        amount=read_money(fen) if fen else None,
         amount_label=_("金额为提案人估算") if fen and not (row.get("cost") or row.get("price")) else "",
         advances=not row.get("void") and row.get("funded", row.get("outcome", "screened_in") in _ADVANCING),
         outcome=_format_outcome(row),
@@ -141,7 +143,7 @@ def _build_item(row: _Facts) -> Item:
         reason=_("：").join(filter(None, reasons)),
         reduction=_(
             "原申请%(cost)s，缩减为：%(scope)s",
-            cost=Money(row["asked_cost"]),
+            cost=read_money(row["asked_cost"]),
             scope=_read_text(row, "reduced_scope"),
         )
         if "asked_cost" in row
@@ -160,6 +162,8 @@ def _format_outcome(row: _Facts) -> str:
         return str(_("依据已失效"))
     if row.get("merged_into"):
         return str(_("已并入%(code)s", code=row["merged_into"]))
+    if row.get("is_voted_again"):
+        return str(_("待重新表决"))
     if "funded" in row:
         return str(_("入选") if row["funded"] else _("未入选"))
     return str(_("前置审议退回")) if row.get("ground") == "prior_review" else _read_text(row, "outcome")

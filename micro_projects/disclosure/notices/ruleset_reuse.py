@@ -20,7 +20,7 @@ def _select_released_notices(cycle: Cycle) -> Select[str]:
         select(Notice.code)
         .join(Cycle, Cycle.id == Notice.cycle_id)
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
-        .where(Cycle.id.in_(select_year_ids(cycle.id)), Cycle.pack_hash == cycle.pack_hash)
+        .where(Cycle.id.in_(select_year_ids(cycle.id)), Cycle.pack_json == cycle.pack_json)
         .where(Notice.kind == "C1", NoticeSubject.released_at.is_not(None))
         .order_by(Notice.id.desc())
     )

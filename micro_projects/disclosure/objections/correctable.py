@@ -15,13 +15,14 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.corrections.answers import AnswerText
 from micro_projects.disclosure.corrections.clerical_rules import is_clerical
 from micro_projects.disclosure.corrections.models import Correction
-from micro_projects.disclosure.corrections.queries import load_published
+from micro_projects.disclosure.corrections.queries import list_records, load_published
 from micro_projects.disclosure.corrections.records import Assessment, Correctable, Edit
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.log.notifications import notify_about_objection
 from micro_projects.disclosure.notices.correctable import list_notices_about
 from micro_projects.disclosure.objections import answers, handler_assignment, queries, rules
 from micro_projects.disclosure.objections.models import Objection, ObjectionVote
+from micro_projects.disclosure.objections.quoted_answers import QuotedAnswer
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.next_steps import Link
@@ -83,7 +84,9 @@ class _Answer(AnswerText):
     def list_quoting(self) -> Sequence[Correctable]:
         notice = self.notice
         is_like = (Notice.kind == notice.kind) & (Notice.owner_code == notice.owner_code)
-        return list_notices_about([], is_like & (Notice.id > notice.id))
+        records = list_records(self.subject.code) if self.subject.kind == "project" else []
+        copies = [record for record in records if isinstance(record, QuotedAnswer)]
+        return [*list_notices_about([], is_like & (Notice.id > notice.id)), *copies]
 
 
 def list_answer_records(notice: Notice) -> list[Correctable]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from flask import redirect, render_template, url_for
 from flask.typing import ResponseReturnValue
 
-from micro_projects.community.people.sign_in import phone_limits
+from micro_projects.community.people.sign_in import phone_limits, sessions
 from micro_projects.disclosure.blueprint import bp
 from micro_projects.disclosure.forms import ReadingCodeForm
 from micro_projects.disclosure.objections import reading_codes
@@ -37,16 +37,16 @@ def _render_page(form: ReadingCodeForm, *, is_unknown: bool = False) -> str:
 @bp.post("/me/objections/close")
 @allow("objection.file")
 def close_own_objections() -> ResponseReturnValue:
-    phone_limits.open_objections([])
-    return redirect(url_for("front.home"), 303)
+    return sessions.put_secrets_away(url_for("front.home"))
 
 
 @bp.route("/me/objections/code", methods=["GET", "POST"])
 @allow("objection.file")
 def set_reading_code() -> ResponseReturnValue:
-    """Let somebody who is known to be the objector choose the code for all their objections."""
+    """Let somebody who is known to be the objector choose the code for their objections."""
     require(phone_limits.may_set_code(), phone_limits.CODE_NEEDS_STAFF)
     form = ReadingCodeForm()
+    replace = phone_limits.may_replace_code()
 
     def go_on(_: None) -> str:
         phone_limits.end_setting_code()
@@ -54,7 +54,9 @@ def set_reading_code() -> ResponseReturnValue:
 
     return handle_form(
         form,
-        lambda _at: reading_codes.set_code(get_actor().id, form.reading_code.data),
-        lambda _refused: render_template("disclosure/objections/reading_code.html", form=form),
+        lambda _at: reading_codes.set_code(get_actor().id, form.reading_code.data, replace=replace),
+        lambda _refused: render_template(
+            "disclosure/objections/reading_code.html", form=form, replace=replace
+        ),
         go_on,
     )

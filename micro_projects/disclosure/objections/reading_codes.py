@@ -33,8 +33,12 @@ def find_objections(person_id: int, code: str) -> Sequence[Objection]:
     return db.session.scalars(query.order_by(Objection.id.desc())).all()
 
 
-def set_code(person_id: int, code: str) -> None:
-    """Make this code open all of the person's objections. It is not audited, which would hint that they have one."""
-    db.session.execute(
-        update(Objection).filter_by(person_id=person_id).values(reading_code=hash_code(person_id, code))
-    )
+def set_code(person_id: int, code: str, *, replace: bool) -> None:
+    """Give this code to the person's objections that have none or, with `replace`, to all of them.
+
+    It is not audited, which would hint that they have one.
+    """
+    objections = update(Objection).filter_by(person_id=person_id)
+    if not replace:
+        objections = objections.filter_by(reading_code=None)
+    db.session.execute(objections.values(reading_code=hash_code(person_id, code)))

@@ -60,7 +60,7 @@ def notice(
             if facts and facts.get("correction")
             else ""
         )
-        + (describe_history(notice_row.code) if correction else ""),
+        + (describe_history(notice_row.code) if notice_row.corrected_at else ""),
         **content,
         period=_build_period_data(notice_row) if has_period else None,
         object=template_blocks.objection_instructions(

@@ -102,24 +102,11 @@ def typeset_notice(
     return rewrite(pdf) if rewrite else pdf
 
 
-def typeset_corrected(notice: Notice, form: str) -> bytes:
-    """Typeset a corrected notice reproducibly. It is never stored, so that it follows a redaction."""
-    correction = current_text.find_latest_correction(notice)
-    assert correction is not None
-    entry_page = page_queries.load_entry_page(
-        db.session.get_one(Log, correction.log_id).code, correction.index
-    )
-    head = printout_queries.first_head(correction.log_id, correction.index)
-    with force_chinese():
-        return typeset_notice(page_queries.load_notice_page(notice.code), head, form, entry_page)
-
-
 def is_outdated(notice: Notice) -> bool:
-    """Return whether a correction, voiding or new address has outdated a notice's stored PDFs, which must exist."""
+    """Return whether a change to a notice, or a new address, has outdated its stored PDFs, which must exist."""
     base_url = current_app.extensions["settings"].base_url
-    return bool(notice.corrected_at or notice.void_codes) or printout_queries.bears_other_address(
-        notice, base_url
-    )
+    is_changed = bool(notice.corrected_at or notice.void_codes or notice.postponed_at)
+    return is_changed or printout_queries.bears_other_address(notice, base_url)
 
 
 def load_current_pdf(code: str, form: str) -> bytes | None:
@@ -131,9 +118,17 @@ def load_current_pdf(code: str, form: str) -> bytes | None:
 
 
 def typeset_current(notice: Notice, form: str) -> bytes:
-    """Typeset a notice reproducibly, with today's text and address. The stored PDFs stay as they are."""
-    if notice.corrected_at:
-        return typeset_corrected(notice, form)
-    head = printout_queries.first_head(notice.log_id, notice.log_index)
+    """Typeset a notice reproducibly, with today's text and address. It is never stored, so it follows a redaction.
+
+    Its QR code proves the notice's latest correction. A voted price is corrected under its proposal's code, so a
+    corrected notice may have no such entry, and then proves its own.
+    """
+    entry_page = None
+    if correction := current_text.find_latest_correction(notice):
+        log_code = db.session.get_one(Log, correction.log_id).code
+        entry_page = page_queries.load_entry_page(log_code, correction.index)
+        head = printout_queries.first_head(correction.log_id, correction.index)
+    else:
+        head = printout_queries.first_head(notice.log_id, notice.log_index)
     with force_chinese():
-        return typeset_notice(page_queries.load_notice_page(notice.code), head, form)
+        return typeset_notice(page_queries.load_notice_page(notice.code), head, form, entry_page)

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState
 from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
-from micro_projects.disclosure.redactions.rules import MACHINE
+from micro_projects.disclosure.redactions.rules import MACHINE, NUMBERS
 from micro_projects.extensions import Base
 
 
@@ -84,6 +84,11 @@ class Redaction(HasState, Base):
     def follows_hiding(self) -> bool:
         """Whether `cause` is a moderation review's token and not a redaction's code."""
         return self.cause is not None and self.cause.isalnum()
+
+    @property
+    def removes_numbers(self) -> bool:
+        """Whether it takes out only the private numbers that were masked when it was requested."""
+        return self.cause is not None and self.cause.startswith(NUMBERS)
 
 
 class RedactionPart(Base):

@@ -39,6 +39,8 @@ STATES = {
 }
 FILE = "file:"
 """The prefix that marks a file token in a list of part names."""
+NUMBERS = "numbers-"
+"""The prefix of the cause of redactions that remove private numbers."""
 APPEAL_DAYS = 10
 """Working days in which anyone may appeal before the content is destroyed (this project's default)."""
 

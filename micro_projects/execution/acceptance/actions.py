@@ -33,6 +33,7 @@ from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import TO_COSIGN, url
 from micro_projects.execution.project.obstacle_queries import require_unblocked
+from micro_projects.execution.project.on_screen import permit_step
 from micro_projects.execution.project.recusal import require_unbarred
 from micro_projects.execution.services_and_goods import rules as goods_rules
 from micro_projects.execution.services_and_goods.actions import validate_feedback
@@ -42,7 +43,6 @@ from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require, require_found
-from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import Sentence, build_message
 
@@ -96,7 +96,7 @@ def request_acceptance(
     feedback: Feedback | None = None,
 ) -> Acceptance:
     """Request acceptance as the contractor, create the checklist and notify the supervisors."""
-    permit(by, "project.request_acceptance", project.place_id, project.path)
+    permit_step(by, "project.request_acceptance", project)
     contract = parties.require_contractor(by, project)
     require_unblocked(project, "request_acceptance")
     apply_transition(project, MACHINE, "request_acceptance", by=by, at=now)
@@ -152,7 +152,7 @@ def accept(by: Actor, project: Project, hand_over: HandOver, now: datetime) -> A
     Returns the acceptance. Raises `Refused` if it is not co-signed, the officer took an earlier step or has a
     conflict of interest, a variation is open, or the dates are invalid.
     """
-    permit(by, "project.accept", project.place_id, project.path)
+    permit_step(by, "project.accept", project)
     acceptance = require_found(queries.acceptance(project.id), refusals.NO_SUCH_PART)
     require(acceptance.cosigned_by is not None, refusals.NOT_COSIGNED)
     MACHINE.target(project.state, "accept")

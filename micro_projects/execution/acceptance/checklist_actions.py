@@ -29,13 +29,13 @@ from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import TO_RECTIFY, TO_REINSPECT, url
+from micro_projects.execution.project.on_screen import permit_step
 from micro_projects.execution.project.recusal import require_unbarred
 from micro_projects.execution.services_and_goods.rules import SKIP_REASON_NEEDED
 from micro_projects.execution.settlement.queries import build_completion_facts
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require, require_found
-from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 
@@ -113,7 +113,7 @@ def pass_again(
 
 def reject(by: Actor, project: Project, number: int, fault: Fault, now: datetime) -> None:
     """Fail an item and clear any co-signature; `number` 0 adds an item that is not on the checklist."""
-    permit(by, "project.accept", project.place_id, project.path)
+    permit_step(by, "project.accept", project)
     acceptance = _require_current_acceptance(project)
     require_unbarred(by, project, "cosign", acceptance)
     if acceptance.cosigned_by is not None:
@@ -154,7 +154,7 @@ def report_rectified(
     done_on: date | None = None,
 ) -> CheckItem:
     """Report a failed checklist item as rectified (contractor), ask the supervisors to reinspect and return it."""
-    permit(by, "project.mend_item", project.place_id, project.path)
+    permit_step(by, "project.mend_item", project)
     contract = parties.require_contractor(by, project)
     item = acceptance_queries.item(_require_current_acceptance(project).id, number)
     require(text.strip(), refusals.EVIDENCE_NEEDED)
@@ -183,7 +183,7 @@ def _require_inspectable_acceptance(by: Actor, project: Project) -> Acceptance:
     Raises `Refused` unless `by` is one of the project's supervisors, did not request the acceptance, and it is not
     yet co-signed.
     """
-    permit(by, "project.cosign", project.place_id, project.path)
+    permit_step(by, "project.cosign", project)
     parties.require_supervisor(by, project)
     acceptance = _require_current_acceptance(project)
     require(acceptance.cosigned_at is None, refusals.ALREADY_COSIGNED)

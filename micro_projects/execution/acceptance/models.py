@@ -14,6 +14,7 @@ from micro_projects.db.triggers import (
     never_deleted,
 )
 from micro_projects.db.user_text import UserText
+from micro_projects.disclosure.corrections.models import correct_only
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.execution.acceptance.rules import ITEM
@@ -159,8 +160,9 @@ class ImpressionAnswer(Base):
 
 for table in ("acceptance", "check_item"):
     never_deleted(table)
-for table in ("check_turn", "impression", "impression_answer"):
+for table in ("impression", "impression_answer"):
     append_only(table)
+correct_only("check_turn", {"fault": "OLD.id"}, "text")
 enforce_transitions("check_item", ITEM)
 _SIGNED = (
     "project_id number because text requested_by requested_at failed_at cosigned_by cosigned_at confirmed_by "

@@ -130,7 +130,7 @@ def _build_payment_step(assigner: Assigner, row: PaymentRow) -> NextStep | None:
             wait, name="payment.lift_hold", what=LIFT, page=_link_payment("projects.lift_payment_hold", row)
         )
         return assigner.assign(
-            step, "project.lift_payment_hold", excluding=[row.released_by], untied_from=row.contractor_id
+            step, "project.lift_payment_hold", second_to=[row.released_by], untied_from=row.contractor_id
         )
     if not row.uses_bank:
         step = replace(sending, what=RECORD, due=row.due_at)
@@ -175,9 +175,9 @@ def _list_payee_steps(
             yield assigner.assign(
                 step,
                 step.name,
-                excluding=[row.entered_by, *recused[row.contractor_id]],
+                excluding=recused[row.contractor_id],
                 untied_from=row.contractor_id,
-                signs=True,
+                second_to=[row.entered_by],
             )
             continue
         step = _assign_account_entry(assigner, replace(step, optional=payment is None), row)
@@ -235,7 +235,7 @@ def _list_refund_account_steps(assigner: Assigner, refunds: Sequence[RefundRow])
             step = NextStep(
                 "bank.check_account", record, CHECK, _link_payment("bank.check_refund_account", row), facts
             )
-            yield assigner.assign(step, step.name, excluding=[row.entered_by], signs=True)
+            yield assigner.assign(step, step.name, second_to=[row.entered_by])
         elif not row.has_account:
             page = _link_payment("bank.refund_account", row)
             step = NextStep("bank.enter_refund_account", record, ENTER_FOR, page, facts)
@@ -334,9 +334,7 @@ def _list_paying_account_steps(
             step, name="bank.review", what=REVIEW, page=_link_area("bank.review_explanations", path)
         )
         nearest, anybody = (
-            assigner.assign(
-                replace(step, roles=frozenset(roles)), step.name, excluding=[author_id], signs=True
-            )
+            assigner.assign(replace(step, roles=frozenset(roles)), step.name, second_to=[author_id])
             for roles in (("finance", "officer"), ())
         )
         yield nearest if nearest.people else anybody

@@ -7,8 +7,8 @@ from typing import Any
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.inbox import actions as inbox
-from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people import second_person
 from micro_projects.disclosure.facts.redactable_parts import mark_user_text
 from micro_projects.disclosure.log.writer import disclose
 from micro_projects.execution.contractors import queries
@@ -122,8 +122,7 @@ def confirm(by: Actor, firm: Contractor, change_id: int, now: datetime) -> None:
     """The bank account is unchanged; changing it still needs the usual call-back check."""
     change = _require_pending_change(firm, change_id)
     permit(by, "project.confirm_speaker", change.place_id, change.path)
-    require(by.id != change.proposed_by, refusals.OWN_WORK)
-    people_actions.require_independent_signer(by, now)
+    second_person.require_independent(by, [change.proposed_by], now, refusals.OWN_WORK)
     _require_eligible_representative(by, firm, change.new_id, now)
     change.confirmed = True
     change.decided_by = by.id

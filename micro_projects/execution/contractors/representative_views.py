@@ -8,11 +8,12 @@ from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people import second_person
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.contractors import queries, representative_actions
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.procurement import conflict_queries
-from micro_projects.execution.project import award_queries
+from micro_projects.execution.project import award_queries, refusals
 from micro_projects.execution.project.forms import RepresentativeForm
 from micro_projects.execution.providers.actions import require_code_issuer
 from micro_projects.execution.providers.queries import find_inviting_area
@@ -61,8 +62,8 @@ def speaker(credit_code: str) -> ResponseReturnValue:
             code_obstacle=_explain_code_obstacle(contractor) if has_no_account else [],
             may_confirm=change
             and not has_conflict
-            and by.id != change.proposed_by
-            and may(by, "project.confirm_speaker", change.place_id, change.path),
+            and may(by, "project.confirm_speaker", change.place_id, change.path)
+            and not second_person.find_obstacle(by, [change.proposed_by], now(), refusals.OWN_WORK),
             may_decline=change
             and (not tied or by.id == change.proposed_by)
             and may(by, "project.decline_speaker", change.place_id, change.path),

@@ -34,6 +34,7 @@ from micro_projects.execution.project.machine import MACHINE, MILESTONE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import CONTRACT_READY, MAY_ASK_ADVANCE, url
 from micro_projects.execution.project.obstacle_queries import require_unblocked
+from micro_projects.execution.project.on_screen import permit_step
 from micro_projects.execution.project.recusal import require_unbarred
 from micro_projects.execution.project.task_actions import end_of
 from micro_projects.execution.services_and_goods.rules import explain_no_retention
@@ -42,7 +43,6 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web import slips
-from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import Sentence, build_message
 
@@ -84,7 +84,7 @@ def contract(
 
     Raises `Refused` if notice E1 has not taken effect, the contractor is suspended or the terms are invalid.
     """
-    permit(by, "project.contract", project.place_id, project.path)
+    permit_step(by, "project.contract", project)
     require_unbarred(by, project, "contract")
     if not project.urgent_start:
         notice_actions.require_gate(project.ref, "E1", now)

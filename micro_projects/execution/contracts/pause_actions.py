@@ -14,10 +14,10 @@ from micro_projects.execution.project import parties, queries, refusals, task_ac
 from micro_projects.execution.project.disclosure_actions import disclose, to_date_argument
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
+from micro_projects.execution.project.on_screen import permit_step
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require, require_found
-from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 
@@ -29,7 +29,7 @@ RESUMED = N_(
 
 def suspend(by: Actor, project: Project, reason: str, until: date, now: datetime) -> Pause:
     """Publish the reason and expected end. The contractor's tasks are on hold until work resumes."""
-    permit(by, "project.suspend", project.place_id, project.path)
+    permit_step(by, "project.suspend", project)
     parties.require_no_conflict_of_interest(by, project)  # A pause extends the contractor's deadlines.
     require(reason.strip(), refusals.REASON_NEEDED)
     require(until > now.astimezone(ZONE).date(), refusals.RESUMES_TOO_SOON)
@@ -74,7 +74,7 @@ def close(project: Project, person_id: int, reason: str, at: datetime) -> None:
 
 def resume(by: Actor, project: Project, reason: str, now: datetime) -> None:
     """Resume paused work as the officer and extend unfinished deadlines by the number of days paused."""
-    permit(by, "project.resume", project.place_id, project.path)
+    permit_step(by, "project.resume", project)
     require(reason.strip(), refusals.REASON_NEEDED)
     pause = require_found(queries.pause(project.id), refusals.NOT_RUNNING)
     days = (now.astimezone(ZONE).date() - pause.at.astimezone(ZONE).date()).days

@@ -35,6 +35,7 @@ from micro_projects.execution.project.machine import LAPSES, VARIATION
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import NOT_POSSIBLE, NOT_VARIED, VARIED, url
 from micro_projects.execution.project.obstacle_queries import require_unblocked
+from micro_projects.execution.project.on_screen import permit_step
 from micro_projects.execution.project.recusal import require_unbarred
 from micro_projects.execution.settlement.queries import is_accepted
 from micro_projects.extensions import db
@@ -83,7 +84,7 @@ def propose_variation(
     The cycle rules determine whether the council must approve it. Raises `Refused` if another variation is open,
     nothing changes or a limit is exceeded.
     """
-    permit(by, "project.propose_variation", project.place_id, project.path)
+    permit_step(by, "project.propose_variation", project)
     require(project.state in VARIABLE, refusals.NOT_RUNNING)
     if by.holds(frozenset({"worker", "officer"}), project.path):
         # Lateness is penalised, so only the contractor may shorten its own schedule.

@@ -6,8 +6,8 @@ from datetime import datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.inbox import actions as inbox
-from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people import second_person
 from micro_projects.disclosure.facts.redactable_parts import mark_person_name, mark_user_text
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.debts import queries, rules
@@ -72,7 +72,7 @@ def propose_write_off(by: Actor, project: Project, contract_id: int, reason: str
 def confirm_write_off(by: Actor, project: Project, contract_id: int, now: datetime) -> None:
     """Write a debt off as the second person, disclose it and tell the council. Nothing is posted."""
     debt, write_off = _get_decidable(by, project, contract_id, now)
-    people_actions.require_independent_signer(by, now)
+    second_person.require_independent(by, [write_off.proposed_by], now, refusals.OWN_WORK)
     require(write_off.amount <= debt.owed, rules.DEBT_CHANGED, left=debt.owed)
     _record_decision(by, write_off, True, now)
     audit_trail.write_audit_entry(

@@ -72,9 +72,9 @@ def _list_steps(assigner: Assigner, debt: Debt) -> Iterator[NextStep]:
         yield assigner.assign(
             step,
             "project.confirm_write_off",
-            excluding=[proposer_id, *debt.barred_ids],
+            excluding=debt.barred_ids,
             untied_from=debt.contractor_id,
-            signs=True,
+            second_to=[proposer_id],
         )
     elif not is_overdue:
         yield NextStep("debt.wait", record, AWAIT, facts=facts, not_before=debt.due_at)

@@ -91,7 +91,7 @@ def _list_top_up_steps(scope: Scope) -> Iterator[NextStep]:
         step = NextStep(
             "funds.confirm_top_up", record, _CUT if top_up.is_cut else TOP_UP, facts=facts, roles=roles
         )
-        yield Assigner(scope).assign(step, step.name, excluding=[top_up.recorded_by])
+        yield Assigner(scope).assign(step, step.name, second_to=[top_up.recorded_by])
 
 
 def _list_return_steps(scope: Scope) -> Iterator[NextStep]:
@@ -126,7 +126,7 @@ def _list_freeze_steps(scope: Scope) -> Iterator[NextStep]:
             else ("funds.confirm_freeze", FREEZE, freeze.document, freeze.asked_by)
         )
         step = NextStep(name, record, what, facts={"document": document}, roles=frozenset({"finance"}))
-        yield Assigner(scope).assign(step, "funds.confirm_freeze", excluding=[asked_by])
+        yield Assigner(scope).assign(step, "funds.confirm_freeze", second_to=[asked_by])
 
 
 def _list_reversal_steps(scope: Scope) -> Iterator[NextStep]:
@@ -147,9 +147,7 @@ def _list_reversal_steps(scope: Scope) -> Iterator[NextStep]:
             "funds.confirm_strike", record, STRIKE if row.document else PROJECT_STRIKE, facts=facts
         )
         related = relations.get(row.project_id, {})
-        barred = {row.proposed_by}.union(
-            *(related.get(relation, ()) for relation in interest_queries.RECUSED)
-        )
+        barred = {key for relation in interest_queries.RECUSED for key in related.get(relation, ())}
         # The district is asked about a project's entry only if nobody nearer may confirm it.
         choices = [
             assigner.assign(
@@ -157,7 +155,7 @@ def _list_reversal_steps(scope: Scope) -> Iterator[NextStep]:
                 step.name,
                 excluding=barred,
                 untied_from=row.contractor_id,
-                signs=True,
+                second_to=[row.proposed_by],
             )
             for roles in ([NEAREST, ("district",)] if row.project_id else [("district",)])
         ]

@@ -358,6 +358,7 @@ def promised(cycle_id: int) -> Money:
         .join(SubjectRow, SubjectRow.id == Round.id)
         .where(SubjectRow.cycle_id == cycle_id, Round.resolve_by == "residents", Round.state != "void")
         .where(~Round.simplified)
+        .order_by(Round.id.desc())
     )
     row = db.session.execute(allowed).first()
     if row is None:

@@ -41,11 +41,13 @@ class Assigner:
         excluding: Collection[int | None] = (),
         untied_from: int | None = None,
         signs: bool = False,
+        second_to: Collection[int | None] = (),
         path: str = "",
     ) -> NextStep:
         """Give a step to those who have `permission`, in the step's own roles if it names any.
 
-        `signs` asks for an independent signer; `path` is the area of a paying account above the record's.
+        `signs` asks for an independent signer, and `second_to` for one who is also independent of these people.
+        `path` is the area of a paying account above the record's.
         """
         roles = step.roles or get_roles(permission)
         actors = self.scope.actors
@@ -56,4 +58,4 @@ class Assigner:
             if not path or actors[person_id].holds(roles, path)
         )
         step = replace(step, roles=roles, people=people)
-        return keep_signers(self.scope, step) if signs else step
+        return keep_signers(self.scope, step, second_to) if signs or second_to else step

@@ -1,9 +1,12 @@
-"""Pure two-person rule for funds: one department records and a different person in the other confirms."""
+"""Grants, cuts and freezes take both departments: one records, and an independent person in the other confirms."""
 
 from __future__ import annotations
 
+from datetime import datetime
+
+from micro_projects.community.people import second_person
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_, Refusal, require
+from micro_projects.kernel.refusal import N_, Refusal, Refused
 
 OFFICES = {"district": N_("区专员"), "finance": N_("财务")}
 """The two departments, keyed by staff role."""
@@ -11,7 +14,7 @@ OFFICES = {"district": N_("区专员"), "finance": N_("财务")}
 OTHER_OFFICE = Refusal(
     "other_office",
     N_("您不能确认本部门登记的事项，须由另一部门的其他人员确认。"),
-    N_("请转告区专员或财务，该事项已列入其待办。"),
+    N_("请转告另一部门的区专员或财务。"),
 )
 
 
@@ -20,16 +23,25 @@ def recording_office(by: Actor, path: str) -> str:
     return next(office for office in OFFICES if by.holds(frozenset({office}), path))
 
 
-def may_confirm(by: Actor, path: str, office: str, person_id: int) -> bool:
-    """`by` must be another person, in the department (district or finance) other than `office`."""
-    return by.id != person_id and by.holds(frozenset(OFFICES) - {office}, path)
+def find_obstacle(by: Actor, path: str, office: str, person_id: int | None, now: datetime) -> Refused | None:
+    """Return why `by` cannot confirm what `person_id` recorded for `office`, or None if they can."""
+    if not by.holds(frozenset(OFFICES) - {office}, path):
+        return Refused(OTHER_OFFICE)
+    return second_person.find_obstacle(by, [person_id], now, OTHER_OFFICE)
 
 
-def confirming_office(by: Actor, path: str, office: str, person_id: int) -> str:
-    """Return the department (`district` or `finance`) under which `by` confirms a funds entry that `person_id`
-    recorded for `office`.
+def confirming_office(by: Actor, path: str, office: str, person_id: int | None, now: datetime) -> str:
+    """Return the department under which `by` confirms what `person_id` recorded for `office`, or raise `Refused`."""
+    if refused := find_obstacle(by, path, office, person_id, now):
+        raise refused
+    return next(other for other in OFFICES if other != office)
 
-    Raises `Refused` unless `by` is another person in the other department.
-    """
-    require(may_confirm(by, path, office, person_id), OTHER_OFFICE)
-    return next(other for other in OFFICES if other != office and by.holds(frozenset({other}), path))
+
+def may_send_back(by: Actor, person_id: int | None, now: datetime) -> bool:
+    """Its recorder can withdraw an entry. Anybody else must be independent, or they could cancel a court's order."""
+    return by.id == person_id or not second_person.find_obstacle(by, [person_id], now, OTHER_OFFICE)
+
+
+def require_may_send_back(by: Actor, person_id: int | None, now: datetime) -> None:
+    if by.id != person_id:
+        second_person.require_independent(by, [person_id], now, OTHER_OFFICE)

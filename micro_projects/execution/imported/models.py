@@ -7,7 +7,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, false, text
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, never_deleted
-from micro_projects.db.user_text import UserText
+from micro_projects.db.user_text import CopiedText, UserText
 from micro_projects.execution.imported.rules import RUNNING, ImportedLine
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import ZERO, Money
@@ -43,7 +43,7 @@ class ImportedProject(Base):
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"), index=True)
     path: Mapped[str]
     year: Mapped[int]
-    batch: Mapped[str]
+    batch: Mapped[CopiedText]
     title: Mapped[UserText]
     kind: Mapped[str]
     stage: Mapped[str]
@@ -51,7 +51,8 @@ class ImportedProject(Base):
     budget: Mapped[Money]
     contracted: Mapped[Money | None]
     paid: Mapped[Money | None]
-    contractor: Mapped[str]
+    contractor: Mapped[CopiedText]
+    """Like `batch`, it stays when the title is hidden, but a private number in it can be masked."""
     location: Mapped[UserText]
     approved_on: Mapped[date | None]
     finished_on: Mapped[date | None]

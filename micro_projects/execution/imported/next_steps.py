@@ -60,9 +60,10 @@ def _build_step(scope: Scope, standing: Standing) -> NextStep:
     name, what, roles = _STEPS[standing.awaits]
     if row.spent and standing.awaits == "confirmation":
         what = N_("确认已办结项目的资金来源")
-    people = scope.find_people(roles, row.place_id, excluding=standing.involved_ids)
+    people = scope.find_people(roles, row.place_id)
     blocked = () if standing.open_cycle or standing.awaits == "vouching" else (rules.NO_OPEN_CYCLE.why,)
-    return keep_signers(scope, NextStep(name, record, what, roles=roles, people=people, blocked=blocked))
+    step = NextStep(name, record, what, roles=roles, people=people, blocked=blocked)
+    return keep_signers(scope, step, standing.involved_ids)
 
 
 @built_once

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
-from micro_projects.community.people.actions import require_independent_signer
+from micro_projects.community.people import second_person
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
@@ -39,8 +39,7 @@ def vouch_for_balances(by: Actor, row: ImportedProject, now: datetime) -> None:
     permit(by, "project.import", row.place_id, row.path)
     standing = load_standing(row)
     require(standing.awaits == "vouching", rules.NOT_WAITING)
-    require(by.id not in standing.involved_ids, rules.SAME_PERSON)
-    require_independent_signer(by, now)
+    second_person.require_independent(by, standing.involved_ids, now, rules.SAME_PERSON)
     row.prepared_by = by.id
     audit_trail.write_audit_entry(
         by, "project.vouch_for_balances", None, now, place=row.place_id, code=row.code
@@ -90,8 +89,8 @@ def confirm_source(by: Actor, row: ImportedProject, now: datetime, *, from_budge
 def _require_confirmable(by: Actor, row: ImportedProject, now: datetime, *, from_budget: bool) -> Cycle:
     """Check the second person, and any review and notice that the line needs. Return the batch that takes it."""
     standing = load_standing(row)
-    require(standing.awaits != "vouching" and by.id not in standing.involved_ids, rules.SAME_PERSON)
-    require_independent_signer(by, now)
+    require(standing.awaits != "vouching", rules.SAME_PERSON)
+    second_person.require_independent(by, standing.involved_ids, now, rules.SAME_PERSON)
     cycle = require_found(standing.open_cycle, rules.NO_OPEN_CYCLE)
     if row.subject_id:
         require_gate(Subject(rules.SUBJECT_KIND, row.subject_id), "E9", now)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
-from micro_projects.community.people import actions as people_actions
+from micro_projects.community.people import second_person
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.facts.redactable_parts import mark_person_name, mark_user_text
 from micro_projects.disclosure.log.models import Notice
@@ -43,9 +43,8 @@ def approve_import(by: Actor, row: ImportedProject, reason: str, now: datetime, 
     permit(by, "project.review_import", row.place_id, row.path)
     standing = review_queries.load_standing(row)
     require(standing.awaits == "review", rules.NOT_FOR_REVIEW)
-    require(by.id not in standing.involved_ids, rules.OWN_IMPORT)
+    second_person.require_independent(by, standing.involved_ids, now, rules.OWN_IMPORT)
     require(reason.strip(), REASON_NEEDED)
-    people_actions.require_independent_signer(by, now)
     cycle = require_found(standing.open_cycle, rules.NO_OPEN_CYCLE)
     if row.lacks_source and not from_budget:  # nothing enters the ledger, so there is nothing to object to
         actions.record_source(by, row, cycle, now, from_budget=False)

@@ -7,6 +7,7 @@ from datetime import datetime
 from flask import render_template, url_for
 from flask.typing import ResponseReturnValue
 
+from micro_projects.community.people import second_person
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.execution.blueprint import bp
@@ -17,7 +18,7 @@ from micro_projects.execution.imported.review_queries import load_standing
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow, may
-from micro_projects.web.context import get_actor, get_actor_or_none
+from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import publish
@@ -124,8 +125,10 @@ def _render_page(
     by = get_actor_or_none()
     edits = not (row.project_id or row.withdrawn_at) and may(by, "project.import", row.place_id, row.path)
     standing = load_standing(row)
-    is_uninvolved = by is not None and by.id not in standing.involved_ids and "admin" not in by.roles
-    turn = standing.awaits if is_uninvolved else ""
+    is_independent = by and not second_person.find_obstacle(
+        by, standing.involved_ids, now(), rules.SAME_PERSON
+    )
+    turn = standing.awaits if is_independent else ""
     confirms = turn == "confirmation" and may(by, "project.confirm_opening", row.place_id, row.path)
     reviews = turn == "review" and may(by, "project.review_import", row.place_id, row.path)
     return render_template(

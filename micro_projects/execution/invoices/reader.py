@@ -77,7 +77,7 @@ def read_pdf(body: bytes) -> tuple[InvoiceContents | None, dict[str, Any]]:
     codes = []
     hashes = []
     for page in document:
-        picture = page.render(scale=PAGE_PIXELS / max(page.get_size()), grayscale=True).to_pil().convert("L")
+        picture = decoder.render_pdf_page(page, PAGE_PIXELS, grayscale=True).convert("L")
         directions = _list_characters(page)
         texts += directions
         codes += [read_qr_code(picture), *[None] * (len(directions) - 1)]
@@ -202,7 +202,7 @@ def _run_job(job: dict[str, Any]) -> tuple[dict[str, Any], bytes]:
     """Enter the sandbox and read stdin; return the answer and any invoice file taken from it."""
     warnings.simplefilter("ignore")
     _load_libraries(job["format"])
-    decoder.confine_process(job["cpu_seconds"], job["memory_bytes"])
+    decoder.confine_process(job["cpu_seconds"], job["memory_bytes"], job["share_bytes"])
     body = sys.stdin.buffer.read()
     document = b""
     if job["format"] in ("XML", "ZIP"):

@@ -14,6 +14,7 @@ from micro_projects.community.files.models import DOCUMENT, OFD, XML
 from micro_projects.community.files.uploads import StoredUpload
 from micro_projects.execution.invoices.contents import InvoiceContents, load_contents
 from micro_projects.execution.invoices.parser import FINAL_REFUSALS, NOT_AN_INVOICE
+from micro_projects.kernel.memory_budget import BUSY
 from micro_projects.kernel.refusal import Refused, require
 
 READER = Path(__file__).with_name("reader.py")
@@ -49,6 +50,8 @@ def read_invoice(body: bytes) -> Reading:
             raise ValueError(answer.get("error"))
         contents = load_contents(answer.get("contents"))
     except (OSError, LookupError, TypeError, ValueError, RecursionError, Refused) as error:
+        if isinstance(error, Refused) and error.refusal == BUSY:  # the invoice would be stored unread
+            raise
         _log.warning("the invoice reader failed: %.300r", error)
         return Reading()
     for refusal in FINAL_REFUSALS:

@@ -37,6 +37,7 @@ from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.machine import MILESTONE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import DELIVERED, INSPECTED, MAY_ASK, RETURNED, url
+from micro_projects.execution.project.on_screen import permit_step
 from micro_projects.execution.project.recusal import require_unbarred
 from micro_projects.execution.providers.models import PaperDocument
 from micro_projects.execution.services_and_goods.actions import record_lines
@@ -70,7 +71,7 @@ def deliver(
     `lines` are the sessions of a service or the delivered goods.
     `done_on` is the real day: by default that of the last line, or else today.
     """
-    permit(by, "project.deliver", project.place_id, project.path)
+    permit_step(by, "project.deliver", project)
     contract = parties.require_contractor(by, project)
     require(project.state == "executing", refusals.NOT_RUNNING)
     was_authorised = urgent_rules.is_before_stop(milestone.due_on, project.stopped_at, ZONE)
@@ -139,7 +140,7 @@ def inspect(
 
     If it is returned as `untrue` (false evidence), the contractor is also heard about a suspension.
     """
-    permit(by, "project.inspect", project.place_id, project.path)
+    permit_step(by, "project.inspect", project)
     require(project.state not in rules.BEING_ACCEPTED, refusals.NOT_RUNNING)
     parties.require_supervisor(by, project)
     require_unbarred(by, project, "inspect", milestone)
@@ -213,7 +214,7 @@ def verify(
 
 
 def require_verifier(by: Actor, project: Project, milestone: Milestone) -> None:
-    permit(by, "project.verify", project.place_id, project.path)
+    permit_step(by, "project.verify", project)
     require("worker" in by.roles_in(project.path) or _is_entered_by_staff(milestone), NOT_ALLOWED)
     require_unbarred(by, project, "verify", milestone)
 

@@ -14,11 +14,11 @@ from micro_projects.execution.milestones import queries
 from micro_projects.execution.milestones.models import Evidence, EvidenceFile, Milestone
 from micro_projects.execution.project import parties, refusals
 from micro_projects.execution.project.models import Project
+from micro_projects.execution.project.on_screen import permit_step
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.kernel.state_machine import WRONG_STATE
-from micro_projects.web.access import permit
 
 MOST = 20
 """The maximum number of files in one submission."""
@@ -66,7 +66,7 @@ def withdraw(by: Actor, project: Project, milestone: Milestone, token: str, now:
 
 
 def _require_can_edit_evidence(by: Actor, project: Project, milestone: Milestone) -> None:
-    permit(by, "project.deliver", project.place_id, project.path)
+    permit_step(by, "project.deliver", project)
     parties.require_contractor(by, project)
     require(project.state == "executing", refusals.NOT_RUNNING)
     require(milestone.state == "planned", WRONG_STATE, state=milestone.state, act="deliver")

@@ -269,7 +269,8 @@ def _assign_step(
 
     def assign(roles: frozenset[str]) -> NextStep:
         assigned = replace(step, roles=roles, people=finder.find_holders(project, roles) - barred)
-        return keep_signers(finder.scope, assigned) if task.what in OF_PAYMENTS else assigned
+        first_ids = [task.proposed_by] if task.what == "confirm_reversal" else []
+        return keep_signers(finder.scope, assigned, first_ids) if task.what in OF_PAYMENTS else assigned
 
     own = assign(frozenset({task.holder}))
     if permitted != own.roles:

@@ -23,6 +23,7 @@ from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 
 _RETURNED = N_("您为项目“%(title)s”录入的单据被退回，请修改后重新提交。理由：%(reason)s")
+_SUPERSEDED = N_("您为项目“%(title)s”第%(number)d号单据提交的更正或撤回已被他人改动，请查看。")
 _COPIED = ("kind", "day", "amount", "withheld", "party", "contractor_id", "payee_id")
 """What a withdrawal repeats of its paper."""
 
@@ -68,12 +69,15 @@ def withdraw(
         )
         earlier = queries.find_replacement(wrong.id)
     require(withdrawal.confirmed_at is None, refusals.WITHDRAWN)
-    withdrawal.text = reason
+    withdrawal.text, first_typist = reason, withdrawal.entered_by
     if earlier not in (None, replacement):
         db.session.delete(earlier)
     if replacement:
         replacement.replaces_id = wrong.id
     enter(by, project, [withdrawal, *filter(None, [replacement])], now)
+    if first_typist not in (None, by.id):
+        message = build_message(_SUPERSEDED, title=project.title, number=wrong.number)
+        send_notification([first_typist], message, f"{url(project)}/papers?correct={wrong.number}", now)
     return withdrawal
 
 

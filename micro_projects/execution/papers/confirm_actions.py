@@ -39,8 +39,9 @@ from micro_projects.execution.project.notifications import PAYMENT_RETURNED, url
 from micro_projects.execution.project.rules import add_months
 from micro_projects.execution.purchases.payee_queries import get_payee
 from micro_projects.extensions import db
+from micro_projects.kernel import pii
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_, require
+from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
@@ -53,6 +54,8 @@ def confirm(by: Actor, project: Project, papers: Sequence[Paper], now: datetime)
     require_waiting(project, papers)
     require(not any(signers.find_barred(papers, [by.id], now).values()), refusals.NOT_INDEPENDENT)
     require_independent_signer(by, now)
+    for paper in papers:
+        _require_no_private_number(paper)
     replaced = {paper.replaces_id for paper in papers} - {paper.withdraws_id for paper in papers}
     require(not queries.list_papers(Paper.id.in_(replaced - {None}), facts.STANDS), refusals.STILL_COUNTS)
     require(not queries.is_overdrawn(project.id, papers), refusals.EXCESS)
@@ -75,6 +78,13 @@ def confirm(by: Actor, project: Project, papers: Sequence[Paper], now: datetime)
         notices.post_notices(by, project, noticed, standing, now)
         publishing.disclose_marks(project, now)
     publishing.notify_signers(project, papers, now)
+
+
+def _require_no_private_number(paper: Paper) -> None:
+    """The form refuses them too, but a paper may be older than that rule, or be drafted from a claim."""
+    if number := next((found for text in paper.list_public_texts() for found in pii.numbers(text)), None):
+        words = {"day": paper.day, "kind": rules.KINDS[paper.kind], "number": pii.shorten(number)}
+        raise Refused(refusals.HOLDS_PRIVATE_NUMBER, **words)
 
 
 def _take_over(by: Actor, project: Project, now: datetime) -> None:

@@ -1,26 +1,64 @@
-"""Papers that somebody whom they name has disputed with success."""
+"""Papers that somebody whom they name has disputed."""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
-from typing import Any
+from collections.abc import Collection, Sequence
 
-from sqlalchemy import Select, select
+from sqlalchemy import ColumnElement, Select, select
 
-from micro_projects.community.inbox.disputes.models import OwnDispute
-from micro_projects.execution.papers.facts import STANDS
-from micro_projects.execution.papers.models import Paper
+from micro_projects.community.files.models import File
+from micro_projects.community.inbox.disputes.actions import find_examiners
+from micro_projects.community.inbox.disputes.models import IS_OPEN, Dispute
+from micro_projects.community.inbox.disputes.queries import list_disputes
+from micro_projects.execution.papers.models import Paper, PaperScan, PaperSigner
+from micro_projects.execution.papers.queries import list_papers
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.web.context import now
+
+
+def select_disputed(*conditions: ColumnElement[bool]) -> Select[int]:
+    """Select the ids of the papers of these disputes, and of their corrections that still name the disputer.
+
+    Corrections are left out once a dispute has ended as corrected.
+    """
+    first = select(Dispute.paper_id, Dispute.person_id, Dispute.ending).join(
+        Paper, Paper.id == Dispute.paper_id
+    )
+    versions = first.where(*conditions).cte(recursive=True)
+    versions = versions.union_all(
+        select(Paper.id, versions.c.person_id, versions.c.ending)
+        .join(versions, Paper.replaces_id == versions.c.paper_id)
+        .where(versions.c.ending.is_distinct_from("corrected"))
+    )
+    is_named = (Paper.payee_id == versions.c.person_id) | (PaperSigner.person_id == versions.c.person_id)
+    query = select(Paper.id).join(versions, versions.c.paper_id == Paper.id)
+    return query.outerjoin(PaperSigner, PaperSigner.paper_id == Paper.id).where(is_named)
 
 
 def list_upheld(project_ids: Collection[int] | Select[int]) -> set[int]:
     """Return the ids of these projects' papers with an upheld dispute. They count until they are withdrawn."""
-    query = select(Paper.id).join(OwnDispute, OwnDispute.paper_id == Paper.id)
-    return set(
-        db.session.scalars(query.where(Paper.project_id.in_(project_ids), OwnDispute.outcome == "upheld"))
+    query = select_disputed(Paper.project_id.in_(project_ids), Dispute.outcome == "upheld")
+    return set(db.session.scalars(query))
+
+
+def list_versions(dispute: Dispute) -> Sequence[Paper]:
+    """Return the confirmed papers that a dispute is about."""
+    return list_papers(
+        Paper.id.in_(select_disputed(Dispute.id == dispute.id)), Paper.confirmed_at.is_not(None)
     )
 
 
-def is_withdrawn(_person_id: int, _code: str, told: Mapping[str, Any]) -> bool:
-    """Return whether the paper of which somebody was told has been withdrawn or replaced."""
-    return db.session.scalar(select(Paper.id).where(Paper.id == told["paper_id"], STANDS)) is None
+def may_open_disputed_scan(by: Actor, file: File) -> bool | None:
+    """Return True if the file is a scan of a paper that `by` is examining; None leaves it to other rules."""
+    projects = select(Paper.project_id).join(PaperScan).where(PaperScan.file_id == file.id)
+    papers = select(Paper.id).where(Paper.project_id.in_(projects))
+    disputes = [
+        row
+        for row in list_disputes(IS_OPEN, Dispute.paper_id.in_(papers))
+        if any(scan.file_id == file.id for paper in list_versions(row) for scan in paper.scans)
+    ]
+    is_examiner = (
+        row.find_opinion(by.id) or by.id in find_examiners(row, now(), by).people for row in disputes
+    )
+    return any(is_examiner) or None

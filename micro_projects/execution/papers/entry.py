@@ -32,18 +32,32 @@ from micro_projects.web.forms import iter_errors
 from micro_projects.web.optimistic_lock import CHANGED
 
 MOST_PAPERS = 40
+_MOST_SECTIONS = MOST_PAPERS + len(rules.KINDS)
+"""The page also offers an empty section for each kind."""
 _LABEL = Markup('{} <span class="hint">{}</span>')
 _KEY = re.compile(rf"({'|'.join(rules.KINDS)})([1-9][0-9]?)-")
 """The prefix of a paper's fields, such as ``payment2-``."""
 
 
 class Entry:
-    """Type empty papers or copies of `sources`; `prefix` keeps several projects' fields apart."""
+    """Type empty papers, copies of `sources` or the correction of `wrong`.
+
+    `prefix` keeps several projects' fields apart.
+    """
 
     def __init__(
-        self, project: Project, sources: Sequence[Paper] = (), *, is_posted: bool = False, prefix: str = ""
+        self,
+        project: Project,
+        sources: Sequence[Paper] = (),
+        *,
+        wrong: Paper | None = None,
+        is_posted: bool = False,
+        prefix: str = "",
     ) -> None:
         self.project, self._prefix = project, prefix
+        self._limit_error: tuple[str, str] | None = None
+        if wrong:
+            sources = [queries.find_replacement(wrong.id) or wrong]
         self.form = EntryForm() if is_posted else EntryForm(formdata=None)
         self.parts: list[PaperForm] = []
         self.form.parts = self.parts
@@ -54,7 +68,7 @@ class Entry:
                 name[len(prefix) :] for name in (*request.form, *request.files) if name.startswith(prefix)
             )
             keys = dict.fromkeys(found.groups() for name in names if (found := _KEY.match(name)))
-            for kind, number in list(keys)[:MOST_PAPERS]:
+            for kind, number in list(keys)[:_MOST_SECTIONS]:
                 self._add(kind, int(number))
         elif sources:
             for paper in sources[:MOST_PAPERS]:
@@ -66,6 +80,14 @@ class Entry:
         else:
             for kind in rules.KINDS:
                 self.add_empty(kind)
+        if wrong:
+            self._follow_correction(wrong, sources[0])
+
+    def _follow_correction(self, wrong: Paper, source: Paper) -> None:
+        """Edit the replacement that is pending now, whichever the page began with, and offer the scans of both."""
+        for part in self.parts:
+            part.paper_id.data, part.shown.data = str(source.id), queries.compute_version(source)
+            part.files = file_queries.by_ids(scan.file_id for scan in (*wrong.scans, *source.scans))
 
     def _load_choices(self) -> None:
         roles = signers.list_usual_signers(self.project, context.now())
@@ -131,16 +153,31 @@ class Entry:
 
     def add_fields(self, wanted: str) -> str:
         """Add a paper of the kind `wanted`, or a row to the paper with that key. Return the key of what to show."""
-        if wanted in rules.KINDS and len(self.parts) < MOST_PAPERS:
-            return self.add_empty(wanted).key
-        for part in self.parts:
-            if part.key == wanted and "lines" in part and len(part.lines) < MOST_LINES:
+        if wanted in rules.KINDS:
+            return self._add_paper(wanted)
+        for part in (part for part in self.parts if part.key == wanted and "lines" in part):
+            if len(part.lines) < MOST_LINES:
                 part.lines.append_entry()
+            else:
+                message = _("一份单据最多填写%(most)d行。其余的请合并填写，或另录一份单据。", most=MOST_LINES)
+                self._limit_error = part.key, message
         return wanted
+
+    def _add_paper(self, kind: str) -> str:
+        used = [part for part in self.parts if part.is_used]
+        if len(used) >= MOST_PAPERS:
+            message = _("一次最多录入%(most)d份单据。请先提交或存为草稿，再录入其余的。", most=MOST_PAPERS)
+            self._limit_error = used[-1].key, message
+            return ""
+        if len(self.parts) >= _MOST_SECTIONS:  # one empty section of each kind is enough
+            spared = {part.kind: part for part in self.parts if part not in used}.values()
+            self.parts[:] = [part for part in self.parts if part in used or part in spared]
+        return self.add_empty(kind).key
 
     def list_errors(self) -> list[tuple[str, str]]:
         """Return the id of each wrong input, with a message that says which paper it belongs to."""
         errors = [("reason", str(error)) for _field, error in iter_errors(self.form)]
+        errors += filter(None, [self._limit_error])
         if self.form.particulars is not None:
             errors += [(field.id, str(error)) for field, error in iter_errors(self.form.particulars)]
         for part in self.parts:

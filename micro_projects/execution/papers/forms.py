@@ -28,6 +28,7 @@ from wtforms import (
 from wtforms.validators import NumberRange, Optional, ValidationError
 from wtforms.widgets import CheckboxInput, ListWidget
 
+from micro_projects.community.files import queries as file_queries
 from micro_projects.community.files.photos_field import PhotosField
 from micro_projects.community.files.uploads import prepare
 from micro_projects.community.people import queries as people_queries
@@ -38,6 +39,7 @@ from micro_projects.execution.invoices.uploads import prepare_invoice
 from micro_projects.execution.papers import refusals, rules
 from micro_projects.execution.papers.fields import ENCLOSURES, LAYOUTS
 from micro_projects.execution.papers.models import Paper, PaperLine, PaperSigner
+from micro_projects.kernel import pii
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web import context
@@ -58,7 +60,7 @@ _NAME_SEPARATOR = re.compile(r"[、,，;；/]|(?<=[^\x00-\xff]{2})\s+")  # zh on
 
 
 def _build_text_field(label: str, length: int = 60, **options: Any) -> StringField:
-    return StringField(label, [at_most(length), reject_personal_numbers], default="", **options)
+    return StringField(label, [at_most(length)], default="", **options)
 
 
 def _build_money_field(label: str, **options: Any) -> MoneyField:
@@ -94,6 +96,13 @@ def _require(*fields: Field) -> None:
             field.errors = [_("请选择一项。") if isinstance(field, RadioField) else _("请填写此项。")]
 
 
+def _reject_private_numbers(form: Form) -> None:
+    for field in form:
+        is_typed = isinstance(field, StringField) and not isinstance(field, HiddenField)
+        if is_typed and not field.errors and (found := pii.numbers(field.data or "")):
+            field.errors = [format_refusal(Refused(refusals.PRIVATE_NUMBER, number=pii.shorten(found[0])))]
+
+
 class _Part(Form):
     class Meta(Form.Meta):
         csrf = False
@@ -109,7 +118,7 @@ class LineForm(_Part):
     seller = _build_text_field(_l("名称"))
     amount = _build_money_field(_l("金额"))
     day = DateField(_l("开票日期"), [Optional()])
-    invoice_number = StringField(_l("票据号码"), [at_most(40)], default="")
+    invoice_number = _build_text_field(_l("票据号码"), 40)
     share = _build_money_field(_l("本项目分摊"), description=_l("与其他项目合用一张票据时才填。"))
 
     @property
@@ -133,8 +142,8 @@ class PaperForm(_Part):
     withheld = _build_money_field(_l("另外暂扣的质保金"))
     penalty = _build_money_field(_l("已扣除的违约金"))
     payer = _build_text_field(_l("付款单位"))
-    document_number = StringField(_l("单据编号"), [at_most(60)], default="")
-    text = TextAreaField(_l("说明"), [at_most(500), reject_personal_numbers], default="")
+    document_number = _build_text_field(_l("单据编号"))
+    text = TextAreaField(_l("说明"), [at_most(500)], default="")
     is_passed = RadioField(
         _l("结果"), [Optional()], choices=[SelectChoice("yes", _l("合格")), SelectChoice("no", _l("不合格"))]
     )
@@ -240,7 +249,9 @@ class PaperForm(_Part):
             fill_empty_fields(self, party=self._list_rows()[0].seller.data)
 
     def check(self, *, is_draft: bool) -> bool:
-        """Report what is missing, after `validate` has checked the formats."""
+        """Report what is missing or private, after `validate` has checked the formats and invoices were read."""
+        for form in (self, *self._list_rows()):
+            _reject_private_numbers(form)
         for row in self._list_rows():
             _require(row.amount, *([row.seller] if self.kind == "comparison" else []))
         if self.is_printed:
@@ -250,6 +261,7 @@ class PaperForm(_Part):
             enclosed = {key for key, file in self.files.items() if file.alt in ENCLOSURES.values()}
             if not (self.scans.uploads or {*(self.kept_scans.data or ())} - enclosed or self.scans.errors):
                 self.scans.errors = [format_refusal(Refused(refusals.NO_SCAN))]
+            self._check_kept_scans()
             if self.day.data and self.day.data > context.now().astimezone(ZONE).date():
                 self.day.errors = [format_refusal(Refused(refusals.FUTURE))]
             elif (
@@ -262,6 +274,12 @@ class PaperForm(_Part):
         if needs_amount and self.amount.data == ZERO and (self.is_printed or not is_draft):
             self.amount.errors = [_("请填写大于零的数字。")]
         return not any(iter_errors(self))
+
+    def _check_kept_scans(self) -> None:
+        for number, (key, file) in enumerate(self.files.items(), 1):
+            if key in (self.kept_scans.data or ()) and not file_queries.is_intact(file):
+                lost = _("第%(number)d个文件已丢失。请取消勾选，并在单据页重新上传。", number=number)
+                self.scans.errors = [*self.scans.errors, lost]
 
     def write(self, paper: Paper) -> None:
         """Copy everything but the scans to a paper."""

@@ -38,14 +38,14 @@ class Paper(Base):
     withheld: Mapped[Money] = mapped_column(default=ZERO)
     """The retention kept back beside a payment."""
     penalty: Mapped[Money] = mapped_column(default=ZERO)
-    party: Mapped[str] = mapped_column(default="")
+    party: Mapped[UserText] = mapped_column(default="")
     """The supplier or payee, as the paper names them."""
     contractor_id: Mapped[int | None] = mapped_column(ForeignKey("contractor.id"), index=True)
     payee_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     """The person who is reimbursed."""
-    payer: Mapped[str] = mapped_column(default="")
+    payer: Mapped[UserText] = mapped_column(default="")
     """The body that paid, such as the sub-district's finance office."""
-    document_number: Mapped[str] = mapped_column(default="")
+    document_number: Mapped[UserText] = mapped_column(default="")
     text: Mapped[UserText] = mapped_column(default="")
     """What was changed, delivered or found; why a dearer bid won; why a paper is withdrawn."""
     is_passed: Mapped[bool | None]
@@ -56,7 +56,7 @@ class Paper(Base):
     until: Mapped[date | None]
     """The last day of a posted notice, or the agreed day of completion."""
     in_use_on: Mapped[date | None]
-    maintainer: Mapped[str] = mapped_column(default="", server_default="")
+    maintainer: Mapped[UserText] = mapped_column(default="", server_default="")
     """Who looks after what was accepted."""
     retention_share: Mapped[int | None]
     """In basis points. Like the other terms, None if the contract agrees none."""
@@ -87,6 +87,18 @@ class Paper(Base):
         """The paper that it withdraws or replaces."""
         return self.withdraws_id or self.replaces_id
 
+    def list_public_texts(self) -> list[str]:
+        """Return what confirming it could publish: any text of its own or of its parts, so that none is forgotten."""
+        if self.withdraws_id:  # the rest repeats what is public already
+            return [self.text]
+        values = (
+            getattr(row, column.key)
+            for row in (self, *self.lines, *self.signers)
+            for column in row.__table__.columns
+            if column.key != "returned_reason"
+        )
+        return [value for value in values if isinstance(value, str)]
+
 
 class PaperScan(Base):
     """A private photograph or PDF of a paper."""
@@ -107,7 +119,7 @@ class PaperSigner(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     paper_id: Mapped[int] = mapped_column(ForeignKey("paper.id"))
     person_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), index=True)
-    name: Mapped[str] = mapped_column(default="")
+    name: Mapped[UserText] = mapped_column(default="")
 
 
 class PaperLine(Base):
@@ -117,11 +129,11 @@ class PaperLine(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     paper_id: Mapped[int] = mapped_column(ForeignKey("paper.id"), index=True)
-    name: Mapped[str]
+    name: Mapped[UserText]
     """The bidder or seller."""
     amount: Mapped[Money]
     day: Mapped[date | None]
-    invoice_number: Mapped[str] = mapped_column(default="", index=True)
+    invoice_number: Mapped[UserText] = mapped_column(default="", index=True)
     share: Mapped[Money | None]
     """The part of a receipt that this project claims, if it is declared as shared."""
 

@@ -19,6 +19,7 @@ from micro_projects.execution.next_steps.queries import build_record, is_in_scop
 from micro_projects.execution.papers import queries, signers
 from micro_projects.execution.papers.leftovers import HAS_PAPER_SUPPLIER, IS_PURCHASE, UNSETTLED
 from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.papers.private_numbers.next_steps import list_review_steps
 from micro_projects.execution.papers.sheet_models import PrintedSheet
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.extensions import db
@@ -43,7 +44,7 @@ def list_steps(scope: Scope) -> list[NextStep]:
     waiting = defaultdict(list)
     for paper in papers:
         waiting[paper.project_id].append(barred[paper.id])
-    steps: list[NextStep] = []
+    steps = list_review_steps(scope)
     for row in rows:
         record = build_record(row)
         if row.has_waiting:

@@ -96,6 +96,13 @@ def compute_version(paper: Paper) -> str:
     )
 
 
+def list_pending_correction(paper_id: int) -> list[Paper]:
+    """Return a paper's unconfirmed withdrawal, followed by its replacement if there is one."""
+    is_correction = (Paper.withdraws_id == paper_id) | (Paper.replaces_id == paper_id)
+    pending = list_papers(is_correction, Paper.confirmed_at.is_(None))
+    return sorted(pending, key=lambda paper: not paper.withdraws_id)
+
+
 def is_overdrawn(project_id: int, papers: Sequence[Paper]) -> bool:
     """Return whether more would come back than was paid or withheld, if these papers counted."""
     withdrawn = {paper.withdraws_id for paper in papers} - {None}

@@ -22,6 +22,23 @@ WITHDRAWN = Refusal("paper_withdrawn", N_("该单据已经撤回。"), N_("请�
 STILL_COUNTS = Refusal(
     "paper_still_counts", N_("更正后的单据须与原单据的撤回一并确认。"), N_("请同时勾选这两项。")
 )
+PRIVATE_NUMBER = Refusal(
+    "paper_private_number",
+    N_("此项将公开，但其中的%(number)s像是银行卡号、手机号码或证件号码。"),
+    N_("请删去该号码。如确是单据或票据的编号，只填末6位即可。"),
+    422,
+)
+HOLDS_PRIVATE_NUMBER = Refusal(
+    "paper_private_number",
+    N_("%(day)s的%(kind)s不能公开：其中的%(number)s像是银行卡号、手机号码或证件号码。"),
+    N_("请只勾选这一份并退回，由录入人修改；其余单据可照常确认。"),
+    422,
+)
+SCAN_LOST = Refusal(
+    "paper_scan_lost",
+    N_("%(day)s的%(kind)s缺少原件：文件已丢失，无法核对。"),
+    N_("请只勾选这一份并退回，由录入人在单据页重新上传；其余单据可照常确认。"),
+)
 NOT_INDEPENDENT = Refusal(
     "paper_not_independent",
     N_("录入人、收款方及其同户家属不能核对这份单据。"),

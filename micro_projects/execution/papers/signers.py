@@ -7,13 +7,12 @@ from collections.abc import Collection, Sequence
 from datetime import datetime
 
 from sqlalchemy import or_, select, union
-from sqlalchemy.orm import aliased
 
 from micro_projects.community.people import matching
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.encrypted_field_queries import secrets
+from micro_projects.community.people.household_queries import load_households, with_households
 from micro_projects.community.people.matching import fold_name
-from micro_projects.community.people.models import RollEntry
 from micro_projects.deliberation.council.recusals.interest_models import Interest
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contracts.models import Contract
@@ -64,7 +63,7 @@ def find_barred(papers: Sequence[Paper], person_ids: Collection[int], now: datet
     """
     if not papers:
         return {}
-    households = _load_households(person_ids)
+    households = load_households(person_ids)
     everybody = set().union(*households.values())
     names = _load_names(everybody, now)
     suppliers = _load_suppliers({paper.project_id for paper in papers})
@@ -85,21 +84,7 @@ def list_involved(paper: Paper) -> set[int]:
     """Return who typed, confirmed, signed or was paid by a paper, with their households."""
     ids = {paper.entered_by, paper.confirmed_by, paper.payee_id}
     ids |= {typist.person_id for typist in paper.typists} | {signer.person_id for signer in paper.signers}
-    return set().union(*_load_households(list(filter(None, ids))).values())
-
-
-def _load_households(person_ids: Collection[int]) -> dict[int, set[int]]:
-    own, other = aliased(RollEntry), aliased(RollEntry)
-    query = (
-        select(own.person_id, other.person_id)
-        .join(other, (other.place_id == own.place_id) & (other.household == own.household))
-        .where(own.person_id.in_(person_ids), own.household != "")
-        .where(own.removed_at.is_(None), other.removed_at.is_(None))
-    )
-    households = {person_id: {person_id} for person_id in person_ids}
-    for person_id, member_id in db.session.execute(query):
-        households[person_id].add(member_id)
-    return households
+    return with_households(list(filter(None, ids)))
 
 
 def _load_names(person_ids: Collection[int], now: datetime) -> list[tuple[int, str]]:

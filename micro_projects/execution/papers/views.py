@@ -44,7 +44,7 @@ from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import Sentence, build_message, translate_message
 from micro_projects.web.idempotency import forget_submissions
-from micro_projects.web.optimistic_lock import CHANGED
+from micro_projects.web.optimistic_lock import CHANGED, record_version, require_unchanged
 from micro_projects.web.preview import ask_first, publish
 
 
@@ -53,19 +53,19 @@ from micro_projects.web.preview import ask_first, publish
 def papers(code: str) -> ResponseReturnValue:
     """Show the register and take new papers. ``?draft=`` edits drafts, and ``?correct=`` a confirmed paper."""
     project = _get_project(code)
-    wrong = None
+    wrong, sources = None, []
     if number := request.args.get("correct", type=_parse_number):
         wrong = queries.get_by_number(project.id, number)
-        sources = [queries.find_replacement(wrong.id) or wrong]
     else:
         chosen = Paper.id.in_(request.args.getlist("draft", type=_parse_number))
         sources = [paper for paper in queries.list_unconfirmed(project.id, chosen) if not paper.corrects_id]
-    entry = Entry(project, sources, is_posted=request.method == "POST")
+    entry = Entry(project, sources, wrong=wrong, is_posted=request.method == "POST")
     form = entry.form
     if wrong and request.method != "POST" and (withdrawal := queries.find_withdrawal(wrong.id)):
         form.reason.data = withdrawal.text
-    render = partial(_render_page, entry, ReasonForm(formdata=None), wrong=wrong, is_editing=bool(sources))
-    if request.method != "POST" and not sources:
+    is_editing = bool(wrong or sources)
+    render = partial(_render_page, entry, ReasonForm(formdata=None), wrong=wrong, is_editing=is_editing)
+    if request.method != "POST" and not is_editing:
         render = partial(render, opened=_open_wanted_kind(entry))
     if request.method == "POST" and form.button.data not in ("enter", "draft", "withdraw"):
         form.validate()
@@ -73,6 +73,8 @@ def papers(code: str) -> ResponseReturnValue:
 
     def save_papers(now: datetime) -> Sentence:
         by = get_actor()
+        if wrong and (pending := queries.list_pending_correction(wrong.id)):
+            require_unchanged(_join_tokens(pending))
         typed = [] if form.button.data == "withdraw" else entry.build_papers(by, now, wrong)
         if wrong:
             actions.withdraw(by, project, wrong, form.reason.data, now, typed[0] if typed else None)
@@ -94,13 +96,23 @@ def confirm_papers(code: str) -> ResponseReturnValue:
     project = _get_project(code)
     form = ReasonForm()
 
-    def decide(now: datetime) -> Sentence:
+    def list_ticked() -> list[Paper]:
         waiting = {
             _build_token(paper): paper for paper in queries.list_unconfirmed(project.id, queries.WAITING)
         }
         ticked = set(request.form.getlist("paper"))
         require(ticked <= waiting.keys(), CHANGED)
-        chosen = [waiting[token] for token in sorted(ticked)]
+        return [waiting[token] for token in sorted(ticked)]
+
+    def check_scans() -> None:
+        """Ask the storage before the write lock is taken. The tokens show that the scans are still the same."""
+        for paper in () if "return" in request.form else list_ticked():
+            files = file_queries.by_ids(scan.file_id for scan in paper.scans).values()
+            is_whole = all(map(file_queries.is_intact, files))
+            require(is_whole, refusals.SCAN_LOST, day=paper.day, kind=rules.KINDS[paper.kind])
+
+    def decide(now: datetime, _checked: None) -> Sentence:
+        chosen = list_ticked()
         if "return" in request.form:
             actions.return_papers(get_actor(), project, chosen, form.reason.data, now)
             return build_message(N_("已退回，并已通知录入人。"))
@@ -112,6 +124,7 @@ def confirm_papers(code: str) -> ResponseReturnValue:
         decide,
         lambda refused: _render_page(Entry(project), form, None, review_errors=format_refusal_lines(refused)),
         partial(_say_and_return, code),
+        ahead=check_scans,
         within=partial(publish, optional=True),
     )
 
@@ -157,6 +170,10 @@ def _build_token(paper: Paper) -> str:
     return f"{paper.id}:{queries.compute_version(paper)}"
 
 
+def _join_tokens(pending: list[Paper]) -> str:
+    return " ".join(map(_build_token, pending))
+
+
 def _say_and_return(code: str, outcome: Sentence) -> str:
     flash(translate_message(outcome), "papers")
     return url_for("projects.papers", code=code)
@@ -177,18 +194,22 @@ def _list_needed_forms(
     return [kind for kind in needed if kind not in begun]
 
 
-def _render_page(entry: Entry, review: ReasonForm, refused: Refused | None, **values: object) -> str:
+def _render_page(
+    entry: Entry, review: ReasonForm, refused: Refused | None, wrong: Paper | None = None, **values: object
+) -> str:
     project, by, now = entry.project, get_actor(), context.now()
+    pending = queries.list_pending_correction(wrong.id) if wrong else []
+    if wrong:
+        record_version(_join_tokens(pending))
     rows = queries.list_papers(Paper.project_id == project.id)
     waiting = [paper for paper in rows if paper.entered_at and not paper.confirmed_at]
     holders = people_queries.holders(project.path, now, sorted(OFFICE_HOLDER.roles))
     barred = signers.find_barred(waiting, {by.id, *(holder.person_id for holder in holders)}, now)
     people = {key for paper in rows for key in (paper.entered_by, paper.confirmed_by)}
     people |= {signer.person_id for paper in rows for signer in paper.signers}
-    others = [paper for paper in waiting if by.id in barred[paper.id]]
-    unable = (
-        {*load_barred_signers(now), *(key for paper in others for key in barred[paper.id])} if others else ()
-    )
+    unable = set(load_barred_signers(now) if waiting else ())
+    others = [paper for paper in waiting if by.id in unable or by.id in barred[paper.id]]
+    unable.update(*(barred[paper.id] for paper in others))
     return render_template(
         "execution/papers/page.html",
         project=project,
@@ -218,5 +239,7 @@ def _render_page(entry: Entry, review: ReasonForm, refused: Refused | None, **va
         needed_forms=_list_needed_forms(project, entry.standing, rows, now),
         describe_values=describe_values,
         scan_width=WIDTHS[-1],
-        **{"wrong": None, "is_editing": False, "opened": "", "review_errors": None} | values,
+        wrong=wrong,
+        pending=pending,
+        **{"is_editing": False, "opened": "", "review_errors": None} | values,
     )

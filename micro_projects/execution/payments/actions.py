@@ -34,6 +34,7 @@ from micro_projects.execution.project.notifications import (
     PAYMENT_RETURNED,
     url,
 )
+from micro_projects.execution.project.on_screen import permit_step
 from micro_projects.execution.project.recusal import require_unbarred
 from micro_projects.execution.purchases.rules import NOT_FOR_PURCHASE
 from micro_projects.execution.sending import actions as sending_actions
@@ -77,7 +78,7 @@ def request_payment(
     describes a new invoice, `mending` is the repair order (X11), and `under` selects an earlier contract of the
     same company. Raises `Refused` if a condition is unmet or the invoice was used before.
     """
-    permit(by, "project.request_payment", project.place_id, project.path)
+    permit_step(by, "project.request_payment", project)
     contractor = parties.get_represented_contractor(by)
     contract = _resolve_request_contract(project, contractor, under, mending)
     require(milestone is None or milestone.contract_id == contract.id, refusals.NO_SUCH_PART)

@@ -25,11 +25,11 @@ from micro_projects.execution.project import award_queries, queries, refusals, r
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.notifications import url
+from micro_projects.execution.project.on_screen import permit_step
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, require, require_found
-from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
 CAME_BACK_UNDER = N_(
@@ -105,7 +105,7 @@ def record_advance(
     by: Actor, project: Project, now: datetime, contract_id: int | None = None, amount: Money | None = None
 ) -> None:
     """Record that a replaced contractor repaid `amount` of its unearned advance; by default, all that is left."""
-    permit(by, "project.record_reclaim", project.place_id, project.path)
+    permit_step(by, "project.record_reclaim", project)
     owed = require_found(payment_queries.advance_owed(project.id, contract_id), refusals.NOTHING_TO_RECLAIM)
     post_repayment(by, project, db.session.get_one(Contract, owed.contract_id), amount, now)
 

@@ -13,8 +13,8 @@ from typing import Any
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.audit_trail.actions import apply_transition
 from micro_projects.community.inbox import actions as inbox
-from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people import second_person
 from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.facts.redactable_parts import mark_person_name, mark_user_text
 from micro_projects.execution.bank.orders import double_payment_queries
@@ -43,6 +43,7 @@ from micro_projects.execution.project.notifications import (
     REVERSAL_DECLINED,
     url,
 )
+from micro_projects.execution.project.on_screen import permit_step
 from micro_projects.execution.project.recusal import find_barred, require_unbarred
 from micro_projects.execution.sending import queries as sending_queries
 from micro_projects.execution.sending import rules as sending_rules
@@ -103,7 +104,7 @@ def propose_reversal(
     by: Actor, project: Project, request: PaymentRequest, cause: str, reason: str, now: datetime
 ) -> Reversal:
     """Finance staff propose the reversal, and a second person confirms it."""
-    permit(by, "project.propose_reversal", project.place_id, project.path)
+    permit_step(by, "project.propose_reversal", project)
     require(request.state == "released", refusals.NOT_RELEASED)
     previous = payment_queries.reversal(request.id)
     require(previous is None or previous.decided_at is not None, refusals.REVERSAL_OPEN)
@@ -207,8 +208,8 @@ def confirm_reversal(by: Actor, project: Project, request: PaymentRequest, now: 
     running project or to its sources.
     """
     permit(by, "project.confirm_reversal", project.place_id, project.path)
-    people_actions.require_independent_signer(by, now)
     reversal = _require_decidable_reversal(by, project, request, now)
+    second_person.require_independent(by, [reversal.proposed_by], now, refusals.REVERSAL_SAME_PERSON)
     _require_reversible(project, request, reversal.cause, now)
     contract = db.session.get_one(Contract, request.contract_id)
     from_retention = request.kind in KEPT

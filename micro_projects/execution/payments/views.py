@@ -13,6 +13,7 @@ from wtforms.fields import SelectChoice
 
 from micro_projects.community.files.rules import READERS
 from micro_projects.community.people import actions as people_actions
+from micro_projects.community.people import second_person
 from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.budget_codes import queries as budget_code_queries
@@ -134,7 +135,9 @@ def _render_payment(
         codes=budget_code_queries.of_payment(project_page.project, line.request) if can_classify else None,
         reversal=reversal,
         is_recused=lambda: (
-            "admin" in get_actor().roles
+            second_person.find_obstacle(
+                get_actor(), [reversal.proposed_by] if reversal else [], now(), refusals.REVERSAL_SAME_PERSON
+            )
             or find_barred(
                 project_page.project, "confirm_reversal", [get_actor().id], now(), line.request, reversal
             )

@@ -42,6 +42,7 @@ from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import INVITED, QUOTATIONS_LOST, QUOTE_AGAIN, url
 from micro_projects.execution.project.obstacle_queries import require_unblocked
+from micro_projects.execution.project.on_screen import permit_step
 from micro_projects.execution.project.parties import get_represented_contractor
 from micro_projects.execution.providers.queries import has_unfinished_contract
 from micro_projects.execution.urgent import rules as urgent_rules
@@ -49,7 +50,6 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refusal, require, require_found
-from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
 INVITATION = N_("项目%(code)s“%(title)s”邀请报价，至少%(need)d家，%(opens)s截止并当众开启。")
@@ -68,7 +68,7 @@ def procure(
     The amount decides whether several quotations are needed; asking for one needs a reason in `text`. `papers` maps
     keys of `rules.PAPERS` to file ids.
     """
-    permit(by, "project.procure", project.place_id, project.path)
+    permit_step(by, "project.procure", project)
     # Replacing an imported contractor leaves the project procuring, without any invitation yet.
     if project.state != "procuring" or award_queries.procurement(project.id):
         apply_transition(project, MACHINE, "procure", by=by, at=now)
@@ -91,7 +91,7 @@ def reinvite(
 
     The earlier documents are reused unless the scope changed. Raises `Refused` if no further attempt is allowed.
     """
-    permit(by, "project.reinvite", project.place_id, project.path)
+    permit_step(by, "project.reinvite", project)
     require(project.state == "procuring", refusals.NOT_RUNNING)
     require(award_queries.award(project.id) is None, refusals.AWARD_STANDS)
     require_unblocked(project, "award")
@@ -267,7 +267,7 @@ def require_can_quote(
     Raises `Refused` if quoting is closed, the amount or days are not positive, or the bidder is suspended or is
     connected with the proposal's authors.
     """
-    permit(by, "project.quote", project.place_id, project.path)
+    permit_step(by, "project.quote", project)
     firm = get_represented_contractor(by)
     require(firm.kind not in PAYEE_KINDS, refusals.NO_CONTRACTOR)
     require(amount > ZERO, NOTHING_TO_MOVE)
@@ -324,7 +324,7 @@ def require_not_suspended(firm: Contractor, now: datetime) -> None:
 
 def withdraw_quotation(by: Actor, project: Project, now: datetime) -> None:
     """Withdraw the bidder's quotation before the opening, erasing its content."""
-    permit(by, "project.quote", project.place_id, project.path)
+    permit_step(by, "project.quote", project)
     invitation = _require_open_invitation(project, now, refusals.WITHDRAWING_OVER)
     contractor = get_represented_contractor(by)
     quotation = award_queries.own_quotation(invitation.id, contractor.id)

@@ -35,6 +35,7 @@ from micro_projects.execution.project.disclosure_actions import disclose, is_lat
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import AWARDED, NOT_AWARDED, url
 from micro_projects.execution.project.obstacle_queries import require_unblocked
+from micro_projects.execution.project.on_screen import permit_step
 from micro_projects.execution.urgent import rules as urgent_rules
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -63,7 +64,7 @@ def award(by: Actor, project: Project, contractor_id: int, reason: str, now: dat
     Raises `Refused` if there are too few independent quotations, the price exceeds the budget, the bidder is
     ineligible, `by` has a conflict of interest or a required reason is missing.
     """
-    permit(by, "project.award", project.place_id, project.path)
+    permit_step(by, "project.award", project)
     require(project.stopped_at is None, urgent_rules.STOPPED)
     require(project.state == "procuring", refusals.NOT_RUNNING)
     require(award_queries.award(project.id) is None, refusals.AWARD_STANDS)

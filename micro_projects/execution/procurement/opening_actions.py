@@ -21,11 +21,11 @@ from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.obstacle_queries import require_unblocked
+from micro_projects.execution.project.on_screen import permit_step
 from micro_projects.execution.providers.origin_queries import load_origins
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require, require_found
-from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
 OPENED = N_("项目%(code)s“%(title)s”开启报价，共%(count)d份。")
@@ -40,7 +40,7 @@ def open_quotations(by: Actor, project: Project, now: datetime) -> Procurement:
 
     If any is unreadable, none is revealed and the invitation is void. Raises `Refused` before the opening time.
     """
-    permit(by, "project.open_quotations", project.place_id, project.path)
+    permit_step(by, "project.open_quotations", project)
     require(project.state == "procuring", refusals.NOT_RUNNING)
     invitation = require_found(award_queries.procurement(project.id), refusals.NO_SUCH_PART)
     require(invitation.opened_at is None, refusals.ALREADY_OPENED)

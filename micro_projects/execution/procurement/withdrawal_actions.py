@@ -20,12 +20,12 @@ from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import url
+from micro_projects.execution.project.on_screen import permit_step
 from micro_projects.execution.project.recusal import require_unbarred
 from micro_projects.execution.services_and_goods.rules import may_purchase
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require, require_found
-from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
 _AWARD = N_("中选结果")
@@ -37,7 +37,7 @@ _CONFIRMED = N_("项目%(code)s“%(title)s”的%(what)s经财务确认已撤�
 
 def request_withdrawal(by: Actor, project: Project, reason: str, now: datetime) -> Withdrawal:
     """Ask to withdraw the award or, if there is none, the latest invitation. Both then wait for the decision."""
-    permit(by, "project.request_withdrawal", project.place_id, project.path)
+    permit_step(by, "project.request_withdrawal", project)
     invitation = require_found(award_queries.procurement(project.id), rules.NOTHING_TO_WITHDRAW)
     require(project.state == "procuring" and invitation.void_at is None, rules.NOTHING_TO_WITHDRAW)
     require(queries.find_open_withdrawal(project.id) is None, refusals.WITHDRAWAL_OPEN)
@@ -90,7 +90,7 @@ def confirm_withdrawal(by: Actor, project: Project, now: datetime) -> None:
 
 def _decide(by: Actor, project: Project, act: str, now: datetime) -> Withdrawal:
     """Close and return the open request. Whoever is tied to any bidder has a stake in it."""
-    permit(by, "project.decide_withdrawal", project.place_id, project.path)
+    permit_step(by, "project.decide_withdrawal", project)
     withdrawal = require_found(queries.find_open_withdrawal(project.id), rules.NO_WITHDRAWAL)
     require(by.id != withdrawal.proposed_by, refusals.OWN_WORK)
     require_unbarred(by, project, "decide_withdrawal")

@@ -20,6 +20,7 @@ from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.obstacle_queries import require_unblocked
+from micro_projects.execution.project.on_screen import permit_step
 from micro_projects.execution.project.queries import newest_contract
 from micro_projects.execution.services_and_goods import rules as goods_rules
 from micro_projects.execution.urgent import rules as urgent_rules
@@ -28,7 +29,6 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 
@@ -113,7 +113,7 @@ def create_project(
 
 def start(by: Actor, project: Project, now: datetime) -> None:
     """Mark a contracted project's work as started and publish that (X5)."""
-    permit(by, "project.start", project.place_id, project.path)
+    permit_step(by, "project.start", project)
     if project.stopped_at and (contract := queries.contract(project.id)):
         require(
             urgent_rules.is_before_stop(contract.starts_on, project.stopped_at, ZONE), urgent_rules.STOPPED

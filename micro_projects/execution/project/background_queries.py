@@ -10,7 +10,7 @@ from sqlalchemy.orm import aliased
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.models import File
-from micro_projects.deliberation.council.disputes.models import RecordDispute
+from micro_projects.community.inbox.disputes.models import IS_OPEN, OF_PAPER_RECORD, Dispute
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.execution import hookspecs
 from micro_projects.execution.acceptance.models import Acceptance, CheckItem, CheckItemEvent
@@ -93,16 +93,17 @@ def _select_disputed_session() -> ScalarSelect[str]:
     rounds = select(RoundProject.round_id).where(RoundProject.proposal_id == Project.proposal_id)
     return (
         select(session.code)
-        .join_from(RecordDispute, session, session.id == RecordDispute.session_id)
-        .join(AgendaItem, AgendaItem.session_id == RecordDispute.session_id)
+        .join_from(Dispute, session, session.id == Dispute.session_id)
+        .join(AgendaItem, AgendaItem.session_id == Dispute.session_id)
         .where(
-            RecordDispute.decided_at.is_(None),
+            IS_OPEN,
+            OF_PAPER_RECORD,
             or_(
                 AgendaItem.subject_id.in_((Project.id, Project.proposal_id)),
                 AgendaItem.subject_id.in_(rounds.correlate(Project)),
             ),
         )
-        .order_by(RecordDispute.session_id)
+        .order_by(Dispute.session_id)
         .limit(1)
         .correlate(Project)
         .scalar_subquery()

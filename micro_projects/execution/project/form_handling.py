@@ -13,13 +13,11 @@ from flask.typing import ResponseReturnValue
 from micro_projects.community.files import actions as file_actions
 from micro_projects.community.files.uploads import StoredUpload
 from micro_projects.execution.contracts.models import Variation
-from micro_projects.execution.papers.refusals import ON_PAPER
 from micro_projects.execution.payments.models import Reversal
 from micro_projects.execution.project import parties
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.project.step_rules import ON_SCREEN
-from micro_projects.execution.purchases.rules import NOT_FOR_PURCHASE
+from micro_projects.execution.project.on_screen import require_step_exists
 from micro_projects.execution.settlement.models import Termination
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.state_machine import WRONG_STATE
@@ -47,10 +45,8 @@ _DESPITE_LEADS = ("projects.accept",)
 def require_project_permission(project: Project, name: str) -> None:
     """Contractor and supervisor pages also require being this project's contractor or supervisor."""
     require(may(get_actor(), name, project.place_id, project.path), NOT_ALLOWED)
+    require_step_exists(name, project)
     act = name.removeprefix("project.")
-    require(not (project.on_paper and act in ON_SCREEN), ON_PAPER)
-    # The bank may still return what was released.
-    require(not (project.purchase and act in ON_SCREEN - {"propose_reversal"}), NOT_FOR_PURCHASE)
     if act in _CONTRACTOR_ACTIONS:
         parties.require_contractor(get_actor(), project)
     elif act in _SUPERVISOR_ACTIONS:

@@ -30,8 +30,8 @@ from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.procurement.models import Award, BidderTie, Procurement
 from micro_projects.execution.project import interest_queries
-from micro_projects.execution.project.machine import KEPT, MACHINE
-from micro_projects.execution.project.models import Project, ProjectTask
+from micro_projects.execution.project.machine import KEPT
+from micro_projects.execution.project.models import IS_RUNNING, Project, ProjectTask
 from micro_projects.execution.project.queries import OPEN_PAYMENTS
 from micro_projects.execution.project.rules import ASKS
 from micro_projects.execution.settlement.models import RepairOrder, Termination
@@ -255,7 +255,7 @@ def build_unfinished_conditions() -> dict[str, ColumnElement[bool]]:
         PaymentRequest.kind.not_in(KEPT),
     )
     return {
-        "running": Project.state.not_in(MACHINE.finals),
+        "running": IS_RUNNING,
         "claim": has_open_claim,
         "payment": has_open_payment,
     }

@@ -95,6 +95,12 @@ class Project(IsSubject, HasState, Base):
         return self.proposal_id is None
 
 
+IS_RUNNING = Project.state.not_in(MACHINE.finals) & ~(
+    Project.on_paper & (Project.state == "settled") & Project.in_use_on.is_(None)
+)
+"""The SQL condition that a project has steps left. One that `is_unfinished` ends with its final account."""
+
+
 class ProjectTask(Base):
     """A project task with its responsible party and deadline. It is public and is escalated when overdue."""
 

@@ -205,6 +205,28 @@ def describe_cost(page: ProjectPage) -> str:
     return sentence
 
 
+def describe_excess(page: ProjectPage, overspent: Money) -> str:
+    """Say where the money above the approved amount comes from; empty if the project has kept within it."""
+    excess = page.cost - page.project.approved
+    if excess <= ZERO:
+        return ""
+    unfunded = min(overspent, excess)
+    contributed = min(page.contributed, excess - unfunded)
+    added = excess - unfunded - contributed
+    sources = (
+        (contributed, _("%(amount)s来自居民和单位出资", amount=format_yuan(contributed))),
+        (added, _("%(amount)s从本批次的资金中追加", amount=format_yuan(added))),
+        (unfunded, _("%(amount)s尚无资金安排", amount=format_yuan(unfunded))),
+    )
+    return str(
+        _(
+            "费用比立项金额多%(excess)s：%(sources)s。",
+            excess=format_yuan(excess),
+            sources=_("、").join(words for amount, words in sources if amount),
+        )
+    )
+
+
 def _describe_cost_on_paper(page: ProjectPage, standing: Standing) -> str:
     if page.project.state == "terminated":
         return str(_("项目已终止，支出%(sum)s。", sum=format_yuan(page.cost)))

@@ -11,6 +11,7 @@ from sqlalchemy import ColumnElement
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.inbox import actions as inbox
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people import second_person
 from micro_projects.community.places.queries import subjects_below
 from micro_projects.disclosure.facts.redactable_parts import mark_user_text
 from micro_projects.execution.contracts.models import Contract
@@ -125,7 +126,7 @@ def lift_hold(by: Actor, project: Project, payment: PaymentRequest, reason: str,
     """Allow a held payment for verified work to be sent after all."""
     permit(by, "project.lift_payment_hold", project.place_id, project.path)
     require_liftable(payment)
-    require(by.id != payment.released_by, refusals.OWN_WORK)
+    second_person.require_independent(by, [payment.released_by], now, refusals.OWN_WORK)
     require_untied_from_payees(by.id, [payment.id], now)
     require(reason.strip(), refusals.REASON_NEEDED)
     _store(payment, None).cleared_by = by.id

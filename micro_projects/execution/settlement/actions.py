@@ -22,6 +22,7 @@ from micro_projects.execution.project.machine import KEPT, MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import ACCOUNT_DRAFTED, TO_ASK_IN_TIME, TO_ASK_LEFT, url
 from micro_projects.execution.project.obstacle_queries import require_unblocked
+from micro_projects.execution.project.on_screen import permit_step
 from micro_projects.execution.settlement import claims, reply_actions, rules
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement.claims import earned, owed
@@ -160,7 +161,7 @@ def settle(by: Actor, project: Project, text: str, now: datetime) -> Settlement:
 
     Takes the late penalty and returns unused money; the retention stays. Raises `Refused` if a condition is unmet.
     """
-    permit(by, "project.settle", project.place_id, project.path)
+    permit_step(by, "project.settle", project)
     notice_actions.require_gate(project.ref, "E3", now)
     require_unblocked(project, "settle")
     contract = parties.contract_in_force(project)

@@ -33,6 +33,7 @@ from micro_projects.execution.project.notifications import (
     ACCOUNT_NOBODY,
     PENALTY_WAIVED,
 )
+from micro_projects.execution.project.on_screen import permit_step
 from micro_projects.execution.project.recusal import find_barred, require_unbarred
 from micro_projects.execution.settlement import claims, queries, rules
 from micro_projects.execution.settlement.models import PenaltyWaiver, SettlementDraft, SettlementPoint
@@ -42,7 +43,6 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.web import context
-from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
 SAID = {
@@ -81,7 +81,7 @@ def answer(
     by: Actor, project: Project, answers: Mapping[str, str], penalty: Money | None, now: datetime
 ) -> None:
     """The officer answers every disputed point; `penalty`, if given, is the reduced late penalty."""
-    permit(by, "project.answer_account", project.place_id, project.path)
+    permit_step(by, "project.answer_account", project)
     draft = require_found(queries.draft(project.id), rules.NO_DRAFT)
     require_unbarred(by, project, "answer_account", draft)
     points = queries.points(draft.id)
@@ -126,7 +126,7 @@ def decide(
 
     Raises `Refused` if `by` has handled the project before or has a conflict of interest.
     """
-    permit(by, "project.decide_account", project.place_id, project.path)
+    permit_step(by, "project.decide_account", project)
     draft = require_found(queries.draft(project.id), rules.NO_DRAFT)
     rules.DRAFT.target(draft.state, "decide")
     require_unbarred(by, project, "decide_account", draft)
@@ -145,7 +145,7 @@ def decide(
 
 def waive_penalty(by: Actor, project: Project, stands: Money, reason: str, now: datetime) -> PenaltyWaiver:
     """Reduce the late penalty to `stands`, publish the reason, notify the council and return the waiver."""
-    permit(by, "project.waive_penalty", project.place_id, project.path)
+    permit_step(by, "project.waive_penalty", project)
     return _reduce_penalty(by, project, stands, reason, now)
 
 
@@ -199,7 +199,7 @@ def _reduce_penalty(
 
 
 def _require_contractor_draft(by: Actor, project: Project, step: str, now: datetime) -> SettlementDraft:
-    permit(by, "project.reply_account", project.place_id, project.path)
+    permit_step(by, "project.reply_account", project)
     parties.require_contractor(by, project)
     draft = require_found(queries.draft(project.id), rules.NO_DRAFT)
     rules.DRAFT.target(draft.state, step)

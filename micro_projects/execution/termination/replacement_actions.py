@@ -27,6 +27,7 @@ from micro_projects.execution.project.notifications import (
     url,
 )
 from micro_projects.execution.project.obstacle_queries import require_unblocked
+from micro_projects.execution.project.on_screen import permit_step
 from micro_projects.execution.project.recusal import require_unbarred
 from micro_projects.execution.sending import actions as sending_actions
 from micro_projects.execution.settlement import rules as settlement_rules
@@ -37,7 +38,6 @@ from micro_projects.execution.termination.termination_actions import invite_cont
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require, require_found
-from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
 PROPOSED = N_("项目%(code)s“%(title)s”提请更换承接单位，理由：%(reason)s")
@@ -47,7 +47,7 @@ REPLACED = N_("项目%(code)s“%(title)s”更换承接单位，原合同终止
 
 def propose_replacement(by: Actor, project: Project, reason: str, fault: str, now: datetime) -> Termination:
     """The contractor is invited to respond before finance decides."""
-    permit(by, "project.propose_replacement", project.place_id, project.path)
+    permit_step(by, "project.propose_replacement", project)
     require(MACHINE.can(project.state, "replace"), refusals.NOT_RUNNING)
     contract = parties.contract_in_force(project)
     replacement = invite_contractor_response(
@@ -65,7 +65,7 @@ def _require_decidable_replacement(by: Actor, project: Project, now: datetime) -
 
     Raises `Refused` if `by` proposed it or has a conflict of interest, or the contractor still has time to respond.
     """
-    permit(by, "project.replace", project.place_id, project.path)
+    permit_step(by, "project.replace", project)
     replacement = queries.termination(project.id)
     replacement = require_found(
         replacement if parties.is_being_replaced(replacement) else None, settlement_rules.NO_REPLACEMENT

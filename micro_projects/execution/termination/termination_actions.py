@@ -44,6 +44,7 @@ from micro_projects.execution.project.notifications import (
     url,
 )
 from micro_projects.execution.project.obstacle_queries import require_unblocked
+from micro_projects.execution.project.on_screen import permit_step
 from micro_projects.execution.sending import actions as sending_actions
 from micro_projects.execution.settlement import claims
 from micro_projects.execution.settlement import rules as settlement_rules
@@ -340,7 +341,7 @@ def clear_up(by: Actor, project: Project, now: datetime) -> None:
 
 def record_reclaim(by: Actor, project: Project, now: datetime, amount: Money | None = None) -> None:
     """Record that the contractor repaid `amount` of the unearned advance after termination; by default, all."""
-    permit(by, "project.record_reclaim", project.place_id, project.path)
+    permit_step(by, "project.record_reclaim", project)
     termination = require_found(queries.termination(project.id), refusals.NOTHING_TO_RECLAIM)
     require(termination.reclaim and termination.reclaimed_at is None, refusals.NOTHING_TO_RECLAIM)
     advance_actions.post_repayment(by, project, parties.contract_in_force(project), amount, now)

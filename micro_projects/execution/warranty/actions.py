@@ -11,7 +11,6 @@ from micro_projects.execution.contractors.hearing_actions import open_hearing
 from micro_projects.execution.contractors.log_names import mark_name, name_in_summary
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
-from micro_projects.execution.papers.refusals import ON_PAPER
 from micro_projects.execution.procurement import conflict_queries
 from micro_projects.execution.procurement.actions import require_not_suspended
 from micro_projects.execution.procurement.opening_actions import tie_facts
@@ -26,6 +25,7 @@ from micro_projects.execution.project.notifications import (
     TO_MEND,
     url,
 )
+from micro_projects.execution.project.on_screen import permit_step
 from micro_projects.execution.settlement.models import RepairOrder
 from micro_projects.execution.warranty import queries as warranty_queries
 from micro_projects.extensions import db
@@ -85,8 +85,7 @@ def order_repair(
     Payment follows the usual three-person process. The original contractor is heard about a suspension. Raises
     `Refused` if it still has time, the company is ineligible or the retention is insufficient.
     """
-    permit(by, "project.order_mending", project.place_id, project.path)
-    require(not project.on_paper, ON_PAPER)
+    permit_step(by, "project.order_mending", project)
     require(reason.strip(), refusals.REASON_NEEDED)
     require(amount > ZERO, NOTHING_TO_MOVE)
     days = get_ruleset(project).defect_days

@@ -37,7 +37,7 @@ from micro_projects.web.forms import Form, MoneyField, ValidationError, at_most,
 from micro_projects.web.import_feedback import CellValidator
 
 _AREA_NAME = re.compile(r"[^\W_][\w ·（）()\-#']{0,39}$")
-_PHONE = re.compile(r"(?<![\d-])(?:1\d\d[ -]?\d{4}[ -]?\d{4}|0\d{2,3}-?\d{7,8})(?!\d)")
+_PHONE = re.compile(r"(?<![\d－-])(?:[1１]\d\d[\s－-]?\d{4}[\s－-]?\d{4}|[0０]\d{2,3}[－-]?\d{7,8})(?!\d)")
 _SEPARATOR = re.compile(r"\s*[,，;；]\s*|\s+(?=\d)|(?<=[^\x00-\xff]{2})\s+")
 """Ends a name: punctuation, or a space that is not inside a name such as "Li Ming" or "李 明"."""
 

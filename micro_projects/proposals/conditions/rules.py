@@ -81,6 +81,8 @@ _MINOR_ACCIDENT = ("参加活动的居民", "磕碰等轻微意外")  # zh only
 HAZARDS = {"none": N_("没有明显风险"), "minor": N_("可能有磕碰等轻微意外")}
 """The answers that replace an activity's six ratings."""
 WRITTEN = ("consent", "maintainer")
+RESTS_ON = {"consent": ("kind", "location"), "maintainer": ("kind", "location"), "risk": ("kind",)}
+"""The fields of a proposal's text whose change calls for a new record of each condition."""
 OPEN = ("deliberating", "deferred", "advanced")
 """Proposal states in which missing conditions are somebody's task."""
 
@@ -263,6 +265,10 @@ def state(known: ConditionRecord | None, version: int) -> str:
     if not known.good:
         return "against"
     return "hearing" if known.needs_hearing and not known.hearing else "met"
+
+
+def is_unchanged(earlier: object, current: object, fields: Iterable[str]) -> bool:
+    return all(getattr(earlier, name) == getattr(current, name) for name in fields)
 
 
 def list_statuses(known: Mapping[str, ConditionRecord], version: int) -> list[ConditionStatus]:

@@ -15,6 +15,7 @@ from micro_projects.kernel.refusal import require, require_found
 from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.proposals.photos import queries, rules
 from micro_projects.proposals.photos.models import ProposalPhoto
+from micro_projects.proposals.proposal import notifications
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.transitions import require_author
 from micro_projects.web.access import permit
@@ -33,6 +34,7 @@ def add_photo(by: Actor, proposal: Proposal, photo: StoredUpload, alt: str, now:
     db.session.flush()
     if public:
         proposal_hookspecs.review_attachment(proposal, "file", file.id, now)
+    notifications.tell_supporters(proposal, notifications.PHOTOS_CHANGED, now)
     return row
 
 
@@ -46,6 +48,7 @@ def remove_photo(by: Actor, proposal: Proposal, photo_id: int, now: datetime) ->
     audit_trail.write_audit_entry(
         by, "proposal.remove_photo", proposal.ref, now, on_behalf_of=behalf, file=row.file_id
     )
+    notifications.tell_supporters(proposal, notifications.PHOTOS_CHANGED, now)
 
 
 def publish_photos(proposal: Proposal) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import datetime
 
 from sqlalchemy import ColumnElement, ScalarSelect, select
 from sqlalchemy.orm import InstrumentedAttribute
@@ -22,6 +23,16 @@ def list_photos(proposal_id: int) -> Sequence[tuple[int, File]]:
         .order_by(ProposalPhoto.id)
     )
     return [(row[0], row[1]) for row in db.session.execute(query)]
+
+
+def has_changed_since(proposal_id: int, since: datetime) -> bool:
+    """Return whether a photo was added or removed after this time."""
+    query = select(ProposalPhoto.id).join(File, File.id == ProposalPhoto.file_id)
+    is_later = (File.uploaded_at > since) | (ProposalPhoto.removed_at > since)
+    return (
+        db.session.scalar(query.where(ProposalPhoto.proposal_id == proposal_id, is_later).limit(1))
+        is not None
+    )
 
 
 def is_authors(by: Actor, file: File) -> bool | None:

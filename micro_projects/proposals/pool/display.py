@@ -6,6 +6,7 @@ from datetime import datetime
 
 from flask_babel import gettext as _
 
+from micro_projects.disclosure.notices.postponement import is_postponed
 from micro_projects.proposals.pool import queries
 from micro_projects.web.formatting import day, last_minute
 
@@ -24,6 +25,14 @@ def describe_next_batch(place_id: int, now: datetime, proposal_id: int = 0) -> s
             _(
                 "预计纳入%(year)d年第%(batch)d批办理，该批次正在筹备，最早%(day)s开始。",
                 day=day(window.starts_at),
+                **name,
+            )
+        )
+    if is_postponed(cycle.id):
+        return str(
+            _(
+                "将纳入%(year)d年第%(batch)d批办理，该批次的日程已顺延，提案征集于%(end)s截止。",
+                end=last_minute(window.ends_at),
                 **name,
             )
         )

@@ -30,6 +30,7 @@ from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.proposals.locations.actions import carry_point
+from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.photos.actions import add_photo, publish_photos
 from micro_projects.proposals.pool import queries as pool_queries
 from micro_projects.proposals.pool import rules as pool_rules
@@ -227,7 +228,8 @@ def revise_second(
     require(supports == (row.disowned_at is not None), WRONG_STATE if supports else rules.NOT_SECONDED)
     cycle = queries.cycle_of(proposal)
     require_open_to_support(proposal, cycle, now)
-    is_outdated = row.predates(queries.version(proposal.id, proposal.version))
+    version = queries.version(proposal.id, proposal.version)
+    is_outdated = row.predates(version) or photo_queries.has_changed_since(proposal.id, row.at)
     row.by_staff = row.by_staff and not (supports or entry)
     row.disowned_at = None if supports else now
     row.at = now if supports else row.at

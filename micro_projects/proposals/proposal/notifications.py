@@ -18,6 +18,7 @@ SUBMITTED = N_("提案《%(title)s》已收到，编号%(code)s。请在%(until)
 SECONDED_FOR_YOU = N_("工作人员已代您附议提案《%(title)s》。如非您本人意愿，请打开页面取消。")
 UNSECONDED_FOR_YOU = N_("工作人员已代您撤回对提案《%(title)s》的附议。如非您本人意愿，请打开页面重新附议。")
 CHANGED = N_("您附议的提案《%(title)s》已修改。请查看修改内容；如不再赞同，可以撤回附议。")
+PHOTOS_CHANGED = N_("您附议的提案《%(title)s》的照片有变动。请查看；如不再赞同，可以撤回附议。")
 JOINED = N_("您附议的提案《%(title)s》已并入另一件提案，附议随之转入。如不再赞同，可以撤回附议。")
 TELL_SUPPORTERS = N_(
     "提案《%(title)s》的内容有变，%(n)d位由工作人员代为附议的居民无法接收消息。请告知本人，窗口可以代办撤回。"

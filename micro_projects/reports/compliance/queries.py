@@ -12,7 +12,7 @@ from flask import url_for
 from sqlalchemy import ColumnElement, Select, and_, case, func, or_, select
 
 from micro_projects.community.audit_trail.models import SubjectRow
-from micro_projects.deliberation.council.disputes.models import RecordDispute
+from micro_projects.community.inbox.disputes.models import IS_OPEN, OF_PAPER_RECORD, Dispute
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.disclosure.departures.queries import Departure
 from micro_projects.disclosure.log.models import LogEntry
@@ -268,8 +268,8 @@ def _match_entries(scope: Scope) -> ColumnElement[bool]:
 
 def _is_disputed() -> ColumnElement[bool]:
     """Return the condition that the record of an agenda item's session is disputed or was found untrue."""
-    in_doubt = or_(RecordDispute.outcome.is_(None), RecordDispute.outcome.in_(("void", "marked")))
-    return AgendaItem.session_id.in_(select(RecordDispute.session_id).where(in_doubt))
+    in_doubt = or_(IS_OPEN, Dispute.ending.in_(("void", "marked")))
+    return AgendaItem.session_id.in_(select(Dispute.session_id).where(OF_PAPER_RECORD, in_doubt))
 
 
 def _load_sessions(

@@ -10,7 +10,7 @@ from secrets import SystemRandom
 from typing import NamedTuple
 
 from micro_projects.community.audit_trail import actions as audit_trail
-from micro_projects.community.inbox.actions import send_notification
+from micro_projects.community.inbox.actions import send_notification, send_to_followers
 from micro_projects.community.people.roll import change_detection
 from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.log import random_draws
@@ -233,9 +233,10 @@ def _open_evaluation(
     audit_trail.write_audit_entry(by, "evaluation.begin", project.ref, now, number=number, asked=len(chosen))
     text = notifications.INVITED if selection else notifications.DRAWN
     message = build_message(text, title=project.title, at=evaluation.closes_at)
-    send_notification(
-        [resident.person_id for resident in chosen], message, notifications.build_answer_url(project), now
-    )
+    invited_ids = [resident.person_id for resident in chosen]
+    send_notification(invited_ids, message, notifications.build_answer_url(project), now)
+    news = build_message(notifications.OPENED, title=project.title, at=evaluation.closes_at)
+    send_to_followers(project.ref, news, now, told=invited_ids)
     return evaluation
 
 

@@ -88,7 +88,7 @@ class PastProject(Base):
     """The amount paid, plus retention and amounts still owed in the final account."""
     started_on: Mapped[date]
     in_use_on: Mapped[date]
-    maintainer: Mapped[str]
+    maintainer: Mapped[CopiedText]
     solved: Mapped[bool | None]
     """The latest conclusive evaluation's verdict; None if there is none."""
     asked: Mapped[bool]

@@ -15,6 +15,7 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.inbox import hookspecs as inbox_hookspecs
 from micro_projects.community.next_steps import hookspecs as next_step_hookspecs
 from micro_projects.community.next_steps.scope import Scope
+from micro_projects.community.people.queries import holders
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.execution import hookspecs as execution_hookspecs
@@ -33,6 +34,7 @@ from micro_projects.supervision.oversight import queries, rules, task_queries
 from micro_projects.supervision.oversight.findings import actions as finding_actions
 from micro_projects.supervision.oversight.findings import paper_actions, review_queries, unrecovered_queries
 from micro_projects.supervision.oversight.findings import queries as finding_queries
+from micro_projects.supervision.oversight.findings.correctable import list_finding_records
 from micro_projects.supervision.oversight.findings.rules import ANY_HANDLER
 from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES
 from micro_projects.supervision.oversight.models import Finding, Supervision
@@ -198,10 +200,14 @@ def silent(project_id: int, what: str, by: Actor, now: datetime) -> None:
 def marks_denied(round_: SubjectRow, text: str, by: Actor, now: datetime) -> None:
     """Raise a serious finding against a round when a sampled resident recorded as having voted denies it.
 
-    A reviewer checks in the supervisory committee's place, so the committee reviews the answer.
+    A reviewer checks in the supervisory committee's place, so the committee reviews the answer. Those who keep the
+    roll answer it, or the first other office that has somebody to.
     """
     acting_for = "" if rules.office_of(by, round_.path) else "affairs"
-    finding_actions.raise_finding(by, round_, "serious", text, now, acting_for=acting_for)
+    offices = ("worker", "officer", "moderator")
+    staffed = {holder.role for holder in holders(round_.path, now, offices) if holder.person_id != by.id}
+    office = next((office for office in offices if office in staffed), ANY_HANDLER)
+    finding_actions.raise_finding(by, round_, "serious", text, now, office=office, acting_for=acting_for)
 
 
 def lot_wanted() -> ColumnElement[bool]:
@@ -225,12 +231,13 @@ BINDINGS = (
     execution_hookspecs.select_unrecovered_sum.bind(unrecovered_queries.select_unrecovered_sum),
     execution_hookspecs.can_volunteer.bind(task_queries.can_volunteer),
     execution_hookspecs.collect_project_links.bind(list_project_links),
+    disclosure_hookspecs.list_correctable.bind("project", list_finding_records),
     disclosure_hookspecs.select_lot_needed.bind(queries.PURPOSE, lot_wanted),
     execution_hookspecs.find_project_supervisors.bind(supervisors),
     inbox_hookspecs.describe_subjects.bind("finding", describe),
     execution_hookspecs.select_defect_count.bind(finding_queries.count_about),
     next_step_hookspecs.list_next_steps.bind("oversight", list_steps),
-    inbox_hookspecs.paper_examined.bind(paper_actions.publish_examination),
+    inbox_hookspecs.load_disputed_record.bind("paper", paper_actions.DisputedPaper),
     voting_hookspecs.vote_denied.bind(marks_denied),
     execution_hookspecs.project_funded.bind(funded),
     disclosure_hookspecs.lot_drawn.bind(queries.PURPOSE, drawn),

@@ -1,4 +1,4 @@
-"""`doctor --files` detects damaged and missing files."""
+"""`doctor` detects missing files, and with ``--files`` damaged ones."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def test_doctor_reports_each_corrupt_file_once(inside, founded, environment) -> 
     storage.part(unreadable, large).mkdir()
     storage.discard(gone)
     lost = f"the file {gone} is recorded in the database, but missing from storage"
-    assert run_doctor() == [lost]
+    assert set(run_doctor()) == {lost, f"the file {half}/{small} is missing"}
     assert set(run_doctor("--files")) == {
         lost,
         f"the file {cut}/{large} is damaged: it does not match its hash",

@@ -9,8 +9,10 @@ from sqlalchemy import select
 from builders import joining
 from builders.sole_community import PLACE, activate, run_wizard
 from micro_projects.community.audit_trail.models import AuditEntry
-from micro_projects.community.inbox.disputes.models import OwnDispute
+from micro_projects.community.inbox.disputes.models import Dispute
 from micro_projects.community.next_steps.collector import build_area_scope, collect_steps
+from micro_projects.community.next_steps.substitutes.actions import name_substitute
+from micro_projects.community.next_steps.substitutes.queries import Purpose
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.integrity import check_transition_roles
@@ -41,7 +43,7 @@ def find_person(name):
 def list_examiners(clock):
     """Return, for each open dispute, the names of those who have its task."""
     db.session.rollback()
-    steps = collect_steps(build_area_scope("", clock.now()), ["own_disputes"])
+    steps = collect_steps(build_area_scope("", clock.now()), ["disputes"])
     return [sorted(people_queries.names(list(step.people)).values()) for step in steps]
 
 
@@ -69,6 +71,9 @@ def test_resigned_member_disputes_to_the_reviewer_who_gives_the_seat_back(app, a
     inbox = member.get("/letters")
     assert "陈一已登记您自3月4日" in inbox.text.replace("2026年", "")
     assert "本人辞任" in inbox.text
+    form = inbox.form("/dispute")
+    assert "提交后不能撤回" in member.client.post(form.action, data=form.values).text
+    assert list_examiners(clock) == []
     assert "已交核查" in member.submit(inbox, "/dispute").text
     member.submit(inbox, "/dispute")
     assert list_examiners(clock) == [["钱复"]]
@@ -87,6 +92,21 @@ def test_resigned_member_disputes_to_the_reviewer_who_gives_the_seat_back(app, a
     assert "钱复已查实一项记录有误" in admin.get("/letters").text
     assert list(check_transition_roles()) == []
     assert db.session.scalars(select(AuditEntry.person_id).filter_by(act="letters.dispute")).all() == [None]
+
+
+def test_substitute_whom_the_recorder_named_does_not_examine_alone(app, admin, clock):
+    member = activate(app, "林二")
+    for name in ("黄三", "周四"):
+        activate(app, name)
+    with begin_write() as now:
+        place = db.session.scalars(select(Place).filter_by(code=PLACE)).one()
+        by = people_queries.actor(db.session.scalar(select(Person.id).filter_by(public_name="陈一")), now)
+        person_id = db.session.scalar(select(Person.id).filter_by(public_name="黄三"))
+        name_substitute(by, place, Purpose(role="district"), person_id, now.date() + timedelta(days=20), now)
+    clock.forward(timedelta(days=8))
+    resign(admin, clock, "林二")
+    member.submit("/letters", "/dispute")
+    assert list_examiners(clock) == [["周四", "黄三"]]
 
 
 def test_member_who_cannot_sign_in_is_asked_in_person(app, admin, clock):
@@ -135,7 +155,7 @@ def test_stranger_neither_reads_nor_disputes_a_record(app, admin, clock, client)
     assert "移出名册，您不能" in page.text
     assert "移出名册，您不能" not in admin.get("/letters/own").text
     assert client.post(page.form("/dispute").action).refusal == "no_letter"
-    assert db.session.scalars(select(OwnDispute)).all() == []
+    assert db.session.scalars(select(Dispute)).all() == []
 
 
 def test_resident_removed_as_dead_loses_the_account_so_the_reviewer_asks(app, admin, clock):
@@ -211,7 +231,9 @@ def test_two_members_decide_openly_and_what_cannot_be_corrected_is_marked(app, a
         task = open_task(member)
         member.submit(task, outcome="upheld", answer="仍住在本楼")
     assert "dispute.correct" in admin.get("/desk").text
-    members[0].submit(task.path, mark="y")
+    for member in members:
+        assert list_examiners(clock) != []
+        member.submit(task.path, outcome="marked")
     assert list_examiners(clock) == []
     assert "无法更正" in phone.get("/letters/own").text
     entries = db.session.scalars(select(LogEntry).filter_by(kind="people.record_examined").order_by("index"))
@@ -219,5 +241,5 @@ def test_two_members_decide_openly_and_what_cannot_be_corrected_is_marked(app, a
     pages = [app.test_client().get(f"/disclosures/{log}/{entry.index}").text for entry in entries.all()]
     assert [[name in page for name in ("林二", "黄三", "郑")] for page in pages] == [
         [True, True, False],
-        [True, False, False],
+        [True, True, False],
     ]

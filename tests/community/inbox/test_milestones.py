@@ -25,6 +25,6 @@ def test_an_uneventful_project_sends_few_messages_under_its_title():
     counts = {
         sum(row.person_id == person and row.subject_id is not None for row in sent) for person in supporters
     }
-    assert counts == {3}  # those drawn to rate it are also asked, and reminded once
+    assert counts == {4}  # the fourth says that rating has opened
     for heading in build_headings([f"{project.code}-F1", f"{project.code}-M1"]).values():
         assert heading.endswith(project.title)

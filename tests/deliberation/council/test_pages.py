@@ -151,7 +151,7 @@ def decides_a_members_motion(council: Council, people: People) -> None:
     post("moderator", at + "/items/2/open")
     post("council01", at + "/items/2/motions", 422, kind="main", text="")
     refused = post("council01", at + "/items/2/motions", 422, kind="main", text="有事打13800000051。")
-    assert "含有手机号码或证件号码：138…51" in refused
+    assert "手机号码或证件号码：138…51" in refused
     refused = post("council01", at + "/items/new", 422, text="长" * 401)
     assert re.findall(r'<textarea[^>]* id="([\w-]+)"[^>]*>\s*长{401}<', refused) == ["new-text"]
     assert '<details data-key="new-item" open>' in refused
@@ -326,8 +326,8 @@ def test_unknown_council_pages_are_not_found(people: People) -> None:
 def test_assisted_signature_with_wrong_number_shows_error_and_keeps_input(people: People) -> None:
     where = "/c/FT-LH/sessions/requirement"
     people.post("resident01", where, by="residents", topic="电梯停运")
-    unknown = people.post("worker1", where + "/sign", 404, by="residents", entry="DEMO9")
+    unknown = people.post("worker1", where + "/sign", 422, by="residents", entry="DEMO9")
     assert unknown.count("提交失败") == 1
     assert 'name="entry" value="DEMO9"' in unknown
     asked = {"data": {"by": "residents", "entry": "DEMO9"}, "headers": {"Accept": "application/problem+json"}}
-    assert people.of("worker1").post(where + "/sign", **asked).json["status"] == 404
+    assert people.of("worker1").post(where + "/sign", **asked).json["status"] == 422

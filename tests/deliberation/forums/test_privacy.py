@@ -14,7 +14,7 @@ from micro_projects.disclosure.redactions import actions as redaction_actions
 from micro_projects.disclosure.redactions import queries as redaction_queries
 
 pytestmark = [pytest.mark.founded, pytest.mark.essential]
-NUMBER, REFUSED = "138 0013 8000", "含有手机号码或证件号码"
+NUMBER, REFUSED = "138 0013 8000", "手机号码或证件号码"
 AT = "/forums/FT-LH-2026-T01"
 
 

@@ -83,7 +83,7 @@ def test_members_hide_and_review_when_every_office_is_concerned(works, pages):
     entry = next(row for row in log_queries.entries_of(works.project.ref) if row.kind == "finding.raised")
     redaction = {"parts": "words", "ground": "personal", "reference": "第四十七条"}
     assert "不能直接遮盖" in pages.sends(
-        "officer", f"/disclosures/QH/{entry.index}/withhold", 403, **redaction
+        "officer", f"/disclosures/QH/{entry.index}/withhold", 409, **redaction
     )
     review = pages.sends("council03", f"{post}/hide", **HIDE)
     for barred in ("council03", "district"):

@@ -8,6 +8,7 @@ import pytest
 from deliberation.viewpoints.conftest import SEEDS, SurveyScenario
 
 from builders.page_navigation import Person
+from builders.phones import admit_phone, move_in_together
 from builders.proposals import Story
 from micro_projects.deliberation.moderation import review_actions, review_queries
 from micro_projects.deliberation.moderation.models import Contribution
@@ -145,7 +146,9 @@ def test_pages_do_not_reveal_individual_answers(talk: SurveyScenario, client: Cl
             for address in (here, f"{here}/counter", "/desk"):
                 answer = client.get(address)
                 text = re.sub(
-                    r'(nonce|value)="[^"]*"|id="request-id">\w+', "", answer.text.split("<main")[-1]
+                    r'(nonce|value)="[^"]*"|name="_?turn[^"]*"|id="request-id">\w+',
+                    "",
+                    answer.text.split("<main")[-1],
                 )
                 pages.append(re.sub(r"<time.*?</time>", "", text))
         return pages
@@ -166,6 +169,15 @@ def test_pages_stay_within_query_budget(talk: SurveyScenario, client: Client) ->
     sign_in(client, "resident01")
     for address in (here, f"{here}/answer", f"{here}/statements/new"):
         assert statements(client, address) <= 12
+
+
+def test_shared_phone_lists_its_users_comment_as_an_argument(story: Story, client: Client) -> None:
+    here = f"/proposals/{story.deliberating().code}"
+    phone = admit_phone(client.application, *move_in_together("resident05", "resident06"))
+    phone.post(f"{here}/comments", data={"stance": "against", "text": "太吵了。"})
+    [address] = re.findall(r'action="([^"]+/argument)"', phone.get(f"{here}/discussion").text)
+    assert phone.post(address, data={"side": "against", "text": "太吵了。"}).status_code == 303
+    assert "太吵了。" in client.get(f"{here}/arguments").text
 
 
 def test_argument_pages_work(story: Story, client: Client) -> None:

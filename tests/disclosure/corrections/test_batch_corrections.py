@@ -49,6 +49,7 @@ from micro_projects.web.transactions import begin_write
 from support.client import read_refusal
 from support.drawings import read_cycle, read_cycle_links
 from support.integrity_checks import findings
+from support.walk.walk import walk_after_correction
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -147,6 +148,7 @@ def test_attendance_corrected_without_a_recount_is_recounted_once_staff_confirm(
     assert "赞成11、反对6" in forms.read(path).text
     assert f"/corrections/{session.code}#" in forms.read("/desk", "worker1").html
     forms.confirm("worker1", session.code)
+    walk_after_correction(batch.app, session.code, "rebuilding")
     forms.assert_sound(tmp_path)
     assert "赞成10票" in forms.read(minutes).text
     assert "赞成11票" not in forms.read(minutes).text
@@ -206,6 +208,7 @@ def test_notes_add_up_and_go_with_their_redaction(batch, forms, proposal, tmp_pa
     with pytest.raises(Stuck):
         forms.confirm("worker1", code)
     forms.confirm("officer", code)
+    walk_after_correction(batch.app, code, "note")
     assert "周大姐" in forms.read(path).text
     redact_correction(batch, code, "note", ["said-1"])
     forms.correct("worker1", code, "note", {"note": "场地由居民借给。"}, reason="")
@@ -536,6 +539,7 @@ def test_hidden_proposal_is_described_by_two_people_before_money_is_spent(batch,
     forms.correct("worker1", code, "description", texts)
     assert parties.holds(project)
     forms.confirm("officer", code)
+    walk_after_correction(batch.app, code, "description")
     assert not parties.holds(project)
     for page in (forms.read(f"/projects/{code}"), forms.read(f"/corrections/{code}")):
         assert all(text in page.text for text in texts.values())
@@ -628,6 +632,7 @@ def test_price_found_wrong_after_the_vote_is_stated_beside_it(batch, forms, prop
     ends_at = notice.ends_at
     forms.correct("officer", proposal.code, "voted_price", {"price": "5400"})
     forms.confirm("finance", proposal.code)
+    walk_after_correction(batch.app, proposal.code, "voted_price")
     session = db.session.scalars(select(SubjectRow.code).filter_by(kind="session")).all()[-1]
     minutes = "".join(forms.read(f"/sessions/{session}/minutes").text.split())
     assert "¥6,000.00（已更正为¥5,400.00）" in minutes
@@ -643,6 +648,7 @@ def test_price_found_wrong_after_the_vote_is_stated_beside_it(batch, forms, prop
         assert "价格应为¥5,400.00；交付表决的¥6,000.00只作为资金上限" in forms.read(path).text, path
     forms.correct("officer", proposal.code, "decision", {"meeting_number": "街办〔2026〕7号"})
     forms.confirm("finance", proposal.code)
+    walk_after_correction(batch.app, proposal.code, "decision")
     pages = [
         f"/proposals/{proposal.code}",
         f"/projects/{proposal.code}",

@@ -10,8 +10,10 @@ from sqlalchemy import select
 from builders.corrections import CorrectionForms
 from builders.old_purchases import receipt, store_purchase
 from builders.projects import Works
-from micro_projects.community.audit_trail import actions as audit_trail
-from micro_projects.community.people.rules import NOT_YET_THEIRS, SET_BY_OTHERS
+from builders.second_person import reset_password
+from builders.visitors import Visits
+from micro_projects.community.next_steps.rules import is_late
+from micro_projects.community.people.rules import NOT_YET_THEIRS, THEIRS_AFTER
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.demo.visitor import Stuck
 from micro_projects.disclosure.corrections import actions as correction_actions
@@ -27,8 +29,10 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web import preview
+from micro_projects.web.formatting import ZONE, last_minute
 from micro_projects.web.transactions import begin_write
 from support.plain_sql import assert_sql_rejected
+from support.task_lists import list_named_steps
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -120,17 +124,31 @@ def test_an_account_whose_password_others_set_cannot_confirm_a_later_completion_
     end = project_queries.contract(works.project.id).ends_on + timedelta(days=1)
     forms.correct("officer", works.code, "contract", {"ends_on": end.isoformat()})
     finance = works.as_("finance")
-    with begin_write() as now:
-        audit_trail.write_audit_entry(
-            works.as_("admin"),
-            min(SET_BY_OTHERS),
-            None,
-            now,
-            on_behalf_of=finance.id,
-            place=works.project.place_id,
-        )
+    reset_password(works, "finance")
     with pytest.raises(Refused, match=NOT_YET_THEIRS.code), begin_write() as now:
         correction_actions.confirm_correction(finance, correction_queries.get_correction(works.code, 1), now)
+
+
+def test_a_correction_that_only_new_accounts_could_confirm_says_when_they_can(works):
+    forms = CorrectionForms(works.to_execution(amount=15_100))
+    end = project_queries.contract(works.project.id).ends_on + timedelta(days=1)
+    forms.correct("officer", works.code, "contract", {"ends_on": end.isoformat()})
+    for login in ("finance", "officer2", "district"):
+        reset_password(works, login)
+    [step] = list_named_steps("corrections", works.as_("finance"), "correction.confirm")
+    assert step.not_before == works.now + THEIRS_AFTER
+    assert not step.is_stuck(works.now)
+    page = Visits(works.app, works.clock).sees("finance", f"/corrections/{works.code}")
+    assert "前不能办理此项" in page
+    assert "经手付款" not in page
+
+    works.clock.forward(THEIRS_AFTER + timedelta(hours=1))
+    [step] = list_named_steps("corrections", works.as_("finance"), "correction.confirm")
+    assert (step.is_ready(works.now), is_late(step, works.now, ZONE)) == (True, False)
+    assert last_minute(step.due) in forms.read(f"/corrections/{works.code}", "finance").text
+    works.clock.forward(step.due - works.now + timedelta(hours=1))
+    [step] = list_named_steps("corrections", works.as_("finance"), "correction.confirm")
+    assert is_late(step, works.now, ZONE)
 
 
 def test_contract_preview_warns_of_a_missing_zero_and_a_future_signature(works):

@@ -1,6 +1,7 @@
 """Correct every correctable field, then search every public page and file for what it said before.
 
 The fields come from the code: a new kind of record, or a field that no rule here can change, fails the sweep.
+A short walk follows each kind of correction.
 """
 
 import re
@@ -44,6 +45,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions.risk_actions import assess_risk
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.transactions import begin_write
+from support.walk.walk import walk_after_correction
 
 pytestmark = pytest.mark.integration
 
@@ -53,6 +55,8 @@ ON_PAPER = {"title", "location", "meeting", "attendance", "votes", "scan", "post
 ON_PAPER |= {"promise"}
 AFTER_THE_VOTE = {"voted_price", "decision"}
 """See test_batch_corrections.py."""
+REASONS = {"explanation", "leaving_reason", "void_reason"}
+"""One page shows each; see the tests of reconciliation and of seats."""
 OF_ANSWERS = {"answer", "reply", "price", "location"}
 OF_CONTRACTS = {"title", "contract", "photos", "quantities"}
 NOTHING_FORMER = {"note", "description", "rebuilding"}
@@ -93,6 +97,7 @@ def test_every_kind_of_record_is_swept(app):
         | OF_ANSWERS
         | OF_CONTRACTS
         | AFTER_THE_VOTE
+        | REASONS
         | NOTHING_FORMER
         | ONLY_IN_OLD_DATA
     )
@@ -160,13 +165,18 @@ class Sweep:
                 self.traces |= dict.fromkeys(old, f"{kind} {field.name}")
         assert typed or files
         self.traces |= dict.fromkeys(traces, kind)
-        self.kinds.add(kind)
         asker, confirmer = map(self.sign_in, logins)
-        asker.submit(f"/corrections/{code}/{kind}/{number}", files=files, reason="录入有误。", **typed)
+        path = f"/corrections/{code}/{kind}/{number}"
+        asker.submit(path, files=files, reason="录入有误。", **typed)
         history = confirmer.get(f"/corrections/{code}")
         history.forms[:] = [form for form in history.forms if "note" not in form.offered]
         if any("/corrections/" in form.action for form in history.forms):
+            with pytest.raises(Stuck, match="已有一项更正待确认"):  # a second one never replaces it
+                asker.submit(path, files=files, reason="再改一次。", **typed)
             confirmer.send(history, choice="confirm")
+        if kind not in self.kinds:
+            walk_after_correction(self.app, code, kind)
+        self.kinds.add(kind)
 
     def _change(self, field):
         """Return a distinctive new value, and the ways in which pages write the old one."""
@@ -379,6 +389,7 @@ def test_meeting_and_project_on_paper(app, clock):
     for code in STAGES:
         sweep.correct(f"{code}-E3", "posting", staff, only="board")
     correct_claim(year, "2010")
+    walk_after_correction(app, TEA_PARTY, "paper")
     sweep.traces |= dict.fromkeys(("2,910", "2910.00", "291000"), "paper")
     assert sweep.kinds == ON_PAPER
     assert_none(sweep.list_findings(allowed=["添置四张长椅。"]))  # the author's wish repeats the title

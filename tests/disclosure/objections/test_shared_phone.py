@@ -4,17 +4,14 @@ from datetime import timedelta
 
 import pytest
 from lxml import html
-from sqlalchemy import update
 
 from builders.objections import Objecting, latest_notice
-from builders.phones import admit_phone, read_cookie
+from builders.phones import admit_phone, move_in_together, read_cookie
 from builders.proposals import Story
 from micro_projects.community.people import queries as people_queries
-from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.sign_in import resident_actions
 from micro_projects.community.people.sign_in.resident_views import remember_resident
 from micro_projects.disclosure.log import queries as log_queries
-from micro_projects.extensions import db
 from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
@@ -38,10 +35,7 @@ def notice(story):
 @pytest.fixture
 def couple(notice):
     """A wife and her husband. He is the last to be admitted, and so signed in."""
-    ids = [people_queries.account(login).person_id for login in ("resident02", "resident01")]
-    with begin_write():
-        db.session.execute(update(RollEntry).where(RollEntry.person_id.in_(ids)).values(household="9-901"))
-    return ids
+    return move_in_together("resident02", "resident01")
 
 
 def file(phone, notice, **code):
@@ -103,26 +97,106 @@ def test_housemate_cannot_reset_guess_or_provoke_the_code(story, notice, couple)
     assert guesses == [422] * 5 + [429]
 
 
+def add_to_phone(phone, person_id):
+    """Staff confirm somebody who applied on this phone."""
+    app = phone.application
+    cookies = {"Cookie": f"remembered={read_cookie(phone)}"}
+    with app.app_context(), app.test_request_context(headers=cookies):
+        with begin_write() as now:
+            account = resident_actions.open_without_password(person_id, now)
+        assert remember_resident(account, now)
+        response = app.process_response(app.response_class())
+    for line in response.headers.getlist("Set-Cookie"):
+        phone.set_cookie(*line.split(";")[0].split("=", 1), domain=phone.get("/").request.host.split(":")[0])
+
+
 def test_objection_from_before_the_phone_was_shared_gets_its_code_before_the_handover(story, notice, couple):
     wife, husband = couple
     phone = admit_phone(story.app, husband)
     url = file(phone, notice).location
-    cookies = {"Cookie": f"remembered={read_cookie(phone)}"}
-    with story.app.app_context(), story.app.test_request_context(headers=cookies):
-        with begin_write() as now:
-            account = resident_actions.open_without_password(wife, now)
-        assert remember_resident(account, now)
-        response = story.app.process_response(story.app.response_class())
-    for line in response.headers.getlist("Set-Cookie"):
-        phone.set_cookie(*line.split(";")[0].split("=", 1), domain=phone.get("/").request.host.split(":")[0])
+    add_to_phone(phone, wife)
 
     assert TEXT not in phone.get(url).text
-    assert "请在换人前设置保密码" in phone.get("/me").text
+    assert "请现在就设置保密码" in phone.get("/me").text
     assert phone.post(f"{OWN}/code", data={"reading_code": "246810"}).status_code == 303
     hand_over_and_back(phone, couple)
     phone.post(OWN, data={"reading_code": "246810"})
     assert TEXT in phone.get(url).text
 
 
-def test_shared_phone_shows_news_of_its_proposals(story, couple):
-    assert "已收到，编号" in admit_phone(story.app, *couple).get("/me").text
+@pytest.mark.parametrize("ending", ["filing", "closing", "waiting"])
+def test_leave_to_set_a_code_ends(story, notice, couple, ending):
+    wife, husband = couple
+    phone = admit_phone(story.app, husband)
+    add_to_phone(phone, wife)
+    assert f"{OWN}/code" in phone.get("/me").text
+    if ending == "filing":
+        file(phone, notice, reading_code="111111")
+    elif ending == "closing":
+        phone.post(f"{OWN}/close")
+    else:
+        story.clock.forward(timedelta(minutes=20))
+    assert f"{OWN}/code" not in phone.get("/me").text
+    assert phone.post(f"{OWN}/code", data={"reading_code": "999999"}).refusal == "shared_phone"
+
+
+def test_only_a_recovery_replaces_a_code_on_a_shared_phone(story, notice, couple):
+    wife, husband = couple
+    phone = admit_phone(story.app, husband)
+    url = file(phone, notice).location
+    phone.post(f"{OWN}/code", data={"reading_code": "111111"})
+    add_to_phone(phone, wife)
+    assert phone.post(f"{OWN}/code", data={"reading_code": "999999"}).status_code == 303
+    assert phone.post(OWN, data={"reading_code": "999999"}).status_code == 422
+    assert url in phone.post(OWN, data={"reading_code": "111111"}, follow_redirects=True).text
+
+    add_to_phone(phone, husband)
+    assert phone.post(f"{OWN}/code", data={"reading_code": "222222"}).status_code == 303
+    assert url in phone.post(OWN, data={"reading_code": "222222"}, follow_redirects=True).text
+
+
+def test_refused_form_sent_again_after_closing_shows_no_text(story, notice, couple):
+    phone = admit_phone(story.app, *couple)
+    page = phone.get(f"/notices/{notice.code}/object")
+    form = html.fromstring(page.text).xpath("//form[.//textarea]")[0]
+    sent = {name: form.fields[name] for name in ("csrf_token", "once")}
+    phone.environ_base["HTTP_REFERER"] = page.request.url
+    assert TEXT in file(phone, notice, **sent).text
+    phone.post(f"{OWN}/close")
+    assert TEXT not in file(phone, notice, **sent).text
+
+
+def test_receipt_prints_only_while_the_objection_is_open(story, notice, couple):
+    phone = admit_phone(story.app, *couple)
+    url = file(phone, notice, reading_code="246810").location
+    assert phone.get(f"{url}/slip").status_code == 200
+    phone.post(f"{OWN}/close")
+    assert phone.get(f"{url}/slip").refusal == "shared_phone"
+
+
+def test_code_is_not_called_optional(story, couple):
+    phone = admit_phone(story.app, couple[0])
+    for path in (OWN, f"{OWN}/code"):
+        assert html.fromstring(phone.get(path).text).xpath("normalize-space(//main//label)") == "保密码"
+
+
+@pytest.mark.each_database
+def test_home_signals_public_news_until_it_is_opened_but_never_an_objection(story, notice, couple):
+    wife, husband = couple
+
+    def read_sign():
+        return html.fromstring(phone.get("/", follow_redirects=True).text).xpath(
+            "string(//*[@data-phone-news])"
+        )
+
+    phone = admit_phone(story.app, *couple)
+    assert people_queries.secret(husband, "name") in read_sign()
+    phone.post("/account/switch", data={"person": wife})
+    assert people_queries.secret(husband, "name") in read_sign()
+    phone.post("/account/switch", data={"person": husband})
+    assert "已收到，编号" in phone.post("/me/news", follow_redirects=True).text
+    assert people_queries.secret(husband, "name") not in read_sign()
+
+    staff = Objecting(story)
+    staff.decides(staff.takes_up(file(phone, notice, reading_code="246810").location), "rejected")
+    assert people_queries.secret(husband, "name") not in read_sign()

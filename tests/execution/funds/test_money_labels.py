@@ -84,9 +84,10 @@ def test_each_label_has_the_same_figure_everywhere(works):
             assert amount.removesuffix(".00") == f"{EXPECTED[label]:,}", (source, label)
         seen |= {label for label, _amount in found}
     assert seen == set(EXPECTED)
-    assert all("已支付" in texts[path] for path in paths[:4])
+    assert all("已支付" in texts[path] for path in paths[1:4])
     assert "尚未结项" in texts[f"{year}/batches"]
-    assert all("各项目支出" in texts[path] for path in paths[:3])
+    assert all("安排给项目" in texts[path] for path in paths[1:3])
+    assert "安排给项目" not in texts[year]  # the batch's page links to the table
     latest_payments = texts[project].partition("最近的付款")[2].partition("项目内容")[0]
     assert re.search(rf"3,000.*{LABELS['unsent']}.*4,000.*{LABELS['sent']}", latest_payments, re.S)
     assert "最近的付款" not in visits.sees("resident01", project)

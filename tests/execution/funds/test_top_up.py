@@ -191,5 +191,5 @@ def test_top_up_confirmation_is_not_offered_within_same_office(works: Works) -> 
     people = Visits(works.app, works.clock)
     page = people.opens("officer2", path)
     assert "/confirm" not in page.html
-    assert "您所在的部门已登记" in page.text
+    assert "您不能确认本部门登记的事项" in page.text
     assert "/confirm" in people.opens("district", path).html

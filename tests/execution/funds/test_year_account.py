@@ -28,6 +28,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
 from support.state_cache import cached_state
+from support.walk.walk import walk_after_correction
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 RULESET = replace(Ruleset(), pool=244_754_29, caps=dict.fromkeys(Ruleset().caps, 90_000_00), carry_over=2_000)
@@ -138,7 +139,7 @@ def test_account_covers_both_batches_and_lists_the_debt(works, tmp_path):
 
 
 @pytest.mark.each_database
-def test_older_account_of_one_batch_becomes_a_task_and_two_people_correct_it(works, tmp_path):
+def test_older_account_of_one_batch_becomes_a_task_and_two_people_correct_it(works, tmp_path, database_kind):
     add_batch(leave_debt(works), 181_254_33)
     end_batches(works)
     balances = queries.balances(close_as_release_1_1(works).cycle_id)
@@ -148,6 +149,8 @@ def test_older_account_of_one_batch_becomes_a_task_and_two_people_correct_it(wor
     assert list_steps(works, "officer", "correct") == ["correction.confirm"]
     Visits(works.app, works.clock).sends("finance", f"/corrections/{CODE}/1", 403, choice="confirm")
     CorrectionForms(works).confirm("officer", CODE)
+    if database_kind == "sqlite":
+        walk_after_correction(works.app, CODE, "year_account")
 
     changes = load_latest_facts("correction")["changes"]
     assert [(row["old_value"], row["new_value"]) for row in changes if "fen" in row] == [

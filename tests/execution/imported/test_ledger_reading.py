@@ -59,6 +59,7 @@ def test_small_amounts_without_unit_require_clarification():
         (RUNNING.replace("15000", "-15000"), ledger_parser.WRONG_AMOUNT),
         (RUNNING.replace("2025.3.18", ""), ledger_parser.NO_YEAR),
         (RUNNING.replace("有限公司", "13800138000"), ledger_parser.NOT_PUBLISHABLE),
+        (RUNNING.replace("有限公司", "6222 0202 0011 2233"), ledger_parser.NOT_PUBLISHABLE),
         (FINISHED, ledger_parser.REPEATED),
     ],
 )

@@ -17,6 +17,7 @@ from micro_projects.execution.papers.marks import advise, load_marks
 from micro_projects.execution.project.card_queries import select_cards
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
+from micro_projects.ops.stuck_records import check_stuck_records
 from micro_projects.web.context import now
 
 pytestmark = pytest.mark.founded
@@ -159,6 +160,14 @@ def test_a_cancelled_project_is_stopped_everywhere_and_unmarked(approved):
     for url in (f"{home}/notices", f"{home}/projects", f"/projects/{approved.code}"):
         assert "已停止，未完成" in read(approved, url)
     assert "个项目在办" not in read(approved, home)
+
+
+def test_a_stopped_project_lets_its_batch_end(approved):
+    record(approved, paper(approved, "account", ago(approved, 10), is_partial=True))
+    assert list(check_stuck_records()) == []
+    for _ in range(2):
+        approved.pass_days(25)
+    assert approved.cycle.state == "ended"
 
 
 def test_a_petty_activity_is_settled_on_its_delivery(works):

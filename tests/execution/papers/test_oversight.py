@@ -8,16 +8,19 @@ from sqlalchemy import select
 from builders import papers
 from builders.papers import FIRM, line, paper, record
 from builders.visitors import Visits
+from micro_projects.community.files.models import File
+from micro_projects.community.files.queries import openable
 from micro_projects.community.inbox.disputes import actions as disputes
 from micro_projects.community.inbox.disputes import queries as dispute_queries
-from micro_projects.community.inbox.disputes.models import OwnDispute
+from micro_projects.community.inbox.disputes.models import Dispute
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.next_steps.scope import Scope
+from micro_projects.community.people.activation.queries import logins
 from micro_projects.community.people.queries import account, holders
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution.funds import queries as funds
 from micro_projects.execution.papers.marks import load_marks
-from micro_projects.execution.papers.models import PaperSigner
+from micro_projects.execution.papers.models import LoggedMarks, PaperSigner
 from micro_projects.execution.papers.repeats import find_repeats
 from micro_projects.execution.payments.recovery_queries import sum_for_finding
 from micro_projects.execution.project.hook_queries import list_recused_people
@@ -56,12 +59,12 @@ def read_marks(works, claim):
 def dispute(works, login):
     with begin_write() as at:
         told = dispute_queries.list_records(Notification.person_id == works.as_(login).id)[0]
-        disputes.dispute_record(disputes.DISPUTER, told, at)
-    return db.session.scalars(select(OwnDispute).filter_by(letter_id=told.letter.id)).one()
+        disputes.dispute_record(told, at)
+    return db.session.scalars(select(Dispute).filter_by(letter_id=told.letter.id)).one()
 
 
 def find_examiners(works, row):
-    return dispute_queries.find_examiners(Scope({row.place_id: works.project.path}, now()), row)
+    return disputes.find_examiners(row, now())
 
 
 @pytest.mark.each_database
@@ -135,6 +138,16 @@ def test_arranged_quotations_on_paper_raise_a_lead(approved):
     assert "arranged_bids" in list_leads(approved)
 
 
+@pytest.mark.parametrize(("login", "page"), [("officer", "/letters"), ("worker2", "/letters/own")])
+def test_signer_and_payee_dispute_a_paper_with_the_button_under_their_message(approved, login, page):
+    claim = paper(approved, "reimbursement", yuan=300, payee_id=approved.as_("worker2").id)
+    record(approved, claim)
+    answer = Visits(approved.app, approved.clock).presses(login, page, "/dispute")
+    assert "已交核查" in answer.text
+    raised = db.session.scalars(select(Dispute)).one()
+    assert (raised.paper_id, raised.person_id) == (claim.id, approved.as_(login).id)
+
+
 def test_an_upheld_dispute_marks_the_paper_and_opens_a_finding_that_a_refund_answers(approved):
     (payment,) = record(approved, paper(approved, "payment", yuan=9_000))
     row = dispute(approved, "officer")
@@ -148,17 +161,54 @@ def test_an_upheld_dispute_marks_the_paper_and_opens_a_finding_that_a_refund_ans
     assert sum_for_finding(finding.id) == Money.yuan(2_000)
 
 
+def test_an_upheld_dispute_follows_the_corrections_that_still_name_the_signer(approved):
+    (payment,) = record(approved, paper(approved, "payment", yuan=9_000, signers=("officer",)))
+    row = dispute(approved, "officer")
+    with begin_write() as at:
+        disputes.answer_dispute(approved.as_("affairs"), row, "upheld", "本人没有签过", at)
+    states = []
+    for signer in ("officer", "officer", "finance"):
+        wrong, payment = payment, paper(approved, "payment", yuan=9_000, signers=(signer,), text="改了备注")
+        papers.withdraw(approved, wrong, payment)
+        states.append((disputes.load_record(row).find_ending(), "disputed" in read_marks(approved, payment)))
+    assert states == [(None, True), (None, True), ("corrected", False)]
+
+
+def test_an_examiner_closes_a_dispute_whose_amount_was_corrected(approved):
+    (wrong,) = record(approved, paper(approved, "payment", yuan=9_000, signers=("officer",)))
+    row, examiner = dispute(approved, "officer"), approved.as_("affairs")
+    with begin_write() as at:
+        disputes.answer_dispute(examiner, row, "upheld", "本人签的是900元", at)
+    with pytest.raises(Refused, match="dispute_not_corrected"), begin_write() as at:
+        disputes.answer_dispute(examiner, row, "corrected", "已更正", at)
+    right = paper(approved, "payment", yuan=900, signers=("officer",))
+    papers.withdraw(approved, wrong, right)
+    page = open_page(approved, "affairs", f"/disputes/{row.id}")
+    assert "记录已作更正" in page
+    assert "¥900" in page.partition("更正后：付款凭证")[2]
+    with begin_write() as at:
+        disputes.answer_dispute(examiner, row, "corrected", "已更正", at)
+    assert "disputed" not in read_marks(approved, right)
+    assert "disputed" not in db.session.get_one(LoggedMarks, right.id).codes
+
+
 def test_two_members_decide_when_every_examiner_had_a_hand_in_the_paper(approved):
     approved.pass_days(2)  # the members' probation ends
     payment = paper(approved, "payment", yuan=9_000, signers=("officer",))
     examiners = holders(approved.project.path, now(), ("affairs", "district", "auditor"))
     payment.signers += [PaperSigner(person_id=key) for key in {holder.person_id for holder in examiners}]
-    record(approved, payment)
+    other = paper(approved, "payment", yuan=777, signers=("finance",))
+    record(approved, payment, other)
     row = dispute(approved, "officer")
     role, member_ids = find_examiners(approved, row)
     assert role == {"council_member"}
     scope = Scope({row.place_id: approved.project.path}, now())
     first, second = (scope.actors[key] for key in sorted(member_ids)[:2])
+    scan, other_scan = (db.session.get_one(File, one.scans[0].file_id).token for one in (payment, other))
+    page = open_page(approved, logins([second.id])[second.id], f"/disputes/{row.id}")
+    assert ("9,000" in page, openable(scan, second).token) == (True, scan)
+    with pytest.raises(Refused):
+        openable(other_scan, second)
     with begin_write() as at:
         disputes.answer_dispute(first, row, "stands", "已当面核实", at)
     for barred in (first, approved.as_("affairs")):
@@ -168,6 +218,8 @@ def test_two_members_decide_when_every_examiner_had_a_hand_in_the_paper(approved
     with begin_write() as at:
         disputes.answer_dispute(second, row, "stands", "已当面核实", at)
     assert row.outcome == "stands"
+    with pytest.raises(Refused):
+        openable(scan, second)
     assert db.session.scalar(select(LogEntry.kind).filter_by(kind="project.paper_examined"))
 
 
@@ -177,7 +229,7 @@ def test_a_signer_who_cannot_sign_in_is_asked_about_the_largest_paper(approved):
     signed = [paper(approved, "payment", yuan=yuan, signers=("officer",)) for yuan in (100, 900, 300)]
     record(approved, *signed)
     record(approved, paper(approved, "payment", yuan=50, signers=("officer",)))
-    asked = db.session.scalars(select(OwnDispute)).one()
+    asked = db.session.scalars(select(Dispute)).one()
     assert (asked.paper_id, asked.is_unreached) == (signed[1].id, True)
 
 

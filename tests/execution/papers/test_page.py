@@ -8,10 +8,18 @@ import pytest
 from builders import invoices, papers
 from builders.paper_pages import PaperPages
 from builders.pictures import picture
+from builders.second_person import make_administrator
+from micro_projects.community.files import storage
+from micro_projects.community.files.models import File
+from micro_projects.execution.contracts import pause_actions
 from micro_projects.execution.papers import queries
 from micro_projects.execution.papers.facts import load_standing
 from micro_projects.execution.papers.models import Paper
+from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import Refused
+from micro_projects.web.transactions import begin_write
+from support.concurrency import run_concurrently
 
 pytestmark = pytest.mark.founded
 
@@ -101,6 +109,15 @@ def test_a_paper_changed_after_it_was_shown_is_not_confirmed(approved, staff):
     assert stored(approved)[0].confirmed_at is None
 
 
+def test_an_administrator_is_told_who_can_confirm_instead_of_being_offered_it(approved, staff):
+    papers.enter(approved, papers.paper(approved, "payment", yuan=100))
+    assert 'id="confirm"' in staff.open("finance").html
+    make_administrator(approved, "finance")
+    page = staff.open("finance")
+    assert 'id="confirm"' not in page.html
+    assert "可请其中一位登录核对" in page.text
+
+
 def test_returned_papers_become_drafts_with_the_reason(approved, staff):
     papers.enter(approved, papers.paper(approved, "payment", yuan=100))
     staff.confirm(staff.open("finance"), reason="金额与原件不符", **{"return": "1"})
@@ -127,6 +144,83 @@ def test_a_paper_is_withdrawn_without_a_replacement(approved, staff):
     staff.type(staff.open(query="?correct=1"), "withdraw", reason="属于另一个项目")
     staff.confirm(staff.open("finance"))
     assert load_standing(approved.project.id).paid == Money(0)
+
+
+@pytest.mark.each_database
+def test_a_second_correction_is_shown_the_first_and_keeps_what_was_typed(approved, staff):
+    papers.record(approved, papers.paper(approved, "payment", yuan=600))
+    first, second = staff.open("officer", "?correct=1"), staff.open(query="?correct=1")
+    staff.type(first, who="officer", reason="少抄了十元", payment1={"amount": "610"})
+    yesterday = approved.today() - timedelta(days=1)
+    page = staff.type(second, status=409, reason="日期抄错", payment1={"day": yesterday})
+    pending = queries.find_replacement(queries.get_by_number(approved.project.id, 1).id)
+    assert page.refusal == "changed_since_shown"
+    assert all(words in page.text for words in ("少抄了十元", "¥610.00"))
+    assert (pending.amount, len(pending.scans)) == (Money.yuan(610), 2)
+
+    staff.type(page, reason=page.form("/papers").values["reason"], payment1={"amount": "610", "scans": []})
+    assert "已被他人改动" in staff.visits.sees("officer", "/letters")
+    staff.confirm(staff.open("finance"))
+    replacement, withdrawal = (queries.get_by_number(approved.project.id, n) for n in (2, 1))
+    assert (replacement.day, replacement.amount, len(replacement.scans)) == (yesterday, Money.yuan(610), 2)
+    assert queries.find_withdrawal(withdrawal.id).text == "日期抄错"
+
+
+@pytest.mark.each_database
+def test_of_a_racing_correction_and_withdrawal_only_one_is_saved(approved, staff, app):
+    (wrong,) = papers.record(approved, papers.paper(approved, "payment", yuan=600))
+    wrong_id = wrong.id
+
+    def prepare(who, **typed):
+        form, browser = staff.open(who, "?correct=1").form("/papers"), staff.visits.browser(who)
+        return lambda: browser.post(form.action, data=form.values | typed).status_code
+
+    correct = prepare("officer", button="enter", reason="少抄了十元", **{"payment1-amount": "610"})
+    statuses = run_concurrently(app, [correct, prepare("worker1", button="withdraw", reason="属于别的项目")])
+    assert sorted(statuses) == [303, 409]
+    assert (queries.find_replacement(wrong_id) is not None) is (statuses[0] == 303)
+
+
+def test_a_correction_whose_replacement_was_dropped_meanwhile_keeps_the_first_scan(approved, staff):
+    papers.record(approved, papers.paper(approved, "payment", yuan=600))
+    staff.type(staff.open(query="?correct=1"), reason="抄错", payment1={"amount": "610", "scans": []})
+    page = staff.open(query="?correct=1")
+    staff.type(staff.open("officer", "?correct=1"), "withdraw", who="officer", reason="属于别的项目")
+    page = staff.type(page, status=409, reason="抄错", payment1={"amount": "620", "scans": []})
+    assert "属于别的项目" in page.text
+    staff.type(page, reason="抄错", payment1={"scans": []})
+    assert [paper.amount for paper in stored(approved) if paper.replaces_id] == [Money.yuan(620)]
+
+
+def test_a_paper_whose_scan_is_lost_is_confirmed_only_with_a_new_one(approved, staff):
+    (payment,) = papers.enter(approved, papers.paper(approved, "payment", yuan=100))
+    storage.part(db.session.get_one(File, payment.scans[0].file_id).token, "document").unlink()
+    page = staff.confirm(staff.open("finance"), status=409)
+    assert page.refusal == "paper_scan_lost"
+    staff.confirm(page, reason="原件打不开", **{"return": "1"})
+    page = staff.type(staff.open(query=f"?draft={payment.id}"), status=422, payment1={})
+    assert "第1个文件已丢失" in page.errors
+    staff.type(page, payment1={"kept_scans": [], "scans": []})
+    staff.confirm(staff.open("finance"))
+    assert load_standing(approved.project.id).paid == Money.yuan(100)
+
+
+def test_only_used_sections_count_towards_the_limit_which_is_explained(approved, staff):
+    payments = {f"payment{number}": {"text": "讲课费", "scans": []} for number in range(1, 40)}
+    page = staff.type(staff.open(), "payment", **payments)
+    assert "payment40-text" in page.form("/papers").values
+    page = staff.type(page, "payment", payment40={"text": "讲课费", "scans": []})
+    assert "一次最多录入40份单据" in page.errors
+    staff.type(page, "draft")
+    assert len(stored(approved)) == 40
+
+
+def test_the_actions_refuse_steps_on_screen_too(works):
+    works.to_execution()
+    papers.record(works, papers.paper(works, "payment", yuan=100))
+    until = works.today() + timedelta(days=9)
+    with pytest.raises(Refused, match="project_on_paper"), begin_write() as now:
+        pause_actions.suspend(works.as_("officer"), works.project, "连日下雨", until, now)
 
 
 def test_steps_on_screen_end_with_the_first_paper(approved, staff, pages):

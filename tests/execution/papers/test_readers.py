@@ -88,7 +88,7 @@ def test_the_archive_names_each_confirmed_scan(approved, app):
     output = BytesIO()
     with app.test_request_context():
         attachments = dossier_queries.list_attachments(approved.project)
-        write_archive(output, approved.project, attachments, b"")
+        write_archive(output, approved.project, attachments, BytesIO())
     scans = [name for name in zipfile.ZipFile(output).namelist() if name.startswith("protected/")]
     assert len(scans) == len(ramp)
     assert any(f"{ramp[2].day:%Y%m%d}-第3号单据-合同" in name for name in scans)

@@ -5,6 +5,7 @@ from io import BytesIO
 
 import docx
 import pytest
+from lxml import etree
 
 from builders import word_files as word
 from builders.pictures import picture
@@ -110,6 +111,47 @@ def test_links_and_fields_become_text_but_page_numbers_stay():
     assert [name for name, content in parts.items() if b"example.invalid" in content] == []
     assert parts["word/document.xml"].count(b"<w:fldChar ") == 3
     assert b" PAGE " in parts["word/document.xml"]
+
+
+def draw(content=""):
+    """Return a run with a drawing, as Word writes a logo."""
+    office = "http://schemas.openxmlformats.org/drawingml/2006"
+    return (
+        f'<w:r><w:drawing><wp:inline xmlns:wp="{office}/wordprocessingDrawing" xmlns:a="{office}/main">'
+        f'<wp:docPr id="100000" name="标志"/>{content}</wp:inline></w:drawing></w:r>'
+    )
+
+
+def test_repeated_rows_share_no_ids():
+    shapes = '<v:shapetype id="box"/><v:shape id="章" o:spid="_x0000_s1026" type="#box"/>'
+    cell = paragraph("{{报价.单位}}{{二维码}}", xml=f"{draw()}<w:r><w:pict>{shapes}</w:pict></w:r>")
+    ids = 'xmlns:w14="http://schemas.microsoft.com/office/word/2010/wordml" w14:paraId="1A" w14:textId="77"'
+    xml = word.read_parts(fill(word.table([cell]).replace("<w:tr>", f"<w:tr {ids}>")))["word/document.xml"]
+    root = etree.fromstring(xml)
+    assert len({one.get("id") for one in root.iter("{*}docPr")}) == 4
+    assert len({one.get("id") for one in root.iter("{*}shape")}) == 2
+    assert [xml.count(unique) for unique in (b"_x0000_s1026", b'id="box"', b"paraId", b"textId")] == [1] * 4
+
+
+def test_picture_effects_go_with_their_extension():
+    effects = (
+        '<a:blip><a:extLst><a:ext uri="effects">'
+        '<a14:imgProps xmlns:a14="http://schemas.microsoft.com/office/drawing/2010/main">'
+        '<a14:imgLayer r:embed="layer"><a14:imgEffect/></a14:imgLayer></a14:imgProps></a:ext>'
+        '<a:ext uri="resolution"/></a:extLst></a:blip>'
+    )
+    filled = fill(TITLE + paragraph(xml=draw(effects)), links=[("layer", "hdphoto", ADDRESS)])
+    root = etree.fromstring(word.read_parts(filled)["word/document.xml"])
+    assert [one.get("uri") for one in root.iter("{*}ext")] == ["resolution"]
+
+
+def test_a_cleaned_template_lists_only_its_own_parts():
+    parts = word.read_parts(cleaning.clean(word.build(TITLE)))
+    listed = {
+        one.get("PartName")[1:] for one in etree.fromstring(parts["[Content_Types].xml"]).iter("{*}Override")
+    }
+    assert "word/document.xml" in listed
+    assert listed <= parts.keys()
 
 
 def with_part(name, change):

@@ -29,7 +29,6 @@ from micro_projects.execution.funds import access as funds_access
 from micro_projects.execution.funds import queries as funds_queries
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.queries import list_papers
-from micro_projects.execution.project.step_rules import ON_SCREEN
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.money import ZERO, Money
@@ -183,11 +182,7 @@ def test_colluding_group_cannot_pay_for_unverified_work(works: Bank, logins: Seq
     ids=["the payee", "one household", "two households"],
 )
 def test_a_payment_on_paper_takes_two_households(works: Bank, logins: Sequence[str], is_booked: bool) -> None:
-    # The pages refuse these once a paper is confirmed.
-    closed = [f"project.{act}" for act in ON_SCREEN if is_booked]
-    ring = ColludingGroup(
-        works, logins, sorted(set(ROLES) - {"admin"}), but=closed, acts={**PAPER_ACTS, **ACTS}
-    )
+    ring = ColludingGroup(works, logins, sorted(set(ROLES) - {"admin"}), acts={**PAPER_ACTS, **ACTS})
     ring.goes_as_far_as_it_can()
     assert list_papers(Paper.project_id == works.project.id, Paper.entered_at.is_not(None))
     paid = funds_queries.balances(works.project.id).get("paid", ZERO)

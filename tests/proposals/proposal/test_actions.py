@@ -141,7 +141,7 @@ def test_submission_is_refused_while_ruleset_is_on_notice(story: Story) -> None:
     year = story.cycle.year + 1
     now = story.now
     dates: dict[str, tuple[datetime, datetime | None]] = {
-        "proposing": (now, now + timedelta(days=9)),
+        "proposing": (now, now + timedelta(days=18)),
         "deliberating": (now + timedelta(days=20), None),
         "voting": (now + timedelta(days=40), None),
         "executing": (now + timedelta(days=60), None),

@@ -2,13 +2,21 @@
 
 from dataclasses import replace
 from datetime import timedelta
+from io import BytesIO
 
 import pytest
+from sqlalchemy import func, select
 
 from builders import counter
+from builders.papers import scan
 from builders.proposals import TEXT
 from builders.visitors import Visits
+from micro_projects.community.files.actions import prepare
+from micro_projects.community.inbox.models import Notification
+from micro_projects.extensions import db
+from micro_projects.proposals.photos import actions as photo_actions
 from micro_projects.proposals.proposal import actions, queries
+from micro_projects.proposals.proposal.notifications import PHOTOS_CHANGED
 from micro_projects.proposals.versions import actions as version_actions
 from micro_projects.web.transactions import begin_write
 
@@ -46,6 +54,34 @@ def test_supporter_is_told_of_a_change_and_withdrawing_reopens_the_collection(st
 
     assert "您附议后提案有修改" not in visits.presses("resident10", url, "/revise").text
     assert read_standing(code) == ("seconded", 5)
+
+
+def test_supporter_compares_the_version_that_they_supported_with_the_newest(story):
+    proposal = story.seconded(BENCHES)
+    for title in ("西门添置长椅", "西门添置长凳"):
+        story.clock.forward(timedelta(minutes=1))
+        with begin_write() as now:
+            version_actions.correct(story.as_("resident01"), proposal, replace(TEXT, title=title), now)
+    visits, url = Visits(story.app, story.clock), f"/proposals/{proposal.code}/versions"
+    assert "第 1 版与第 3 版的差异" in visits.sees("resident10", url)
+    assert "第 2 版与第 3 版的差异" in visits.sees("", url)
+
+
+def test_supporter_is_told_of_each_changed_photo_and_withdrawing_reopens_the_collection(story):
+    proposal, author = story.seconded(BENCHES), story.as_("resident01")
+    visits, upload = Visits(story.app, story.clock), prepare(BytesIO(scan()))
+    story.clock.forward(timedelta(minutes=1))
+    with begin_write() as now:
+        photo = photo_actions.add_photo(author, proposal, upload, "东门", now)
+        photo_actions.remove_photo(author, proposal, photo.id, now)
+    told = select(func.count()).where(
+        Notification.person_id == story.as_("resident10").id, Notification.msgid == PHOTOS_CHANGED
+    )
+    assert db.session.scalar(told) == 2
+    assert "《东门添置长椅》的照片有变动" in visits.sees("resident10", "/letters")
+
+    visits.presses("resident10", f"/proposals/{proposal.code}", "/revise")
+    assert read_standing(proposal.code) == ("submitted", 4)
 
 
 def test_withdrawing_from_an_unchanged_text_cannot_sink_it(story):

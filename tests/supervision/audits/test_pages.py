@@ -155,13 +155,16 @@ def test_unmasking_needs_a_reason_and_is_logged_and_publicly_counted(
     name = secret(row.person_id or 0, "name") or "?"
     signed_in(client, "auditor")
     address = f"/audit/journal/{row.id}"
-    assert name not in text(client.get(address))
+    page = text(client.get(address))
+    assert name not in page
+    assert ("发起审计后可查看" in page, 'name="reason"' in page) == (True, False)
     assert client.post(address, data={"reason": ""}).status_code == 422
     refused = client.post(address, data={"reason": "核对抽签名单"})
     assert refused.status_code == 403
     assert read_refusal(text(refused)) == "out_of_term"
     assert name not in text(refused)
     open_audit_by_form(works, client)
+    assert 'name="reason"' in text(client.get(address))
     before = audit_trail_queries.unmasked("QH/").total
     answer = client.post(address, data={"reason": "核对抽签名单"})
     assert name in text(answer)

@@ -7,6 +7,8 @@ from builders.money_checks import assert_records_are_sound
 from builders.old_purchases import accept_purchase, store_purchase
 from builders.projects import Works
 from builders.purchases import ProjectForms
+from builders.visitors import Visits
+from micro_projects.community.inbox.actions import add_followers
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.evaluations import queries
@@ -28,7 +30,11 @@ def test_large_roll_is_sampled_by_the_scheduler_both_times(inside, clock, founde
         works, papers.paper(works, "payment", yuan=5_800), papers.paper(works, "account", yuan=5_800)
     )
     assert queries.newest(works.project.id) is None
+    assert "评价 尚未开始" in Visits(inside, clock).sees("", f"/projects/{works.code}")
+    with begin_write() as now:
+        add_followers([works.as_("moderator").id], works.project.ref, now)
     works.pass_days(17)
+    assert "已开始居民评价" in Visits(inside, clock).sees("moderator", "/letters")
     invited = {actor.id for actor in works.drawn()}
     assert len(invited) == 20
     assert invited < set(queries.population(works.project, 21).people)

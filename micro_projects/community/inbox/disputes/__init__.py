@@ -1,1 +1,4 @@
-"""Disputes of what a notification says was recorded in its reader's name."""
+"""Disputes of what was recorded in somebody's name: raised, examined, upheld, repaired and closed in one way.
+
+Start with `actions.py`. What is particular to a kind of record is in its subclass of `records.DisputedRecord`.
+"""

@@ -12,12 +12,15 @@ from flask_babel import gettext as _
 from sqlalchemy import ColumnElement, select
 
 from micro_projects.community.inbox.disputes import rules
-from micro_projects.community.inbox.disputes.models import OwnDispute
+from micro_projects.community.inbox.disputes.models import Dispute
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.next_steps.scope import Scope
-from micro_projects.community.people.appointments.queries import find_doubted
-from micro_projects.community.people.models import Person, RollEntry
+from micro_projects.community.people.leave.models import Substitution
+from micro_projects.community.people.models import Person, RoleHolding, RollEntry
+from micro_projects.community.people.queries import in_force
+from micro_projects.community.people.rules import THEIRS_AFTER
 from micro_projects.extensions import db
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.locale import language
 from micro_projects.web.i18n.messages import format_message
 
@@ -33,7 +36,7 @@ class OwnRecord:
 
     letter: Notification
     facts: dict[str, Any]
-    dispute: OwnDispute | None
+    dispute: Dispute | None
 
     @property
     def kind(self) -> str:
@@ -47,28 +50,8 @@ class OwnRecord:
 
     @property
     def examiner(self) -> str:
-        if not (self.dispute and self.dispute.answered_by):
-            return ""
-        ids = filter(None, (self.dispute.proposed_by, self.dispute.answered_by))
+        ids = self.dispute.examiner_ids if self.dispute else ()
         return str(_("、")).join(db.session.get_one(Person, person_id).public_name for person_id in ids)
-
-    @property
-    def code(self) -> str:
-        """The meeting, project or round that it is about; else empty."""
-        return self.letter.url.split("/")[2] if self.kind in ("meeting", "paper", "ballot") else ""
-
-    @property
-    def repair(self) -> str:
-        """How an upheld dispute stands, as a message id; else empty."""
-        if not self.dispute or self.dispute.outcome != "upheld":
-            return ""
-        return (
-            rules.MARKED
-            if self.dispute.is_marked
-            else rules.REPAIRED
-            if self.dispute.closed_at
-            else rules.AWAITS_REPAIR
-        )
 
     @property
     def text(self) -> str:
@@ -78,8 +61,8 @@ class OwnRecord:
 def list_records(*conditions: ColumnElement[bool]) -> list[OwnRecord]:
     """Return the disputable notifications that meet the conditions, newest first."""
     query = (
-        select(Notification, OwnDispute)
-        .outerjoin(OwnDispute, OwnDispute.letter_id == Notification.id)
+        select(Notification, Dispute)
+        .outerjoin(Dispute, Dispute.letter_id == Notification.id)
         .where(Notification.facts.contains('"dispute":"'), *conditions)
         .order_by(Notification.id.desc())
     )
@@ -99,34 +82,40 @@ def find_last_flat(person_id: int) -> str | None:
     return db.session.scalar(query.limit(1))
 
 
-def find_examiners(scope: Scope, dispute: OwnDispute) -> Examiners:
-    """Return the examining role and its people. Whoever keeps the roll or the accounts could be behind any record."""
-    barred = {dispute.person_id, dispute.recorder_id, *map(int, dispute.involved.split())}
-    barred |= scope.load_once(_load_doubted)
-    for keeper in ("worker", "admin"):
-        barred |= scope.find_holders(keeper, dispute.place_id)
-    offices = [frozenset({role}) for role in rules.list_examining_roles(dispute.kind)]
-    proposer_id = None if dispute.outcome else dispute.proposed_by
-    return choose_examiners(scope, dispute.place_id, offices, barred, barred, proposer_id)
-
-
 def choose_examiners(
     scope: Scope,
-    place_id: int,
+    dispute: Dispute,
     offices: Sequence[frozenset[str]],
     barred: Collection[int | None],
     barred_members: Collection[int | None],
-    proposer_id: int | None,
+    recorder_id: int | None,
 ) -> Examiners:
     """Return the first of `offices` in which somebody may examine a dispute or, failing all, two or more members."""
     for roles in offices:
-        if people := scope.find_people(roles, place_id, excluding=barred):
+        people = scope.find_people(roles, dispute.place_id, excluding=barred)
+        if people and recorder_id:
+            people -= _find_appointees(scope, dispute, roles, recorder_id)
+        if people:
             return Examiners(roles, people)
-    members = scope.find_people(rules.MEMBERS, place_id, excluding={*barred_members, proposer_id})
-    if len(members) >= (1 if proposer_id else 2):
-        return Examiners(rules.MEMBERS, members)
+    members = scope.find_people(rules.MEMBERS, dispute.place_id, excluding=barred_members)
+    answered = {opinion.examiner_id for opinion in dispute.opinions}
+    waiting = answered if len(answered) == 1 else set()  # members who differ can each think again
+    if len(members | answered) >= 2 and members - waiting:
+        return Examiners(rules.MEMBERS, members - waiting)
     return Examiners(offices[0], frozenset())
 
 
-def _load_doubted(scope: Scope) -> set[int]:
-    return find_doubted(list(scope.actors), scope.now)
+def _find_appointees(scope: Scope, dispute: Dispute, roles: Collection[str], recorder_id: int) -> set[int]:
+    """Return those whom the recorder chose for these roles, or would choose. They can examine only as members."""
+    is_chosen = Substitution.named_by == recorder_id
+    candidate_ids: set[int] = set()
+    if recorder_id in scope.find_holders("admin", dispute.place_id):
+        is_chosen |= RoleHolding.granted_alone_at > dispute.at - THEIRS_AFTER
+        candidate_ids = {candidate.id for candidate in scope.assumed}
+    query = select(RoleHolding.person_id).outerjoin(Substitution, Substitution.holding_id == RoleHolding.id)
+    query = query.where(RoleHolding.role.in_(roles), in_force(scope.now.astimezone(ZONE).date()), is_chosen)
+    return candidate_ids.union(db.session.scalars(query))
+
+
+def list_disputes(*conditions: ColumnElement[bool]) -> Sequence[Dispute]:
+    return db.session.scalars(select(Dispute).where(*conditions).order_by(Dispute.id)).all()

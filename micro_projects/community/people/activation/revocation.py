@@ -74,7 +74,7 @@ def after_new_role(person_id: int, now: datetime) -> None:
     code_ended = _revoke_code_if_unauthorized(person_id, now)
     if rests_on_phone(person_id):
         _clear_password(person_id)
-        _delete_own_contacts(person_id)
+        delete_own_contacts(person_id)
         _notify_new_code_needed(person_id, PHONE_ENDED, NEEDS_SLIP, now)
     elif _clear_staff_set_password(person_id, now):
         _notify_new_code_needed(person_id, PASSWORD_ENDED, NEEDS_WAY_IN, now)
@@ -135,8 +135,8 @@ def _clear_password(person_id: int) -> None:
     account.epoch = account.epoch + 1
 
 
-def _delete_own_contacts(person_id: int) -> None:
-    """Delete the addresses that an admitted phone may have set, so that no activation code is sent there."""
+def delete_own_contacts(person_id: int) -> None:
+    """Delete the addresses that whoever held the account may have set, so that no activation code is sent there."""
     for act, kinds in (("delivery.choose", ("mail", "wecom")), ("people.change_phone", ("phone",))):
         was_set = select(AuditEntry.id).filter_by(person_id=person_id, subject_id=None, act=act).exists()
         db.session.execute(

@@ -40,7 +40,8 @@ _PUBLIC_LIFE = frozenset(
         *("deliberation.merge", "deliberation.answer_merge", "deliberation.plan_visit"),
         *("deliberation.join_visit", "deliberation.leave_visit"),
         *("deliberation.report_visit", "deliberation.cancel_visit"),
-        *("conversation.answer", "conversation.say", "argument.write", "argument.mark", "forum.sign_up"),
+        *("conversation.answer", "conversation.say", "forum.sign_up"),
+        *("argument.write", "argument.pick", "argument.mark"),
         *("observer.sign_up", "observer.cancel", "requirement.start", "requirement.sign"),
         *("project.join_activity", "project.say_impression", "supervision.consent", "supervision.withdraw"),
         *("letters.follow", "letters.unfollow", "people.roll_check", "counter.disown"),
@@ -52,12 +53,13 @@ _OBJECTING = frozenset(
     for name in "object_form object_post open_own_objections close_own_objections set_reading_code".split()
 )
 _OWN_OBJECTION = frozenset(
-    f"notices.{name}" for name in "objection withdraw accept appeal renew_objection".split()
+    f"notices.{name}" for name in "objection slip withdraw accept appeal renew_objection".split()
 )
 _OPENED = "opened_objections"
 _OPEN_FOR = timedelta(minutes=20)
-_SETS_CODE = "sets_reading_code"
-_ENDPOINTS = frozenset({"people.account", "files.photo"})
+_SETS_CODE = "may_set_reading_code"
+"""Session key for the Unix time until which a code may be set, and whether it may replace one."""
+_ENDPOINTS = frozenset({"people.account", "files.photo", "letters.open_news"})
 """The account page shows only who is on the phone. A draft's photos are its author's own files."""
 
 SHARED = Limit(
@@ -81,6 +83,7 @@ NEW_ROLE = Limit(
     ),
     _TAKING_PART,
     _ENDPOINTS,
+    ends_with_sign_in=True,
 )
 FORMER_ROLE = replace(
     SHARED,
@@ -103,6 +106,8 @@ CODE_NEEDS_STAFF = Refusal(
 def open_objections(codes: list[str]) -> None:
     """Open these objections, and no others, until a while has passed or the phone is handed over."""
     session[_OPENED] = [int((now() + _OPEN_FOR).timestamp()), *codes]
+    if codes:  # their owner has a code, which whoever picks the phone up next must not replace
+        end_setting_code()
 
 
 def list_opened() -> list[str]:
@@ -116,9 +121,11 @@ def widen(limit: Limit) -> Limit:
     return replace(limit, endpoints=limit.endpoints | _OWN_OBJECTION) if is_opened else limit
 
 
-def allow_setting_code() -> None:
-    """Let the current person set their code once: staff just confirmed them, or until now the phone was theirs."""
-    session[_SETS_CODE] = True
+def allow_setting_code(*, may_replace: bool) -> None:
+    """Let the current person set their code once, and soon: staff just confirmed them, or until now the phone was
+    theirs. Only the former shows who is holding the phone, and so `may_replace` a code.
+    """
+    session[_SETS_CODE] = [int((now() + _OPEN_FOR).timestamp()), may_replace]
 
 
 def end_setting_code() -> None:
@@ -126,4 +133,9 @@ def end_setting_code() -> None:
 
 
 def may_set_code() -> bool:
-    return not current_user.limit or _SETS_CODE in session
+    return not current_user.limit or now().timestamp() < session.get(_SETS_CODE, [0])[0]
+
+
+def may_replace_code() -> bool:
+    """A sign-in without a limit reads its objections without any code."""
+    return not current_user.limit or (may_set_code() and session[_SETS_CODE][1])

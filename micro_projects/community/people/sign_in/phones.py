@@ -16,6 +16,7 @@ from sqlalchemy import ColumnElement, func, select, update
 from micro_projects.community.people import protection_record, queries
 from micro_projects.community.people.models import Account, RollEntry
 from micro_projects.community.people.roll.pending_removals import HAS_VOTE
+from micro_projects.community.people.sign_in import pending_sign_outs
 from micro_projects.community.people.sign_in.resident_rules import MOST_ON_PHONE, NO_PASSWORD
 from micro_projects.community.people.sign_in.token_models import SignInToken
 from micro_projects.community.people.sign_in.tokens import end_tokens, hash_token, issue_token
@@ -63,6 +64,13 @@ class Phone:
         """Who is signed in. Nobody takes over from a person whose sign-in has ended without a tap."""
         return self.last if self.last in self.members else None
 
+    def list_keys(self) -> list[bytes]:
+        """Return its own key, and the hash of each token that this browser holds."""
+        return [
+            self.key,
+            *(hash_token(member.token) for member in self.members + self.former if member.token),
+        ]
+
     def match_rows(self) -> ColumnElement[bool]:
         """Match its sign-ins, including one that a copy of an application's cookie put on another phone first."""
         row_ids = [member.row_id for member in self.members + self.former]
@@ -108,6 +116,7 @@ def _query_phone(tokens: tuple[str, ...]) -> Phone:
         .where(SignInToken.phone.in_(keys))
         .order_by(SignInToken.id)
     ).all()
+    rows = [row for row in rows if not any(map(pending_sign_outs.contains, (row.phone, row.token_hash)))]
     everybody = [
         Member(
             row_id=row.id,

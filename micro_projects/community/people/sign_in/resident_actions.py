@@ -39,6 +39,14 @@ def end_sign_ins(account: Account) -> None:
     revocation.end_wechat_link(account.person_id)
 
 
+def end_access(person_id: int, now: datetime) -> None:
+    """End the password, sign-ins and unused codes, until the owner recovers the account. The caller audits."""
+    if (account := db.session.get(Account, person_id)) is not None:
+        account.password_hash = ""
+        end_sign_ins(account)
+    revocation.end_codes([person_id], now)
+
+
 def end_own_sign_ins(by: Actor, epoch: int, now: datetime) -> Account:
     """End the actor's sign-ins and return their account, so that the caller can renew the current one."""
     permit(by, "people.account", 0, "")

@@ -56,7 +56,7 @@ def sign_in_resident(account: Account, now: datetime, *, shown_policy: str = "",
         account, remember_from=now, shown_policy=shown_policy, claimed=claimed
     )
     if user.limit:  # a limited user becomes `current_user` only with the next request
-        phone_limits.allow_setting_code()
+        phone_limits.allow_setting_code(may_replace=True)
 
 
 def remember_resident(account: Account, now: datetime, *, shown_policy: str = "", claimed: str = "") -> bool:
@@ -68,7 +68,7 @@ def remember_resident(account: Account, now: datetime, *, shown_policy: str = ""
         return False
     epoch = account.epoch
     if not current_user.limit:
-        phone_limits.allow_setting_code()
+        phone_limits.allow_setting_code(may_replace=False)
     with begin_write() as at:
         members = [member for member in phones.load_phone().members if member.person_id != account.person_id]
         is_by_phone = current_user.until and phones.load_phone().current in members

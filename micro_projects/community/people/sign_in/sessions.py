@@ -2,16 +2,23 @@
 
 from __future__ import annotations
 
+import time
 from dataclasses import replace
 from datetime import timedelta
 
-from flask import current_app, g, has_request_context, request, session
+from flask import current_app, g, has_request_context, redirect, request, session
 from flask_login import UserMixin, current_user, login_user, logout_user
 from werkzeug.wrappers import Response
 
 from micro_projects.community.people import hookspecs, queries
 from micro_projects.community.people.activation.queries import ties
-from micro_projects.community.people.sign_in import phone_limits, phones, staff_limits, tokens
+from micro_projects.community.people.sign_in import (
+    pending_sign_outs,
+    phone_limits,
+    phones,
+    staff_limits,
+    tokens,
+)
 from micro_projects.community.people.sign_in.resident_queries import was_recovered_after
 from micro_projects.community.people.sign_in.token_models import SignInToken
 from micro_projects.community.people.sign_in.two_step_rules import OFFICES, STAFF_ROLES, WORKING_DAY
@@ -22,15 +29,20 @@ from micro_projects.web import remembered_phone
 from micro_projects.web.access import Limit
 from micro_projects.web.context import now
 from micro_projects.web.converters import parse_integer
-from micro_projects.web.logout_marker import clear_session_and_redirect
+from micro_projects.web.logout_marker import clear_session_and_redirect, end_turn
+from micro_projects.web.secret_flash import clear_any_secret
 from micro_projects.web.security_notes import get_security_notes
-from micro_projects.web.transactions import begin_write
+from micro_projects.web.transactions import WRITE_FAILURES, begin_write
 
 POLICY_DUE = "policy_due"
 """Session key that makes pages ask the user to read and accept the privacy notice and terms."""
 BORROWED_UNTIL = "borrowed_until"
 """Session key for the Unix time at which a password session on a phone that remembers other people ends."""
 BORROWED_FOR = timedelta(hours=1)
+_ONE_OFF_UNTIL = "one_off_until"
+"""Session key for the Unix time at which a sign-in that no phone remembers ends."""
+_LAST_USER = "last_user"
+"""Session key for the id of whoever was signed in before the session was emptied for a sign-in's next step."""
 _PHONE_USER = "phone_user"
 """Session key for the id of the remembered person whose forms and receipt the session holds."""
 _RECHECKED_AFTER = timedelta(hours=1)
@@ -88,6 +100,10 @@ def load(session_id: str) -> SignedIn | None:
         return None
     if has_request_context() and _has_expired(str(session.get(BORROWED_UNTIL, ""))):
         return None
+    if has_request_context() and not until and _is_one_off_over():
+        return None
+    if pending_sign_outs.contains(tokens.hash_token(token)):
+        return None
     at = now()
     is_post = has_request_context() and request.method == "POST"
     actor = queries.signed_in(int(person_id), int(epoch), at, token=token, alone=is_post)
@@ -116,6 +132,32 @@ def _has_expired(until: str) -> bool:
     return bool(until) and now().timestamp() >= int(until)
 
 
+def limit_to_working_day() -> None:
+    """Make this session's sign-in end even if the browser, or a copy of its cookie, is never closed.
+
+    Like a form's token, it follows the machine's clock: a demo or rehearsal that skips days signs nobody out.
+    """
+    session[_ONE_OFF_UNTIL] = int(time.time() + WORKING_DAY.total_seconds())
+
+
+def _is_one_off_over() -> bool:
+    return time.time() >= int(session.get(_ONE_OFF_UNTIL, 0))
+
+
+def _read_last_user() -> str:
+    """Return the id of whoever this session last signed in, even if that has expired; "" if nobody."""
+    return _split_id(str(session.get("_user_id") or session.get(_PHONE_USER) or session.get(_LAST_USER, "")))[
+        0
+    ]
+
+
+def reset_session_for(person_id: int) -> None:
+    """Empty the session for a person. If it was somebody else's, that ends their turn."""
+    if _read_last_user() not in ("", str(person_id)):
+        end_turn()
+    session.clear()
+
+
 def resume_remembered() -> SignedIn | None:
     """Sign in the resident whom this phone remembers, if that sign-in is still valid, and renew it."""
     member = phones.load_phone().current
@@ -125,6 +167,7 @@ def resume_remembered() -> SignedIn | None:
     if owner != str(member.person_id) or BORROWED_UNTIL in session:  # another session has ended here
         if request.method == "POST":
             return None
+        end_turn()
         session.clear()
     is_new_session = _PHONE_USER not in session
     user = enter_phone_session(member)
@@ -184,7 +227,7 @@ def _explain_ending(person_id: int, epoch: int) -> str:
 
 
 def enter_session(user: SignedIn) -> None:
-    """Make `user` the current user until the browser closes."""
+    """Make `user` the current user, at most until the browser closes."""
     login_user(user)
     if user.full.roles & OFFICES:
         remembered_phone.mark_as_shared(keep_residents=True)
@@ -216,28 +259,46 @@ def _read_browser_token() -> str:
 
 def clear_session() -> None:
     """Empty the session for another person or flow. A phone still remembers its people."""
-    if _read_browser_token():
-        with begin_write():
-            end_browser_token()
+    if token := _read_browser_token():
+        _end_sign_ins([tokens.hash_token(token)])
+    last_user = _read_last_user()
     session.clear()
+    if last_user:
+        session[_LAST_USER] = last_user
+
+
+def put_secrets_away(next_page: str) -> Response:
+    """End the user's turn but not their sign-in, so that the phone can be put down."""
+    phone_limits.open_objections([])
+    phone_limits.end_setting_code()
+    clear_any_secret()
+    session.pop("csrf_token", None)  # Back can send a form again, and the answer would repeat its text
+    end_turn()
+    return redirect(next_page, 303)
 
 
 def sign_out(next_page: str) -> Response:
     """End this browser's sign-in for every copy of its cookies. A phone that remembers the user forgets everybody."""
     token = _read_browser_token()
-    is_ending = SignInToken.token_hash == tokens.hash_token(token)
-    phone = phones.load_phone().key if current_user.is_authenticated and current_user.until else b""
-    if phone:
-        is_ending |= phones.load_phone().match_rows()
+    keys = [tokens.hash_token(token)] if token else []
+    if current_user.is_authenticated and current_user.until and phones.load_phone().key:
+        keys += phones.load_phone().list_keys()
         remembered_phone.forget_user()
     logout_user()
-    response = clear_session_and_redirect(
-        next_page
-    )  # first, so that the browser is left even if the write fails
-    if token or phone:
-        with write_transaction(db.session()):  # it needs no time, so a jump of the clock must not stop it
-            tokens.end_tokens(is_ending)
+    response = clear_session_and_redirect(next_page)  # first, so that the browser is left whatever fails
+    if keys:
+        _end_sign_ins(keys)
     return response
+
+
+def _end_sign_ins(keys: list[bytes]) -> None:
+    """End the sign-ins that `tokens.match_keys`, also while the database cannot be written."""
+    try:
+        with write_transaction(db.session()):  # it needs no time, so a jump of the clock must not stop it
+            tokens.end_tokens(tokens.match_keys(keys))
+    except WRITE_FAILURES:
+        for key in keys:
+            pending_sign_outs.add(key)
 
 
 def read_unverified_user_id() -> tuple[int, str] | None:
@@ -250,4 +311,5 @@ def read_unverified_user_id() -> tuple[int, str] | None:
     if staff_limits.ACTIVE_AT in session or BORROWED_UNTIL in session:
         return None
     person_id, _epoch, two_steps, until, token = _split_id(str(session.get("_user_id", "")))
-    return None if not token or two_steps or _has_expired(until) else (int(person_id), token)
+    is_over = _has_expired(until) if until else _is_one_off_over()
+    return None if not token or two_steps or is_over else (int(person_id), token)

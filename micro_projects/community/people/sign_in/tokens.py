@@ -9,6 +9,7 @@ from collections.abc import Collection
 from sqlalchemy import ColumnElement, Select, delete, select
 
 from micro_projects.community.people.models import Account
+from micro_projects.community.people.sign_in import pending_sign_outs
 from micro_projects.community.people.sign_in.token_models import SignInToken
 from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
@@ -36,7 +37,7 @@ def find_live(tokens: Collection[str]) -> set[str]:
     """Return those of the tokens that still sign somebody in, in at most one query."""
     by_hash = {hash_token(token): token for token in tokens}
     hashes = db.session.scalars(*_select_live(list(by_hash))) if by_hash else ()
-    return {by_hash[token_hash] for token_hash in hashes}
+    return {by_hash[token_hash] for token_hash in hashes if not pending_sign_outs.contains(token_hash)}
 
 
 @built_once
@@ -46,6 +47,11 @@ def _select_live(hashes: Collection[bytes]) -> Select[bytes]:
 
 def end_tokens(*conditions: ColumnElement[bool]) -> None:
     db.session.execute(delete(SignInToken).where(*conditions))
+
+
+def match_keys(keys: Collection[bytes]) -> ColumnElement[bool]:
+    """Match the sign-ins that have one of these as their token's hash or their phone's key."""
+    return SignInToken.token_hash.in_(keys) | SignInToken.phone.in_(keys)
 
 
 def delete_sign_ins(person_id: int) -> None:

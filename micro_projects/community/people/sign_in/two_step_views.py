@@ -130,7 +130,7 @@ def start_session(
         is_policy_due = people_hookspecs.settle_policy(
             actor, _get_shown_policy() if shown_policy is None else shown_policy, at
         )
-    session.clear()
+    sessions.reset_session_for(actor.id)
     if is_policy_due:
         session[POLICY_DUE] = True
     remembered_phone.store_tokens(tokens, at)
@@ -140,6 +140,7 @@ def start_session(
     else:
         signed_in = SignedIn(actor, epoch, two_steps, token=token)
         sessions.enter_session(signed_in)
+        sessions.limit_to_working_day()
         staff_limits.note_activity(actor)
         if has_others:  # WeChat keeps a session for days, and the others pick the phone up
             session[BORROWED_UNTIL] = int((at + BORROWED_FOR).timestamp())

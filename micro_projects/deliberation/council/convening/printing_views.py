@@ -145,7 +145,7 @@ def build_minutes(code: str) -> Document:
     drafted = session.state == "minutes_drafted"
     late = [documents.prose(_("未按期签署"))] if stored_messages.is_late(minutes, drafted) else []
     attendance = describe_attendance(version, [correction.row for correction in corrections])
-    marks = list_marks(session, on_paper=minutes.on_paper)
+    marks = list_marks(session)
     pieces = [
         *(documents.prose(f"{_('有成员提出记录不实')}{_('：')}{_(mark)}") for mark in marks),
         documents.facts([(_("时间"), moment(session.opened_at)), (_("地点"), session.venue), *attendance]),

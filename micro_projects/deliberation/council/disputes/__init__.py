@@ -1,4 +1,4 @@
-"""A member's dispute of a confirmed paper record, and its examination.
+"""What is particular to the disputes of a meeting. The mechanism is `community/inbox/disputes`.
 
-Start with `actions.py`.
+Start with `records.py`.
 """

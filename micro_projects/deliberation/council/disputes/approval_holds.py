@@ -6,8 +6,8 @@ from datetime import datetime
 
 from sqlalchemy import ColumnElement, Select, case, exists, func, null, select, sql
 
+from micro_projects.community.inbox.disputes.models import IS_OPEN, Dispute
 from micro_projects.db.query_cache import get_alias
-from micro_projects.deliberation.council.disputes.models import RecordDispute
 from micro_projects.deliberation.council.motions import repeat_votes
 from micro_projects.deliberation.council.sessions.models import AgendaItem, Motion
 from micro_projects.extensions import db
@@ -29,21 +29,19 @@ def select_hold_ends() -> Select[datetime | None]:
     """Select when each dispute or fallen vote stopped holding a `Proposal`; NULL until it is decided and repeated."""
     has_fallen = exists().where(Motion.item_id == AgendaItem.id, Motion.awaits_repeat.is_not(None))
     has_fallen = has_fallen.correlate(AgendaItem)
-    is_open = RecordDispute.id.is_not(None) & RecordDispute.decided_at.is_(None)
+    is_open = Dispute.id.is_not(None) & IS_OPEN
     repeat = get_alias(AgendaItem, "repeated")
     repeated_at = select(func.max(repeat.state_since)).where(
         repeat.subject_id == AgendaItem.subject_id, repeat.purpose == repeat_votes.PURPOSE, has_fallen
     )
     ended_at = func.coalesce(
-        repeated_at.correlate(AgendaItem).scalar_subquery(), RecordDispute.decided_at, AgendaItem.state_since
+        repeated_at.correlate(AgendaItem).scalar_subquery(), Dispute.closed_at, AgendaItem.state_since
     )
-    holds = (RecordDispute.session_id == AgendaItem.session_id) & RecordDispute.holds_approval
+    holds = (Dispute.session_id == AgendaItem.session_id) & Dispute.holds_approval
     return (
         select(case((~(is_open | has_fallen.where(Motion.awaits_repeat.is_(True))), ended_at), else_=null()))
-        .outerjoin_from(AgendaItem, RecordDispute, holds)
-        .where(
-            _concerns_proposal(), AgendaItem.state != "put_off", RecordDispute.id.is_not(None) | has_fallen
-        )
+        .outerjoin_from(AgendaItem, Dispute, holds)
+        .where(_concerns_proposal(), AgendaItem.state != "put_off", Dispute.id.is_not(None) | has_fallen)
         .correlate(Proposal)
     )
 

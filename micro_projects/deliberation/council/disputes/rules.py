@@ -1,30 +1,15 @@
-"""The outcomes and errors of disputes. Pure."""
+"""The errors of a meeting's disputes, and the corrections that can repair them. Pure."""
 
 from __future__ import annotations
 
-from micro_projects.community.inbox.disputes.rules import AWAITS_REPAIR, MARKED, REPAIRED
 from micro_projects.kernel.refusal import N_, Refusal
 
-DECIDE_DAYS = 3
-OPEN = N_("等待核实")
-OUTCOMES = {
-    "stands": N_("经核查，记录属实"),
-    "upheld": AWAITS_REPAIR,
-    "corrected": REPAIRED,
-    "marked": MARKED,
-    "void": N_("记录不实，表决无效，重新表决"),
-}
-"""An upheld dispute stays open until it has one of the last three."""
-SUBJECTS = {
-    "own": N_("我的到会或表决记录"),
-    "others": N_("其他成员的到会或表决记录"),
-    "setting": N_("会议的时间或地点"),
-    "text": N_("其他内容"),
-}
+PRESENCE = {"present": N_("已到会"), "absent": N_("缺席")}
+_REPAIRED_BY = {"own": ("attendance", "votes"), "others": ("attendance", "votes"), "setting": ("meeting",)}
 
-NOT_LISTED = Refusal(
+NOT_A_MEMBER = Refusal(
     "not_listed_as_present",
-    N_("纸面记录确认后，列为到会的成员可反映记录不实；如会议提前、改日召开或逾期补录，缺席成员也可反映。"),
+    N_("纪要公开后，成员可反映本人的到会和表决记录；纸面记录的其他内容，由到会成员反映。"),
     N_("其他人员如有意见，请对公示提出异议。"),
     403,
 )
@@ -33,22 +18,20 @@ ALREADY = Refusal(
     N_("您已对该记录提出过意见。"),
     N_("如对核查结果有意见，请对公示提出异议，或向居务监督委员会反映。"),
 )
-DECIDED = Refusal("dispute_decided", N_("暂无待核查的意见。"), N_("请刷新页面后再试。"))
-INVOLVED = Refusal(
-    "dispute_involved",
-    N_("该反映不由您核查。"),
-    N_("由未参会的街道专员或区专员核查；如无此类人员，由未录入、未确认该记录的两位其他成员核查。"),
-    403,
+VOTE_NEEDED = Refusal(
+    "vote_needed",
+    N_("尚未选择%(name)s对第%(item)d项的投票。"),
+    N_("请按签字记录选择；到会但没有投票的，请选“未表态”。"),
+    422,
 )
-NOT_CORRECTED = Refusal(
-    "dispute_not_corrected",
-    N_("成员提出意见后，其反映的记录尚未更正。"),
-    N_("请先由召集人或社区工作者在纪要页提出更正，确认后再办理。"),
+AS_RECORDED = Refusal(
+    "facts_as_recorded",
+    N_("所选的实际情况与现有记录相同。"),
+    N_("请改选实际的到会和投票情况；如记录无误，请选择“原记录无误”。"),
     422,
 )
 
 
-def list_outcomes(*, is_upheld: bool, has_changed: bool) -> list[str]:
-    """Return what an examiner can find. Only a fact that has changed counts as corrected."""
-    wrong = ["corrected"] if has_changed else ["marked"] if is_upheld else ["upheld", "marked"]
-    return [*([] if is_upheld else ["stands"]), *wrong, "void"]
+def may_repair(correction_kind: str, about: str) -> bool:
+    """Return whether a kind of correction can change what a dispute is `about`. A note mends nothing."""
+    return correction_kind in _REPAIRED_BY[about] if about in _REPAIRED_BY else correction_kind != "note"

@@ -1,19 +1,18 @@
-"""The page of a paper record's disputes."""
+"""The page of a meeting's disputes."""
 
 from __future__ import annotations
-
-from collections.abc import Sequence
-from datetime import datetime
 
 from flask import render_template, url_for
 from flask.typing import ResponseReturnValue
 
-from micro_projects.community.next_steps.scope import Scope
+from micro_projects.community.inbox.disputes import actions as dispute_actions
+from micro_projects.community.inbox.disputes.models import OF_PAPER_RECORD, Dispute
+from micro_projects.community.inbox.disputes.queries import list_disputes
+from micro_projects.community.inbox.disputes.rules import SUBJECTS
 from micro_projects.community.people import queries as people_queries
 from micro_projects.deliberation.council.blueprint import bp
-from micro_projects.deliberation.council.disputes import actions, queries, rules
-from micro_projects.deliberation.council.disputes.forms import DisputeDecisionForm, DisputeForm
-from micro_projects.deliberation.council.disputes.models import RecordDispute
+from micro_projects.deliberation.council.disputes import actions, queries
+from micro_projects.deliberation.council.disputes.forms import DisputeForm
 from micro_projects.deliberation.council.paper_records.queries import find_record
 from micro_projects.deliberation.council.sessions import queries as session_queries
 from micro_projects.deliberation.council.sessions.models import CouncilSession
@@ -22,14 +21,13 @@ from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
 
 
 @bp.get("/sessions/<code>/disputes")
 @allow("session.read")
 def show_disputes(code: str) -> str:
-    return _render_page(session_queries.session(code))
+    return _render_page(session_queries.session(code), DisputeForm(None))
 
 
 @bp.post("/sessions/<code>/disputes/new")
@@ -39,72 +37,41 @@ def dispute_record(code: str) -> ResponseReturnValue:
     form = DisputeForm()
     return handle_form(
         form,
-        lambda at: actions.dispute_record(get_actor(), session, form.reason.data, at, form.about.data),
-        lambda refused: _render_page(session, refused, dispute_form=form),
+        lambda at: actions.dispute_meeting(get_actor(), session, form.about.data, form.reason.data, at),
+        lambda refused: _render_page(session, form, refused),
         url_for("council.show_disputes", code=code),
         within=publish,
     )
 
 
-@bp.post("/sessions/<code>/disputes/decide")
-@allow("session.decide_dispute")
-def decide_disputes(code: str) -> ResponseReturnValue:
-    """Decide the next open dispute."""
-    session = session_queries.session(code)
-    form = DisputeDecisionForm()
-
-    def decide(at: datetime) -> None:
-        """Decide only disputes that were shown."""
-        require_unchanged(_describe_version(queries.list_disputes(session.id)))
-        actions.decide_dispute(get_actor(), session, form.outcome.data, form.answer.data, at)
-
-    return handle_form(
-        form,
-        decide,
-        lambda refused: _render_page(session, refused, decision_form=form),
-        url_for("council.show_disputes", code=code),
-        within=publish,
-    )
-
-
-def _describe_version(disputes: Sequence[RecordDispute]) -> int:
-    return sum(1 + bool(dispute.upheld_at) + bool(dispute.outcome) for dispute in disputes)
-
-
-def _render_page(
-    session: CouncilSession,
-    refused: Refused | None = None,
-    *,
-    dispute_form: DisputeForm | None = None,
-    decision_form: DisputeDecisionForm | None = None,
-) -> str:
+def _render_page(session: CouncilSession, form: DisputeForm, refused: Refused | None = None) -> str:
+    """Show the disputes of a paper record to everybody, and the reader's own to them."""
     by = get_actor_or_none()
     record = find_record(session.id)
-    disputes = queries.list_disputes(session.id)
-    record_version(_describe_version(disputes))
-    names = people_queries.names([dispute.person_id for dispute in disputes])
-    may_dispute = by is not None and queries.may_dispute(session, record, by.id)
-    current = queries.find_next(disputes)
-    outcomes = []
-    if by and record and current and may(by, "session.decide_dispute", session.place_id, session.path):
-        scope = Scope({session.place_id: session.path}, now(), by)
-        if by.id in queries.find_examiners(scope, session, record, current).people:
-            has_changed = queries.has_changed(session, current)
-            outcomes = rules.list_outcomes(is_upheld=bool(current.upheld_at), has_changed=has_changed)
-    decision_form = decision_form or DisputeDecisionForm(None)
-    decision_form.offer(outcomes)
+    is_shown = OF_PAPER_RECORD | (Dispute.person_id == by.id) if by else OF_PAPER_RECORD
+    disputes = list_disputes(Dispute.session_id == session.id, is_shown)
+    subjects = queries.list_subjects(session, by.id) if by else []
+    is_disclosed = len(subjects) > 1
+    undisputed = queries.list_undisputed(session, by.id) if by else []
+    form.about.choices = [choice for choice in form.about.choices if choice.value in undisputed]
+    if undisputed and form.about.data not in undisputed:
+        form.about.data = undisputed[0]
     return render_template(
         "deliberation/council/paper/disputes.html",
         session=session,
         disputes=disputes,
-        names=names,
-        reads_texts=may_dispute or may(by, "session.read_record", session.place_id, session.path),
-        dispute_form=(dispute_form or DisputeForm(None))
-        if by and may_dispute and by.id not in names
-        else None,
-        decision_form=decision_form if outcomes else None,
-        current=current,
-        rules=rules,
+        names=people_queries.names([dispute.person_id for dispute in disputes]),
+        reads_texts=is_disclosed or may(by, "session.read_record", session.place_id, session.path),
+        examined=[
+            dispute
+            for dispute in disputes
+            if by
+            and not dispute.closed_at
+            and by.id in dispute_actions.find_examiners(dispute, now(), by).people
+        ],
+        form=form if undisputed else None,
+        is_disclosed=is_disclosed,
+        subjects=SUBJECTS,
         is_off_plan=record is not None and queries.is_off_plan(session, record),
         is_back_on_plan=record is not None
         and record.confirmed

@@ -13,6 +13,12 @@ from sqlalchemy import select
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.inbox import actions as inbox
+from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.household_queries import with_households
+from micro_projects.community.people.office_queries import list_administrators
+from micro_projects.deliberation.council.disputes.queries import list_unrepaired
+from micro_projects.deliberation.council.disputes.records import DisputedMeeting
+from micro_projects.deliberation.council.disputes.rules import PRESENCE, VOTE_NEEDED
 from micro_projects.deliberation.council.minutes import (
     current_text,
     drafting_record,
@@ -85,6 +91,24 @@ _HELD_TOO_EARLY = Refusal(
     N_("请到会成员在会议页反映纸面记录不实，经核查后重新表决。"),
     422,
 )
+_NOT_TICKED = Refusal(
+    "vote_of_absent",
+    N_("%(name)s没有勾选到会，不能登记其投票。"),
+    N_("请勾选到会，或把其投票改回“缺席”。"),
+    422,
+)
+_AGAINST_FINDING = Refusal(
+    "against_finding",
+    N_("所填的%(name)s的到会或投票与核查结果不一致。"),
+    N_("请按本页列出的核查结果填写；如核查结果有误，请核查人修改。"),
+    422,
+)
+_ALL_CONCERNED = Refusal(
+    "all_confirmers_concerned",
+    N_("可以确认这项更正的人，其本人或同住人的记录都在更正之列，无人可以确认。"),
+    N_("请分两次更正，每次留出一位与该次更正无关的确认人。"),
+    422,
+)
 _CONFIRMERS = frozenset({"council_member", "moderator", "officer"})
 _FIGURES = {**VOTES, "entitled": N_("有表决权人数"), "needed": N_("通过所需赞成票")}
 
@@ -103,6 +127,9 @@ class _SessionRecord(Correctable):
     @cached_property
     def _record(self) -> drafting_record.Record:
         return drafting_record.read(self.session, self._state)
+
+    def list_findings(self) -> Sequence[Sequence[str]]:
+        return [DisputedMeeting(dispute).describe_finding() for dispute in list_unrepaired(self.session.id)]
 
     def _rebuild_paragraphs(
         self, values: Mapping[str, Any], fallen: Sequence[Motion] = ()
@@ -191,9 +218,15 @@ class _SessionRecord(Correctable):
         return [row for row in (*figures, *paragraphs) if row.new != row.field.value]
 
     def _assess_counts(
-        self, edit: Edit, confirmers: frozenset[str], fallen: Sequence[Motion] = ()
+        self, edit: Edit, confirmers: frozenset[str], now: datetime, fallen: Sequence[Motion] = ()
     ) -> Assessment:
         """Announce the new counts, and rebuild the minutes."""
+        self._require_as_found(edit)
+        concerned = _list_concerned(edit)
+        if len(concerned) > 1:
+            holders = people_queries.holders(self.session.path, now, sorted(confirmers))
+            others = {holder.person_id for holder in holders} - list_administrators(now) - {edit.requester.id}
+            require(not others or others - with_households(concerned), _ALL_CONCERNED)
         effects = [
             build_message(
                 _RECOUNTED,
@@ -204,7 +237,19 @@ class _SessionRecord(Correctable):
             if motion not in fallen and motion.state != "voided"
         ]
         derived = {field.name: new for field, new in self._find_differences(edit.values, fallen)}
-        return Assessment(effects, derived, confirmers)
+        return Assessment(effects, derived, confirmers, concerned)
+
+    def _require_as_found(self, edit: Edit) -> None:
+        """Refuse a value that contradicts what the examiner of a member's dispute has found."""
+        for dispute in list_unrepaired(self.session.id):
+            for name in dispute.true_facts.keys() & edit.values.keys():
+                new = edit.values[name]
+                new = ("present" if new else "absent") if isinstance(new, bool) else new
+                require(
+                    new == dispute.true_facts[name],
+                    _AGAINST_FINDING,
+                    name=self._state.named[dispute.person_id],
+                )
 
     def _store_counts(self, edit: Edit) -> None:
         """Keep the corrected choices beside the votes as entered."""
@@ -216,9 +261,14 @@ class _SessionRecord(Correctable):
         """Tell everybody. Those whose attendance or vote changed get their new record, which they can dispute."""
         message = build_message(TELL_MEMBER, session=self.code)
         inbox.send_notification(self._state.named, message, f"/corrections/{self.code}", now)
-        concerned = {int(name.rpartition(":")[2]) for name in edit.values if ":" in name}
+        concerned = _list_concerned(edit)
         if concerned and self.minutes.stood_at:  # otherwise the final minutes tell them
             notify_members(self._state, now, only=concerned, recorder_id=edit.requester.id)
+
+
+def _list_concerned(edit: Edit) -> set[int]:
+    """Return the members whose attendance or vote an edit changes."""
+    return {int(name.rpartition(":")[2]) for name in edit.values if ":" in name}
 
 
 class MinutesText(_SessionRecord):
@@ -254,18 +304,63 @@ class AttendanceList(_SessionRecord):
     )
 
     def list_fields(self) -> Sequence[Field]:
-        """Return a box for each member, and what follows from them."""
+        """Return a box for each member, the votes of those who were left out, and what follows from them."""
         boxes = [
             Field(f"present:{person}", N_("到会"), "flag", person in self._present, name)
             for person, name in self._state.named.items()
         ]
-        return [*boxes, *self._list_derived(), *self._choice_fields.values()]
+        votes = [
+            Field(
+                name,
+                N_("投票"),
+                "choice",
+                "absent",
+                f"{self._state.item_of(motion).number}. {self._state.named[person]}",
+                choices=(*recount.CHOICES.items(), ("absent", PRESENCE["absent"])),
+            )
+            for person, motions in self._unrecorded_votes.items()
+            for name, motion in motions.items()
+        ]
+        return [*boxes, *votes, *self._list_derived(), *self._choice_fields.values()]
+
+    @cached_property
+    def _unrecorded_votes(self) -> dict[int, dict[str, Motion]]:
+        """The votes that a paper record lacks for each member whom it omits, by field name.
+
+        On screen nobody votes without checking in. The votes of a member who was struck off return by themselves.
+        """
+        hall = self._state
+        omitted = hall.named.keys() - self._present - hall.there if self.minutes.on_paper else ()
+        return {
+            person: {
+                f"cast:{motion.id}:{person}": motion
+                for motion in recount.list_open_votes(hall, person)
+                if person not in recount.read_choices(hall, motion)
+            }
+            for person in sorted(omitted)
+        }
+
+    def list_dependents(self) -> Mapping[str, Sequence[str]]:
+        return {f"present:{person}": list(motions) for person, motions in self._unrecorded_votes.items()}
+
+    def _require_votes(self, edit: Edit) -> None:
+        """Take an added member together with their votes, or the minutes would say that they cast none."""
+        for person, motions in self._unrecorded_votes.items():
+            member = self._state.named[person]
+            for name, motion in motions.items():
+                if edit.values.get(f"present:{person}"):
+                    require(
+                        name in edit.values, VOTE_NEEDED, name=member, item=self._state.item_of(motion).number
+                    )
+                else:
+                    require(name not in edit.values, _NOT_TICKED, name=member)
 
     def assess(self, edit: Edit, now: datetime) -> Assessment:
         """Say which votes fall. Only those who can void a vote confirm such a correction."""
+        self._require_votes(edit)
         fallen = self._list_fallen(edit)
         counted = self._assess_counts(
-            edit, frozenset({"officer", "district"}) if fallen else _CONFIRMERS, fallen
+            edit, frozenset({"officer", "district"}) if fallen else _CONFIRMERS, now, fallen
         )
         items = sorted({self._state.item_of(motion).number for motion in fallen})
         effects = [build_message(NEW_VOTE, item=number) for number in items] or [build_message(RESULTS_STAND)]
@@ -440,7 +535,7 @@ class _NamedVotes(_SessionRecord):
                     "choice",
                     cast.get(person, recount.NO_VOTE),
                     f"{item.number}. {name}",
-                    choices=(*VOTES.items(), *([(recount.NO_VOTE, N_("未表态"))] if person in added else [])),
+                    choices=tuple((recount.CHOICES if person in added else VOTES).items()),
                 )
                 for person, name in hall.named.items()
                 if person in added or person in cast.keys() & self._present
@@ -452,7 +547,7 @@ class _NamedVotes(_SessionRecord):
         for motion, count in self._list_counts(edit.values).items():
             item = self._state.item_of(motion).number
             require(count.stands or motion.state == "voided", _RESULT_CHANGES, item=item)
-        return self._assess_counts(edit, _CONFIRMERS)
+        return self._assess_counts(edit, _CONFIRMERS, now)
 
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
         self._store_counts(edit)

@@ -3,18 +3,14 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Collection, Mapping
+from collections.abc import Collection
 from datetime import datetime
-from typing import Any
 
 from micro_projects.community.inbox.actions import batch_notifications, send_notification
 from micro_projects.community.people.own_records import mark_disputable
-from micro_projects.deliberation.council.disputes.queries import may_dispute
 from micro_projects.deliberation.council.motions.models import Motion
-from micro_projects.deliberation.council.paper_records.queries import find_record
-from micro_projects.deliberation.council.sessions import queries as session_queries
 from micro_projects.deliberation.council.sessions.rules import VOTES
-from micro_projects.deliberation.council.sessions.state import SessionState, load_session_state
+from micro_projects.deliberation.council.sessions.state import SessionState
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.i18n.messages import Sentence, build_message
 
@@ -27,31 +23,16 @@ _OTHER_VOTE = N_("您对第%(number)d项的动议“%(text)s”的表决：%(cho
 def notify_members(
     state: SessionState, now: datetime, *, only: Collection[int] = (), recorder_id: int | None = None
 ) -> None:
-    """Send each member, or `only` these, their own record. A paper record is disputed in its own procedure."""
+    """Send each member, or `only` these, their own record, which they can dispute."""
     session = state.session
-    record = find_record(session.id)
-    day = {"day": (session.opened_at or session.starts_at).isoformat()}
+    day = {"day": session.shown_start.isoformat()}
     attendee_ids = state.load_attendees()
     with batch_notifications():
         for person_id in sorted(only or {*state.named, *attendee_ids}):
             votes = [vote for motion in state.motions if (vote := _describe_vote(state, motion, person_id))]
-            paper = session.code if may_dispute(session, record, person_id) else ""
-            message = build_message(
-                _PRESENT if person_id in attendee_ids else _ABSENT, day=day, votes=votes, paper=paper
-            )
+            message = build_message(_PRESENT if person_id in attendee_ids else _ABSENT, day=day, votes=votes)
             message = mark_disputable(message, "meeting", session.place_id, recorder_id or session.chair_id)
             send_notification([person_id], message, f"/sessions/{session.code}/minutes", now)
-
-
-def has_record_changed(person_id: int, code: str, told: Mapping[str, Any]) -> bool:
-    """Return whether a member's attendance or an open vote now differs from what `notify_members` told them."""
-    state = load_session_state(session_queries.session(code))
-    votes = [vote for motion in state.motions if (vote := _describe_vote(state, motion, person_id))]
-    choices = [
-        [(vote["facts"]["number"], vote["facts"]["choice"]) for vote in facts["votes"]["said"]]
-        for facts in (told, Sentence("", {"votes": votes}).kept())
-    ]
-    return choices[0] != choices[1] or (person_id in state.load_attendees()) != (told["msgid"] != _ABSENT)
 
 
 def _describe_vote(state: SessionState, motion: Motion, person_id: int) -> Sentence | None:

@@ -16,9 +16,11 @@ from micro_projects.deliberation.council.sessions.quotations import correct_quot
 from micro_projects.deliberation.council.sessions.rules import VOTES, yes_needed
 from micro_projects.deliberation.council.sessions.state import SessionState, Vote
 from micro_projects.extensions import Base
+from micro_projects.kernel.refusal import N_
 from micro_projects.web.i18n.messages import build_message
 
 NO_VOTE = "none"
+CHOICES = {**VOTES, NO_VOTE: N_("未表态")}
 _ABSENT = "absent:"
 """Put before the choice of a member who was not there, so that it returns if that was wrong too."""
 _Row = TypeVar("_Row", bound=Base)
@@ -43,6 +45,18 @@ def read_figures(motion: Motion) -> dict[str, int]:
 def read_choices(hall: SessionState, motion: Motion) -> dict[int, str]:
     """Return the choices by person id as corrected so far, with those of the absent."""
     return motion.corrected_choices or {vote.person_id: vote.choice for vote in hall.votes.get(motion.id, ())}
+
+
+def list_open_votes(hall: SessionState, person_id: int) -> list[Motion]:
+    """Return the counted votes by name from which a member was not recused, in the order of the minutes."""
+    motions = [
+        motion
+        for motion in hall.motions
+        if motion.ayes is not None
+        and motion.form != "secret"
+        and person_id not in hall.aside(hall.item_of(motion), motion)
+    ]
+    return sorted(motions, key=lambda motion: (hall.item_of(motion).number, motion.number))
 
 
 def count_votes(record: Record, motion: Motion, present: set[int], values: Mapping[str, Any]) -> Count:

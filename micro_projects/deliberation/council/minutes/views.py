@@ -116,7 +116,7 @@ def _render_minutes_page(code: str, extra: list[str] | None = None, **forms: Any
         else False,
         moderates=may(actor, "minutes.name_lot", place.id, place.path),
         may_enter_number=may(actor, "minutes.enter_number", place.id, place.path),
-        disputes=list_marks(session, on_paper=minutes_row.on_paper),
+        disputes=list_marks(session),
         departures=list_departures(session.ref) if session.has_departures else (),
         reads_record=may(actor, "session.read_record", place.id, place.path),
         may_suggest=bool(actor and drafted and actions.may_suggest(actor, session)),

@@ -7,7 +7,6 @@ from datetime import datetime
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.inbox import actions as inbox
 from micro_projects.community.people import directory
-from micro_projects.community.people import queries as people_queries
 from micro_projects.deliberation.council import notifications, refusals
 from micro_projects.deliberation.council.observers import queries
 from micro_projects.deliberation.council.observers.models import SessionObserver
@@ -72,7 +71,6 @@ def _get_observer_id(by: Actor, session: CouncilSession, entry_code: str) -> int
     """Return `by`, who must be on the roll, or the resident whom a worker names by `entry_code`."""
     if entry_code:
         require(by.holds(frozenset({"worker"}), session.path), refusals.COUNTER_ONLY)
-        code = directory.resolve_roll_code(by, session.place_id, entry_code)
-        return people_queries.get_roll_listing(code, session.place_id).entry.person_id
+        return directory.get_typed_entry(by, session.place_id, entry_code).person_id
     require(by.roll_entry(session.place_id) is not None, NOT_ON_ROLL)
     return by.id

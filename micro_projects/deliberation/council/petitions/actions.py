@@ -105,8 +105,7 @@ def _get_signer_id(by: Actor, petition: Petition, entry_code: str) -> int:
         return by.id
     if entry_code:
         require(by.holds(frozenset({"worker"}), petition.path), refusals.COUNTER_ONLY)
-        code = directory.resolve_roll_code(by, petition.place_id, entry_code)
-        entry = people_queries.get_roll_listing(code, petition.place_id).entry
+        entry = directory.get_typed_entry(by, petition.place_id, entry_code)
         require(entry.removed_at is None, NOT_ON_ROLL)
         return entry.person_id
     if by.roll_entry(petition.place_id) is None:

@@ -29,6 +29,12 @@ def disclose_about_seat(
     disclose(kind, sentence, place_id=place.id, path=place.path, at=now, facts=seat_facts | facts)
 
 
+def add_seat_subject(place: Place, seat: CouncilSeat) -> None:
+    """Give a seat the public code under which its reasons are corrected, once it has one to correct."""
+    if queries.find_seat_subject(place, seat) is None:
+        audit_trail.new_subject("seat", rules.format_seat_code(place.code, seat.number), place.id, place.path)
+
+
 def note_vacancy(
     by: Actor, place: Place, seat: CouncilSeat, since: date, now: datetime, *, early: bool
 ) -> Vacancy:

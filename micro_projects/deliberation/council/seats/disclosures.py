@@ -98,4 +98,5 @@ CODES = {
     "interest_kind": interest_rules.KINDS,
     "seat_kind": rules.SEAT_KINDS,
     "member.why": rules.LEFT,
+    "left_why": rules.LEFT,
 }

@@ -18,7 +18,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.seats import member_actions, queries
 from micro_projects.deliberation.council.seats import rules as seat_rules
-from micro_projects.deliberation.council.seats.change_records import disclose_about_seat
+from micro_projects.deliberation.council.seats.change_records import add_seat_subject, disclose_about_seat
 from micro_projects.deliberation.council.seats.models import ByElection, Candidate, CouncilSeat
 from micro_projects.deliberation.council.seats.queries import NamedCandidate
 from micro_projects.deliberation.council.seats.rules import BY_ELECTION
@@ -46,6 +46,7 @@ CALLED_OFF = N_("居民议事会第%(number)d席（%(seat)s）的补选取消：
 SUPERSEDED = N_("议事会已经换届。")
 _REINSTATED = N_("原成员已恢复任职。")
 TIED = N_("没有一位候选人的票数多于其他所有人。")
+SYSTEM_REASONS = (SUPERSEDED, _REINSTATED, TIED)
 
 
 def announce(
@@ -260,6 +261,8 @@ def _record_void(
     row.reason = reason
     audit_trail.apply_transition(row, BY_ELECTION, "void", by=by, at=now, place=place.id)
     seat = db.session.get_one(CouncilSeat, row.seat_id)
+    if reason not in SYSTEM_REASONS:
+        add_seat_subject(place, seat)
     disclose_about_seat(
         "seat.by_election_void",
         build_message(msgid, number=seat.number, seat=seat.name, reason=reason),

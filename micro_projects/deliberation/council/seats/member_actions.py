@@ -20,6 +20,7 @@ from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.seats import member_queries, rules
 from micro_projects.deliberation.council.seats import queries as seat_queries
 from micro_projects.deliberation.council.seats.change_records import (
+    add_seat_subject,
     close_vacancy,
     disclose_about_seat,
     note_vacancy,
@@ -186,6 +187,7 @@ def _vacate_seat(by: Actor, place: Place, holding: RoleHolding, on: date, reason
             people_hookspecs.role_ended.emit(renewal, now)
     db.session.flush()
     seat = db.session.get_one(CouncilSeat, row.seat_id)
+    add_seat_subject(place, seat)
     name = people_queries.names([person_id])[person_id]
     disclose_about_seat(
         "member.left",

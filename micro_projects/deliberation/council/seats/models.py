@@ -8,6 +8,7 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column
 from micro_projects.community.audit_trail.models import HasState
 from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
 from micro_projects.deliberation.council.seats.rules import BY_ELECTION
+from micro_projects.disclosure.corrections.models import build_fixed_sql
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
@@ -152,7 +153,9 @@ add_check_trigger(
     sqlite_if=(
         "NEW.holding_id <> OLD.holding_id OR NEW.person_id <> OLD.person_id OR NEW.place_id <> OLD.place_id "
         "OR NEW.seat_id <> OLD.seat_id OR NEW.chosen <> OLD.chosen "
-        "OR (OLD.left_why <> '' AND NEW.left_why <> OLD.left_why)"
+        "OR (OLD.left_why <> '' AND NEW.left_why <> OLD.left_why AND "
+        + build_fixed_sql("council_member", {"leaving_reason": "OLD.holding_id"}, "", "left_why")
+        + ")"
     ),
 )
 # Terms on a seat must not overlap, whether a member is added or a term extended.

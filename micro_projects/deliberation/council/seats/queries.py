@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, Executable, Select, and_, func, or_, select
 
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.audit_trail.time_placeholders import Day
 from micro_projects.community.people.deaths.models import DeathReport
 from micro_projects.community.people.models import Person, RoleHolding, RollEntry
@@ -15,6 +16,7 @@ from micro_projects.community.people.queries import in_force, secrets
 from micro_projects.community.places.models import Place
 from micro_projects.db.expressions import in_or_below
 from micro_projects.db.query_cache import built_once
+from micro_projects.deliberation.council.seats import rules
 from micro_projects.deliberation.council.seats.models import (
     ByElection,
     Candidate,
@@ -312,3 +314,8 @@ def _select_vacancies(below: Sequence[str]) -> Executable:
         .join(Place, Place.id == CouncilSeat.place_id)
         .where(in_or_below(Place.path, below), Vacancy.filled_at.is_(None), ~started.exists())
     )
+
+
+def find_seat_subject(place: Place, row: CouncilSeat) -> SubjectRow | None:
+    code = rules.format_seat_code(place.code, row.number)
+    return db.session.scalar(select(SubjectRow).filter_by(kind="seat", code=code))

@@ -145,3 +145,11 @@ def counts_right(entitled: int, took_part: int, votes: Sequence[int]) -> bool:
 def bar_certifiers(counter_id: int | None, winner_id: int | None) -> dict[int | None, Refusal]:
     """Return who may not certify a by-election, and why."""
     return {winner_id: OWN_ELECTION, counter_id: SAME_CERTIFIER}
+
+
+def format_seat_code(place_code: str, number: int) -> str:
+    return f"{place_code}-SEAT{number}"
+
+
+def read_seat_number(code: str) -> int:
+    return int(code.rpartition("-SEAT")[2])

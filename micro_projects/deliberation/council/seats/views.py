@@ -46,6 +46,7 @@ def _render_seat_page(place: Place, number: int, **overrides: Any) -> str:
         "deliberation/council/seats/council_seat.html",
         place=place,
         seat=seat,
+        subject=queries.find_seat_subject(place, seat),
         terms=queries.terms(seat.id),
         vacancy=queries.open_vacancy(seat.id),
         latest=latest,

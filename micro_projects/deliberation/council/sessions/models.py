@@ -112,6 +112,11 @@ class CouncilSession(IsSubject, HasState, Base):
     cancelled_reason: Mapped[str] = mapped_column()
 
     @property
+    def shown_start(self) -> datetime:
+        """When it really began or, until then, when it is announced to."""
+        return self.opened_at or self.starts_at
+
+    @property
     def third(self) -> bool:
         """Whether the sub-district convened this session after two without quorum."""
         return self.kind == "third"

@@ -37,7 +37,7 @@ def build_minutes_page(session: CouncilSession, minutes: Minutes, corrections: S
     return PublicPage(
         title=_("会议纪要"),
         headline=outcomes.summarise_outcomes(decisions),
-        details=[moment(session.starts_at), session.venue, session.code],
+        details=[moment(session.shown_start), session.venue, session.code],
         rows=[_build_row(decision) for decision in decisions],
         paragraphs=[
             *show_paragraphs(minutes),

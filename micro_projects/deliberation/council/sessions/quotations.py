@@ -7,14 +7,10 @@ from typing import Any
 
 from micro_projects.deliberation.council.sessions.models import AgendaItem
 from micro_projects.deliberation.discussion.opinions.queries import find_corrected_price
-from micro_projects.deliberation.discussion.opinions.queries import price as get_price
-from micro_projects.disclosure.corrections.queries import load_new_values
-from micro_projects.disclosure.corrections.rules import VOTED_PRICE
+from micro_projects.disclosure.corrections.prices import load_corrected_prices
+from micro_projects.disclosure.facts.corrected_price import FORMER_PRICE
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.refusal import N_
 from micro_projects.web.i18n.messages import build_message, format_message
-
-_FORMER_PRICE = N_("%(old)s（已更正为%(new)s）")
 
 
 def correct_quotations(stored: str, item: AgendaItem) -> str:
@@ -31,7 +27,7 @@ def _correct_arguments(arguments: dict[str, Any], item: AgendaItem) -> dict[str,
         elif name in ("price", "cost") and item.has_corrected_price and item.subject_id:
             price = _find_right_price(item.subject_id, item.subject_code, value.get("money"))
             if price and price != Money(value["money"]):
-                former = build_message(_FORMER_PRICE, old=Money(value["money"]), new=price)
+                former = build_message(FORMER_PRICE, old=Money(value["money"]), new=price)
                 arguments[name] = {"said": [{"msgid": former.msgid, "facts": former.kept()}]}
         elif isinstance(value, dict):
             for sentence in value.get("said", ()):
@@ -41,10 +37,9 @@ def _correct_arguments(arguments: dict[str, Any], item: AgendaItem) -> dict[str,
 
 def _find_right_price(proposal_id: int, code: str, quoted_fen: int | None) -> Money | None:
     opinion = find_corrected_price(proposal_id, quoted_fen)
-    right_fen = load_new_values(code, VOTED_PRICE).get("price")
-    voted = get_price(proposal_id) if right_fen else None
-    if right_fen and voted and (opinion or voted.fen == quoted_fen):  # not a reduced sum
-        return Money(right_fen)
+    voted = load_corrected_prices([code]).get(code)
+    if voted is not None and (opinion or voted.fen == quoted_fen):  # not a reduced sum
+        return voted.right
     return opinion.price if opinion else None
 
 

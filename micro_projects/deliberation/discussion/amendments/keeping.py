@@ -29,9 +29,7 @@ _RESTS_ON = {
     "legality": (),
     "feasibility": (),
     "price": ("kind", "estimate"),
-    "consent": ("kind", "location"),
-    "maintainer": ("kind", "location"),
-    "risk": ("kind",),
+    **condition_rules.RESTS_ON,
 }
 """The fields whose change calls for a new answer, in the order in which answers are kept."""
 _NOTHING_TO_KEEP = Refusal("nothing_to_keep", N_("该提案无可沿用的意见或条件。"), N_("请取消勾选该行。"))
@@ -82,7 +80,7 @@ def load_outdated(by: Actor, proposals: Sequence[Proposal]) -> dict[int, Outdate
         current = texts[proposal.id, proposal.version]
         for kind in filter(versions.__contains__, _RESTS_ON):
             earlier = texts[proposal.id, versions[kind]]
-            is_unchanged = all(getattr(earlier, name) == getattr(current, name) for name in _RESTS_ON[kind])
+            is_unchanged = condition_rules.is_unchanged(earlier, current, _RESTS_ON[kind])
             (answers.keepable if is_unchanged and kind not in barred else answers.to_renew).append(kind)
     return outdated
 
@@ -103,6 +101,18 @@ def keep_answers(by: Actor, proposal: Proposal, now: datetime) -> None:
     require_no_interest(by, proposal)
     kinds = load_outdated(by, [proposal])[proposal.id].keepable
     require(kinds, _NOTHING_TO_KEEP)
+    repeat_answers(by, proposal, kinds, now)
+
+
+def sort_conditions(proposal: Proposal, changed_field: str) -> tuple[list[str], list[str]]:
+    """Return the recorded conditions that would still hold if this field of the text changed, and those that lapse."""
+    states = {line.kind: line.state for line in condition_queries.load_conditions([proposal])[proposal.id]}
+    recorded = [kind for kind in condition_rules.RESTS_ON if states[kind] in ("met", "hearing")]
+    lapsing = [kind for kind in recorded if changed_field in condition_rules.RESTS_ON[kind]]
+    return [kind for kind in recorded if kind not in lapsing], lapsing
+
+
+def repeat_answers(by: Actor, proposal: Proposal, kinds: Sequence[str], now: datetime) -> None:
     for kind in kinds:
         if kind == "risk":
             confirm_risk(by, proposal, now)

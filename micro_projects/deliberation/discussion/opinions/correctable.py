@@ -6,11 +6,15 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import cached_property
+from typing import Any
+
+from sqlalchemy import select
 
 from micro_projects.community.audit_trail import hookspecs as audit_trail_hookspecs
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.inbox import actions as inbox
 from micro_projects.cycles.ruleset.definition import KINDS
+from micro_projects.deliberation.discussion.amendments.keeping import repeat_answers, sort_conditions
 from micro_projects.deliberation.discussion.opinions import actions, queries, rules
 from micro_projects.deliberation.discussion.opinions.actions import OpinionInput
 from micro_projects.deliberation.discussion.opinions.price_rows import Item
@@ -20,16 +24,17 @@ from micro_projects.disclosure.corrections.queries import load_new_values
 from micro_projects.disclosure.corrections.rebuilding import list_subjects
 from micro_projects.disclosure.corrections.records import Assessment, Correctable, Edit, Field
 from micro_projects.disclosure.corrections.rows import Cell, RowRecord, build_cell
-from micro_projects.disclosure.corrections.rules import VOTED_PRICE
+from micro_projects.disclosure.corrections.rules import PRICED_NOTICES, VOTED_PRICE
 from micro_projects.disclosure.log import queries as log_queries
+from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.notices.correction_rules import adds_outcome
-from micro_projects.disclosure.notices.current_text import PRICED_NOTICES
 from micro_projects.disclosure.notices.voiding import ask_to_repost
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.next_steps import Link
 from micro_projects.kernel.refusal import N_, Refusal, require
+from micro_projects.proposals.conditions.rules import CONDITIONS
 from micro_projects.proposals.proposal import disclosure_actions, procedure, procedure_actions
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal import rules as proposal_rules
@@ -40,7 +45,7 @@ from micro_projects.proposals.proposal.redacted_text import redact_version_and_r
 from micro_projects.proposals.proposal.rules import OVER_CAP
 from micro_projects.proposals.proposal.transitions import require_no_interest, require_no_vote
 from micro_projects.web import slips
-from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 OPEN_STATES = ("screened_in", "deliberating", "deferred", "advanced")
 _VOTED_STATES = frozenset(
@@ -52,6 +57,8 @@ STAYS_STANDARD = N_("本批简易程序的提案已经交付表决，这件提�
 DISCUSSED_AGAIN = N_("商议依据的是原来的价格，这件提案退回商议。")
 NEW_VERSION = N_("类别写入提案的新一版文本，资金上限和所需材料按新类别执行。")
 CATEGORY_DISCUSSED = N_("商议依据的是原来的类别，这件提案退回商议。")
+_CONDITION_KEPT = N_("%(condition)s沿用到新一版文本。")
+_CONDITION_LAPSES = N_("原有的%(condition)s不再适用，须重新登记。")
 CATEGORY_VOTED = Refusal(
     "category_voted",
     N_("提案类别属于已交付表决的文本内容，不得更正。"),
@@ -113,6 +120,23 @@ class _AssessedRecord(Correctable):
     def list_interested(self) -> Collection[int]:
         """Return the authors and their households."""
         return audit_trail_hookspecs.find_interested_people("proposal", self.proposal.id)
+
+    def _describe_conditions(self, changed_field: str) -> list[Sentence]:
+        """Say what a new version with this field changed does to each recorded ballot condition."""
+        kept, lapsing = sort_conditions(self.proposal, changed_field)
+        return [
+            build_message(msgid, condition=build_message(CONDITIONS[kind]))
+            for msgid, kinds in ((_CONDITION_KEPT, kept), (_CONDITION_LAPSES, lapsing))
+            for kind in kinds
+        ]
+
+    def _add_version(self, officer: Actor, changed_field: str, value: Any, now: datetime) -> None:
+        """Store a new version of the text, with the ballot conditions that do not rest on the changed field."""
+        proposal = self.proposal
+        kept, _lapsing = sort_conditions(proposal, changed_field)
+        text = proposal_queries.version(proposal.id, proposal.version).words
+        add_version(proposal, replace(text, **{changed_field: value}), officer.id, now)
+        repeat_answers(officer, proposal, kept, now)
 
     def _give_opinion(self, officer: Actor, kind: str, items: Sequence[Item], now: datetime) -> None:
         opinion = OpinionInput(kind, items=items)
@@ -181,7 +205,8 @@ class Price(_AssessedRecord):
             effects.append(TO_SIMPLIFIED)
         elif proposal.simplified != ruleset.is_small(price):
             effects.append(TO_STANDARD if proposal.simplified else STAYS_STANDARD)
-        return Assessment([build_message(effect) for effect in effects])
+        conditions = self._describe_conditions("estimate") if self._has_new_text(edit) else []
+        return Assessment([*map(build_message, effects), *conditions])
 
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
         """Give the opinions again with the right price, under the procedure that it calls for."""
@@ -193,10 +218,9 @@ class Price(_AssessedRecord):
         if proposal.state == "advanced":
             disclosure_actions.reopen_deliberation(officer, proposal, now)
         joins_simplified = self._becomes_simplified(price)
-        has_new_text = "estimate" in edit.values or self._is_estimate_by_staff()
+        has_new_text = self._has_new_text(edit)
         if has_new_text:
-            text = proposal_queries.version(proposal.id, proposal.version).words
-            add_version(proposal, replace(text, estimate=edit.values.get("estimate", price)), officer.id, now)
+            self._add_version(officer, "estimate", edit.values.get("estimate", price), now)
         if "estimate" in edit.values:
             message = build_message(_REESTIMATED, code=self.code)
             inbox.send_notification(authors(proposal.id), message, f"/corrections/{self.code}", now)
@@ -211,6 +235,9 @@ class Price(_AssessedRecord):
         newest = log_queries.newest(proposal.id, "D1")
         if has_new_text and newest:  # the notice printed the wrong estimate
             disclosure_actions.supplement(officer, "D1", proposal, now, why="fact")
+
+    def _has_new_text(self, edit: Edit) -> bool:
+        return "estimate" in edit.values or self._is_estimate_by_staff()
 
     def _list_new_items(self, edit: Edit) -> list[Item]:
         return [
@@ -272,10 +299,11 @@ class VotedPrice(_AssessedRecord):
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
         for subject in list_subjects(self.code):
             subject.is_corrected = True
-        for kind in PRICED_NOTICES:
-            if newest := log_queries.newest(self.proposal.id, kind):
-                newest[0].corrected_at = now
-                ask_to_repost(newest[0], now)
+        listing = select(NoticeSubject.notice_id).filter_by(subject_id=self.proposal.id)
+        notices = select(Notice).where(Notice.id.in_(listing), Notice.kind.in_(PRICED_NOTICES))
+        for notice in db.session.scalars(notices).all():
+            notice.corrected_at = now
+            ask_to_repost(notice, now)
 
 
 @dataclass
@@ -306,7 +334,7 @@ class Category(_AssessedRecord):
         lacks_survey = proposal_rules.survey_missing(proposal.organisation, kind, proposal.survey_answers)
         require(not lacks_survey, proposal_rules.SURVEY_FOR_NEW_KIND, least=proposal_rules.SURVEY_ANSWERS)
         effects = [NEW_VERSION, CATEGORY_DISCUSSED] if proposal.state == "advanced" else [NEW_VERSION]
-        return Assessment([build_message(effect) for effect in effects])
+        return Assessment([*map(build_message, effects), *self._describe_conditions("kind")])
 
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
         """Store a new version, carry the opinions over to it, and post it if a notice printed the old one."""
@@ -315,8 +343,7 @@ class Category(_AssessedRecord):
         items = list(self._items.values())
         if proposal.state == "advanced":
             disclosure_actions.reopen_deliberation(officer, proposal, now)
-        text = proposal_queries.version(proposal.id, proposal.version).words
-        add_version(proposal, replace(text, kind=edit.values["kind"]), officer.id, now)
+        self._add_version(officer, "kind", edit.values["kind"], now)
         for kind in ("legality", "feasibility", "price"):
             if kind in self._opinions.of:
                 self._give_opinion(officer, kind, items if kind == "price" else (), now)

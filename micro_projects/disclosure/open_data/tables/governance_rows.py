@@ -175,6 +175,8 @@ def _build_result_columns(data: Dataset, code: str, round_entries: dict[str, Dis
         }
     if adopted := round_entries.get("round.adopted"):
         row["adopted_at"] = instant(adopted.at)
+        if "voted_again" in adopted.facts:  # fewer were adopted than the count funds
+            row |= _build_adoption_columns(data, round_entries)
     resolved = [event for event in data.of("notice.D3") if event.facts.get("round") == code]
     return row | ({"resolve_by": resolved[-1].facts.get("resolve_by")} if resolved else {})
 
@@ -183,6 +185,7 @@ def results(data: Dataset) -> Iterator[Row]:
     """Yield one table row per project in each round's latest tally, in rank order."""
     frozen = {event.about: event for event in data.of("round.frozen")}
     void = {event.about for event in data.of("round.voided")}
+    voted_again = {event.about: event.facts.get("voted_again", ()) for event in data.of("round.adopted")}
     for code, entry in {event.about: event for event in data.of("round.counted")}.items():
         result = entry.facts.get("result") or {}
         terms = frozen[code].facts if code in frozen else {}
@@ -197,7 +200,7 @@ def results(data: Dataset) -> Iterator[Row]:
                     "cost_cny": yuan(costs.get(project)),
                     "votes": result["votes"].get(project),
                     "rank": rank,
-                    "funded": project in result["winners"],
+                    "funded": project in result["winners"] and project not in voted_again.get(code, ()),
                     "score": scores.get(project),
                     "void": code in void,
                 }

@@ -198,9 +198,17 @@ def _extract_tally_updates(entry: Disclosure) -> Iterator[tuple[str, Row]]:
         yield code, {"votes": votes, "funded": funded, "stage": "selected" if funded else "not_funded"}
 
 
+def _extract_adoption_updates(entry: Disclosure) -> Iterator[tuple[str, Row]]:
+    """Put back on the ballot what a doubted vote did not decide."""
+    for code in entry.facts.get("voted_again", ()):
+        yield code, {"stage": "on_ballot", "votes": None, "funded": None}
+
+
 def _extract_result_updates(entry: Disclosure) -> Iterator[tuple[str, Row]]:
     """Yield (proposal code, columns) with the funding outcome from a result notice (D3)."""
     for row in entry.facts.get("projects", ()):
+        if row.get("is_voted_again"):
+            continue
         funded = bool(row.get("funded"))
         updates: Row = {"funded": funded, "stage": "selected" if funded else "not_funded"}
         yield row["code"], updates | ({"votes": row["votes"]} if row.get("votes") is not None else {})
@@ -240,6 +248,7 @@ OF_EACH: dict[str, Callable[[Disclosure], Iterator[tuple[str, Row]]]] = {
     "notice.D2": _extract_deliberation_updates,
     "round.frozen": _extract_ballot_updates,
     "round.counted": _extract_tally_updates,
+    "round.adopted": _extract_adoption_updates,
     "notice.D3": _extract_result_updates,
 }
 OF_ONE: dict[str, Callable[[Disclosure], Row]] = {

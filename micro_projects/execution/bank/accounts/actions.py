@@ -12,8 +12,7 @@ from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.audit_trail.actions import apply_transition
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.inbox import actions as inbox
-from micro_projects.community.people import actions as people_actions
-from micro_projects.community.people import matching
+from micro_projects.community.people import matching, second_person
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.household_queries import with_households
 from micro_projects.community.places.models import Place
@@ -158,9 +157,8 @@ def confirm_account(
     actor entered it or has a conflict of interest.
     """
     permit(by, "bank.check_account", whose.place_id, whose.path)
-    require(by.id != account.person_id, NOT_ALLOWED)
+    second_person.require_independent(by, [account.person_id], now, NOT_ALLOWED)
     require_untied(by.id, account.contractor_id, now)
-    people_actions.require_independent_signer(by, now)
     mismatch_error = refusals.HEARD_OTHER if account.contractor_id else refusals.HEARD_OTHER_REFUND
     if isinstance(whose, queries.ContractorInArea) and seller_queries.is_named_by_claim(whose.firm):
         _require_independent_check(by, whose.firm, called)

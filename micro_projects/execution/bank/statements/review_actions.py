@@ -8,7 +8,7 @@ from datetime import datetime
 from sqlalchemy import update
 
 from micro_projects.community.audit_trail import actions as audit_trail
-from micro_projects.community.people import actions as people_actions
+from micro_projects.community.people import second_person
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import refusals
 from micro_projects.execution.bank.statements import contractor_queries, review_queries
@@ -26,8 +26,8 @@ from micro_projects.web.access import permit
 def confirm_explanations(by: Actor, place: Place, review_ids: Collection[int], now: datetime) -> None:
     """Confirm, as the second person, these pending explanations of bank lines unrelated to projects, all or none."""
     pending = _load_for_review(by, place, review_ids, now)
-    people_actions.require_independent_signer(by, now)
     reviews = [item.review for item in pending]
+    second_person.require_independent(by, {review.by_id for review in reviews}, now, refusals.OWN_EXPLANATION)
     matches = [
         BankMatch(
             line_id=review.line_id,

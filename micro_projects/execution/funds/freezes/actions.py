@@ -78,7 +78,7 @@ def confirm(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
     """Confirm and publish a recorded freeze; from then on no money can leave the affected accounts."""
     permit(by, "funds.confirm_freeze", cycle.place_id, cycle.path)
     freeze_rules.MACHINE.target(row.state, "confirm")
-    confirming_office = two_person_rule.confirming_office(by, cycle.path, "district", row.asked_by)
+    confirming_office = two_person_rule.confirming_office(by, cycle.path, "district", row.asked_by, now)
     row.confirmed_by = by.id
     row.confirmed_at = now
     audit_trail.apply_transition(row, freeze_rules.MACHINE, "confirm", by=by, at=now, owner=row.owner_id)
@@ -87,6 +87,8 @@ def confirm(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
 
 def decline(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
     permit(by, "funds.confirm_freeze", cycle.place_id, cycle.path)
+    freeze_rules.MACHINE.target(row.state, "decline")
+    two_person_rule.require_may_send_back(by, row.asked_by, now)
     audit_trail.apply_transition(row, freeze_rules.MACHINE, "decline", by=by, at=now, owner=row.owner_id)
     message = build_message(notifications.FREEZE_DECLINED, document=row.document)
     notifications.notify_rejected(by, row.asked_by, message, cycle, f"freezes/{row.number}", now)
@@ -106,7 +108,7 @@ def thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
     """Confirm the lifting of a freeze, and release a voided round's budget if the freeze held it up."""
     permit(by, "funds.confirm_freeze", cycle.place_id, cycle.path)
     freeze_rules.MACHINE.target(row.state, "thaw")
-    confirming_office = two_person_rule.confirming_office(by, cycle.path, "district", row.thaw_asked_by or 0)
+    confirming_office = two_person_rule.confirming_office(by, cycle.path, "district", row.thaw_asked_by, now)
     row.thawed_by = by.id
     audit_trail.apply_transition(row, freeze_rules.MACHINE, "thaw", by=by, at=now, owner=row.owner_id)
     _disclose_freeze_change(cycle, row, confirming_office, now)
@@ -120,6 +122,7 @@ def reject_thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> Non
     """Reject a request to lift a freeze and notify the requester; the funds stay frozen."""
     permit(by, "funds.confirm_freeze", cycle.place_id, cycle.path)
     freeze_rules.MACHINE.target(row.state, "keep")
+    two_person_rule.require_may_send_back(by, row.thaw_asked_by, now)
     message = build_message(notifications.FREEZE_KEPT, document=row.thaw_document)
     notifications.notify_rejected(by, row.thaw_asked_by, message, cycle, f"freezes/{row.number}", now)
     row.thaw_asked_by = None

@@ -24,8 +24,10 @@ from micro_projects.execution.funds.pledges.queries import project
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import require
+from micro_projects.web import context
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import DECLINE_IS_FINAL, add_warning, publish
 
@@ -67,6 +69,12 @@ def freeze(place: str, year: Slug, number: int) -> str:
     is_staff = may(actor, "funds.confirm_freeze", cycle.place_id, cycle.path)
     require(is_staff or row.confirmed_by is not None, rules.NO_FREEZE)
     record_version(row.thaw_document)
+    obstacle, may_send_back = None, False
+    if is_staff and row.state in rules.WAITING:
+        by, now = get_actor(), context.now()
+        asked_by = row.thaw_asked_by if row.state == "thaw_asked" else row.asked_by
+        obstacle = two_person_rule.find_obstacle(by, cycle.path, "district", asked_by, now)
+        may_send_back = not obstacle or two_person_rule.may_send_back(by, asked_by, now)
     return render_template(
         "execution/funds/freeze.html",
         trail=build_breadcrumbs(community, year),
@@ -76,7 +84,8 @@ def freeze(place: str, year: Slug, number: int) -> str:
         code=code,
         scope=_("项目%(code)s", code=code) if kind == "project" else _describe_freeze_scope(cycle),
         year=year,
-        may_confirm=is_staff and actor is not None and _can_confirm(actor, cycle, row),
+        obstacle=format_refusal_lines(obstacle),
+        may_send_back=may_send_back,
         may_request=may(actor, "funds.ask_freeze", cycle.place_id, cycle.path),
         is_staff=is_staff,
         rules=rules,
@@ -88,12 +97,6 @@ def _describe_freeze_scope(cycle: Cycle) -> str:
     if len(cycle_queries.list_batches(cycle.place_id, cycle.year)) > 1:
         return str(_("%(cycle)s的全部资金（其他批次须分别冻结）", cycle=cycle.label))
     return str(_("%(cycle)s的全部资金（含各项目资金）", cycle=format_period(cycle.slug)))
-
-
-def _can_confirm(actor: Actor, cycle: Cycle, row: MoneyFreeze) -> bool:
-    asked_by = row.thaw_asked_by if row.state == "thaw_asked" else row.asked_by
-    is_pending = row.state in rules.WAITING
-    return is_pending and two_person_rule.may_confirm(actor, cycle.path, "district", asked_by or 0)
 
 
 @bp.route("/c/<place>/<cycle:year>/money/freezes/<int:number>/thaw", methods=["GET", "POST"])

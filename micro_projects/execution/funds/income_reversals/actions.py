@@ -7,8 +7,8 @@ from itertools import groupby
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.inbox import actions as inbox
-from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people import second_person
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.facts.redactable_parts import mark_person_name, mark_user_text
 from micro_projects.execution.funds.actions import Move, post
@@ -92,7 +92,7 @@ def confirm(by: Actor, cycle: Cycle, number: int, now: datetime) -> None:
     reversal = require_found(entry.open, rules.NOT_OPEN)
     require(not queries.is_recused(by.id, entry, now), HAS_INTEREST)
     require(queries.may_confirm(by, cycle, entry, now), rules.OTHER_PERSON)
-    people_actions.require_independent_signer(by, now)
+    second_person.require_independent(by, [reversal.proposed_by], now, rules.OTHER_PERSON)
     if refused := queries.obstacle(cycle, entry):
         raise refused
     reversal.decided_by = by.id

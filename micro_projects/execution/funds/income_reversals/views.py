@@ -10,6 +10,7 @@ from flask import render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
+from micro_projects.community.people import second_person
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.models import Cycle
@@ -56,18 +57,21 @@ def strike(place: str, year: Slug, number: int) -> str:
     actor = get_actor_or_none()
     entry = queries.income_entry(cycle.id, number)
     decides = may(actor, "funds.confirm_strike", cycle.place_id, cycle.path)
+    may_confirm = queries.may_confirm(actor, cycle, entry, context.now())
+    obstacle = queries.obstacle(cycle, entry) if decides and not entry.is_struck else None
+    if may_confirm and entry.open and not obstacle:
+        obstacle = second_person.find_obstacle(
+            get_actor(), [entry.open.proposed_by], context.now(), rules.OTHER_PERSON
+        )
     return render_template(
         "execution/funds/income_reversal.html",
         trail=_build_reversal_breadcrumbs(place, year),
         url_args={"place": place, "year": year, "number": number},
         income=entry,
         contradicted=queries.contradicted_by_bank(cycle, [entry]),
-        obstacle=format_refusal_lines(queries.obstacle(cycle, entry))
-        if decides and not entry.is_struck
-        else (),
+        obstacle=format_refusal_lines(obstacle),
         may_propose=may(actor, "funds.propose_strike", cycle.place_id, cycle.path),
-        may_confirm=queries.may_confirm(actor, cycle, entry, context.now())
-        and "admin" not in get_actor().roles,
+        may_confirm=may_confirm,
         may_decline=queries.may_decline(actor, cycle, entry, context.now()),
         acts=ACT_WORDS,
     )

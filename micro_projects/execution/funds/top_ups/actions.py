@@ -68,7 +68,7 @@ def confirm(by: Actor, cycle: Cycle, row: TopUp, now: datetime) -> None:
     permit(by, "funds.confirm_top_up", cycle.place_id, cycle.path)
     top_up_rules.MACHINE.target(row.state, "confirm")
     _require_possible(cycle, row.amount, is_cut=row.is_cut)
-    row.decided_office = two_person_rule.confirming_office(by, cycle.path, row.office, row.recorded_by)
+    row.decided_office = two_person_rule.confirming_office(by, cycle.path, row.office, row.recorded_by, now)
     row.decided_by = by.id
     audit_trail.apply_transition(
         row, top_up_rules.MACHINE, "confirm", by=by, at=now, cycle=cycle.id, fen=row.amount.fen
@@ -121,6 +121,7 @@ def decline(by: Actor, cycle: Cycle, row: TopUp, now: datetime) -> None:
     """Reject a recorded top-up and notify the person who recorded it; either department may do so."""
     permit(by, "funds.confirm_top_up", cycle.place_id, cycle.path)
     top_up_rules.MACHINE.target(row.state, "decline")
+    two_person_rule.require_may_send_back(by, row.recorded_by, now)
     row.decided_by = by.id
     audit_trail.apply_transition(row, top_up_rules.MACHINE, "decline", by=by, at=now, cycle=cycle.id)
     message = build_message(

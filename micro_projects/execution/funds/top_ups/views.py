@@ -20,8 +20,10 @@ from micro_projects.execution.funds.top_ups import actions, cut_queries, queries
 from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import require
+from micro_projects.web import context
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.preview import DECLINE_IS_FINAL, add_warning, publish
 
 
@@ -87,6 +89,11 @@ def top_up(place: str, year: Slug, number: int) -> str:
     row = queries.by_number(cycle.id, number)
     is_staff = _can_confirm_top_ups(cycle)
     require(is_staff or row.state == "posted", rules.NO_TOP_UP)
+    obstacle, may_send_back = None, False
+    if is_staff and row.state == "recorded":
+        by, now = get_actor(), context.now()
+        obstacle = two_person_rule.find_obstacle(by, cycle.path, row.office, row.recorded_by, now)
+        may_send_back = not obstacle or two_person_rule.may_send_back(by, row.recorded_by, now)
     return render_template(
         "execution/funds/cut.html" if row.is_cut else "execution/funds/top_up.html",
         limit=cut_queries.find_largest_cut(cycle) if row.is_cut and row.state == "recorded" else None,
@@ -97,8 +104,9 @@ def top_up(place: str, year: Slug, number: int) -> str:
         is_reversed=row.state == "posted" and row not in queries.list_changes(cycle.id),
         is_staff=is_staff,
         is_recorder=is_staff and get_actor().id == row.recorded_by,
-        may_confirm=is_staff
-        and two_person_rule.may_confirm(get_actor(), cycle.path, row.office, row.recorded_by),
+        may_confirm=is_staff and not obstacle,
+        may_send_back=may_send_back,
+        obstacle=format_refusal_lines(obstacle),
         states=rules.STATES,
         offices=two_person_rule.OFFICES,
     )

@@ -20,6 +20,8 @@ _MOST_UNPACKED = 12 * 2**20
 _MOST_PARTS = 200
 W = "{http://schemas.openxmlformats.org/wordprocessingml/2006/main}"
 _RELATED = "{http://schemas.openxmlformats.org/officeDocument/2006/relationships}"
+_EXTENSION = "{http://schemas.openxmlformats.org/drawingml/2006/main}ext"
+_CONTENT_TYPES = "[Content_Types].xml"
 _KEPT_PARTS = re.compile(
     "officeDocument|styles|settings|fontTable|theme|numbering|header|footer|(foot|end)notes"
 )
@@ -64,9 +66,14 @@ class _Package:
 
     def __init__(self, source: ZipFile) -> None:
         self._source, self._room = source, MOST_BYTES
-        self.parts: dict[str, bytes] = {}
-        self._keep("[Content_Types].xml", self._parse("[Content_Types].xml"))
+        self.parts: dict[str, bytes] = {_CONTENT_TYPES: b""}
+        types = self._parse(_CONTENT_TYPES)
         self._follow("")
+        kept = {f"/{name}".lower() for name in self.parts}
+        for override in types.findall("{*}Override"):
+            if override.get("PartName", "").lower() not in kept:
+                types.remove(override)
+        self._keep(_CONTENT_TYPES, types)
 
     def _read(self, name: str) -> bytes:
         with self._source.open(name) as member:  # never inflate more than the size that was checked
@@ -124,8 +131,15 @@ def _clean_part(root: Any, kept_ids: set[str]) -> None:
                 del element.attrib[name]  # an old-style drawing names its source directly
             elif name.startswith(_RELATED) and value and value not in kept_ids:
                 require(_UNSEEN.fullmatch(etree.QName(element).localname), refusals.EMBEDS)
-                element.getparent().remove(element)
+                _remove_reference(element)
                 break
+
+
+def _remove_reference(element: Any) -> None:
+    """Remove an element with the drawing's extension that holds it, which would be invalid without it."""
+    removed = next(element.iterancestors(_EXTENSION), element)
+    if removed.getparent() is not None:  # an extension may hold two references
+        removed.getparent().remove(removed)
 
 
 def _flatten_fields(root: Any) -> None:

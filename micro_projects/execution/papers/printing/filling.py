@@ -32,6 +32,9 @@ _NAME = re.compile(r"(\D*?)([1-9][0-9]?)?(?:\.(.+))?")
 """A value or list, the number of one of its rows, and a column."""
 _NOT_XML = re.compile("[\x00-\x08\x0b-\x1f\ufffe\uffff]")
 _DRAWING = "{http://schemas.openxmlformats.org/drawingml/2006/wordprocessingDrawing}"
+_W14 = "{http://schemas.microsoft.com/office/word/2010/wordml}"
+_VML = "{urn:schemas-microsoft-com:vml}"
+_OFFICE = "{urn:schemas-microsoft-com:office:office}"
 _ANCHOR = (
     f'<anchor xmlns="{_DRAWING[1:-1]}" distT="0" distB="0" distL="0" distR="0" simplePos="0" '
     'relativeHeight="251659264" behindDoc="0" locked="0" layoutInCell="0" allowOverlap="1"><simplePos x="0" y="0"/>'
@@ -78,7 +81,8 @@ class Template:
         self._names = [name for text in self._slots for name in _list_names(text)]
         require(self._names, refusals.NO_PLACEHOLDER)
         require(len(self._names) + len(self._broken) <= MOST_PLACEHOLDERS, refusals.TOO_BIG)
-        self._picture_ids = count(100_000)
+        taken = {one.get("id") for part in self._stories for one in part.element.iter(_DRAWING + "docPr")}
+        self._drawing_ids = (number for number in count(100_000) if str(number) not in taken)
 
     def list_unknown(self, values: Values) -> list[str]:
         """Return the names that have no value, and text that looks like half a placeholder."""
@@ -128,7 +132,7 @@ class Template:
         for row, times in counts.items():
             part = self._slots[_find_slots(row)[0]]
             for number in range(times, 0, -1):
-                copy = _add_copy(row) if number > 1 else row
+                copy = _add_copy(row, self._drawing_ids) if number > 1 else row
                 for text in _find_slots(copy):
                     self._slots[text], numbers[text] = part, number
         return numbers
@@ -161,7 +165,7 @@ class Template:
         scale = _MM * min(picture.width / image.px_width, picture.height / image.px_height)
         size: list[Any] = [int(pixels * scale) for pixels in (image.px_width, image.px_height)]
         drawing = OxmlElement("w:drawing")
-        drawing.append(CT_Inline.new_pic_inline(next(self._picture_ids), link, image.filename, *size))
+        drawing.append(CT_Inline.new_pic_inline(next(self._drawing_ids), link, image.filename, *size))
         return drawing
 
     def _add_to_headers(self, code: Picture) -> None:
@@ -251,11 +255,17 @@ def _look_up(values: Values, name: str, row_number: int | None = None) -> list[s
     ]  # zh only
 
 
-def _add_copy(row: Any) -> Any:
+def _add_copy(row: Any, drawing_ids: Iterator[int]) -> Any:
     """Insert a copy after a table row, without what must be unique. A cell merged downwards goes on."""
     copy = deepcopy(row)
-    etree.strip_elements(copy, W + "bookmarkStart", W + "bookmarkEnd")
-    etree.strip_attributes(copy, "{http://schemas.microsoft.com/office/word/2010/wordml}paraId")
+    # The copy's shapes use the types that the row itself defines.
+    etree.strip_elements(copy, W + "bookmarkStart", W + "bookmarkEnd", _VML + "shapetype")
+    etree.strip_attributes(copy, _W14 + "paraId", _W14 + "textId", _OFFICE + "spid")
+    for drawing in copy.iter(_DRAWING + "docPr"):
+        drawing.set("id", str(next(drawing_ids)))
+    for shape in copy.iter(_VML + "*"):
+        if "id" in shape.attrib:
+            shape.set("id", f"shape{next(drawing_ids)}")
     for merge in copy.findall(f"{W}tc/{W}tcPr/{W}vMerge"):
         merge.attrib.clear()
         etree.strip_elements(merge.getparent().getparent(), W + "r")

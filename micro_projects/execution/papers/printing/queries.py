@@ -93,7 +93,7 @@ def list_polls(proposal_id: int) -> Sequence[Row[datetime, datetime, int]]:
         .join(Tally, Tally.project_id == RoundProject.id)
         .join(Allocation, Allocation.project_id == RoundProject.id)
         .where(RoundProject.proposal_id == proposal_id, Round.state == "adopted")
-        .where(Allocation.funded, Allocation.explanation != "")
+        .where(Allocation.funded, ~Allocation.is_in_doubt, Allocation.explanation != "")
     )
     return db.session.execute(query).all()
 

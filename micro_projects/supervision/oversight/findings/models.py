@@ -8,6 +8,7 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column
 from micro_projects.community.audit_trail.models import HasState, IsSubject
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.db.user_text import UserText
+from micro_projects.disclosure.corrections.models import build_fixed_sql
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
@@ -165,7 +166,8 @@ add_check_trigger(
     "finding",
     when="UPDATE",
     sqlite_if=(
-        "NEW.text <> OLD.text OR NEW.severity <> OLD.severity OR NEW.about_id <> OLD.about_id "
+        f"(NEW.text <> OLD.text AND {build_fixed_sql('finding', {'finding': 'OLD.id'}, 'text')}) "
+        "OR NEW.severity <> OLD.severity OR NEW.about_id <> OLD.about_id "
         "OR NEW.raised_by <> OLD.raised_by OR NEW.raised_at <> OLD.raised_at OR NEW.answers < OLD.answers"
     ),
 )

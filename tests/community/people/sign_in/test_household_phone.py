@@ -121,8 +121,13 @@ def list_open_pages(app, phone):
         if not (rule.arguments or rule.rule.startswith("/api/"))
         and TABLE[GUARDED[app.view_functions[rule.endpoint]]].who != "anyone"
         for method in rule.methods & {"GET", "POST"}
-        if getattr(phone, method.lower())(rule.rule).refusal not in ("shared_phone", "role_not_activated")
+        if not is_turned_away(getattr(phone, method.lower())(rule.rule))
     }
+
+
+def is_turned_away(response):
+    is_sent_to_sign_in = response.status_code == 302 and response.location.startswith("/sign-in?next=")
+    return is_sent_to_sign_in or response.refusal in ("shared_phone", "role_not_activated")
 
 
 @pytest.mark.essential
@@ -134,7 +139,7 @@ def test_limited_phone_opens_no_case_and_changes_no_account(inside, family, limi
             place = place_queries.community("FT-LH")
             actions.add_role_holding(CLOCK_ACTOR, place.id, family[0], "admin", at.date(), None, at)
     assert list_open_pages(inside, phone) <= {
-        *("people.account", "people.roll_check", "site.accept_policy"),
+        *("people.account", "people.roll_check", "site.accept_policy", "letters.open_news"),
         *("voting.mine", "proposals.similar", "counter.review_own_actions", "letters.dispute_flat"),
         *("notices.open_own_objections", "notices.close_own_objections", "notices.set_reading_code"),
     }

@@ -134,7 +134,8 @@ def test_remembered_phone_gains_a_role_only_by_the_password_which_ends_other_pho
     sign_in(other_phone)
     sign_in(client)
     grant_role(resident_id)
-    assert client.get("/desk").refusal == "role_not_activated"
+    asked = client.get("/desk", follow_redirects=True)
+    assert (asked.request.full_path, "您已担任职务" in asked.text) == ("/sign-in?next=/desk", True)
     sign_in(client)
     assert client.get("/desk").status_code == 200
     close_browser(client)

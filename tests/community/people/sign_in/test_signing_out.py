@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
+import resource
+import time
+from contextlib import contextmanager
 from datetime import timedelta
 
 import pytest
 from sqlalchemy import select
 
-from builders.phones import admit_phone, copy_browser, open_with_cookie, read_cookie
+from builders.phones import admit_phone, copy_browser, move_in_together, open_with_cookie, read_cookie
 from micro_projects.community.people import queries
 from micro_projects.community.people.sign_in.token_models import SignInToken
 from micro_projects.extensions import db
 from micro_projects.ops import migrations
+from micro_projects.server.scheduler import tick
 from micro_projects.web import transactions
 from support.founded import PASSWORD
 from support.one_migration import downgrade_alone, find_revision
@@ -84,6 +88,59 @@ def test_signing_out_works_while_a_clock_jump_pauses_writes(app, client):
     assert client.post("/account/sign-ins/end").refusal == transactions.CLOCK_LEAPT.code
     client.post("/sign-out")
     assert not is_signed_in(copy)
+
+
+@contextmanager
+def fill_disk():
+    """No file can take another byte."""
+    before = resource.getrlimit(resource.RLIMIT_FSIZE)
+    resource.setrlimit(resource.RLIMIT_FSIZE, (0, before[1]))
+    try:
+        yield
+    finally:
+        resource.setrlimit(resource.RLIMIT_FSIZE, before)
+
+
+@pytest.mark.logs_errors
+@pytest.mark.parametrize("kind", ["one-off", "remembered", "shared"])
+def test_signing_out_on_a_full_disk_ends_a_copy_at_once_and_for_good(inside, client, home, kind):
+    other = sign_in(inside.test_client())
+    if kind == "shared":
+        browser = admit_phone(inside, *move_in_together("resident02", "resident03"))
+    else:
+        browser = sign_in(client, remember="y" if kind == "remembered" else "")
+    copy = copy_browser(browser)
+    assert is_signed_in(copy)
+    with fill_disk():
+        answer = browser.post("/sign-out", data={"anyway": "1"})
+    assert not is_signed_in(copy)
+    assert answer.status_code == 303
+    assert list(home.glob("signed-out-*"))
+
+    tick(inside)
+    assert not list(home.glob("signed-out-*"))
+    assert (is_signed_in(copy), is_signed_in(other)) == (False, True)
+
+
+@pytest.mark.parametrize(
+    ("login", "remember", "lasts"),
+    [
+        ("resident01", "", False),
+        ("resident01", "y", True),
+        ("finance", "y", False),
+        ("contractor1", "", False),
+    ],
+)
+def test_one_off_sign_in_ends_after_twelve_hours_however_it_is_used(
+    client, monkeypatch, login, remember, lasts
+):
+    began = time.time()
+    copy = copy_browser(sign_in(client, login, remember))
+    monkeypatch.setattr(time, "time", lambda: began + 11.9 * 3600)
+    assert is_signed_in(copy)
+    assert copy.post("/account/sign-ins/end").status_code == 303  # a new token does not prolong it
+    monkeypatch.setattr(time, "time", lambda: began + 12.1 * 3600)
+    assert is_signed_in(copy) == lasts
 
 
 @pytest.mark.each_database

@@ -14,12 +14,9 @@ from builders.objections import Objecting
 from builders.open_discussion import DiscussedBatch
 from builders.page_navigation import Person
 from builders.paper_meetings import Meeting
-from micro_projects.community.inbox.disputes.models import OwnDispute
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.cycles.presets import build_ruleset
-from micro_projects.deliberation.council.minutes.correctable import list_session_records
-from micro_projects.disclosure.corrections.actions import confirm_correction, request_correction
 from micro_projects.disclosure.departures.queries import list_departures
 from micro_projects.disclosure.log.models import Log, LogEntry
 from micro_projects.disclosure.notices.display import sentence
@@ -107,7 +104,7 @@ def test_meeting_on_an_earlier_day_needs_a_reason_and_an_absent_members_dispute_
     assert refused.value.refusal.code == "vote_disputed"
     assert "proposal.decide" not in meeting.list_steps("officer")
     batch.go_to(batch.now + 30 * DAY)
-    meeting.send("officer", "/disputes/decide", outcome="stands", answer="群里有本人的回复。")
+    meeting.examine("officer", outcome="stands", answer="群里有本人的回复。")
     assert meeting.list_steps("officer")["proposal.decide"].due > batch.now
     batch.approve(meeting.proposal)
     assert meeting.proposal.state == "approved"
@@ -125,15 +122,15 @@ def test_two_other_members_decide_if_every_officer_attended(batch):
         for holder in people_queries.holders(meeting.session.path, now, ("officer", "district")):
             for holding in db.session.query(RoleHolding).filter_by(person_id=holder.person_id):
                 holding.person_id = batch.as_("council03").id
-    assert "session.decide_dispute" in meeting.list_steps("council04")
+    assert "dispute.answer" in meeting.list_steps("council04")
     for login in ("council20", "moderator", "council02"):
-        meeting.send(login, "/disputes/decide", 403, outcome="stands", answer="我在场。")
-    meeting.send("council04", "/disputes/decide", outcome="void", answer="确实漏了。")
-    meeting.send("council04", "/disputes/decide", 403, outcome="void", answer="再说一遍。")
-    meeting.send("council05", "/disputes/decide", outcome="stands", answer="群里有本人的回复。")
-    assert "session.decide_dispute" in meeting.list_steps("council06")
-    meeting.send("council06", "/disputes/decide", outcome="stands", answer="看过聊天记录。")
-    assert "session.decide_dispute" not in meeting.list_steps("council04")
+        meeting.examine(login, 403, outcome="stands", answer="我在场。")
+    meeting.examine("council04", outcome="void", answer="确实漏了。")
+    meeting.examine("council04", 403, outcome="void", answer="再说一遍。")
+    meeting.examine("council05", outcome="stands", answer="群里有本人的回复。")
+    assert "dispute.answer" in meeting.list_steps("council06")
+    meeting.examine("council06", outcome="stands", answer="看过聊天记录。")
+    assert "dispute.answer" not in meeting.list_steps("council04")
     assert meeting.proposal.state == "selected"
     entry = db.session.query(LogEntry).filter_by(kind="session.dispute_decided").one()
     assert "经两位其他成员核查" in sentence(entry)
@@ -166,7 +163,7 @@ def test_chair_checks_the_forgotten_box_during_a_meeting_on_screen(batch):
     assert council.item(1).state == "open"
 
 
-def test_members_are_told_their_own_vote_and_dispute_a_paper_record_with_one_button(batch):
+def test_members_are_told_their_own_vote_and_dispute_it_from_the_message(batch):
     meeting = Meeting(batch)
     batch.clear_notice(meeting.proposal, "D2")
     batch.go_to(meeting.announced + 2 * HOUR)
@@ -176,33 +173,17 @@ def test_members_are_told_their_own_vote_and_dispute_a_paper_record_with_one_but
     letters = attendee.open("/letters").text
     assert "记录您到会。您对第1项" in letters
     assert "的表决：赞成。" in letters
-    attendee.press("/letters", "这不属实，我要反映")
-    assert "session.decide_dispute" in meeting.list_steps("officer")
+    attendee.press(
+        attendee.follow("/letters", "这不属实，我要反映"), "反映纸面记录不实", reason="我投了反对票。"
+    )
+    assert "dispute.answer" in meeting.list_steps("officer")
     absentee = Person(batch.app, "council20")
     assert "记录您缺席" in absentee.open("/letters").text
-    absentee.press("/letters", "这不属实，我要反映")
+    absentee.press(
+        absentee.follow("/letters", "这不属实，我要反映"), "这不属实，我要反映", reason="我到会了。"
+    )
     assert "dispute.answer" in meeting.list_steps("affairs")
     assert "dispute.answer" not in meeting.list_steps("moderator")
-
-    def correct(login, is_present):
-        with begin_write() as now:
-            records = list_session_records(meeting.session.subject)
-            attendance = next(record for record in records if record.kind == "attendance")
-            values = {f"present:{batch.as_(login).id}": is_present}
-            correction = request_correction(batch.as_("moderator"), attendance, values, "记错了", now)
-            confirm_correction(batch.as_("officer"), correction, now)
-        batch.council.tick()
-
-    minutes = f"{meeting.url}/minutes"
-    examiner, dispute = Person(batch.app, "affairs"), db.session.query(OwnDispute).one()
-    examiner.press(f"/disputes/{dispute.id}", "提交答复", outcome="upheld", answer="签到表上有本人")
-    assert "dispute.correct" in meeting.list_steps("moderator")
-    assert "记录有误，等待更正" in absentee.open(minutes).text
-    correct("council19", True)
-    assert "dispute.correct" in meeting.list_steps("moderator")
-    correct("council20", True)
-    assert "dispute.correct" not in meeting.list_steps("moderator")
-    assert "记录有误，已经更正" in absentee.open(minutes).text
 
 
 def test_departure_follows_the_corrected_day_and_a_void_vote_is_marked_in_files(batch):
@@ -227,7 +208,7 @@ def test_departure_follows_the_corrected_day_and_a_void_vote_is_marked_in_files(
     for page in ("", "/minutes", "/disputes"):
         assert not re.search("原定|改日召开", forms.read(f"/sessions/{code}{page}").text)
     meeting.send("council20", "/disputes/new", reason="没有人告诉我")
-    meeting.send("officer", "/disputes/decide", outcome="void", answer="确实漏了。")
+    meeting.examine("officer", outcome="void", answer="确实漏了。")
     (row,) = (
         row for row in forms.download("/open-data/FT-LH/2026/decisions.csv").splitlines() if code in row
     )

@@ -199,10 +199,8 @@ def test_member_left_off_the_record_is_added_with_her_vote(council, waiting):
     enter(council)
     confirm(council)
     forms, code, member = CorrectionForms(council), council.code, council.member(17)
-    forms.correct("moderator", code, "attendance", {f"present:{member.id}": "y"})
-    forms.confirm("officer", code)
-    assert f"在场未表态：{member.name}" in forms.read(f"/sessions/{code}/minutes").text
-    forms.correct("moderator", code, "votes", {f"cast:{council.motion().id}:{member.id}": "no"})
+    added = {f"present:{member.id}": "y", f"cast:{council.motion().id}:{member.id}": "no"}
+    forms.correct("moderator", code, "attendance", added)
     forms.confirm("officer", code)
     for tail, login in (("", ""), ("/minutes", ""), ("/paper/review", "moderator")):
         text = forms.read(f"/sessions/{code}{tail}", login).text
@@ -307,7 +305,13 @@ def test_project_page_shows_an_open_dispute_of_its_session(council, waiting):
     visits.presses("council02", url, "/new", reason="那天我在住院")
     assert url in visits.opens("", f"/projects/{works.code}").html
     assert url not in visits.opens("", other_page).html
-    visits.presses("officer", url, "/decide", outcome="stands", answer="问了到会的人")
+    visits.presses(
+        "officer",
+        visits.opens("officer", url).link("/disputes/1"),
+        "",
+        outcome="stands",
+        answer="问了到会的人",
+    )
     assert url not in visits.opens("", f"/projects/{works.code}").html
 
 
@@ -320,65 +324,83 @@ def test_administrator_cannot_confirm_what_a_reset_account_entered(council, wait
     assert read_refusal(confirm(council, 403)) == "chair_just_reset"
 
 
-@pytest.mark.parametrize(
-    ("outcome", "result"), [("stands", "carried"), ("corrected", "carried"), ("void", "voided")]
-)
-def test_member_listed_as_present_disputes_a_confirmed_record(council, waiting, outcome, result):
+def correct_attendance(council, number):
+    """Record a member as absent."""
+    with begin_write() as now:
+        attendance = list_session_records(council.session.subject)[0]
+        absent = {f"present:{council.member(number).id}": False}
+        correction = request_correction(council.as_("moderator"), attendance, absent, "记错了", now)
+        confirm_correction(council.as_("officer"), correction, now)
+    council.tick()
+
+
+def dispute_record(council, about):
+    """Confirm a record with one vote, which a member disputes."""
     hold_on_paper(council, "楼道照明")
     enter(council, {"item-1-motion": "none", "item-2-motion": "main", "item-2-text": "换灯"})
     confirm(council)
-    visits, url = Visits(council.app, council.clock), f"/sessions/{council.code}/disputes"
-    visits.sends("council20", f"{url}/new", 403, reason="我没有去")
-    visits.presses("council02", url, "/new", reason="那天我在住院")
+    visits = Visits(council.app, council.clock)
+    visits.presses(
+        "council02", f"/sessions/{council.code}/disputes", "/new", about=about, reason="那天我在住院"
+    )
+    return visits
+
+
+def list_dispute_tasks(council):
+    tasks = (("officer", "answer"), ("officer", "check"), ("moderator", "correct"))
+    return [
+        task for login, task in tasks if find_task_lines(council.as_(login), council.now, f"dispute.{task}")
+    ]
+
+
+@pytest.mark.parametrize(("outcome", "result"), [("stands", "carried"), ("void", "voided")])
+def test_member_listed_as_present_disputes_a_confirmed_record(council, waiting, outcome, result):
+    visits, url = dispute_record(council, "own"), f"/sessions/{council.code}/disputes"
+    visits.sends("council20", f"{url}/new", 403, about="setting", reason="不在活动室")
+    visits.sends("council02", f"{url}/new", 409, reason="再说一遍")
     assert "有成员提出记录不实" in visits.sees("", f"/sessions/{council.code}/minutes")
     assert ["住院" in visits.sees(who, url) for who in ("", "officer")] == [False, True]
-    assert find_task_lines(council.as_("officer"), council.now, "session.decide_dispute")
-    if outcome == "corrected":
-        visits.presses("officer", url, "/decide", 422, outcome=outcome, answer="还没有改")
-        with begin_write() as now:
-            attendance, absent = (
-                list_session_records(council.session.subject)[0],
-                {f"present:{council.member(2).id}": False},
-            )
-            correction = request_correction(council.as_("moderator"), attendance, absent, "记错了", now)
-            confirm_correction(council.as_("officer"), correction, now)
-    visits.presses("officer", url, "/decide", outcome=outcome, answer="问了到会的人")
+    assert list_dispute_tasks(council) == ["answer"]
+    if outcome == "void":  # it ends the other disputes too
+        visits.presses("council03", url, "/new", reason="我也没有去")
+    visits.presses("officer", "/disputes/1", "", outcome=outcome, answer="问了到会的人")
     counter.refresh_session()
     assert [motion.state for motion in council.hall.motions] == [result]
-    assert not find_task_lines(council.as_("officer"), council.now, "session.decide_dispute")
+    assert list_dispute_tasks(council) == []
+    assert "问了到会的人" in visits.sees("council02", "/letters/own")
     assert [*run_checks(), *check_transition_roles()] == []
 
 
 @pytest.mark.parametrize("ending", ["已经更正", "无法更正"])
 def test_upheld_dispute_stays_open_until_its_own_fact_changes_or_is_marked(council, waiting, ending):
-    def record_absent(number):
-        with begin_write() as now:
-            attendance = list_session_records(council.session.subject)[0]
-            absent = {f"present:{council.member(number).id}": False}
-            correction = request_correction(council.as_("moderator"), attendance, absent, "记错了", now)
-            confirm_correction(council.as_("officer"), correction, now)
-        council.tick()
-
-    def has_task():
-        return bool(find_task_lines(council.as_("moderator"), council.now, "dispute.correct"))
-
-    hold_on_paper(council, "楼道照明")
-    enter(council, {"item-1-motion": "none", "item-2-motion": "main", "item-2-text": "换灯"})
-    confirm(council)
-    visits, url = Visits(council.app, council.clock), f"/sessions/{council.code}/disputes"
-    minutes = f"/sessions/{council.code}/minutes"
-    visits.presses("council02", url, "/new", reason="那天我在住院")
-    record_absent(5)
-    visits.presses("officer", url, "/decide", 422, outcome="corrected", answer="改了别人的")
-    visits.presses("officer", url, "/decide", outcome="upheld", answer="有住院记录")
+    visits, minutes = dispute_record(council, "own"), f"/sessions/{council.code}/minutes"
+    visits.presses("officer", "/disputes/1", "", 422, outcome="upheld", answer="没有改选到会情况")
+    correct_attendance(council, 5)
+    visits.presses("officer", "/disputes/1", "", 422, outcome="corrected", answer="改了别人的")
+    absent = {f"present:{council.member(2).id}": "absent"}
+    visits.presses("officer", "/disputes/1", "", outcome="upheld", answer="有住院记录", **absent)
     council.tick()
-    assert has_task()
+    assert list_dispute_tasks(council) == ["correct"]
     assert "等待更正" in visits.sees("", minutes)
-    visits.presses("officer", url, "/decide", 409, outcome="stands", answer="算了")
+    visits.presses("officer", "/disputes/1", "", 409, outcome="stands", answer="算了")
     if ending == "已经更正":
-        record_absent(2)
+        correct_attendance(council, 2)
     else:
-        visits.presses("officer", url, "/decide", outcome="marked", answer="查不清了")
-    assert not has_task()
+        visits.presses("officer", "/disputes/1", "", outcome="marked", answer="查不清了")
+    assert list_dispute_tasks(council) == []
     assert f"记录有误，{ending}" in visits.sees("", minutes)
     assert [*run_checks(), *check_transition_roles()] == []
+
+
+def test_dispute_about_others_closes_only_when_its_examiner_has_checked_the_correction(council, waiting):
+    visits, minutes = dispute_record(council, "others"), f"/sessions/{council.code}/minutes"
+    visits.presses("officer", "/disputes/1", "", outcome="upheld", answer="第五位成员没有到会")
+    correct_attendance(council, 4)
+    assert "等待更正" in visits.sees("", minutes)
+    assert list_dispute_tasks(council) == ["check"]
+    council.clock.forward(timedelta(minutes=1))
+    visits.presses("officer", "/disputes/1", "", outcome="upheld", answer="改错了人")
+    assert list_dispute_tasks(council) == ["correct"]
+    correct_attendance(council, 5)
+    visits.presses("officer", "/disputes/1", "", outcome="corrected", answer="与签到表一致")
+    assert "记录有误，已经更正" in visits.sees("", minutes)

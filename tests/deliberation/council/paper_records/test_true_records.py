@@ -98,7 +98,7 @@ def test_late_reduced_record_funds_the_smaller_amount_and_a_dispute_holds_approv
     with pytest.raises(Refused) as refused:
         batch.approve(meeting.proposal)
     assert refused.value.refusal.code == "vote_disputed"
-    meeting.send("officer", "/disputes/decide", outcome="stands", answer="有签到表。")
+    meeting.examine("officer", outcome="stands", answer="有签到表。")
     batch.approve(meeting.proposal)
     batch.council.tick()
     project = of_proposal(meeting.proposal.id)

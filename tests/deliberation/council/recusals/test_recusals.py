@@ -13,6 +13,7 @@ from sqlalchemy import text
 from builders.conditions import give_opinions
 from builders.council import Council, FakeAgendaSource
 from builders.page_navigation import Person
+from builders.phones import admit_phone, move_in_together
 from builders.project_pages import ProjectPages
 from builders.projects import Works, credit
 from micro_projects.community.people import queries as people_queries
@@ -217,6 +218,8 @@ def test_challenge_that_cannot_reach_vote_is_refused(council: Council, waiting: 
     council.open()
     resident, here = Person(council.app, "resident01"), f"/sessions/{council.code}/recusals"
     page = resident.open(here)
+    shared_phone = admit_phone(council.app, *move_in_together("resident02", "resident03"))
+    assert "提交回避申请" not in shared_phone.get(here).text
     council.open_item()
     typed = {"item": "1", "member": council.hall.members[1].token, "reason": "他是店主"}
     assert read_refusal(resident.press(page, "提交回避申请", 409, **typed)) == "challenge_item_begun"

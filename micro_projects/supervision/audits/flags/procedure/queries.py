@@ -13,13 +13,13 @@ from sqlalchemy.orm import aliased
 
 from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.community.files.models import File
+from micro_projects.community.inbox.disputes.models import OF_PAPER_RECORD, Dispute
 from micro_projects.community.people.activation.models import Activation
 from micro_projects.community.people.models import Account, Person, RoleHolding, RollEntry
 from micro_projects.community.people.requests.join_models import JoinApplication, PendingAction
 from micro_projects.community.places.queries import ids_within, subjects_below
 from micro_projects.cycles.models import Cycle
 from micro_projects.deliberation.council.apologies.models import Apology
-from micro_projects.deliberation.council.disputes.models import RecordDispute
 from micro_projects.deliberation.council.motions.models import CouncilVote, Motion
 from micro_projects.deliberation.council.paper_records.models import PaperRecord
 from micro_projects.deliberation.council.recusals.interest_models import Interest
@@ -154,15 +154,13 @@ def _select_posts(paths: Sequence[str]) -> Executable:
 
 def _select_meetings(paths: Sequence[str]) -> Executable:
     session = CouncilSession
-    disputes = select(func.count()).where(RecordDispute.session_id == session.id)
+    disputes = select(func.count()).where(Dispute.session_id == session.id, OF_PAPER_RECORD)
     excused = select(func.count(Apology.person_id.distinct())).where(Apology.session_id == session.id)
     excused = excused.where(Attendance.session_id == session.id, Attendance.person_id == Apology.person_id)
     return (
         select(SubjectRow.place_id, SubjectRow.code, session.opened_at, session.ended_at, session.chair_id)
         .add_columns(session.speech_seconds, PaperRecord.entered_at, PaperRecord.reviewed_by, *_PICTURE)
-        .add_columns(
-            disputes.label("disputes"), disputes.where(RecordDispute.outcome == "void").label("void")
-        )
+        .add_columns(disputes.label("disputes"), disputes.where(Dispute.ending == "void").label("void"))
         .add_columns(excused.label("excused"))
         .join_from(session, SubjectRow, SubjectRow.id == session.id)
         .outerjoin(PaperRecord, (PaperRecord.session_id == session.id) & PaperRecord.confirmed)
