@@ -97,6 +97,7 @@ AUDIT_LABELS = {
     "round.too_few": N_("投票改由议事会决议"),
     "round.unseal": N_("开票"),
     "round.void": N_("投票作废"),
+    "round.restore_loss": N_("记录恢复备份造成的缺失"),
     "round.withdraw_void": N_("系统撤回作废动议"),
     "sample.answer": N_("答复抽查"),
     "sample.draw": N_("抽查名册登记信息"),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from micro_projects.kernel.disclosure import DisclosureKind, Fact
 from micro_projects.kernel.refusal import N_
+from micro_projects.voting.counting import doubt
 from micro_projects.voting.counting.messages.texts import TIE_RULE
 from micro_projects.voting.reconciliation import rules as reconciliation_rules
 from micro_projects.voting.rounds.rules import CHANNELS, FORMS, GROUNDS
@@ -21,6 +22,7 @@ KINDS = (
             "differences": Fact(N_("票数差异（已证明不影响入选项目）")),
             "frozen_hash": Fact(N_("冻结内容校验值")),
             "funded": Fact(N_("是否入选")),
+            "is_voted_again": Fact(N_("是否重新表决"), "flag"),
             "roll_added": Fact(N_("本批次开始后列入或改名的人数")),
             "roll_recovered": Fact(N_("投票期间找回账号")),
             "roll_removed": Fact(N_("本批次开始后移出名册的人数")),
@@ -170,22 +172,36 @@ KINDS = (
     DisclosureKind(
         "round.checked",
         N_("投票核查结果"),
-        N_("计票后核查完毕时，公开核查数字、虚假选票的上限和不受其影响的入选项目，不公开姓名。"),
+        N_("计票后核查完毕时，公开核查数字、存疑选票的张数和不受其影响的入选项目，不公开姓名。"),
         facts={
             "asked": Fact(N_("核查的选票")),
             "ballot_margin": Fact(N_("改变结果至少需要的虚假选票"), "count"),
+            "check_rule": Fact(N_("核查规则")),
+            "confirmed_later": Fact(N_("其中由复核人联系上并确认"), "count"),
             "denials_upheld": Fact(N_("经复核成立的否认"), "count"),
             "denied": Fact(N_("否认曾投票")),
+            "doubt": Fact(N_("存疑选票"), "count"),
             "exempt_ballots": Fact(N_("无需核查的选票"), "count"),
             "most_false": Fact(N_("虚假选票上限（置信度九成五）"), "count"),
-            "safe_winners": Fact(N_("已证实的入选项目")),
+            "others_asked": Fact(N_("未抽中而声明没有投过票的人数"), "count"),
+            "others_upheld": Fact(N_("其中经复核成立"), "count"),
+            "safe_winners": Fact(N_("不受影响的入选项目")),
             "unreached": Fact(N_("未能取得联系")),
+            "unseated_by": Fact(N_("去掉多少张选票可能落选"), "count"),
+            "winner_margins": Fact(N_("各入选项目的票差")),
         },
     ),
     DisclosureKind(
         "round.adopted",
         N_("结果确认"),
         N_("议事会确认结果、逐项表决完毕，或者街道代为确认、决定时公开。"),
+        facts={"voted_again": Fact(N_("重新表决的项目"))},
+    ),
+    DisclosureKind(
+        "round.restored",
+        N_("恢复备份造成的缺失"),
+        N_("恢复备份后，如选票或核查记录未能保留，予以公开。"),
+        facts={"backup_at": Fact(N_("备份时间")), "restore_loss": Fact(N_("未能保留的内容"))},
     ),
     DisclosureKind(
         "round.voided",
@@ -241,9 +257,11 @@ KINDS = (
 
 CODES = {
     "channels": CHANNELS,
+    "check_rule": {doubt.RULE: N_("按各入选项目的票差分别判断")},
     "form": FORMS,
     "overdue_step": reconciliation_rules.STEPS,
     "pile": reconciliation_rules.PILES,
+    "restore_loss": {"box": N_("整个票箱"), "ballots": N_("备份后的选票"), "check": N_("备份后的核查记录")},
     "round.held_by": {"worker": N_("社区工作人员")},
     "round.ground": GROUNDS,
     "round.step": STEPS,

@@ -49,6 +49,7 @@ from micro_projects.voting.freezing.queries import (
 from micro_projects.voting.freezing.shortfall import find_unfunded_batches
 from micro_projects.voting.reconciliation import next_steps as reconciliation_next_steps
 from micro_projects.voting.reconciliation import queries as reconciliation_queries
+from micro_projects.voting.reconciliation.correctable import list_explanation_records
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.results import files as result_files
 from micro_projects.voting.results import notice_queries
@@ -61,6 +62,7 @@ from micro_projects.voting.samples import check_queries
 from micro_projects.voting.samples import next_steps as sample_next_steps
 from micro_projects.voting.samples import rules as sample_rules
 from micro_projects.voting.samples.check_queries import allows_adoption, find_check
+from micro_projects.voting.samples.findings import describe_findings
 from micro_projects.voting.trustees import actions as trustee_actions
 from micro_projects.voting.trustees import next_steps as trustee_next_steps
 from micro_projects.web import context
@@ -71,6 +73,7 @@ ADOPT = N_("同意确认%(round)s按公布的规则计出的投票结果。")
 ADOPT_WITH = N_(
     "同意确认%(round)s按公布的规则计出的投票结果；票数少%(short)d张、多%(over)d张，已证明无论怎样都不改变入选项目。"
 )
+_ADOPT_SAFE = N_("同意按核查结果处理%(round)s：只确认不受存疑选票影响的入选项目，其余项目重新表决。")
 _ADOPT_CHECKED = N_("%(motion)s核查结果：%(findings)s")
 _ADOPT_DESPITE = N_("%(motion)s另请注意：%(doubts)s")
 VOID = N_("%(round)s因程序问题作废：%(ground)s；30天内重新投票。")
@@ -119,7 +122,9 @@ def results_due(place_id: int, now: datetime) -> list[AgendaDue]:
         if proof is not None:
             facts |= {"short": proof.missing, "over": proof.surplus}
         text = build_message(ADOPT if proof is None else ADOPT_WITH, **facts)
-        text = build_message(_ADOPT_CHECKED, motion=text, findings=check_queries.describe_findings(check))
+        if check.outcome in sample_rules.REST_DECIDED_BY:
+            text = build_message(_ADOPT_SAFE, round=round_.code)
+        text = build_message(_ADOPT_CHECKED, motion=text, findings=describe_findings(check))
         if doubts := check_queries.list_doubts(round_):
             text = build_message(_ADOPT_DESPITE, motion=text, doubts=doubts)
         motions.append(
@@ -248,11 +253,11 @@ def objection_upheld(subject_id: int, notice: Notice, outcome: str, by: Actor, n
         return
     if outcome == "procedure":
         result_actions.void(by, round_, rules.UPHELD, now)
-        ids = [round_.id, *(proposal.id for proposal in queries.proposals_of(round_.id))]
+        ids = [round_.id, *(proposal.id for proposal in queries.list_own_proposals(round_.id))]
         shut_gates(newest_of_each(ids, "D3").values(), ids)
     elif outcome == "substance":
         winners = [
-            proposal.id for proposal in queries.proposals_of(round_.id) if proposal.state == "selected"
+            proposal.id for proposal in queries.list_own_proposals(round_.id) if proposal.state == "selected"
         ]
         objection_upheld_each(winners, notice, outcome, by, now)
     elif outcome == "fact":
@@ -327,9 +332,24 @@ def proposal_life(proposal_id: int) -> dict[str, str] | None:
     entry = {"title": title, "url": url, "reason": reason, "resolve_by": round_.resolve_by}
     if round_.state == "counted" and reconciliation_queries.could_change(round_):
         entry["now"] = _("本轮票数差异可能改变入选项目，结果无法确认，须作废后重新投票。")
+    elif round_.state == "counted" and result_row.project.code in queries.list_voted_again(
+        queries.result(round_.id)
+    ):
+        entry |= {"now": result_pages.explain_repeat(result_row), "undecided_label": N_("待重新表决")}
     elif round_.state == "counted":
         entry["awaits"] = _AWAITS_COUNCIL if allows_adoption(find_check(round_)) else _AWAITS_CHECK
+    elif round_.rest_decided_by and not result_row.wins:
+        entry |= _describe_rest(round_, result_row, db.session.get_one(Proposal, proposal_id))
     return entry
+
+
+def _describe_rest(round_: Round, line: queries.ResultRow, proposal: Proposal) -> dict[str, str]:
+    """Say under `now` what becomes of a proposal that a doubted vote did not decide."""
+    if proposal.state != "on_ballot":
+        return {"now": _("因有选票存疑，本提案未获确认，本批次不再表决。")} if line.is_in_doubt else {}
+    if round_.rest_decided_by == "council":
+        return {"now": _("因再次有选票存疑，本提案将在结果公示结束、已确认的项目审定后，由议事会记名表决。")}
+    return {"now": _("因有选票存疑，本提案将在结果公示结束、已确认的项目审定后，重新交由居民投票。")}
 
 
 def _describe_after_void(round_: Round, proposal: Proposal) -> dict[str, str]:
@@ -378,6 +398,7 @@ BINDINGS = (
     council_hookspecs.describe_backgrounds.bind(describe_backgrounds),
     cycle_hookspecs.reopen_decision.bind("proposal.resolve", reopen_resolution),
     disclosure_hookspecs.find_void_subjects.bind("D3", notice_queries.find_void_round),
+    disclosure_hookspecs.list_correctable.bind("round", list_explanation_records),
     disclosure_hookspecs.select_lot_needed.bind("tie", lot_wanted),
     inbox_hookspecs.describe_subjects.bind("round", describe),
     audit_trail_hookspecs.find_interested_people.bind("round", interested),

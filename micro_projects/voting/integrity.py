@@ -21,6 +21,7 @@ from micro_projects.kernel.tlog import merkle
 from micro_projects.proposals.integrity import RESOLVED
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.voting.codes import integrity as code_integrity
+from micro_projects.voting.counting.doubt import list_doubted
 from micro_projects.voting.decryption import queries as decryption_queries
 from micro_projects.voting.exclusive_groups import integrity as exclusive_group_integrity
 from micro_projects.voting.paper import integrity as paper_integrity
@@ -29,7 +30,10 @@ from micro_projects.voting.rounds import enrolment, queries, record_content, rul
 from micro_projects.voting.rounds import keys as round_keys
 from micro_projects.voting.rounds.actions import few_voted
 from micro_projects.voting.rounds.households import VOTES
-from micro_projects.voting.rounds.models import CastVoteRecord, Round, RoundProject, RoundVoter
+from micro_projects.voting.rounds.models import CastVoteRecord, Round, RoundProject, RoundVoter, WinnerMargin
+from micro_projects.voting.samples import check_queries
+from micro_projects.voting.samples.check_models import VoteCheck
+from micro_projects.voting.samples.rules import REST_DECIDED_BY
 from micro_projects.voting.trustees import integrity as trustee_integrity
 
 TEXT = "3 text"
@@ -167,6 +171,25 @@ def recount() -> Iterator[Finding]:
                 yield Finding(RECOUNT, f"round {code}: the published result differs from the recount")
 
 
+def check_doubts() -> Iterator[Finding]:
+    """Report a vote check whose conclusions do not follow from its answers, or whose doubted winner was adopted."""
+    query = select(VoteCheck).where(VoteCheck.doubt.is_not(None)).order_by(VoteCheck.round_id)
+    for check in db.session.scalars(query).unique().all():
+        round_ = queries.by_id(check.round_id)
+        ballots = check_queries.compute_doubt(check)
+        margins = select(RoundProject.code, WinnerMargin.margin).join(WinnerMargin)
+        rows = db.session.execute(margins.where(RoundProject.round_id == round_.id))
+        doubted = list_doubted({row.code: row.margin for row in rows}, ballots)
+        stored = sorted(line.project.code for line in queries.result(round_.id) if line.is_in_doubt)
+        if (check.doubt, stored, check.outcome in REST_DECIDED_BY) != (ballots, doubted, bool(doubted)):
+            yield Finding(RECOUNT, f"round {round_.code}: its vote check does not follow from the answers")
+        for proposal in (
+            queries.list_own_proposals(round_.id) if doubted and round_.state == "adopted" else ()
+        ):
+            if proposal.code in doubted and proposal.state in ("selected", "approved"):
+                yield Finding(RECOUNT, f"round {round_.code}: {proposal.code} is in doubt, but was adopted")
+
+
 def _load_published_results() -> dict[int, list[Any]]:
     facts_by_round: dict[int, list[Any]] = {}
     for round_id, _at, facts in _iter_logged_facts("round.counted"):
@@ -278,6 +301,7 @@ CHECKS = (
     one_ballot,
     reconciled,
     recount,
+    check_doubts,
     roots,
     keys,
     check_ballot_secrecy,

@@ -67,7 +67,7 @@ def _list_due_freezes(now: datetime, simplified: bool) -> Iterator[Due]:
             continue
         cycle = cycles[due.cycle_id]
         earlier = queries.list_by_procedure(cycle.id, simplified) if due.number > 1 else []
-        void_round = earlier[-1] if earlier and earlier[-1].state == "void" else None
+        to_repeat = earlier[-1] if earlier and earlier[-1].needs_repeat else None
         if not freezing_actions.may_freeze(cycle, candidates, now):
             if any(candidate.standing.back_in_vain for candidate in candidates):
                 yield Due(f"{cycle.id}:{EXCLUDED}:{due.number}", now)
@@ -75,7 +75,7 @@ def _list_due_freezes(now: datetime, simplified: bool) -> Iterator[Due]:
                 first = overdue[0].proposal
                 yield Due(f"{cycle.id}:{UNREADY}:{first.id}:{first.state_since.isoformat()}", now)
             continue
-        if void_round and freezing_actions.waits_after_void(void_round, now):
+        if to_repeat and freezing_actions.must_repeat_wait(to_repeat, now):
             continue
         lacks_money = shortfall.funds_nothing(cycle, candidates)
         if lacks_money and hookspecs.check_budget_held_elsewhere(cycle.id):
@@ -84,7 +84,7 @@ def _list_due_freezes(now: datetime, simplified: bool) -> Iterator[Due]:
             yield Due(f"{cycle.id}:{due.number}", now)
         else:  # The round number stays free: money and proposals may still come.
             since = max(candidate.proposal.state_since for candidate in candidates)
-            yield Due(f"{cycle.id}:{UNFUNDED if void_round else SPENT}:{since.isoformat()}", now)
+            yield Due(f"{cycle.id}:{UNFUNDED if to_repeat else SPENT}:{since.isoformat()}", now)
 
 
 def _read_roll(due: Due) -> enrolment.RollSnapshot:

@@ -193,7 +193,7 @@ def _find_wait(
     scope: Scope, row: PendingProposal, batch: OpenBatch, has_round: bool
 ) -> tuple[str, datetime | None]:
     if row.proposal.state == "on_ballot":
-        return N_("等待表决结果") if has_round else N_("上一轮已作废，等待重新表决"), None
+        return N_("等待表决结果") if has_round else N_("等待重新表决"), None
     notice = scope.load_once(load_deliberation_notices).get(row.proposal.id)
     if notice is None or row.is_objected:
         return OBJECTED if notice else N_("待会议纪要签署后公开商议情况"), None

@@ -23,6 +23,7 @@ from micro_projects.voting.rounds import keys as round_keys
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round, VoidRequest
 from micro_projects.voting.rounds.outage_extension import seems_closed
+from micro_projects.voting.rounds.restore_losses import HAS_LOSS
 from micro_projects.voting.trustees.queries import get_closing_time
 
 ORDER = ("vote", "enter", "reconcile", "count", "adopt", "result")
@@ -51,6 +52,7 @@ class PendingState(NamedTuple):
     """Whether paper entry was declared complete."""
     differs: bool
     """Whether the round has a count difference, now or at reconciliation."""
+    has_restore_loss: bool
 
     @property
     def held(self) -> bool:
@@ -60,14 +62,14 @@ class PendingState(NamedTuple):
 
 def load_pending_state(round_: Round) -> PendingState:
     row = db.session.execute(*_select_pending_state(round_.id)).one()
-    return PendingState(row[0], row[1] is not None, row[2])
+    return PendingState(row[0], row[1] is not None, row[2], row[3])
 
 
 @built_once
-def _select_pending_state(round_id: int) -> Select[VoidRequest, int, bool]:
+def _select_pending_state(round_id: int) -> Select[VoidRequest, int, bool, bool]:
     differs = exists().where(RoundDifference.round_id == Round.id, RoundDifference.superseded_at.is_(None))
     query = (
-        select(VoidRequest, PaperFinish.round_id, differs)
+        select(VoidRequest, PaperFinish.round_id, differs, HAS_LOSS)
         .select_from(Round)
         .outerjoin(VoidRequest, and_(VoidRequest.round_id == Round.id, VoidRequest.carried.is_(None)))
         .outerjoin(PaperFinish, PaperFinish.round_id == Round.id)

@@ -19,7 +19,7 @@ from micro_projects.voting.freezing.queries import review_until
 from micro_projects.voting.paper import specimen as paper_specimen
 from micro_projects.voting.reconciliation import pages as reconciliation_pages
 from micro_projects.voting.results import actions as result_actions
-from micro_projects.voting.rounds import pages, queries, rules, void_queries
+from micro_projects.voting.rounds import pages, queries, restore_losses, rules, void_queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.outage_extension import seems_closed
 from micro_projects.voting.trustees.queries import get_closing_time
@@ -92,6 +92,7 @@ def _render_round_page(round_: Round, form: VoidForm, refused: Refused | None) -
         and round_.ballots is not None
         and may(actor, "round.recount", round_.place_id, round_.path),
         difference=reconciliation_pages.difference(round_, actor) if pending.differs else "",
+        losses=restore_losses.list_losses(round_) if pending.has_restore_loss else [],
         panels=round_panels.render_panels(round_, actor, now()),
         by_channel=by_channel,
         voted=sum(by_channel.values()),

@@ -40,12 +40,12 @@ def open_vote(year):
     year.wait(days=1)
 
 
-def visit_voters(year, ask):
+def visit_voters(year, ask, code=ROUND):
     """Have everybody take their calls from the task list, until the check is reported. Return the names asked.
 
     `ask` gives a name's answer. The reviewer upholds each denial.
     """
-    path = f"/rounds/{ROUND}/check"
+    path = f"/rounds/{code}/check"
     names = []
     while roles := [
         role for role, member in year.staff.items() if f'href="{path}"' in member.get("/desk").text

@@ -231,8 +231,7 @@ def files(world: Installation) -> dict[str, bytes]:
 
 def differing(first: dict[str, bytes], other: dict[str, bytes]) -> list[str]:
     """Where two applications say something else."""
-    assert first.keys() == other.keys()
-    return [where for where in first if first[where] != other[where]]
+    return [where for where in first | other if first.get(where) != other.get(where)]
 
 
 def test_no_page_log_row_or_file_depends_on_choices_before_count(

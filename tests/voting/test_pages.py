@@ -130,7 +130,7 @@ def test_counts_are_hidden_until_counted(client: Client, voting: VotingScenario,
             sign_in(login)
         texts = [client.get(address).get_data(as_text=True) for address in addresses]
         hidden = re.compile(
-            r'<input[^>]*(?:csrf_token|name="once")[^>]*>|(?:nonce|data-ballot-key)="[^"]*"|id="request-id">\w+'
+            r'<input[^>]*(?:csrf_token|name="once"|name="turn-)[^>]*>|(?:nonce|data-ballot-key)="[^"]*"|id="request-id">\w+'
         )
         # the ballot lists the same projects in another order each time
         return ["".join(sorted(hidden.sub("", text))).strip() for text in texts]
@@ -205,6 +205,8 @@ def test_round_pages_stay_within_query_budget(
             page(client, f"/rounds/{code}{rest}")
         for_next_steps = 5 if login == "moderator" and not rest else 0
         if for_next_steps and state == "counted":
-            for_next_steps += 13  # who may take each call of the vote check
+            for_next_steps += 14  # who may take each call of the vote check
         for_roll_and_check = 5 if rest == "/result" else int(state in ("counted", "adopted") and not rest)
-        assert len(asked) <= (12 if login else 8) + for_next_steps + for_roll_and_check, (rest, asked)
+        for_winners = int(state == "adopted" and rest in ("", "/result"))  # the check names them
+        budget = (12 if login else 8) + for_next_steps + for_roll_and_check + for_winners
+        assert len(asked) <= budget, (rest, asked)

@@ -99,7 +99,7 @@ def cast_ballot(body: dict[str, Any], code: str) -> dict[str, Any]:
 def report_missing_ballot(code: str) -> None:
     """Say that the resident has not voted, although a ballot is recorded in their name.
 
-    Offer it after `already_voted`, until closing. It counts once, as a missing ballot against the margin.
+    Offer it after `already_voted`, until closing. After the count, the vote check asks the voter about it.
     """
     round_ = round_queries.round_or_404(code)
     write_once(lambda at: actions.deny_voting(get_actor(), round_, at))

@@ -76,7 +76,10 @@ class Outcome(Reference):
     rank = fields.Integer()
     score = fields.String(**describe("Votes or points: an exact integer or fraction."))
     cost_fen = fields.Integer(attribute="cost.fen")
-    funded = fields.Boolean()
+    funded = fields.Boolean(attribute="wins")
+    in_doubt = fields.Boolean(
+        **describe("It won the count, but the vote check bars its adoption. Its money is decided again.")
+    )
     explanation = fields.String(attribute="why", **describe("Empty if redacted."))
 
 

@@ -57,7 +57,7 @@ def _write(box_id: int, parts: Mapping[int, bytearray]) -> None:
         values |= {f"part{index}": number, f"sealed{index}": bytes(sealed)}
     db.session.connection().execute(_build_update(len(parts), is_sqlite), values)
     if is_sqlite:  # Its log holds the box as it was before, beside the voters marked since.
-        after_commit(partial(sqlite.empty_log, db.engine, WAIT_MS))
+        after_commit(partial(sqlite.empty_log_under_lock, db.engine, WAIT_MS))
 
 
 @cache

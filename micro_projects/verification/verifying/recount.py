@@ -6,12 +6,15 @@ import csv
 import io
 from dataclasses import dataclass, field
 from fractions import Fraction
+from functools import partial
 from typing import Any
 
 from micro_projects.kernel.refusal import Refused
 from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.limits import MOST_BALLOTS, MOST_PROJECTS
-from micro_projects.voting.counting import Ballot, Project, RoundData, Ties, count, distinct
+from micro_projects.voting.counting import Ballot, Project, RoundData, Rule, Ties, count, distinct
+from micro_projects.voting.counting.explanations.score_bounds import BallotLimits
+from micro_projects.voting.counting.margin import Contest
 from micro_projects.voting.freezing.terms import COUNTED_AS, borda_top, compute_threshold, counting_rule
 from micro_projects.voting.rounds.ballot_rules import Terms, require_ballot
 
@@ -91,6 +94,21 @@ def count_again(frozen: dict[str, Any], ballots: list[Ballot], lot: dict[str, in
     `lot` holds the tie-break ranks: None if no draw was prepared, and empty if its order is unknown. Raises
     `Refused` or `ValueError` if the rules are inconsistent.
     """
+    data, rule = _read_count(frozen, ballots)
+    result = count(data, rule, Ties("lot", lot or {}, joint=lot == {}))
+    return Result(
+        data.cast,
+        list(result.order),
+        dict(result.votes),
+        list(result.winners),
+        int(result.spent),
+        {project.id: int(project.cost) for project in data.projects},
+        bool(result.needs_lot),
+        {code: int(score) for code, score in result.scores.items()},
+    )
+
+
+def _read_count(frozen: dict[str, Any], ballots: list[Ballot]) -> tuple[RoundData, Rule]:
     lines = strict_json.get_list(frozen, "projects")
     if len(lines) > MOST_PROJECTS:
         raise strict_json.Malformed("projects")
@@ -109,16 +127,20 @@ def count_again(frozen: dict[str, Any], ballots: list[Ballot], lot: dict[str, in
         COUNTED_AS[terms.form],
         borda_top(terms.form, terms.most),
     )
-    result = count(data, rule, Ties("lot", lot or {}, joint=lot == {}))
-    return Result(
-        data.cast,
-        list(result.order),
-        dict(result.votes),
-        list(result.winners),
-        int(result.spent),
-        dict(terms.costs),
-        bool(result.needs_lot),
-        {code: int(score) for code, score in result.scores.items()},
+    return data, rule
+
+
+def build_contest(
+    frozen: dict[str, Any], ballots: list[Ballot], lot: dict[str, int] | None, winners: list[str]
+) -> Contest:
+    """Return a recounted round as the vote check sees it, before any ballot difference."""
+    terms = _parse_terms(frozen)
+    return Contest(
+        *_read_count(frozen, ballots),
+        Ties("lot", lot or {}),
+        BallotLimits(terms.most, terms.points, terms.form == "budgeted"),
+        frozenset(winners),
+        partial(least_score, frozen),
     )
 
 

@@ -42,6 +42,7 @@ class ChannelContext:
     `cast`: URL to which the ballot is posted; GET shows the confirmation.
     `leave`: URL for leaving, with or without voting.
     `deny`: URL to which "I have not voted" is posted.
+    `finish`: URL to which the receipt's "Done" is posted, where that must remove the receipt; else it links to `leave`.
     `mine`: the voter's status in the round. A code's holder is not shown whether its voter has voted.
     `crumbs`: breadcrumbs; none on a booth tablet.
     `carried`: hidden fields included in every form.
@@ -56,6 +57,7 @@ class ChannelContext:
     leave: str
     mine: VoterStatus
     deny: str = ""
+    finish: str = ""
     crumbs: Sequence[tuple[str, str]] = ()
     carried: Mapping[str, str] = field(default_factory=dict)
     voter: str = ""

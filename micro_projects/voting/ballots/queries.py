@@ -10,6 +10,7 @@ from sqlalchemy import Executable, and_, func, select
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.corrections.notes import read_location
+from micro_projects.disclosure.corrections.prices import mark_price
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.photos import queries as photo_queries
@@ -55,7 +56,9 @@ def lines(round_id: int) -> Sequence[BallotLine]:
         if corrected_id:
             proposal = db.session.get_one(Proposal, corrected_id)
             line = line._replace(
-                title=proposal.labelled_title, location=read_location(proposal.subject, line.location)
+                title=proposal.labelled_title,
+                location=read_location(proposal.subject, line.location),
+                cost=mark_price(line.cost, line.code),
             )
         by_code[line.code] = line
     return list(by_code.values())

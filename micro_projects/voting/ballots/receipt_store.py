@@ -1,7 +1,7 @@
 """Store the receipt of a cast ballot in the voter's session, so that reloading the page shows the same receipt.
 
-It is removed on sign-out and when a booth tablet returns to its start page. A receipt reveals nothing about the
-ballot until the count, so it is shown only until the round closes.
+It is removed on sign-out, by "Done" on a shared phone, and when a booth tablet returns to its start page. A receipt
+reveals nothing about the ballot until the count, so it is shown only until the round closes.
 """
 
 from __future__ import annotations

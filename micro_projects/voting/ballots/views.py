@@ -8,7 +8,7 @@ from flask import Response, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
-from micro_projects.community.people.sign_in import sessions
+from micro_projects.community.people.sign_in import phones, sessions
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.ballots import pages as ballot_pages
@@ -114,7 +114,16 @@ def was_cast(code: str) -> ResponseReturnValue:
     receipt = receipt_store.load_receipt(context.cast, now(), None)
     if receipt is None or round_.state != "open":
         return ballot_pages.build_uncached_response(redirect(url_for("voting.recorded", code=code), 303))
+    if any(member.person_id != get_actor().id for member in phones.load_phone().members):
+        context = replace(context, finish=url_for("voting.finish_voting", code=code))
     return ballot_pages.render_receipt(round_, context, receipt)
+
+
+@bp.post("/rounds/<code>/done")
+@allow("ballot.cast")
+def finish_voting(code: str) -> ResponseReturnValue:
+    """Take the receipt off a phone that others use too."""
+    return sessions.put_secrets_away(url_for("voting.round", code=queries.round_or_404(code).code))
 
 
 @bp.post("/rounds/<code>/not-voted")
@@ -131,15 +140,14 @@ def deny(code: str) -> ResponseReturnValue:
 def get_denial_state(round_: Round) -> str:
     """Return ``made`` if the signed-in voter has said "I have not voted", ``offered`` if they can, else "".
 
-    It is not offered in the session that cast the ballot, where only a slip of the finger would press it.
+    It is offered even in the session that cast the ballot, because somebody else may have been holding the phone.
     """
     voter = queries.get_voter_status(round_.id, get_actor().id)
     if voter.entry_id is None or voter.channel is None:
         return ""
     if queries.is_ballot_missing(round_.id, voter.entry_id):
         return "made"
-    has_cast_here = receipt_store.load_receipt(url_for("voting.cast", code=round_.code), now(), None)
-    return "offered" if round_.state == "open" and now() < round_.closes_at and not has_cast_here else ""
+    return "offered" if round_.state == "open" and now() < round_.closes_at else ""
 
 
 @bp.get("/rounds/<code>/recorded")

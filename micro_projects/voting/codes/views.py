@@ -28,6 +28,7 @@ from micro_projects.voting.rounds.queries import VoterStatus
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.logout_marker import end_turn
 from micro_projects.web.optimistic_lock import is_unchanged, record_version
 from micro_projects.web.secret_flash import clear_secret
 from micro_projects.web.transactions import begin_write
@@ -60,15 +61,21 @@ def code_typed() -> ResponseReturnValue:
 
 def to_ballot(letter: VotingCode) -> Response:
     """Set the admission cookie and clear the previous voter's receipt before redirecting."""
-    clear_secret(url_for("voting.code_cast"), now())
+    _clear_receipt()
     response = build_private_response(redirect(url_for("voting.code_ballot"), 303))
     ticket.begin(response, VerifiedCode("letter_code", letter.id), PATH, now())
     return response
 
 
+def _clear_receipt() -> None:
+    """End the last voter's turn, if they left a receipt."""
+    if clear_secret(url_for("voting.code_cast"), now()):
+        end_turn()
+
+
 def _render_code_form(form: LetterCode, status: int = 200) -> Response:
     """Render the page for entering a letter's voting code, clearing the previous voter's ticket and receipt."""
-    clear_secret(url_for("voting.code_cast"), now())
+    _clear_receipt()
     response = build_private_response(Response(render_template("voting/code_start.html", form=form), status))
     ticket.end(response, PATH)
     return response

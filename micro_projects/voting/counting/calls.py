@@ -39,8 +39,8 @@ def bound_false_ballots(population: int, margin: int, unconfirmed: int) -> int:
 
 
 def judge(population: int, margin: int, asked: int, upheld: int, most_false: int) -> str:
-    """Return a check's outcome: ``repeat`` if two or more denials hold and the same share of all ballots could change
-    the winners; else whether the result is ``proven`` or ``unproven``.
+    """Return the outcome of a check that release 2.0.0 drew: ``repeat`` if two or more denials hold and the same share
+    of all ballots could change the winners; else whether the result is ``proven`` or ``unproven``.
     """
     if upheld >= 2 and upheld * population >= margin * asked:
         return "repeat"

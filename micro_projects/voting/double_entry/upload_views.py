@@ -14,7 +14,7 @@ from micro_projects.voting.paper.forms import ConfirmForm, UploadForm
 from micro_projects.voting.paper.pages import page, round_for
 from micro_projects.voting.paper.rules import BY_KEY, INVALID
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web import concurrency_limit, import_choices, import_feedback, import_questions
+from micro_projects.web import import_choices, import_feedback, import_questions
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
 from micro_projects.web.downloads import save_as
@@ -52,8 +52,7 @@ def paper_upload_check(code: str) -> ResponseReturnValue:
     data, file = pending_files.read_upload(form.file, f"{_build_upload_key(round_)}:file")
     choices = import_choices.read_column_choices(table.BALLOTS)
     try:
-        with concurrency_limit.acquire_slot():
-            validated = upload.check(round_, get_actor().id, data, choices)
+        validated = upload.check(round_, get_actor().id, data, choices)
     except Refused as refused:
         questions = import_questions.build_column_questions(table.BALLOTS, refused, choices)
         return _render_upload_form(round_, form, refused, questions, file), refused.refusal.status

@@ -104,10 +104,12 @@ def may_freeze(cycle: Cycle, candidates: Sequence[Candidate], now: datetime) -> 
     return rules.may_freeze(readiness, must_freeze_at(cycle, candidates), now)
 
 
-def waits_after_void(void: Round, now: datetime) -> bool:
-    """Return whether the round after a void one must still wait, for a roll correction or for money under review."""
-    until = freezing_queries.roll_until(void)
-    return (until is not None and now < until) or freezing_queries.review_until(void, now) is not None
+def must_repeat_wait(previous: Round, now: datetime) -> bool:
+    """Return whether a round's repeat must wait: for its result notice, a roll correction or money under review."""
+    if previous.state == "adopted" and freezing_queries.is_result_open(previous, now):
+        return True
+    until = freezing_queries.roll_until(previous)
+    return (until is not None and now < until) or freezing_queries.review_until(previous, now) is not None
 
 
 def leave_unfunded(by: Actor, cycle: Cycle, now: datetime, *, simplified: bool = False) -> None:
@@ -119,9 +121,9 @@ def leave_unfunded(by: Actor, cycle: Cycle, now: datetime, *, simplified: bool =
     permit(by, "round.freeze", cycle.place_id, cycle.path)
     candidates = freezing_queries.candidates([cycle.id], simplified)[cycle.id]
     rounds = queries.list_by_procedure(cycle.id, simplified)
-    require(may_freeze(cycle, candidates, now) and rounds and rounds[-1].state == "void", rules.NOT_ROUND_YET)
+    require(may_freeze(cycle, candidates, now) and rounds and rounds[-1].needs_repeat, rules.NOT_ROUND_YET)
     require(
-        not waits_after_void(rounds[-1], now) and freezing_queries.lacks_money(rounds[-1]),
+        not must_repeat_wait(rounds[-1], now) and freezing_queries.lacks_money(rounds[-1]),
         rules.NOT_ROUND_YET,
     )
     ready = [candidate.proposal for candidate in candidates if candidate.standing.ready]
@@ -149,11 +151,12 @@ def leave_unfunded(by: Actor, cycle: Cycle, now: datetime, *, simplified: bool =
     # Already published; these later proposals have their own log entries.
     if freezing_queries.is_not_repeated(rounds[-1]):
         return
-    message = (
-        build_message(TOO_LITTLE, round=rounds[-1].code, left=remaining_budget)
-        if remaining_budget
-        else build_message(NO_MONEY, round=rounds[-1].code)
-    )
+    if rounds[-1].state == "adopted":
+        message = build_message(rules.REST_NOT_REPEATED, round=rounds[-1].code)
+    elif remaining_budget:
+        message = build_message(TOO_LITTLE, round=rounds[-1].code, left=remaining_budget)
+    else:
+        message = build_message(NO_MONEY, round=rounds[-1].code)
     disclose_about(rounds[-1], rules.NOT_REPEATED, message, at=now, facts={"round": rounds[-1].code})
     announcements.not_repeated(rounds[-1], now)
 
@@ -199,10 +202,8 @@ def leave_unready(by: Actor, cycle: Cycle, now: datetime, *, simplified: bool = 
         cycle, freezing_queries.candidates([cycle.id], simplified)[cycle.id], now
     )
     rounds = queries.list_by_procedure(cycle.id, simplified)
-    require(
-        overdue and rounds and (rounds[-1].state == "void" or rounds[-1].without_vote), rules.NOT_ROUND_YET
-    )
-    if rounds[-1].state == "void":
+    require(overdue and rounds and (rounds[-1].needs_repeat or rounds[-1].without_vote), rules.NOT_ROUND_YET)
+    if rounds[-1].needs_repeat:
         _leave_off_ballot(by, overdue, now, no_list=True)
         return
     proposals = [candidate.proposal for candidate in overdue]
@@ -231,10 +232,11 @@ def freeze(
     number = queries.next_number(cycle.place_id, cycle.id)
     require(number == 1 or not queries.unfinished(cycle.id), rules.NOT_ROUND_YET)
     require(number == 1 or not freezing_queries.awaits_approval(cycle.id), rules.NOT_ROUND_YET)
-    for previous in queries.list_by_procedure(cycle.id, simplified)[-1:] if number > 1 else ():
-        if previous.state == "void":
+    earlier = queries.list_by_procedure(cycle.id, simplified) if number > 1 else []
+    for previous in earlier[-1:]:
+        if previous.needs_repeat:
             require(
-                not (waits_after_void(previous, now) or freezing_queries.lacks_money(previous)),
+                not (must_repeat_wait(previous, now) or freezing_queries.lacks_money(previous)),
                 rules.NOT_ROUND_YET,
             )
         else:
@@ -244,7 +246,8 @@ def freeze(
     # Must precede any audit entry written by this transaction.
     roll = enrolment.read(cycle.pack.unit, cycle.place_id, ahead)
     left_out = [candidate for candidate in candidates if not candidate.standing.ready]
-    if cycle.pack.for_procedure(simplified).resolve_by == "council":
+    resolve_by = cycle.pack.for_procedure(simplified).resolve_by
+    if resolve_by == "council":
         notifications.announce_later_meeting(
             [candidate.proposal for candidate in left_out if candidate.standing.waits], now
         )
@@ -270,7 +273,9 @@ def freeze(
         )
         for position, proposal in enumerate(ready, start=1)
     ]
-    round_ = _build_round(cycle, subject, number, lines, roll.voters, now, simplified)
+    if freezing_queries.is_left_to_council(earlier):
+        resolve_by = "council"
+    round_ = _build_round(cycle, subject, number, lines, roll.voters, now, simplified, resolve_by)
     db.session.add(round_)
     db.session.flush()
     _insert_ballot_rows(lines)
@@ -376,13 +381,14 @@ def _build_round(
     voters: int,
     now: datetime,
     simplified: bool,
+    resolve_by: str,
 ) -> Round:
     """Build the `Round` row with its frozen terms and their hash, creating the ballot key if residents vote."""
     ruleset = cycle.pack.for_procedure(simplified)
     earliest = now if simplified else cycle_queries.phases(cycle.id)["voting"].starts_at
     opens = rules.opening(earliest, now, place_queries.calendar().zone)
     closes = opens + timedelta(days=ruleset.round_days)
-    facts = frozen(cycle, subject, lines, voters, simplified=simplified) | {
+    facts = frozen(cycle, subject, lines, voters, resolve_by, simplified=simplified) | {
         "opens_at": opens.isoformat(),
         "closes_at": closes.isoformat(),
         "frozen_at": now.isoformat(),
@@ -422,10 +428,10 @@ def _build_round(
         opens_at=opens,
         closes_at=closes,
         simplified=simplified,
-        resolve_by=ruleset.resolve_by,
+        resolve_by=resolve_by,
         frozen_hash=frozen_hash,
         frozen_json=frozen_json.decode(),
-        public_key=round_keys.make(subject.code) if ruleset.resolve_by == "residents" else None,
+        public_key=round_keys.make(subject.code) if resolve_by == "residents" else None,
         ballot_size=record_content.size_for(frozen_hash, [line.code for line in lines], facts["points"]),
     )
 

@@ -22,13 +22,14 @@ def frozen(
     subject: SubjectRow,
     lines: Sequence[RoundProject],
     roll_size: int,
+    resolve_by: str,
     *,
     simplified: bool = False,
 ) -> dict[str, Any]:
     """Return the round's frozen terms, except its dates, as published."""
     ruleset = cycle.pack.for_procedure(simplified)
     budget = budget_of(cycle)
-    if simplified and ruleset.resolve_by == "council":  # leave the rest to other batches
+    if simplified and resolve_by == "council":  # leave the rest to other batches
         budget = min(budget, Money.sum(line.cost for line in lines))
     return {
         **({"simplified": True} if simplified else {}),
@@ -61,7 +62,7 @@ def frozen(
         "entering_days": ruleset.entering_days,
         "receipts": ruleset.receipts,
         "keepers": ruleset.key_keepers,
-        "resolve_by": ruleset.resolve_by,
+        "resolve_by": resolve_by,
         "pack_hash": as_hex(cycle.pack_hash),
     }
 

@@ -17,8 +17,8 @@ from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
-from micro_projects.disclosure.log.queries import entries_of
-from micro_projects.disclosure.objections.models import Objection
+from micro_projects.disclosure.log.queries import entries_of, newest
+from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions import queries as condition_queries
@@ -95,8 +95,8 @@ def select_without_round(before: Moment, simplified: bool = False) -> Select[int
     """Build the query for open cycles whose voting phase starts by `before` and that have no running or adopted
     round: (cycle id, start of voting, number of rounds so far).
 
-    An adopted round of the council or of the other procedure counts only once every proposal is decided.
-    `simplified` proposals do not wait for the phase.
+    An adopted round of the council or of the other procedure counts only once every proposal is decided, and so
+    does one that was adopted in part. `simplified` proposals do not wait for the phase.
     """
     round_count = (
         select(func.count())
@@ -108,7 +108,8 @@ def select_without_round(before: Moment, simplified: bool = False) -> Select[int
     undecided = select(ProposalCount.cycle_id).where(
         SOME, ProposalCount.in_state.in_((*WAITING, "advanced", "on_ballot"))
     )
-    is_last = ((Round.simplified == simplified) & ~queries.WITHOUT_VOTE) | Phase.cycle_id.not_in(undecided)
+    decided_all = ~queries.WITHOUT_VOTE & Round.rest_decided_by.is_(None)
+    is_last = ((Round.simplified == simplified) & decided_all) | Phase.cycle_id.not_in(undecided)
     has_round = any_of(round_count.where(Round.state.in_(RUNNING) | and_(Round.state == "adopted", is_last)))
     with_simplified = select(SubjectRow.cycle_id).join(Proposal, Proposal.id == SubjectRow.id)
     with_simplified = with_simplified.where(
@@ -138,6 +139,25 @@ def list_idle_cycles(cycle_ids: Sequence[int]) -> Sequence[Cycle]:
     )
     selected = exists().where(ProposalCount.cycle_id == Cycle.id, ProposalCount.in_state == "selected", SOME)
     return db.session.scalars(select(Cycle).where(Cycle.id.in_(cycle_ids), ~running, ~selected)).all()
+
+
+def is_result_open(round_: Round, now: datetime) -> bool:
+    """Return whether an adopted round's result notice (D3) is yet to come or to end, or is objected to."""
+    posted = newest(round_.id, "D3")
+    if posted is None:
+        return True
+    notice, subject = posted
+    if subject.released_at is None and notice.gate_unconfirmed_at and now < notice.gate_unconfirmed_at:
+        return True
+    notice_ids = select(NoticeSubject.notice_id).filter_by(subject_id=round_.id)
+    objected = exists().where(Objection.notice_id.in_(notice_ids), Objection.state.in_(OPEN_STATES))
+    return bool(db.session.scalar(select(objected)))
+
+
+def is_left_to_council(earlier: Sequence[Round]) -> bool:
+    """Return whether the round after these is the council's, because their vote was doubted a second time."""
+    adopted = [round_ for round_ in earlier if round_.state == "adopted"]
+    return bool(adopted) and adopted[-1].rest_decided_by == "council"
 
 
 def roll_until(round_: Round) -> datetime | None:
@@ -330,11 +350,11 @@ def never_rewritten(proposal_ids: Sequence[int]) -> set[int]:
     return set(db.session.scalars(query))
 
 
-def filter_in_non_void_round(proposal_ids: Sequence[int]) -> set[int | None]:
-    """Return the given proposal ids that are on the ballot of a round that is not void."""
+def filter_on_live_ballot(proposal_ids: Sequence[int]) -> set[int | None]:
+    """Return the given proposal ids that are on the ballot of a round that needs no repeat."""
     query = select(RoundProject.proposal_id).join(Round, Round.id == RoundProject.round_id)
     query = query.where(RoundProject.proposal_id.in_(proposal_ids), Round.state != "void")
-    return set(db.session.scalars(query))
+    return set(db.session.scalars(query.where(Round.rest_decided_by.is_(None))))
 
 
 def versions(proposal_ids: Sequence[int]) -> dict[int, ProposalVersion]:

@@ -7,7 +7,7 @@ from collections.abc import Collection
 from flask_babel import lazy_gettext as _l
 from wtforms import SubmitField, TextAreaField
 
-from micro_projects.voting.reconciliation.rules import PILES
+from micro_projects.voting.reconciliation.rules import LONGEST_EXPLANATION, PILES
 from micro_projects.web.forms import Form, at_most, required
 
 _EXPLANATION_HINT = _l("请写明时间、地点、经过和发现方式。说明将按原文公开，请勿填写居民姓名及其投票内容。")
@@ -18,13 +18,17 @@ class ExplainForm(Form):
     """One explanation for each pile that differs; build it with `asking`."""
 
     sealed = TextAreaField(
-        _LABELS["sealed"], validators=[required(), at_most(2000)], description=_EXPLANATION_HINT
+        _LABELS["sealed"],
+        validators=[required(), at_most(LONGEST_EXPLANATION)],
+        description=_EXPLANATION_HINT,
     )
     paper = TextAreaField(
-        _LABELS["paper"], validators=[required(), at_most(2000)], description=_EXPLANATION_HINT
+        _LABELS["paper"], validators=[required(), at_most(LONGEST_EXPLANATION)], description=_EXPLANATION_HINT
     )
     sheets = TextAreaField(
-        _LABELS["sheets"], validators=[required(), at_most(2000)], description=_EXPLANATION_HINT
+        _LABELS["sheets"],
+        validators=[required(), at_most(LONGEST_EXPLANATION)],
+        description=_EXPLANATION_HINT,
     )
     submit = SubmitField(_l("提交书面说明"))
 

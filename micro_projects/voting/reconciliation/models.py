@@ -5,9 +5,11 @@ effect.
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
+from micro_projects.disclosure.corrections.models import build_fixed_sql
+from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 
 _PILE = "pile IN ('sealed','paper','sheets')"
@@ -57,12 +59,17 @@ class RoundDifference(Base):
     actual: Mapped[int]
     opened_at: Mapped[datetime]
     due_at: Mapped[datetime]
-    explanation: Mapped[str]
+    explanation: Mapped[str] = mapped_column()
     explained_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    explained_at: Mapped[datetime | None]
+    explained_at: Mapped[datetime | None] = mapped_column()
     overdue_at: Mapped[datetime | None]
     """When it was published as overdue."""
     superseded_at: Mapped[datetime | None]
+    explanation_told: Mapped[str] = column_property(
+        redacted_columns.redact_column(
+            explanation, "round", round_id, "round.explained", "said", at=explained_at
+        )
+    )
     """When a later finding replaced this row."""
 
 
@@ -105,11 +112,12 @@ add_check_trigger(
     "round_difference_fixed",
     "round_difference",
     when="UPDATE",
-    sqlite_if="NEW.round_id <> OLD.round_id OR NEW.pile <> OLD.pile OR NEW.expected <> OLD.expected "
+    sqlite_if="(NEW.round_id <> OLD.round_id OR NEW.pile <> OLD.pile OR NEW.expected <> OLD.expected "
     "OR NEW.actual <> OLD.actual OR NEW.opened_at <> OLD.opened_at OR NEW.due_at <> OLD.due_at "
     "OR OLD.superseded_at IS NOT NULL OR (OLD.explained_at IS NOT NULL AND (NEW.explanation <> OLD.explanation "
     "OR NEW.explained_at IS NULL OR NEW.explained_at <> OLD.explained_at)) "
-    f"OR {_ROUND_STATE} <> 'entering'",
+    f"OR {_ROUND_STATE} <> 'entering') AND "
+    + build_fixed_sql("round_difference", {"explanation": "OLD.id"}, "explanation"),
 )
 # A result with a difference can be adopted only if the proof says that no winner could change.
 _DIFFERS = "EXISTS (SELECT 1 FROM round_account a WHERE a.round_id = NEW.id AND a.expected <> a.actual)"

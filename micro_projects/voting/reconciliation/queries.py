@@ -21,6 +21,7 @@ from micro_projects.voting.reconciliation.models import RoundAccount, RoundDiffe
 from micro_projects.voting.reconciliation.rules import EXPLAIN_DAYS, REMIND_DAYS, PileCount, differing
 from micro_projects.voting.rounds import keys, queries, rules
 from micro_projects.voting.rounds.models import RollMark, Round, VoidRequest
+from micro_projects.voting.rounds.restore_losses import HAS_LOST_BOX
 from micro_projects.voting.samples.check_models import VoteCheck
 
 _UNEXPLAINED = (
@@ -178,7 +179,9 @@ def entering() -> list[Entering]:
         exists().where(PaperFinish.round_id == Round.id),
         ~exists().where(RollMark.round_id == Round.id, RollMark.channel == "paper"),
     )
-    query = select(Round, voted, ready).where(Round.state == "entering", Round.imported.is_(False))
+    query = select(Round, voted, ready).where(
+        Round.state == "entering", Round.imported.is_(False), ~HAS_LOST_BOX
+    )
     return [
         Entering(row[0], _is_turnout_too_low(row[0], row[1]), bool(row[2]))
         for row in db.session.execute(query.order_by(Round.id))
@@ -205,13 +208,15 @@ def unproven() -> Sequence[Round]:
 
 def list_rounds_to_void() -> Sequence[tuple[Round, int]]:
     """Return (round, number of earlier motions to void it) for rounds with no pending motion that can only be
-    voided: a ballot count discrepancy could change a winner or went unexplained, or the vote check found false ballots.
+    voided: a ballot count discrepancy could change a winner or went unexplained, the vote check found false ballots,
+    or a restore lost the box.
     """
     may_change_winners = exists().where(RoundProof.round_id == Round.id, RoundProof.could) | exists().where(
         VoteCheck.round_id == Round.id, VoteCheck.outcome == "repeat"
     )
     return _list_without_void_motion(
-        Round.state.in_(("entering", "counted")), or_(may_change_winners, _match_overdue_difference(Round.id))
+        Round.state.in_(("entering", "counted")),
+        or_(may_change_winners, _match_overdue_difference(Round.id), HAS_LOST_BOX),
     )
 
 

@@ -12,6 +12,7 @@ EXPLAIN_DAYS = 3
 REMIND_DAYS = 1
 """Working days before a deadline at which a reminder is sent."""
 
+LONGEST_EXPLANATION = 2000
 PILES = {
     "sealed": N_("网上、投票点和投票码投出的选票"),
     "paper": N_("票箱内的纸质选票"),

@@ -29,7 +29,7 @@ from micro_projects.voting import hookspecs as voting_hookspecs
 from micro_projects.voting.decryption import actions as decryption_actions
 from micro_projects.voting.exclusive_groups import queries as exclusive_group_queries
 from micro_projects.voting.freezing.queries import (
-    filter_in_non_void_round,
+    filter_on_live_ballot,
     lacks_money,
     never_rewritten,
     roll_until,
@@ -45,7 +45,8 @@ from micro_projects.voting.rounds.models import Allocation, Round, VoidRequest
 from micro_projects.voting.rounds.roots import Roots
 from micro_projects.voting.rounds.rules import MACHINE
 from micro_projects.voting.samples.check_queries import allows_adoption, find_check
-from micro_projects.voting.samples.rules import CHECK_AWAITED, ONLY_REPEAT
+from micro_projects.voting.samples.disowned import remind_reviewers
+from micro_projects.voting.samples.rules import CHECK_AWAITED, ONLY_REPEAT, REST_DECIDED_BY
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import Sentence, build_message
 
@@ -53,6 +54,10 @@ ADOPTED = N_("议事会确认了%(round)s的结果：%(winners)d个项目入选�
 ADOPTED_BY_OFFICE = N_(
     "议事会应到不足五人，由街道代为确认了%(round)s的结果：%(winners)d个项目入选，共%(spent)s。"
 )
+_WITH_REST = {
+    "residents": N_("%(result)s因有选票存疑，其余%(n)d个项目将重新表决。"),
+    "council": N_("%(result)s因再次有选票存疑，其余%(n)d个项目不再由居民投票，改由议事会记名逐项表决。"),
+}
 RESOLVED = N_("议事会对%(round)s的项目逐项表决完毕：%(winners)d个项目入选，共%(spent)s。")
 RESOLVED_WITH_OFFICE = N_(
     "%(round)s的项目逐项决定完毕，扣除回避后应到不足五人的由街道代为决定：%(winners)d个项目入选，共%(spent)s。"
@@ -97,6 +102,7 @@ RESULT_WITH_OFFICE = N_(
 def adopt(by: Actor, round_: Round, now: datetime) -> None:
     """Adopt and publish the round's result after the council's motion carried (P12).
 
+    If the vote check doubts a winner, only the safe ones are adopted, and the other proposals return to the ballot.
     Raises `Refused` if a count difference could change a winner or went unexplained, or unless the vote check
     allows it.
     """
@@ -105,15 +111,42 @@ def adopt(by: Actor, round_: Round, now: datetime) -> None:
     require(reconciliation_queries.may_be_adopted(round_), reconciliation_rules.NOT_SETTLED)
     check = find_check(round_)
     require(allows_adoption(check), ONLY_REPEAT if check and check.outcome else CHECK_AWAITED)
+    assert check is not None and check.outcome is not None
     audit_trail.apply_transition(round_, MACHINE, "adopt", by=by, at=now)
+    round_.rest_decided_by = REST_DECIDED_BY.get(check.outcome)
     by_office = decided_in_office("result.adopt", [round_.id], now)
     _publish_adoption(by, round_, ADOPTED_BY_OFFICE if by_office else ADOPTED, now)
+    if round_.rest_decided_by:
+        _return_rest_to_ballot(by, round_, now)
+
+
+def _return_rest_to_ballot(by: Actor, round_: Round, now: datetime) -> None:
+    """Return the doubted winners together with the losers, so that nobody simply moves up."""
+    codes = queries.list_voted_again(queries.result(round_.id))
+    proposals = [
+        proposal
+        for proposal in queries.proposals_of(round_.id)
+        if proposal.code in codes and PROPOSAL.can(proposal.state, "void")
+    ]
+    transition_each(proposals, "void", by=by, at=now, round=round_.code)
+    owing_rewrite = never_rewritten([proposal.id for proposal in proposals])
+    if unrewritten := [proposal for proposal in proposals if proposal.id in owing_rewrite]:
+        _mark_not_funded(by, unrewritten, now)
+        disclose_not_voted_again(unrewritten, now)
+    notifications.announce_rest(
+        [proposal for proposal in proposals if proposal.state == "on_ballot"], round_, now
+    )
+    remind_reviewers(round_, now)
 
 
 def _publish_adoption(by: Actor, round_: Round, msgid: str, now: datetime) -> None:
     winners, spent = _total_funded_projects(round_)
     message = build_message(msgid, round=round_.code, winners=winners, spent=spent)
     facts = {"round": round_.code, "winners": winners, "spent": spent.fen}
+    if round_.rest_decided_by:
+        voted_again = queries.list_voted_again(queries.result(round_.id))
+        message = build_message(_WITH_REST[round_.rest_decided_by], result=message, n=len(voted_again))
+        facts["voted_again"] = voted_again
     if check := find_check(round_):
         facts["vote_check"] = check.outcome
     disclose_about(round_, "round.adopted", message, at=now, facts=facts)
@@ -121,7 +154,7 @@ def _publish_adoption(by: Actor, round_: Round, msgid: str, now: datetime) -> No
 
 
 def _total_funded_projects(round_: Round) -> tuple[int, Money]:
-    funded = [line for line in queries.result(round_.id) if line.allocation and line.allocation.funded]
+    funded = [line for line in queries.result(round_.id) if line.wins]
     return len(funded), Money.sum(line.cost for line in funded)
 
 
@@ -243,7 +276,7 @@ def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
 
 def _return_proposals_to_ballot(by: Actor, round_: Round, now: datetime) -> tuple[str, list[Proposal]]:
     """Return the log entry's message id, and the proposals ended because they cannot be approved."""
-    proposals = queries.proposals_of(round_.id)
+    proposals = queries.list_own_proposals(round_.id)
     excluded = exclusive_group_queries.excluded(
         [candidate.id for candidate in proposals if candidate.state == "not_funded"]
     )
@@ -276,16 +309,17 @@ def _return_proposals_to_ballot(by: Actor, round_: Round, now: datetime) -> tupl
 
 def not_approvable(proposals: Sequence[Proposal], by: Actor, now: datetime) -> None:
     """End disqualified proposals awaiting a repeat round, and call it off if no proposal is left."""
-    on_live_ballot = filter_in_non_void_round([proposal.id for proposal in proposals])
+    on_live_ballot = filter_on_live_ballot([proposal.id for proposal in proposals])
     if waiting := [proposal for proposal in proposals if proposal.id not in on_live_ballot]:
         _mark_not_funded(by, waiting, now)
         disclose_not_voted_again(waiting, now)
         assert waiting[0].cycle_id is not None
         last_round = queries.list_by_procedure(waiting[0].cycle_id, waiting[0].simplified)[-1]
-        if last_round.state == "void" and all(
+        if last_round.needs_repeat and all(
             proposal.state != "on_ballot" for proposal in queries.proposals_of(last_round.id)
         ):
-            message = build_message(NONE_LEFT, round=last_round.code)
+            msgid = NONE_LEFT if last_round.state == "void" else rules.REST_NOT_REPEATED
+            message = build_message(msgid, round=last_round.code)
             disclose_about(last_round, rules.NOT_REPEATED, message, at=now, facts={"round": last_round.code})
             announcements.not_repeated(last_round, now)
 
@@ -367,7 +401,11 @@ def _build_result_message(round_: Round) -> Sentence:
             else build_message(RESULT_COUNCIL, **facts)
         )
     msgid = IN_HOUSEHOLDS[RESULT] if round_.unit == "household" else RESULT
-    return build_message(msgid, **facts, ballots=round_.ballots + round_.invalid, roll=round_.roll_size)
+    message = build_message(msgid, **facts, ballots=round_.ballots + round_.invalid, roll=round_.roll_size)
+    if round_.rest_decided_by:
+        voted_again = queries.list_voted_again(queries.result(round_.id))
+        return build_message(_WITH_REST[round_.rest_decided_by], result=message, n=len(voted_again))
+    return message
 
 
 def _build_result_facts(round_: Round, lines: Sequence[queries.ResultRow]) -> dict[str, Any]:
@@ -376,6 +414,7 @@ def _build_result_facts(round_: Round, lines: Sequence[queries.ResultRow]) -> di
     if (check := find_check(round_)) and check.outcome:
         rule["vote_check"] = check.outcome
     vote_facts = {} if round_.ballots is None else rule | _build_roll_facts(round_)
+    voted_again = queries.list_voted_again(lines)
     return vote_facts | {
         "differences": [reconciliation_rules.figures(line) for line in discrepancies],
         "round": round_.code,
@@ -391,12 +430,13 @@ def _build_result_facts(round_: Round, lines: Sequence[queries.ResultRow]) -> di
             {
                 "code": line.project.code,
                 "cost": line.cost.fen,
-                "funded": bool(line.allocation and line.allocation.funded),
+                "funded": line.wins,
                 "text_hash": line.project.text_hash.hex() if line.project.text_hash else None,
                 "title": mark_user_text(line.project.current_title),
                 "votes": line.tally.votes if line.tally else None,
             }
             | ({"score": int(line.tally.score)} if line.tally and round_.in_points else {})
+            | ({"is_voted_again": True} if line.project.code in voted_again else {})
             | _build_reduction_facts(line)
             for line in lines
         ],

@@ -120,7 +120,8 @@ def result_json(round_: Round) -> str:
                 "cost": line.cost.plain(),
                 "votes": line.tally.votes if line.tally else None,
                 "score": line.tally.score if line.tally else None,
-                "funded": bool(line.allocation and line.allocation.funded),
+                "funded": line.wins,
+                **({"in_doubt": True} if line.is_in_doubt else {}),
                 "explanation": json.loads(line.allocation.explanation)
                 if line.allocation and line.allocation.explanation
                 else None,

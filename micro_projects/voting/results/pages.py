@@ -24,6 +24,7 @@ from micro_projects.voting.counting.round_data import Number
 from micro_projects.voting.decryption import explanation_json
 from micro_projects.voting.results import files
 from micro_projects.voting.rounds import queries, rules
+from micro_projects.voting.rounds.corrected_costs import mark_cost
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.pages import amounts
 from micro_projects.web.formatting import format_yuan
@@ -59,6 +60,13 @@ class Row:
     official: str
     plain: Explanation | None
     bar: Bar | None = None
+    in_doubt: bool = False
+    """Whether the count funds it, but the vote check bars its adoption."""
+    is_voted_again: bool = False
+
+    @property
+    def wins(self) -> bool:
+        return self.funded and not self.in_doubt
 
     @property
     def shares(self) -> SharesFigures | None:
@@ -95,11 +103,15 @@ class ResultPage:
 
     @property
     def funded(self) -> list[Row]:
-        return [row for row in self.rows if row.funded]
+        return [row for row in self.rows if row.wins]
 
     @property
     def unfunded(self) -> list[Row]:
-        return [row for row in self.rows if not row.funded]
+        return [row for row in self.rows if not row.wins]
+
+    @property
+    def has_doubt(self) -> bool:
+        return any(row.in_doubt for row in self.rows)
 
 
 def amount(round_: Round) -> Callable[[Number], Money]:
@@ -119,7 +131,7 @@ def build_result_page(round_: Round) -> ResultPage:
     return ResultPage(
         rows=rows,
         budget=amounts(round_.currency)(round_.budget.fen),
-        spent=amounts(round_.currency)(sum(row.cost.fen for row in rows if row.funded)),
+        spent=amounts(round_.currency)(sum(row.cost.fen for row in rows if row.wins)),
         threshold=threshold,
         most=max([*(row.score for row in rows), threshold or 0, 1]),
         unit=_get_score_suffix(round_),
@@ -140,6 +152,7 @@ def _build_rows(round_: Round, lines: Sequence[queries.ResultRow], formatter: Fo
     council_reasons = (
         {} if all(explanations.values()) else files.explain_council_outcomes(round_, lines, formatter)
     )
+    voted_again = queries.list_voted_again(lines)
     for rank, line in enumerate(lines, start=1):
         explanation = explanations[line.project.code]
         cost = line.cost.fen
@@ -149,6 +162,12 @@ def _build_rows(round_: Round, lines: Sequence[queries.ResultRow], formatter: Fo
             if explanation
             else [council_reasons[line.project.code]]
         )
+        if line.project.code in voted_again:
+            texts = [
+                explain_repeat(line),
+                _("以下是核查前的计票情况，其中的名次和余款不再作为依据。"),
+                *texts,
+            ]
         spent_before = spent
         spent = spent + (cost if funded else 0)
         rows.append(
@@ -158,7 +177,7 @@ def _build_rows(round_: Round, lines: Sequence[queries.ResultRow], formatter: Fo
                 title=line.project.current_title,
                 url=_build_proposal_url(line),
                 score=explanation_json.figure(line.tally.score) if line.tally else 0,
-                cost=money_type(cost),
+                cost=mark_cost(money_type(cost), line.project),
                 spent=money_type(spent),
                 funded=funded,
                 why=_strip_project_name(texts[0], line.project.current_title),
@@ -166,9 +185,18 @@ def _build_rows(round_: Round, lines: Sequence[queries.ResultRow], formatter: Fo
                 official=line.project.official or "",
                 plain=explanation,
                 bar=_build_bar(round_, explanation, spent_before, cost, funded),
+                in_doubt=line.is_in_doubt,
+                is_voted_again=line.project.code in voted_again,
             )
         )
     return rows
+
+
+def explain_repeat(line: queries.ResultRow) -> str:
+    """Say why the count does not decide a project."""
+    if line.is_in_doubt:
+        return str(_("核查发现的存疑选票可能使本提案落选，因此不予确认，将重新表决。"))
+    return str(_("因有入选项目存疑，剩余资金将重新表决，本提案也可参加。"))
 
 
 def summarise_outcome(line: queries.ResultRow) -> str:

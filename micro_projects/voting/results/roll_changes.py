@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from sqlalchemy import exists, func, select
 
 from micro_projects.community.audit_trail.models import AuditEntry
-from micro_projects.community.inbox.disputes.models import OwnDispute
+from micro_projects.community.inbox.disputes.models import Dispute
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll.flat_rules import folded, split_flat
 from micro_projects.community.people.roll.household_rules import door_order
@@ -75,17 +75,17 @@ def load_roll_changes(round_: Round) -> RollChanges | None:
     )
     removed_ids = {json.loads(facts)["entry"] for facts in db.session.scalars(removals)}
     left_out = db.session.execute(flats.add_columns(RollEntry.id).where(~could_vote)) if removed_ids else ()
-    disputes = select(OwnDispute.outcome, func.count()).where(
-        OwnDispute.place_id == round_.place_id,
-        OwnDispute.kind.in_(("ballot", "account", "flat", "roll")),
-        OwnDispute.at >= since,
-        ~OwnDispute.is_unreached,
+    disputes = select(Dispute.outcome, func.count()).where(
+        Dispute.place_id == round_.place_id,
+        Dispute.kind.in_(("ballot", "account", "flat", "roll")),
+        Dispute.at >= since,
+        ~Dispute.is_unreached,
     )
     if round_.state == "adopted":
-        disputes = disputes.where(OwnDispute.at <= round_.state_since)
+        disputes = disputes.where(Dispute.at <= round_.state_since)
     return RollChanges(
         count_by_building(added),
         count_by_building([flat for flat, entry_id in left_out if entry_id in removed_ids]),
         len(db.session.scalars(recovered).all()),
-        dict(db.session.execute(disputes.group_by(OwnDispute.outcome)).all()),
+        dict(db.session.execute(disputes.group_by(Dispute.outcome)).all()),
     )

@@ -16,6 +16,7 @@ from micro_projects.voting.reconciliation import queries as reconciliation_queri
 from micro_projects.voting.results import background, files, notice_queries, roll_changes
 from micro_projects.voting.results import pages as result_pages
 from micro_projects.voting.rounds import pages, queries, rules
+from micro_projects.voting.rounds.corrected_costs import mark_cost
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.outage_extension import seems_closed
 from micro_projects.voting.trustees.queries import get_closing_time
@@ -24,6 +25,7 @@ from micro_projects.web.access import allow
 from micro_projects.web.context import now
 from micro_projects.web.downloads import save_as
 
+bp.add_app_template_filter(mark_cost)
 bp.add_app_template_global(background.describe_backgrounds)
 bp.add_app_template_global(roll_changes.load_roll_changes)
 

@@ -123,7 +123,7 @@ def _cast_in_round(code: str, sent: Sequence[BallotSubmission], now: datetime) -
         else:
             outcomes.append(sealed.receipt)
     if accepted:
-        casting.write(round_.id, list(accepted.values()))
+        casting.write(round_, list(accepted.values()))
         audit_trail.write_at_once([(by, "ballot.cast", round_.ref) for by in casters], now)
     return outcomes
 

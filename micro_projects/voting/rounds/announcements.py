@@ -26,6 +26,16 @@ BEGAN_WITH_BOOTHS = N_("%(place)s居民投票已开始，%(closes)s截止。您�
 BEGAN_AT_COUNTER = N_("%(place)s居民投票已开始，%(closes)s截止。请带身份证到社区窗口投票。")
 LAST = N_("%(place)s居民投票将于%(closes)s截止。如您尚未投票，请尽快参加。")
 RESULT = N_("%(place)s投票结果已公布，共%(winners)d个项目入选。如有异议，可在公示期内提出。")
+RESULT_IN_PART = {
+    "residents": N_(
+        "%(place)s投票结果已公布，共%(winners)d个项目入选。因有选票存疑，其余项目将重新表决。如有异议，可在公示期内提出。"
+    ),
+    "council": N_(
+        "%(place)s投票结果已公布，共%(winners)d个项目入选。因再次有选票存疑，其余项目改由议事会记名表决。"
+        "如有异议，可在公示期内提出。"
+    ),
+}
+REST_NOT_REPEATED = N_("%(place)s第%(number)d轮居民投票未获确认的项目不再重新表决，原因已公开。")
 RESOLVED = N_("%(place)s议事会表决结果已公布，共%(winners)d个项目入选。如有异议，可在公示期内提出。")
 RESOLVED_WITH_OFFICE = N_(
     "%(place)s各项目是否入选均已确定（议事会应到成员不足五人时由街道代为决定），共%(winners)d个项目入选。"
@@ -73,8 +83,9 @@ def result(round_: Round, winners: int, now: datetime, *, with_office: bool = Fa
     """Announce the round's result. `with_office`: the sub-district decided some projects in the council's place."""
     place = db.session.get_one(Place, round_.place_id)
     resolved = RESOLVED_WITH_OFFICE if with_office else RESOLVED
+    voted = RESULT_IN_PART[round_.rest_decided_by] if round_.rest_decided_by else RESULT
     sentence = build_message(
-        resolved if round_.resolve_by == "council" else RESULT, place=place.name, winners=winners
+        resolved if round_.resolve_by == "council" else voted, place=place.name, winners=winners
     )
     url = f"/rounds/{round_.code}/result"
     messaging_actions.announce(place, round_.ref, "result", sentence, url, now + RESULT_IS_NEWS, now)
@@ -85,7 +96,9 @@ def voided(round_: Round, again: bool, now: datetime) -> None:
 
 
 def not_repeated(round_: Round, now: datetime) -> None:
-    _replace_announcements(round_, "not-repeated", NOT_REPEATED, now)
+    _replace_announcements(
+        round_, "not-repeated", NOT_REPEATED if round_.state == "void" else REST_NOT_REPEATED, now
+    )
 
 
 def _replace_announcements(round_: Round, occasion: str, msgid: str, now: datetime) -> None:

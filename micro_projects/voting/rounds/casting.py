@@ -32,6 +32,7 @@ from micro_projects.voting.rounds import (
     receipts,
     record_content,
     rules,
+    turnout_record,
 )
 from micro_projects.voting.rounds.models import MissingBallot, RollMark, Round
 from micro_projects.voting.rounds.outage_extension import require_in_time
@@ -69,7 +70,7 @@ def put_ballot(
     voter = queries.get_entry_status(round_.id, entry_id)
     sealed = seal(round_, voter, channel, ballot, word, now, sheet=sheet)
     if voter.channel is None:
-        write(round_.id, [sealed])
+        write(round_, [sealed])
     else:
         require_resent(round_.id, sealed)
     return sealed.receipt, voter.channel is None
@@ -121,20 +122,22 @@ def require_resent(round_id: int, ballot: Sealed) -> None:
     require(salt == ballot.salt, rules.ALREADY_VOTED)
 
 
-def write(round_id: int, ballots: Sequence[Sealed]) -> None:
+def write(round_: Round | CastingRound, ballots: Sequence[Sealed]) -> None:
     """Mark the voters and put their ballots in the box."""
     marks = [
-        {"round_id": round_id, "entry_id": ballot.entry_id, "channel": ballot.channel, "salt": ballot.salt}
+        {"round_id": round_.id, "entry_id": ballot.entry_id, "channel": ballot.channel, "salt": ballot.salt}
         for ballot in ballots
     ]
     insert_few(db.session.connection(), RollMark.__table__, marks)
-    box_actions.put(round_id, [ballot.sealed for ballot in ballots])
+    box_actions.put(round_.id, [ballot.sealed for ballot in ballots])
+    turnout_record.add_ballots(round_, len(ballots))
 
 
 def hand_in(round_: Round, entry_id: int, now: datetime) -> None:
     """Mark a voter as having handed in a paper ballot."""
     require(require_voter(round_, entry_id, now).channel is None, rules.ALREADY_VOTED)
     db.session.add(RollMark(round_id=round_.id, entry_id=entry_id, channel="paper", salt=os.urandom(32)))
+    turnout_record.add_ballots(round_, 1)
 
 
 def deny(by: Actor, round_: Round, entry_id: int, now: datetime, *, on_behalf_of: int | None = None) -> None:

@@ -38,6 +38,11 @@ def has_private_key(code: str) -> bool:
     return path(code).exists()
 
 
+def list_round_codes() -> set[str]:
+    """Return the codes of the rounds whose private key is on this server."""
+    return {file.stem for file in path("").parent.glob("*.key")}
+
+
 def destroy(code: str) -> None:
     """Shred the round's private key and any share files, if they exist."""
     for file in sorted(path(code).parent.glob(f"{code}.*")):

@@ -8,6 +8,7 @@ from sqlalchemy import (
     ForeignKeyConstraint,
     Index,
     UniqueConstraint,
+    exists,
     false,
     func,
     select,
@@ -19,6 +20,7 @@ from micro_projects.community.audit_trail.models import HasState, IsSubject
 from micro_projects.db.indexes import index_where, limit_column_statistics
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.db.user_text import CopiedJson, CopiedText
+from micro_projects.disclosure.corrections.models import Correction, corrects_price
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal.models import select_corrected_title
@@ -114,6 +116,13 @@ class Round(IsSubject, HasState, Base):
     opened_at: Mapped[datetime | None]
     key_destroyed_at: Mapped[datetime | None]
     void_ground: Mapped[str | None]
+    rest_decided_by: Mapped[str | None]
+    """Set if only the safe winners were adopted: whether ``residents`` or the ``council`` decide the rest."""
+
+    @property
+    def needs_repeat(self) -> bool:
+        """Whether it ended without deciding all its proposals."""
+        return self.state == "void" or self.rest_decided_by is not None
 
     @property
     def on_web(self) -> bool:
@@ -171,6 +180,9 @@ class RoundProject(Base):
     official: Mapped[str]
     """An imported file's official flag for it: ``1`` for a winner."""
     corrected_title: Mapped[str | None] = column_property(select_corrected_title(proposal_id, code))
+    has_corrected_price: Mapped[bool] = column_property(
+        exists().where(corrects_price(proposal_id)).correlate_except(Correction)
+    )
 
     @property
     def current_title(self) -> str:
@@ -232,7 +244,7 @@ class RollMark(Base):
 
 
 class MissingBallot(Base):
-    """A marked voter's statement that they have not voted. It counts as one missing ballot against the margin."""
+    """A marked voter's statement that they have not voted. The vote check asks them, drawn or not."""
 
     __tablename__ = "missing_ballot"
     __table_args__ = (
@@ -267,8 +279,18 @@ class Tally(Base):
     """An exact integer or fraction, as text."""
 
 
+class WinnerMargin(Base):
+    """The fewest false ballots that could unseat a winner. Found only if the vote check has a doubt."""
+
+    __tablename__ = "winner_margin"
+
+    project_id: Mapped[int] = mapped_column(ForeignKey("round_project.id"), primary_key=True)
+    margin: Mapped[int]
+    is_in_doubt: Mapped[bool]
+
+
 class Allocation(Base):
-    """Whether a project is funded, and why (资金分配)."""
+    """Whether the count funds a project, and why (资金分配)."""
 
     __tablename__ = "allocation"
 
@@ -280,6 +302,12 @@ class Allocation(Base):
     """The count's explanation as JSON; empty if the council decided."""
     reduced_to: Mapped[Money | None] = mapped_column(default=None)
     """The amount that the council voted for, if it is less than the project's cost."""
+    is_in_doubt: Mapped[bool] = column_property(
+        exists()
+        .where(WinnerMargin.project_id == project_id, WinnerMargin.is_in_doubt)
+        .correlate_except(WinnerMargin)
+    )
+    """Whether the vote check bars the adoption of this winner."""
 
 
 FINAL_COST = func.coalesce(
@@ -318,7 +346,7 @@ limit_column_statistics(RollMark.round_id, CastVoteRecord.round_id)
 enforce_transitions("round", MACHINE)
 for table in ("round", "round_project", "round_voter", "round_member", "roll_mark", "void_request"):
     never_deleted(table)
-for table in ("cast_vote_record", "tally", "allocation", "missing_ballot"):
+for table in ("cast_vote_record", "tally", "allocation", "missing_ballot", "winner_margin"):
     append_only(table)
 add_check_trigger("round_project_fixed", "round_project", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
 add_check_trigger("round_voter_fixed", "round_voter", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")

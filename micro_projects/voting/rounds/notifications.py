@@ -60,9 +60,14 @@ IN_DOUBT = N_("%(round)s已作废，剩余资金不足以实施您的提案“%(
 NO_MONEY = N_("年度资金已无余额，不再重新表决，您的提案“%(title)s”本批次无法实施。您可在下一批次重新提出。")
 TOO_LITTLE = N_("因剩余资金不足，您的提案“%(title)s”不再重新表决，本批次无法实施。您可在下一批次重新提出。")
 ROLL = N_("%(round)s因名册有误而作废。请在%(until)s前更正名册，下一轮投票将以届时的名册为准。")
+_DECIDED_AGAIN = {
+    "residents": N_("因有选票存疑，您的提案“%(title)s”将重新交由居民投票，开始时另行通知。"),
+    "council": N_("因再次有选票存疑，您的提案“%(title)s”将改由议事会记名表决。"),
+}
+_CHECK_ROLL = N_("%(round)s有选票存疑，将重新投票。请在结果公示期内核对名册，下一轮投票将以届时的名册为准。")
 BOX = N_("%(round)s延长至%(closes)s截止。请勿开启票箱，照常接收纸质选票。")
 DENIED = N_(
-    "%(round)s：已登记您或您家“没有投过票”的声明，计票时按少一张选票处理。如未作过该声明，请向居务监督委员会反映。"
+    "%(round)s：已登记您或您家“没有投过票”的声明，计票后将有人向您核实。如未作过该声明，请向居务监督委员会反映。"
 )
 
 
@@ -89,6 +94,19 @@ def put_roll_right(round_: Round, until: datetime, now: datetime) -> None:
     workers = {holder.person_id for holder in people_queries.holders(round_.path, now, ("worker",))}
     url = f"/c/{queries.place_of(round_).code}/roll"
     send_notification(workers, build_message(ROLL, round=round_.code, until=until), url, now)
+
+
+def announce_rest(proposals: Sequence[Proposal], round_: Round, now: datetime) -> None:
+    """Tell the authors who decides their proposals next and, before a new vote, ask the workers to check the roll."""
+    assert round_.rest_decided_by is not None
+    with batch_notifications():
+        for proposal in proposals:
+            message = build_message(_DECIDED_AGAIN[round_.rest_decided_by], title=proposal.title)
+            send_notification([proposal.author_id], message, f"/proposals/{proposal.code}", now)
+    if round_.rest_decided_by == "residents":
+        workers = {holder.person_id for holder in people_queries.holders(round_.path, now, ("worker",))}
+        url = f"/c/{queries.place_of(round_).code}/roll"
+        send_notification(workers, build_message(_CHECK_ROLL, round=round_.code), url, now)
 
 
 def excluded(proposal: Proposal, now: datetime) -> None:

@@ -77,6 +77,13 @@ def select_recovered(round_: Round) -> Select[int | None]:
     )
 
 
+def find_recovered_since(person_ids: Collection[int], since: datetime) -> set[int | None]:
+    query = select(AuditEntry.on_behalf_of).where(
+        AuditEntry.on_behalf_of.in_(person_ids), AuditEntry.at > since, _IS_RECOVERY
+    )
+    return set(db.session.scalars(query))
+
+
 def list_checkable_voters(round_: Round) -> list[int]:
     """Return who voted, except online where every account that could have cast the ballot is known to be its owner's.
 

@@ -221,6 +221,16 @@ def proposals_of(round_id: int) -> Sequence[Proposal]:
     ).all()
 
 
+def list_own_proposals(round_id: int) -> Sequence[Proposal]:
+    """Return the round's proposals, except those that a later round has taken over."""
+    later = get_alias(RoundProject, "later ballot")
+    query = select(Proposal).join(RoundProject, RoundProject.proposal_id == Proposal.id)
+    query = query.where(~exists().where(later.proposal_id == Proposal.id, later.round_id > round_id))
+    return db.session.scalars(
+        query.where(RoundProject.round_id == round_id).order_by(RoundProject.place)
+    ).all()
+
+
 def marks_for_root(round_id: int) -> Sequence[tuple[str, str, bytes]]:
     """Return (entry's random code, channel, salt) for each who voted: the published root's input."""
     query = select(RollEntry.code, RollMark.channel, RollMark.salt)
@@ -239,6 +249,12 @@ def sealed_count(round_id: int) -> int:
 def count_missing_ballots(round_id: int) -> int:
     """Count the marked voters who said before closing that they have not voted."""
     return db.session.scalar(select(func.count()).where(MissingBallot.round_id == round_id)) or 0
+
+
+def list_missing_ballots(round_id: int) -> Sequence[int]:
+    """Return the voters who said before closing that they have not voted."""
+    query = select(MissingBallot.entry_id).filter_by(round_id=round_id)
+    return db.session.scalars(query.order_by(MissingBallot.entry_id)).all()
 
 
 def is_ballot_missing(round_id: int, entry_id: int) -> bool:
@@ -269,6 +285,27 @@ class ResultRow(NamedTuple):
     def cost(self) -> Money:
         """The project's cost after any reduction by the council."""
         return (self.allocation.reduced_to if self.allocation else None) or self.project.cost
+
+    @property
+    def is_in_doubt(self) -> bool:
+        return bool(self.allocation and self.allocation.is_in_doubt)
+
+    @property
+    def wins(self) -> bool:
+        """Whether it is funded, and the vote check leaves it so."""
+        return bool(self.allocation and self.allocation.funded and not self.allocation.is_in_doubt)
+
+
+def list_voted_again(lines: Sequence[ResultRow]) -> list[str]:
+    """Return the codes that a doubted winner puts back on the ballot: all but the safe winners and their rivals."""
+    if not any(line.is_in_doubt for line in lines):
+        return []
+    taken_groups = {line.project.exclusive_group for line in lines if line.wins} - {""}
+    return [
+        line.project.code
+        for line in lines
+        if not line.wins and line.project.exclusive_group not in taken_groups
+    ]
 
 
 def result(round_id: int) -> Sequence[ResultRow]:

@@ -87,6 +87,8 @@ UNDER_REVIEW = ("refused", "reconsidering")
 """States of a refused proposal whose money is still reserved and may yet be released."""
 NOT_REPEATED = "round.not_repeated"
 """The log entry kind for a void round that is not repeated, for lack of money or of an approvable proposal."""
+REST_NOT_REPEATED = N_("%(round)s未获确认的项目不再重新表决：已没有既可审定、剩余资金又足以实施的提案。")
+"""That entry's message if the round's safe winners were adopted."""
 UPHELD = "objection"
 """The one ground that no motion can cite: an upheld objection against D3."""
 

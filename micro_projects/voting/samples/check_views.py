@@ -20,6 +20,8 @@ from micro_projects.voting.rounds import pages, provenance, queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.samples import check_actions, check_queries, rules
 from micro_projects.voting.samples.check_models import VoteCall, VoteCheck
+from micro_projects.voting.samples.disowned import map_follow_ups
+from micro_projects.voting.samples.findings import describe_findings
 from micro_projects.web.access import allow, permit
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import translate_refusal
@@ -33,15 +35,15 @@ bp.add_app_template_global(check_queries.list_adopted_votes)
 
 
 @bp.app_template_global()
-def describe_vote_check(check: VoteCheck) -> str:
-    """Return what a check found, or how far it has come."""
+def describe_vote_check(check: VoteCheck) -> list[str]:
+    """Return the sentences that say what a check found, or how far it has come."""
     if check.outcome:
-        return translate_message(check_queries.describe_findings(check))
+        return [translate_message(sentence) for sentence in describe_findings(check)]
     progress: str = _(
         "系统已随机抽取%(n)s张选票，正在核实是否为本人所投。核查完成后，议事会才能确认结果。",
         n=len(check_queries.list_calls(check)),
     )
-    return progress
+    return [progress]
 
 
 @bp.app_template_global()
@@ -80,6 +82,9 @@ def check_vote(code: str) -> ResponseReturnValue:
             title=pages.title_of(round_),
             crumbs=pages.breadcrumbs(round_),
             calls=calls,
+            follow_ups=_name_voters(
+                {call: people for call, people in map_follow_ups(round_).items() if call.reviewer_id == by.id}
+            ),
             due=min(check_queries.compute_due_time(check, call) for call in calls)
             if check and calls
             else None,
@@ -101,18 +106,24 @@ def check_vote(code: str) -> ResponseReturnValue:
 
 
 def _build_form(calls: Sequence[VoteCall], entries: Mapping[int, Sequence[RollEntry]], unit: str) -> Form:
-    """Build a question for each voter, under their full name: a masked one would fit a whole family."""
+    """Build a question for each voter."""
 
     class CheckForm(Form):
         """What voters told the reader."""
 
-    names = people_queries.secrets([entry.person_id for each in entries.values() for entry in each], "name")
+    names = _name_voters({call: entries[call.entry_id] for call in calls})
     for call in calls:
-        people = (
-            f"{entry.household} {names.get(entry.person_id, '')}".strip() for entry in entries[call.entry_id]
-        )
-        labels = rules.REVIEWS if call.answer else rules.answers(unit)
+        labels = rules.list_choices(call.answer, unit)
         choices = [SelectChoice(code, _(label)) for code, label in labels.items()]
-        question = RadioField(_("、").join(people), choices=choices, validators=[Optional()])
+        question = RadioField(names[call], choices=choices, validators=[Optional()])
         setattr(CheckForm, f"voter{call.rank}", question)
     return CheckForm()
+
+
+def _name_voters(entries: Mapping[VoteCall, Sequence[RollEntry]]) -> dict[VoteCall, str]:
+    """Return each call's flat and full names: a masked name would fit a whole family."""
+    names = people_queries.secrets([entry.person_id for each in entries.values() for entry in each], "name")
+    return {
+        call: _("、").join(f"{entry.household} {names.get(entry.person_id, '')}".strip() for entry in each)
+        for call, each in entries.items()
+    }

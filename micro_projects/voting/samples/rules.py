@@ -20,7 +20,15 @@ OF_HOUSEHOLD = {"yes": N_("是本人或家人投的"), "no": N_("家中无人投
 AFTER = ("closed", "entering", "reconciled", "counted", "adopted")
 """Round states in which roll marks no longer change."""
 DENIALS = ("no", "nobody")
-REVIEWS = {"upheld": N_("否认属实，或未能推翻"), "cleared": N_("经再次核实，确系本人或本户所投")}
+REVIEWS = {"upheld": N_("否认属实，或未能推翻"), "cleared": N_("经再次核实，确系本人所投")}
+RETRIES = {
+    "cleared": N_("已联系上，确系本人所投"),
+    "upheld": N_("对方否认投过票，或查无此人"),
+    "unreached": N_("仍未能取得联系"),
+}
+"""What the reviewer can find on trying a voter whom the caller did not reach."""
+_HOUSEHOLD_REVIEWS = REVIEWS | {"cleared": N_("经再次核实，确系本人或本户所投")}
+_HOUSEHOLD_RETRIES = RETRIES | {"cleared": N_("已联系上，确系本人或本户所投")}
 CHECK_DAYS = 5
 """Working days after which others may step in for a member or the reviewer."""
 _MEMBERS = ("council_member", "moderator", "affairs")
@@ -37,23 +45,13 @@ CHECK_OUTCOMES = {
     "proven": N_("已核查，可排除足以改变结果的虚假选票"),
     "unproven": N_("已核查，未能排除足以改变结果的虚假选票"),
     "repeat": N_("已核查，须重新投票"),
+    "revote": N_("已核查，有入选项目存疑，由居民重新投票"),
+    "council": N_("已核查，再次有入选项目存疑，改由议事会表决"),
 }
-TOTALS = N_(
-    "随机核查%(asked)d张选票：%(confirmed)d张确认属实，%(unreached)d张未能核实，"
-    "%(denied)d张被否认或查无此人（经复核成立%(denials_upheld)d张）。"
-)
-FINDINGS = {
-    "proven": N_(
-        "%(totals)s至少%(margin)d张虚假选票才可能改变结果，核查已以95%%的把握排除这种情况，全部入选项目均不受影响。"
-    ),
-    "unproven": N_(
-        "%(totals)s有95%%的把握认定虚假选票不超过%(most_false)d张，但不足以证实整个结果。%(safe)s"
-    ),
-    "repeat": N_("%(totals)s按此比例，虚假选票足以改变入选项目，本轮只能作废后重新投票。"),
-}
-NOBODY_ASKED = N_("需核查的选票只有%(population)d张，即使全部不实也不改变入选项目，因此无需询问投票人。")
-SAFE = N_("即使如此，下列项目仍然入选：%(codes)s。")
-NONE_SAFE = N_("各入选项目均未得到证实。")
+"""Only the checks of release 2.0.0 end in ``repeat``, which voids the whole round."""
+REST_DECIDED_BY = {"revote": "residents", "council": "council"}
+"""The outcomes that adopt only the safe winners, and who then decides the rest."""
+FOUND_FALSE_BALLOTS = ("repeat", *REST_DECIDED_BY)
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,6 +100,15 @@ class Checkers:
 def answers(unit: str) -> dict[str, str]:
     """Return answer code → label for the voting `unit` (resident or household)."""
     return ANSWERS | OF_HOUSEHOLD if unit == "household" else ANSWERS
+
+
+def list_choices(first_answer: str | None, unit: str) -> dict[str, str]:
+    """Return what can be recorded for a call of the vote check, given its answer so far."""
+    if first_answer is None:
+        return answers(unit)
+    if unit == "household":
+        return _HOUSEHOLD_RETRIES if first_answer == "unreached" else _HOUSEHOLD_REVIEWS
+    return RETRIES if first_answer == "unreached" else REVIEWS
 
 
 NOT_CLOSED = Refusal(

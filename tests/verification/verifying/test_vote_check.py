@@ -5,6 +5,8 @@ from verification.verifying.story import CYCLE
 from verification.verifying.test_open_evaluation import build_log
 from verification.verifying.test_redacted_facts import faults
 
+from micro_projects.voting.counting.calls import bound_false_ballots
+
 ROUND = f"{CYCLE}-R2"
 TOTALS = {
     "population": 22,
@@ -65,12 +67,12 @@ CHECK = {
 ALL_DENIED = {"asked": 30, "confirmed": 0, "denied": 30, "denials_upheld": 30, "most_false": 100}
 
 
-def add_vote(log, code, checks, outcome):
+def add_vote(log, code, checks, outcome, **adoption):
     entries = [
         ("closed", {"voted": 105}),
         ("counted", {"result": {"winners": ["A"]}}),
         *(("checked", CHECK | changes) for changes in checks),
-        ("adopted", {"vote_check": outcome}),
+        ("adopted", {"vote_check": outcome, **adoption}),
     ]
     for kind, facts in entries:
         log.add(f"round.{kind}", {"round": code, **facts}, f"round:{code}", CLOSED)
@@ -104,3 +106,50 @@ def test_no_vote_is_adopted_unchecked_once_the_log_has_a_check_by_margin(ask):
     assert faults(ask, log) == []
     add_vote(log, f"{CYCLE}-R4", [], None)
     assert faults(ask, log) == ["vote_not_checked"]
+
+
+ONE_DENIAL = {
+    "check_rule": "winner_margins",
+    "ballot_margin": 1,
+    "asked": 21,
+    "confirmed": 20,
+    "confirmed_later": 0,
+    "denied": 1,
+    "denials_upheld": 1,
+    "others_asked": 0,
+    "others_upheld": 0,
+    "most_false": bound_false_ballots(100, 1, 1),
+    "doubt": 1,
+    "winner_margins": [{"code": "A", "unseated_by": 1}],
+    "safe_winners": [],
+    "vote_check": "revote",
+}
+WITHOUT_RULE = {key: ONE_DENIAL[key] for key in CHECK.keys() & ONE_DENIAL.keys()} | {"vote_check": "unproven"}
+
+
+@pytest.mark.parametrize(
+    ("changes", "voted_again", "expected"),
+    [
+        ({}, ["A"], []),
+        ({}, [], ["vote_not_checked"]),
+        ({"doubt": 0}, ["A"], ["vote_check_rule"]),
+        ({"winner_margins": []}, ["A"], ["vote_check_rule"]),
+        ({"check_rule": "other"}, ["A"], ["vote_check_rule"]),
+        ({"vote_check": "council"}, ["A"], ["vote_check_rule"]),
+        ({"vote_check": "unproven", "safe_winners": ["A"]}, [], ["vote_check_rule"]),
+    ],
+)
+def test_doubt_and_adopted_winners_follow_from_the_answers(ask, changes, voted_again, expected):
+    log = build_log()
+    check = ONE_DENIAL | changes
+    add_vote(log, ROUND, [check], check["vote_check"], voted_again=voted_again)
+    assert faults(ask, log) == expected
+
+
+def test_old_rule_is_refused_for_a_vote_counted_after_a_check_under_the_new_one(ask):
+    log = build_log()
+    add_vote(log, f"{CYCLE}-R2", [WITHOUT_RULE], "unproven")
+    add_vote(log, f"{CYCLE}-R3", [ONE_DENIAL], "revote", voted_again=["A"])
+    assert faults(ask, log) == []
+    add_vote(log, f"{CYCLE}-R4", [WITHOUT_RULE], "unproven")
+    assert faults(ask, log) == ["vote_check_rule"]

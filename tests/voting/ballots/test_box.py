@@ -99,3 +99,15 @@ def test_round_that_is_open_during_the_upgrade_keeps_its_ballots(voting):
     migrations.upgrade(db.engine, REVISION)
     voting.cast("resident17", b)
     assert [line.tally.votes for line in round_queries.result(voting.close().id)] == [10, 7, 0]
+
+
+def test_log_is_not_emptied_beside_a_write(voting):
+    file = Path(db.engine.url.database)
+    with begin_write():
+        voting.round.title = "in the log only"
+    before = file.read_bytes()
+    with begin_write():
+        sqlite.empty_log(db.engine)
+    assert file.read_bytes() == before
+    sqlite.empty_log(db.engine)
+    assert file.read_bytes() != before

@@ -58,7 +58,7 @@ def test_resending_returns_the_receipt_and_going_back_shows_no_choices(voting, c
     assert [step.status_code for step in steps] == [200, 200, 200, 200, 409]
     for step in steps:
         assert "您已经投过票" in step.text
-        assert not re.search(f"{voting.codes[0]}|长者饭堂|{BUTTON}", step.text)
+        assert not re.search(f"{voting.codes[0]}|长者饭堂", step.text)
 
 
 def test_denial_counts_once_until_closing_and_is_published(voting, client, sign_in):

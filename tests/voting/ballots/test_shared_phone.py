@@ -62,6 +62,22 @@ def test_husband_gets_his_own_ballot_and_not_his_wifes_receipt(app, voting: Voti
     assert phone.get(f"{url}/ballot").location == f"{url}/recorded"
 
 
+def test_person_voted_for_by_a_relative_can_deny_it_and_done_removes_the_receipt(
+    app, voting: VotingScenario
+) -> None:
+    husband, wife = (queries.account(login).person_id for login in ("resident01", "resident02"))
+    phone = admit_phone(app, wife, husband)
+    url = f"/rounds/{voting.round.code}"
+    ballot = {"choices": voting.codes[0]}
+    receipt = phone.post(f"{url}/ballot", data=ballot, headers=BROWSER, follow_redirects=True).text
+    assert all("我没有投过票" in phone.get(url + page).text for page in ("", "/vote", "/recorded"))
+    assert "再次查看回执码" in phone.get(f"{url}/recorded").text
+    assert f"{url}/done" in receipt
+    assert phone.post(f"{url}/done").location == url
+    assert phone.get(f"{url}/ballot").location == f"{url}/recorded"
+    assert "再次查看回执码" not in phone.get(f"{url}/recorded").text
+
+
 def test_form_left_open_before_a_switch_casts_nothing(app, voting: VotingScenario, monkeypatch) -> None:
     husband, wife = (queries.account(login).person_id for login in ("resident01", "resident02"))
     phone = admit_phone(app, husband, wife)

@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll.actions import decide_removals, remove_from_roll
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.db import bulk
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.extensions import db
@@ -39,6 +40,12 @@ def small_parts(monkeypatch) -> None:
     monkeypatch.setattr(enrolment, "PART", 64)
 
 
+def move_to_freezing(story: VotingScenario) -> None:
+    shortlist_ends_at = log_queries.of_cycle(story.cycle.id)[0].gate_unconfirmed_at
+    voting = cycle_queries.phases(story.cycle.id)["voting"]
+    story.clock.move_to(max(shortlist_ends_at, voting.starts_at - jobs.ANNOUNCED))
+
+
 def freeze_without_writing_voters(story: VotingScenario, unit: str) -> Roll:
     """A round is frozen, and no act that writes a voter comes through; what its roll must be."""
     story.open_cycle(unit=unit, channels="web paper booth letter_code")
@@ -54,7 +61,7 @@ def freeze_without_writing_voters(story: VotingScenario, unit: str) -> Roll:
 
     event.listen(Session, "before_commit", lost)
     try:
-        story.clock.move_to(log_queries.of_cycle(story.cycle.id)[0].gate_unconfirmed_at)
+        move_to_freezing(story)
         tick(story.app)
     finally:
         event.remove(Session, "before_commit", lost)
@@ -108,7 +115,7 @@ def test_freeze_rereads_roll_only_if_it_changed_after_prefetch(story: VotingScen
 
     event.listen(Session, "before_commit", not_yet)
     try:
-        story.clock.move_to(log_queries.of_cycle(story.cycle.id)[0].gate_unconfirmed_at)
+        move_to_freezing(story)
         tick(story.app)
     finally:
         event.remove(Session, "before_commit", not_yet)

@@ -6,7 +6,7 @@ import pytest
 from sqlalchemy import select
 
 from micro_projects.community.inbox.disputes.actions import answer_dispute
-from micro_projects.community.inbox.disputes.models import OwnDispute
+from micro_projects.community.inbox.disputes.models import Dispute
 from micro_projects.community.inbox.disputes.queries import list_records
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.people import actions as people_actions
@@ -105,8 +105,8 @@ def test_voter_with_only_a_cancelled_letter_is_told_and_only_the_supervisor_hear
     assert "向本人核实记录" in sees("affairs", "/desk")
     assert "向本人核实记录" not in sees("worker1", "/desk")
     with begin_write() as now:
-        dispute = db.session.scalars(select(OwnDispute)).one()
+        dispute = db.session.scalars(select(Dispute)).one()
         answer_dispute(voting.actor("affairs"), dispute, "upheld", "本人未领取", now)
-    assert dispute.is_marked
+    assert dispute.ending == "marked"
     mark = db.session.scalars(select(LogEntry).filter_by(kind="people.record_examined")).one()
     assert mark.subject_id == voting.round.id

@@ -22,6 +22,7 @@ from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel import random_draw as kernel_random_draw
 from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal.machine import MACHINE
@@ -34,15 +35,27 @@ from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import actions as round_actions
 from micro_projects.voting.rounds import announcements, keys, notifications, queries, roots
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web.formatting import last_minute, moment
+from micro_projects.web.formatting import ZONE, last_minute, moment
 from micro_projects.web.i18n.messages import format_message
 from micro_projects.web.transactions import begin_write
+from support.state_cache import cached_state
 from support.task_lists import find_task_lines, list_package_tasks
 from support.voting import CONDITIONS, VotingScenario
 
 pytestmark = pytest.mark.integration
 
 NOW_KINDS = select(LogEntry.kind).order_by(LogEntry.log_id, LogEntry.index)
+
+
+@pytest.fixture
+@cached_state
+def frozen(story: VotingScenario) -> VotingScenario:
+    """A frozen round that opens and closes at midnight, as real ones do, since extensions count whole days."""
+    story.to(midnight(story.clock.now().astimezone(ZONE).date(), ZONE, 1))
+    story.open_cycle()
+    story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
+    story.freeze()
+    return story
 
 
 def states() -> dict[str, str]:
@@ -106,8 +119,8 @@ def test_extended_vote_ends_at_midnight_when_scheduler_runs_slightly_late(
 ) -> None:
     first = voting.round.closes_at
     voting.to(first + timedelta(seconds=seconds))
-    assert last_minute(voting.round.closes_at, lang="zh") == "2026年4月8日 周三 24:00"
-    assert last_minute(double_entry_queries.deadline(voting.round), lang="zh") == "2026年4月13日 周一 24:00"
+    assert last_minute(voting.round.closes_at, lang="zh") == "2026年4月14日 周二 24:00"
+    assert last_minute(double_entry_queries.deadline(voting.round), lang="zh") == "2026年4月17日 周五 24:00"
     assert voting.round.closes_at == first + timedelta(days=5)
 
 

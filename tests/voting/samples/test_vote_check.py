@@ -134,14 +134,14 @@ def test_unreached_voter_lengthens_the_list_and_is_published(closed):
     assert (published["asked"], published["unreached"], published["vote_check"]) == (8, 1, "proven")
 
 
-def test_narrow_result_gets_twenty_calls_and_names_its_safe_winners(opened):
+def test_narrow_result_gets_twenty_calls_and_stands_without_doubt(opened):
     opened.cast_many([opened.codes] * 11 + [opened.codes[:1]] * 29)
     opened.close()
     opened.check()
     published = facts("round.checked")
     assert (published["ballot_margin"], published["asked"], published["most_false"]) == (1, 20, 4)
-    assert (published["vote_check"], published["safe_winners"]) == ("unproven", opened.codes[:1])
-    assert f"不足以证实整个结果。即使如此，下列项目仍然入选：{opened.codes[0]}。" in list_motions(opened)[0]
+    assert (published["vote_check"], published["safe_winners"]) == ("unproven", opened.codes)
+    assert f"《夜间照明》（{opened.codes[1]}）维持入选。抽查不能发现所有问题" in list_motions(opened)[0]
 
 
 def test_nobody_is_asked_if_office_holders_alone_carry_the_result(opened):
@@ -151,7 +151,8 @@ def test_nobody_is_asked_if_office_holders_alone_carry_the_result(opened):
     opened.close()
     published = facts("round.checked")
     assert (published["population"], published["exempt_ballots"], published["asked"]) == (1, 14, 0)
-    assert "无需询问投票人" in list_motions(opened)[0]
+    assert "因此没有抽查" in list_motions(opened)[0]
+    assert "全部15张选票中，有14张网上选票来自任职人员" in list_motions(opened)[0]
 
 
 def test_office_holders_letter_is_checkable_but_not_by_whoever_printed_it(opened):
@@ -202,17 +203,40 @@ def test_others_step_in_after_five_working_days_unless_they_admitted_the_voter(c
 
 
 @pytest.mark.parametrize(("verdict", "upheld"), [("cleared", 0), ("upheld", 1)])
-def test_one_denial_waits_for_the_reviewer_and_forces_nothing(closed, verdict, upheld):
+def test_one_denial_waits_for_the_reviewer_and_forces_nothing(closed, sees, verdict, upheld):
     ask(closed, "no")
     finish_calls(closed)
     assert_not_adoptable(closed, "vote_check_awaited")
     assert has_task(closed, "district", "sample.review")
+    page = sees("district", f"{ROUND}/check")
+    assert [words in page for words in ("复核未获确认的选票", "首次询问", "本户")] == [True, False, False]
     review(closed, verdict)
     assert f"1张被否认或查无此人（经复核成立{upheld}张）" in list_motions(closed)[0]
-    assert len(db.session.scalars(select(Finding)).all()) == upheld
+    assert [finding.offices for finding in db.session.scalars(select(Finding))] == [["worker"]] * upheld
 
 
-def test_denials_that_hold_leave_only_a_repeat(closed):
+def drop_rule(story):
+    """Make the drawn check one of release 2.0.0, as the migration leaves it."""
+    with begin_write():
+        db.session.execute(text("DROP TRIGGER vote_check_fixed"))
+        db.session.execute(text("UPDATE vote_check SET rule = NULL"))
+    db.session.expire_all()
+
+
+def test_check_of_release_2_0_proves_its_winners_by_the_old_rule(opened):
+    opened.cast_many([opened.codes] * 11 + [opened.codes[:1]] * 29)
+    opened.close()
+    drop_rule(opened)
+    opened.check()
+    assert "check_rule" not in facts("round.checked")
+    assert f"即使如此，《长者饭堂》（{opened.codes[0]}）仍然入选。" in list_motions(opened)[0]
+    assert facts("round.checked")["safe_winners"] == opened.codes[:1]
+    opened.adopt()
+    assert facts("round.adopted")["winners"] == 2
+
+
+def test_denials_in_a_check_of_release_2_0_leave_only_a_repeat(closed):
+    drop_rule(closed)
     ask(closed, *["no", "nobody"] * 5)
     finish_calls(closed)
     review(closed, "upheld")
@@ -286,15 +310,16 @@ def test_council_of_six_always_has_somebody_uninvolved_once_it_is_overdue():
             assert bool(find(caller, involved, True)) == bool(present - involved)
 
 
-def test_each_i_have_not_voted_counts_against_the_margin(opened):
+def test_each_i_have_not_voted_is_examined_and_is_no_doubt_until_upheld(opened):
     opened.cast_many([opened.codes[:1]] * 20)
     with begin_write() as now:
         for number in range(1, 12):
             deny_voting(opened.actor(f"resident{number:02d}"), opened.round, now)
-    assert find_check(opened.close()).margin == 0  # eleven more ballots could elect the other project
+    assert find_check(opened.close()).margin == 10
+    assert sum(call.came_forward for call in find_takers(opened)) == 11
     opened.check()
-    assert "不足以证实整个结果" in list_motions(opened)[0]
-    assert "有11人声明没有投过票" in list_motions(opened)[0]
+    assert (facts("round.checked")["doubt"], facts("round.checked")["vote_check"]) == (0, "proven")
+    assert "人声明没有投过票，经核实成立0人" in list_motions(opened)[0]
 
 
 def test_vote_with_a_check_of_release_1_5_is_checked_afresh_and_keeps_its_denials(opened):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from micro_projects.kernel import canonical
@@ -12,8 +12,18 @@ from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.case import Entry, VerificationRun
 from micro_projects.verification.verifying.checks.council_rounds import Agendas, check_funding, read_agendas
 from micro_projects.verification.verifying.checks.entry_runner import check_each_entry
-from micro_projects.verification.verifying.recount import Result, ballots_of, count_again, least_score
+from micro_projects.verification.verifying.checks.vote_check import read_margins, read_voted_again
+from micro_projects.verification.verifying.limits import MOST_BALLOTS
+from micro_projects.verification.verifying.recount import (
+    Result,
+    ballots_of,
+    build_contest,
+    count_again,
+    least_score,
+)
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
+from micro_projects.voting.counting.margin import Contest
+from micro_projects.voting.counting.winner_margins import compute_turnout_margin, find_margins
 
 _NOT_FROZEN = {"hash", "public_key"}
 
@@ -24,6 +34,8 @@ class _RoundEntries:
 
     frozen: Entry | None = None
     counted: Entry | None = None
+    proven: Entry | None = None
+    checked: Entry | None = None
     adopted: Entry | None = None
     result: Entry | None = None
     tie: dict[str, Any] | None = None
@@ -70,6 +82,10 @@ def _collect_round_entry(entry: Entry, rounds: dict[str, _RoundEntries]) -> Iter
             yield fault(entry.where, "frozen_hash")
     elif entry.kind == "round.counted":
         entries.counted = entry
+    elif entry.kind == "round.proven":
+        entries.proven = entry
+    elif entry.kind == "round.checked":
+        entries.checked = entry
     elif entry.kind == "round.adopted":
         entries.adopted = entry
     elif entry.kind == "round.tie":
@@ -116,7 +132,34 @@ def _recount_round(
         yield report_unchecked(last.where, "tie_not_drawn", round=code[:64])
         return
     yield from _compare_result(code, entries, result, least_score(facts, len(ballots)))
+    yield from _check_margins(
+        code, entries, build_contest(facts, ballots, _get_tie_ranks(entries), result.winners)
+    )
     yield Checked(1)
+
+
+def _check_margins(code: str, entries: _RoundEntries, contest: Contest) -> Iterator[ReportLine]:
+    """Find a vote check's margins again from the ballots. `check_votes` derives the outcome from them."""
+    checked = entries.checked
+    if checked is None or entries.frozen is None or "check_rule" not in strict_json.mapping(checked.facts):
+        return
+    if entries.proven:
+        missing, surplus = (strict_json.number(entries.proven.facts, key) for key in ("short", "over"))
+        if not (0 <= missing <= MOST_BALLOTS and 0 <= surplus <= MOST_BALLOTS):
+            raise strict_json.Malformed("short")
+        contest = replace(contest, missing=missing, surplus=surplus)
+    voted = sum(strict_json.number(checked.facts, key) for key in ("population", "exempt_ballots"))
+    roll, min_turnout = (
+        strict_json.number(entries.frozen.facts, key) for key in ("roll_size", "min_turnout")
+    )
+    turnout_margin = compute_turnout_margin(voted, roll, min_turnout)
+    # A smaller figure claims less, and stays true if a later release can prove more.
+    published = strict_json.number(checked.facts, "ballot_margin")
+    proven = min(published, turnout_margin, contest.prove_margin())
+    yield from _check_figure(checked.where, code, "ballot_margin", published, proven)
+    if strict_json.number(checked.facts, "doubt"):
+        margins = find_margins(contest, turnout_margin)
+        yield from _check_figure(checked.where, code, "winner_margins", read_margins(checked), margins)
 
 
 def _check_council_result(
@@ -184,13 +227,14 @@ def _compare_result(
             yield from _check_figure(
                 where, code, "least", score, None if min_score is None else str(min_score)
             )
+    funded = set(expected.winners)
     if entries.adopted is not None:
         facts = entries.adopted.facts
         where = entries.adopted.where
-        yield from _check_figure(
-            where, code, "winners", strict_json.number(facts, "winners"), len(expected.winners)
-        )
-        yield from _check_figure(where, code, "spent", strict_json.number(facts, "spent"), expected.spent)
+        funded -= read_voted_again(entries.adopted)
+        spent = sum(expected.costs[project] for project in funded)
+        yield from _check_figure(where, code, "winners", strict_json.number(facts, "winners"), len(funded))
+        yield from _check_figure(where, code, "spent", strict_json.number(facts, "spent"), spent)
     assert entries.result is not None and entries.frozen is not None and entries.frozen.facts is not None
     facts = entries.result.facts
     where = entries.result.where
@@ -202,7 +246,7 @@ def _compare_result(
     yield from _check_figure(where, code, "projects", sorted(lines), sorted(expected.votes))
     for project, line in lines.items():
         published = (line.get("votes"), line.get("funded"), line.get("cost"))
-        recounted = (expected.votes.get(project), project in expected.winners, expected.costs.get(project))
+        recounted = (expected.votes.get(project), project in funded, expected.costs.get(project))
         yield from _check_figure(where, code, project[:40], list(published), list(recounted))
         if "score" in line:
             yield from _check_figure(where, code, project[:40], line["score"], expected.scores.get(project))
