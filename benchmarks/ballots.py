@@ -158,7 +158,7 @@ def forget_marks(url: str) -> None:
 @contextmanager
 def bare_server(url: str, workers: int, log: Path) -> Iterator[str]:
     """The bare endpoint under gunicorn, with workers and threads as `serve` has them."""
-    from micro_projects.server.supervisor import threads
+    from micro_projects.server.supervisor import THREADS
 
     engine = create_engine(url)
     with engine.begin() as connection:
@@ -170,7 +170,7 @@ def bare_server(url: str, workers: int, log: Path) -> Iterator[str]:
         "-m",
         "gunicorn",
         f"-w{workers}",
-        f"--threads={threads(url)}",
+        f"--threads={THREADS}",
         "-kgthread",
         f"-b127.0.0.1:{port}",
     ]

@@ -1,4 +1,4 @@
-"""Release check: install, back up, lose, restore and upgrade a council's server (docs/development/releasing.md).
+"""Release check: install, back up, damage, lose, restore and upgrade a server (docs/development/releasing.md).
 
 It needs root, debootstrap, systemd-container, pebble, dpkg-dev and iproute2, and SeaweedFS.
 """

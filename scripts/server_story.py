@@ -224,6 +224,25 @@ def renew_and_repair(network: Network, council: Council) -> None:
     report("renewed the certificate, rebooted, and ran the installer again")
 
 
+def restore_in_place(network: Network, council: Council) -> None:
+    """Have a count's backup start the nightly job, ruin the database, and restore twice on the same server."""
+    run, home = network.run_on_server, "/var/lib/micro-projects"
+    mark = network.disk / home[1:] / "last_offsite_copy"
+    copied_at = mark.stat().st_mtime
+    run(f"runuser -u micro-projects -- mkdir -p {home}/after-count/0")  # so old that the server deletes it
+    wait_for("the copy after a count", lambda: mark.stat().st_mtime > copied_at)
+    run(
+        f"systemctl stop micro-projects && rm -f {home}/*.sqlite3-* && shred -s 8192 {home}/micro-projects.sqlite3"
+    )
+    assert "--replace" in run("micro-projects-server restore", exit_code=1)
+    for _ in range(2):  # the second time, the site is running
+        assert "The site is back" in run("micro-projects-server restore --replace")
+        check_health(network)
+    assert len(list((network.disk / home[1:] / "set-aside").iterdir())) == 2
+    check_people(network, council)
+    report("a count's backup was sent; restored a ruined database in place, twice, and nobody enrolled again")
+
+
 def restore(network: Network, council: Council, sheet: list[str]) -> None:
     """Wipe the server, and restore with nothing but the sheet and the software."""
     settings = network.disk / "etc/micro-projects/environment"
@@ -296,6 +315,7 @@ def play_new_site(network: Network) -> None:
     sheet = back_up(network)
     run_nightly_job(network)
     renew_and_repair(network, council)
+    restore_in_place(network, council)
     restore(network, council, sheet)
     prepare_release(network, "SELECT 1")
     upgrade(network, council, NEXT_VERSION)

@@ -227,7 +227,8 @@ SELECT current_setting('server_encoding') AS encoding,
        current_database() AS name,
        coalesce(has_schema_privilege(to_regnamespace('public')::oid, 'CREATE'), false) AS makes,
        (SELECT min(n.nspname) FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
-        WHERE c.relname = 'alembic_version' AND to_regclass('public.alembic_version') IS NULL) AS elsewhere,
+        WHERE c.relname = 'alembic_version' AND NOT starts_with(n.nspname, 'set_aside_')
+        AND to_regclass('public.alembic_version') IS NULL) AS elsewhere,
        (SELECT min(tableowner) FROM pg_tables
         WHERE schemaname = 'public' AND NOT pg_has_role(tableowner, 'USAGE')) AS owner,
        current_setting('fsync')::bool AND current_setting('full_page_writes')::bool AS safe

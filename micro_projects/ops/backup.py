@@ -6,11 +6,13 @@ database, so every file it references is included.
 
 from __future__ import annotations
 
+import fcntl
 import filecmp
+import os
 import shutil
 import sqlite3
 from collections.abc import Iterator
-from contextlib import closing, contextmanager, suppress
+from contextlib import ExitStack, closing, contextmanager, suppress
 from datetime import datetime
 from functools import partial
 from hashlib import sha256
@@ -19,7 +21,7 @@ from urllib.parse import quote
 
 import click
 from flask import Flask, current_app
-from sqlalchemy import create_engine, func, select
+from sqlalchemy import create_engine, func, inspect, select
 from sqlalchemy.engine import Engine
 from sqlalchemy.exc import DatabaseError
 from sqlalchemy.orm import Session
@@ -38,15 +40,36 @@ from micro_projects.disclosure.signing import succession as signing_succession
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import is_rehearsal
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
-from micro_projects.ops import migrations, new_server, open_boxes, pg_dump, rehearsal, startup
+from micro_projects.ops import (
+    kept_checks,
+    kept_votes,
+    migrations,
+    new_server,
+    old_databases,
+    open_boxes,
+    pg_dump,
+    rehearsal,
+    restore_notice,
+    startup,
+)
 from micro_projects.ops.damage import find_damage
+from micro_projects.ops.old_databases import KEPT, OldDatabase
 from micro_projects.settings import Settings
 from micro_projects.voting import backup_recovery
 from micro_projects.web import hookspecs as web_hookspecs
 from micro_projects.web.context import now as read_clock
 from micro_projects.web.transactions import CLOCK_LEAPT, begin_write, measure_clock_jump
 
-NOT_EMPTY = Refusal("not_empty", N_("目标数据库中已有数据，未执行恢复。"), N_("请改用空数据库进行恢复。"))
+NOT_EMPTY = Refusal(
+    "not_empty",
+    N_("目标数据库中已有数据，未执行恢复。"),
+    N_("如确要用备份替换，请先停止服务，再加上 --replace 重新运行。原数据库将另行保留34天。"),
+)
+IN_USE = Refusal(
+    "database_in_use",
+    N_("数据库正在使用中，未执行恢复。"),
+    N_("请先停止各主机上的服务和独立签名程序，再重新运行。"),
+)
 NO_BACKUP = Refusal("no_backup", N_("该文件夹中没有备份。"), N_("请指定由 backup 命令生成的文件夹。"), 422)
 NOTHING_THERE = Refusal(
     "nothing_to_back_up",
@@ -82,9 +105,13 @@ KINDS = (SQLITE, POSTGRES)
 POSITION = "position"
 """The file that says how far this server's record of protections had got."""
 NEWER_UPLOADS = "newer-uploads"
+_LOST_CHECK = (
+    "the lists and answers of its vote check or audit samples since this backup could not all be kept. This is "
+    "published, and the council and auditors are told"
+)
 
 
-def back_up(app: Flask, folder: Path) -> None:
+def back_up(app: Flask, folder: Path, *, with_files: bool = True) -> None:
     """Copy the database and stored files into `folder`. Raises `Refused` if that is in use or the database is empty.
 
     Only a complete, undamaged copy gets the name that `restore` and the off-site job look for. A damaged one is kept
@@ -92,6 +119,7 @@ def back_up(app: Flask, folder: Path) -> None:
     """
     engine = db.engine
     is_new_folder = not folder.exists()
+    startup.require_no_restore()
     require(not migrations.is_empty(engine), NOTHING_THERE)
     require(is_new_folder or not any(any(folder.glob(name)) for name in ("database.*", "files")), FOLDER_USED)
     if engine.dialect.name == "sqlite":
@@ -102,7 +130,8 @@ def back_up(app: Flask, folder: Path) -> None:
     try:
         _write_position(folder)
         damage = _copy_database(engine, unfinished)
-        _copy_files(storage.store(), Folder(folder / "files"), engine)
+        if with_files:
+            _copy_files(storage.store(), Folder(folder / "files"), engine)
     except BaseException:
         unfinished.unlink(missing_ok=True)
         (folder / open_boxes.CLOSED_BOXES).unlink(missing_ok=True)
@@ -164,66 +193,101 @@ def find_restore_fault(folder: Path) -> str:
     return ""
 
 
-def restore(app: Flask, folder: Path, ended_roles: str | None = None) -> Log | None:
-    """Verify a backup, restore it into the empty database and migrate it. Raises `Refused` if either is unsuitable.
+def restore(app: Flask, folder: Path, ended_roles: str | None = None, *, replace: bool = False) -> Log | None:
+    """Verify a backup, restore it and migrate it. Raises `Refused` if it is unsuitable, or would replace data unasked.
 
-    Redactions and protections since the backup are applied again. Without a full record of them, the operator is
+    Votes, redactions and protections since the backup are kept. Without a full record of the latter, the operator is
     asked for `ended_roles`, and staff enrol again. Returns the successor log, if the signer has signed more than the
-    backup holds. On any failure the database is left empty.
+    backup holds. On any failure the database is left as it was.
     """
-    engine = db.engine
-    backup_file = folder / (SQLITE if engine.dialect.name == "sqlite" else POSTGRES)
+    is_sqlite = db.engine.dialect.name == "sqlite"
+    backup_file = folder / (SQLITE if is_sqlite else POSTGRES)
     require(
         backup_file.is_file(), OTHER_KIND if any((folder / name).is_file() for name in KINDS) else NO_BACKUP
     )
-    require(migrations.is_empty(engine), NOT_EMPTY)
+    has_data = old_databases.has_data()
+    require(replace or not has_data, NOT_EMPTY)
     require(measure_clock_jump(app) is None, CLOCK_LEAPT)  # the steps after the copy need write transactions
     settings = app.extensions["settings"]
-    with protection_record.pause_recording():
-        with _all_or_nothing(engine, settings.home / startup.RESTORING):
-            (_restore_sqlite if engine.dialect.name == "sqlite" else _restore_postgres)(engine, backup_file)
+    mark = settings.home / startup.RESTORING
+    settings.home.mkdir(parents=True, exist_ok=True)
+    with ExitStack() as held:
+        if replace:
+            _require_stopped(held, settings.home, has_data)
+        (_verify_sqlite if is_sqlite else _verify_postgres)(backup_file)
+        entries, is_same_server = _read_protections(folder)
+        held.enter_context(protection_record.pause_recording())
+        with _all_or_nothing(mark, has_data) as replaced:
+            if is_same_server:
+                old_databases.take_over_moved_file(read_clock())
+            (_restore_sqlite if is_sqlite else _restore_postgres)(db.engine, backup_file)
             needs_rebuild = startup.upgrade()
             since = _get_backup_time()
             rehearsal.resume(app)
-            entries, is_same_server = _read_protections(folder)
             ended = set() if is_same_server else new_server.ask_ended_roles(ended_roles, read_clock())
             successor_log = _start_successor_log(app)
+            open_boxes.load_closed(folder)
+            votes = kept_votes.keep_votes()  # first, so that erasures and hiding reach what it copies
+            lost_checks = kept_checks.keep_checks()
+            votes.warnings += [f"{round_.code}: {_LOST_CHECK}" for round_ in lost_checks]
             external_record.reapply_all(settings.common)
             with begin_write() as now:
                 for failure in protection_record.reapply(entries, now):
                     click.echo(f"repeat this change by hand: {failure}", err=True)
                 staff = [] if is_same_server else new_server.end_access(ended, now)
-            open_boxes.load_closed(folder)
-            kept_rounds = open_boxes.keep_live()
             _keep_newer_uploads(folder, settings, list_withheld(entries))
             if needs_rebuild:
                 startup.rebuild_derived_data()
             if since is not None:
                 with begin_write() as now:
                     web_hookspecs.backup_restored.emit(since, now)
-                    backup_recovery.restored(since, kept_rounds, now)
+                    backup_recovery.restored(since, votes.whole_ids, votes.lost_codes, now)
+                    for round_ in lost_checks:
+                        backup_recovery.tell_of_lost_check(round_, since, now)
+                    restore_notice.tell_office_holders(since, now)
+        kept_votes.finish(votes, is_same_server=is_same_server)
+        mark.unlink()
+        if replaced in old_databases.list_set_aside():
+            click.echo(f"the old database is in {replaced}, and is deleted after {KEPT.days} days")
         if staff:
             new_server.print_slips(staff)
     return successor_log
 
 
-@contextmanager
-def _all_or_nothing(engine: Engine, mark: Path) -> Iterator[None]:
-    """Empty the database if the block fails. If the process is killed, `mark` keeps the server from starting."""
-    mark.parent.mkdir(parents=True, exist_ok=True)
-    mark.touch()
+def _require_stopped(held: ExitStack, home: Path, has_data: bool) -> None:
+    """Raise `Refused` while anything uses the database, and keep a server from starting until `held` closes."""
     try:
-        yield
+        held.enter_context(startup.lock_home(home, fcntl.LOCK_EX | fcntl.LOCK_NB))
+    except BlockingIOError:
+        raise Refused(IN_USE) from None
+    require(not (has_data and old_databases.is_in_use()), IN_USE)
+
+
+@contextmanager
+def _all_or_nothing(mark: Path, has_data: bool) -> Iterator[OldDatabase | None]:
+    """Set any data aside, and put it back if the block fails.
+
+    `mark` keeps the server from starting until the caller removes it. After a kill, the next restore sets the
+    half-restored database aside too, and looks for ballots in both.
+    """
+    was_unfinished = mark.exists()
+    mark.touch()
+    replaced, is_begun = None, False
+    try:
+        replaced = old_databases.set_aside(read_clock()) if has_data else None
+        is_begun = True
+        yield replaced
     except BaseException:
         db.session.rollback()
-        if engine.dialect.name == "postgresql":
-            migrations.clear(engine)
-        else:
-            with closing(sqlite3.connect(":memory:")) as empty, closing(_open_sqlite(engine)) as target:
-                empty.backup(target)
-        mark.unlink()
+        if is_begun and db.engine.dialect.name == "postgresql":
+            migrations.clear(db.engine)
+        elif is_begun:
+            old_databases.delete_sqlite_files()
+        if replaced:
+            old_databases.put_back(replaced)
+        if not was_unfinished and old_databases.has_data() == has_data:
+            mark.unlink()
         raise
-    mark.unlink()
 
 
 def _keep_newer_uploads(folder: Path, settings: Settings, withheld: set[str]) -> None:
@@ -236,13 +300,25 @@ def _keep_newer_uploads(folder: Path, settings: Settings, withheld: set[str]) ->
     store, kept = storage.store(), Folder(settings.home / NEWER_UPLOADS)
     for token in newer - set(kept.tokens()):
         kept.write(token, {part: store.read(token, part) for part in store.parts(token)})
+        os.utime(kept.place(token), (read_clock().timestamp(),) * 2)
     if newer:
         click.echo(
-            f"{len(newer)} stored files are not in this backup. They are kept in {kept.root} until you delete it. "
+            f"{len(newer)} stored files are not in this backup. They are kept in {kept.root} for {KEPT.days} days. "
             "Before starting the server, look for a newer backup and check that no running district uses this "
             "MICRO_PROJECTS_STORAGE_URL",
             err=True,
         )
+
+
+def remove_expired(app: Flask) -> None:
+    """Delete the databases and uploads that restores set aside, once they are as old as a backup may be."""
+    if measure_clock_jump(app) is not None:
+        return  # a wrong date would expire them all
+    now = read_clock()
+    old_databases.remove_expired(now)
+    uploads = Folder(app.extensions["settings"].home / NEWER_UPLOADS)
+    for name in list(uploads.old((now - KEPT).timestamp())):
+        uploads.discard_old(name)
 
 
 def _get_backup_time() -> datetime | None:
@@ -368,28 +444,45 @@ def _open_copy(backup_file: Path) -> Iterator[Engine]:
         copy.dispose()
 
 
-def _restore_sqlite(engine: Engine, backup_file: Path) -> None:
-    """Verify a SQLite backup in place, read-only, then copy its files and database."""
+def _verify_sqlite(backup_file: Path) -> None:
     with _open_copy(backup_file) as copy:
         if damage := find_damage(copy):
             raise Refused(UNREADABLE, what=damage[0])
         _check_log(copy)
         rehearsal.require_no_conflict(current_app.extensions["settings"], copy)
+
+
+def _restore_sqlite(engine: Engine, backup_file: Path) -> None:
+    with _open_copy(backup_file) as copy:
         _restore_files(backup_file, copy)
     with closing(_connect_read_only(backup_file)) as source, closing(_open_sqlite(engine)) as target:
         source.backup(target)
 
 
-def _restore_postgres(engine: Engine, backup_file: Path) -> None:
-    """Restore a PostgreSQL dump and then verify it."""
+@contextmanager
+def _blame_dump() -> Iterator[None]:
     try:
-        pg_dump.restore(engine, backup_file)
+        yield
     except Refused as failed:
         if failed.refusal is not pg_dump.FAILED:
             raise
         raise Refused(NOT_WHOLE, what=failed.facts["what"]) from failed
-    with engine.begin() as connection:
-        connection.exec_driver_sql("ANALYZE")  # a dump has no planner statistics
+
+
+def _verify_postgres(backup_file: Path) -> None:
+    with _blame_dump():
+        pg_dump.read_through(backup_file)
+
+
+def _restore_postgres(engine: Engine, backup_file: Path) -> None:
+    """Load a dump and verify its log, which cannot be read before."""
+    with _blame_dump():
+        pg_dump.restore(engine, backup_file)
+    with engine.begin() as connection:  # a dump has no planner statistics
+        tables = map(engine.dialect.identifier_preparer.quote, inspect(connection).get_table_names())
+        connection.exec_driver_sql(
+            f"ANALYZE {', '.join(tables)}"
+        )  # not those set aside, which may be damaged
     _check_log(engine)
     rehearsal.require_no_conflict(current_app.extensions["settings"], engine)
     _restore_files(backup_file, engine)

@@ -94,7 +94,7 @@ def triggers_in(connection: Connection) -> set[str]:
     sql = (
         "SELECT name FROM sqlite_master WHERE type = 'trigger'"
         if connection.dialect.name == "sqlite"
-        else "SELECT tgname FROM pg_trigger WHERE NOT tgisinternal"
+        else "SELECT tgname FROM pg_trigger WHERE NOT tgisinternal AND pg_table_is_visible(tgrelid)"
     )
     return {row[0] for row in connection.exec_driver_sql(sql)}
 

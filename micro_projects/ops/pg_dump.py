@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import os
 import subprocess
+from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
 from sqlalchemy.engine import Engine
 
 from micro_projects.kernel.refusal import N_, Refusal, Refused
+from micro_projects.ops.old_databases import PREFIX
 
 NO_PROGRAM = Refusal(
     "no_program",
@@ -23,11 +25,13 @@ ANYBODY = ("--no-owner", "--no-privileges")
 
 def dump(engine: Engine, file: Path, empty_table: str) -> None:
     """Dump the live database, without the rows of `empty_table`. Raises `Refused` if `pg_dump` is missing or fails."""
-    _run_client(
-        "pg_dump",
-        engine,
-        [*ANYBODY, "--format=custom", f"--exclude-table-data={empty_table}", f"--file={file}"],
-    )
+    left_out = [f"--exclude-table-data={empty_table}", f"--exclude-schema={PREFIX}*"]
+    _run_client("pg_dump", engine, [*ANYBODY, "--format=custom", *left_out, f"--file={file}"])
+
+
+def read_through(file: Path) -> None:
+    """Unpack a whole dump without a database. Raises `Refused` if it is cut short or damaged."""
+    _run("pg_restore", [f"--file={os.devnull}", str(file)], os.environ)
 
 
 def restore(engine: Engine, file: Path) -> None:
@@ -51,9 +55,13 @@ def _run_client(
     environment = os.environ | {"PGCLIENTENCODING": "UTF8"} | (options or {})
     if password := params.pop("password", None):
         environment["PGPASSWORD"] = str(password)  # other users of the host can read a command line
+    _run(program, [f"--dbname={make_conninfo(**params)}", *arguments], environment)
+
+
+def _run(program: str, arguments: list[str], environment: Mapping[str, str]) -> None:
     try:
         subprocess.run(
-            [program, f"--dbname={make_conninfo(**params)}", *arguments],
+            [program, *arguments],
             env=environment,
             check=True,
             stdin=subprocess.DEVNULL,

@@ -67,8 +67,11 @@ def resume(app: Flask) -> None:
     if recorded > clock.kept.offset:
         clock.kept.set_offset(recorded)
     elif recorded < clock.kept.offset:
-        with begin_write():
+        with begin_write() as now:
             _record_move(clock)
+            # The time that really passed since a backup is an outage, as in production.
+            for heartbeat in db.session.scalars(select(Heartbeat).where(Heartbeat.seen_at < now)):
+                heartbeat.seen_at = min(now, heartbeat.seen_at + clock.kept.offset - recorded)
 
 
 def require_movable_clock(app: Flask) -> RehearsalClock:
@@ -107,12 +110,12 @@ def move_clock(clock: RehearsalClock, to: datetime) -> None:
             uptime_actions.beat(CLOCK_ACTOR, True, now)  # end it now, or it would include the skipped time
         clock.kept.set_offset(clock.kept.offset + (to - now))
         _record_move(clock)
+        at = clock.now()  # the skipped time is no outage
+        db.session.execute(update(Heartbeat).where(Heartbeat.seen_at < at).values(seen_at=at))
 
 
 def _record_move(clock: RehearsalClock) -> None:
-    """Record the clock's offset, and advance the heartbeats so that the skipped time is not taken for an outage."""
     at = clock.now()
     key = str(clock.kept.offset.total_seconds())
     if db.session.get(DueWork, (JOB, key)) is None:
         db.session.add(DueWork(job=JOB, key=key, due_at=at, done_at=at))
-    db.session.execute(update(Heartbeat).where(Heartbeat.seen_at < at).values(seen_at=at))

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import fcntl
 import os
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from functools import cache
 from pathlib import Path
 
@@ -34,16 +36,31 @@ def migrate_to_serve() -> None:
     """Migrate before serving a real district. Raises `WrongSetting` first if the personal data key is wrong."""
     from micro_projects.community.people.integrity import require_own_key
 
-    if (mark := current_app.extensions["settings"].home / RESTORING).exists():
-        raise WrongSetting(
-            "a restore is unfinished: empty the database and restore again. "
-            f"If you put the former database back instead, delete {mark}"
-        )
+    require_no_restore()
     check_database()  # before a row is read
     require_own_key()
     _upgrade_and_rebuild()
     seal_with_server_keys()
     note_served()
+
+
+def require_no_restore() -> None:
+    if (mark := current_app.extensions["settings"].home / RESTORING).exists():
+        raise WrongSetting(
+            "a restore is unfinished: restore again, with --replace. "
+            f"If you put the former database back instead, delete {mark}"
+        )
+
+
+@contextmanager
+def lock_home(home: Path, operation: int) -> Iterator[None]:
+    """Hold a `flock` that servers share and a restore takes alone. Unlike the database's locks, it survives damage."""
+    descriptor = os.open(home, os.O_RDONLY)
+    try:
+        fcntl.flock(descriptor, operation)
+        yield
+    finally:
+        os.close(descriptor)
 
 
 def seal_with_server_keys() -> None:

@@ -20,8 +20,7 @@ from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.log.queries import is_release_pending
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.project.machine import MACHINE as PROJECT
-from micro_projects.execution.project.models import Project
+from micro_projects.execution.project.models import IS_RUNNING, Project
 from micro_projects.execution.project.queries import OPEN_PAYMENTS
 from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
@@ -66,7 +65,7 @@ def _list_open_records(at: datetime) -> list[tuple[str, str, str]]:
             (Proposal.id, Proposal.state, Proposal.state.not_in((*PROPOSAL.finals, "draft"))),
             (CouncilSession.id, CouncilSession.state, CouncilSession.state.not_in(SESSION.finals)),
             (Round.id, Round.state, Round.state.not_in(ROUND.finals) & Round.imported.is_(False)),
-            (Project.id, Project.state, Project.state.not_in(PROJECT.finals)),
+            (Project.id, Project.state, IS_RUNNING),
             (ServiceRequest.id, ServiceRequest.state, ServiceRequest.state.not_in(SERVICE_REQUEST.finals)),
         )
     )

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import logging
 import time
+from bisect import bisect_left
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
@@ -291,9 +292,28 @@ def _find_next_due_time(after: datetime, before: datetime) -> datetime | None:
     times: list[datetime] = []
     for job in _list_candidate_jobs_at(before):
         with suppress(Exception):  # the next pass reports a job that cannot list its items
-            times += [due.due_at for due in job.due(before)]
+            times += [
+                _find_first_listing(job, due.key, after, before) if due.due_at == before else due.due_at
+                for due in list(job.due(before))
+            ]
         db.session.rollback()
     return min((at for at in times if after < at < before), default=None)
+
+
+def _find_first_listing(job: Job, key: str, after: datetime, before: datetime) -> datetime:
+    """Return, to the second, when an item fell due whose job only says "now", such as a ballot's freezing.
+
+    Returns `before` for an item that is new at that moment, or was already waiting at `after`.
+    """
+
+    def is_listed(at: datetime) -> bool:
+        return any(due.key == key for due in job.due(at))
+
+    seconds = range(int((before - after).total_seconds()))
+    if not seconds or not is_listed(after + timedelta(seconds=seconds[-1])) or is_listed(after):
+        return before
+    first = bisect_left(seconds, True, key=lambda second: is_listed(after + timedelta(seconds=second)))
+    return after + timedelta(seconds=first)
 
 
 def _must_wait(job: Job) -> bool:

@@ -8,15 +8,22 @@ from collections.abc import Collection
 from datetime import datetime
 from typing import Any
 
+from sqlalchemy import func, literal, select
+
 from micro_projects.community.inbox.actions import send_notification
 from micro_projects.community.messaging import actions as messaging_actions
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.models import RollEntry
+from micro_projects.community.places.models import Place
+from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import N_
 from micro_projects.voting.reconciliation.actions import move_void
-from micro_projects.voting.rounds import keys, queries, void_queries
+from micro_projects.voting.rounds import keys, queries, turnout_record, void_queries
 from micro_projects.voting.rounds.announcements import RESULT_IS_NEWS
 from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.rounds.restore_losses import publish_loss
+from micro_projects.voting.samples.rules import CHECKER_ROLES
 from micro_projects.web.i18n.messages import build_message
 
 AGAIN = N_(
@@ -43,26 +50,64 @@ def has_lost_ballots(round_: Round) -> bool:
     return queries.sealed_count(round_.id) < sum(marks.values()) - marks.get("paper", 0)
 
 
-def restored(since: datetime, kept_ids: Collection[int], now: datetime) -> None:
-    """Deal with the running rounds of a database restored to `since`. Those in `kept_ids` lost no ballot."""
-    for round_ in queries.in_states("frozen", "open"):
+def has_lost_marks(round_: Round) -> bool:
+    return turnout_record.count_ballots(round_) > sum(queries.turnout(round_.id).values())
+
+
+def restored(since: datetime, kept_ids: Collection[int], lost_codes: Collection[str], now: datetime) -> None:
+    """Deal with the running rounds of a database restored to `since`.
+
+    Those in `kept_ids` lost no ballot. Those in `lost_codes` were frozen later, and are not in the database.
+    """
+    for round_ in queries.in_states("frozen", "open", "closed", "entering", "reconciled"):
         may_move = void_queries.open_void_request(round_.id) is None
         if keys.is_lost(round_):
+            if round_.state in ("frozen", "open") and (has_lost_ballots(round_) or has_lost_marks(round_)):
+                publish_loss(round_, "box", since, now)
             if now < round_.closes_at and may_move:
                 move_void(CLOCK_ACTOR, round_, now, "key")  # After closing, the scheduler files it.
+            if round_.opens_at <= now:
+                _announce(round_, REPEAT, now)
+        elif round_.state not in ("frozen", "open"):
+            continue  # Its box is in the backup.
         elif has_lost_ballots(round_):
+            publish_loss(round_, "box", since, now)
             if may_move:
                 move_void(CLOCK_ACTOR, round_, now, "difference")
             _announce(round_, REPEAT, now)
         elif round_.resolve_by == "residents" and round_.id not in kept_ids:
+            if round_.opens_at <= now:
+                publish_loss(round_, "ballots", since, now)
             _ask_to_vote_again(round_, {"moment": since.isoformat()}, now)
+    for code in lost_codes:
+        _tell_of_lost_round(code, {"moment": since.isoformat()}, now)
+
+
+def tell_of_lost_check(round_: Round, since: datetime, now: datetime) -> None:
+    """Publish that a restore lost a drawn list or answers, and tell the council and those who oversee it."""
+    people = {holder.person_id for holder in people_queries.holders(round_.path, now, CHECKER_ROLES)}
+    message = publish_loss(round_, "check", since, now)
+    send_notification(people, message, f"/rounds/{round_.code}", now, at_once=True)
+
+
+def _tell_of_lost_round(code: str, since: dict[str, str], now: datetime) -> None:
+    """Tell the roll and staff of the community with whose code the round's begins."""
+    query = select(Place).where(literal(code).startswith(Place.code + "-"))
+    if place := db.session.scalar(query.order_by(func.length(Place.code).desc()).limit(1)):
+        url = f"/c/{place.code}"
+        roll = db.session.scalars(select(RollEntry.person_id).filter_by(place_id=place.id, removed_at=None))
+        send_notification(roll.all(), build_message(REPEAT, place=place.name), url, now)
+        _tell_staff(place.path, code, since, url, now)
+
+
+def _tell_staff(path: str, code: str, since: dict[str, str], url: str, now: datetime) -> None:
+    staff = {holder.person_id for holder in people_queries.holders(path, now, ("worker", "moderator"))}
+    send_notification(staff, build_message(FORGOTTEN, round=code, since=since), url, now, at_once=True)
 
 
 def _ask_to_vote_again(round_: Round, since: dict[str, str], now: datetime) -> None:
     """Tell staff, and the roll while it can vote, that whoever voted after the backup is no longer marked."""
-    staff = {holder.person_id for holder in people_queries.holders(round_.path, now, ("worker", "moderator"))}
-    message = build_message(FORGOTTEN, round=round_.code, since=since)
-    send_notification(staff, message, f"/rounds/{round_.code}", now, at_once=True)
+    _tell_staff(round_.path, round_.code, since, f"/rounds/{round_.code}", now)
     if round_.opens_at <= now and (round_.extended_from is None or now < round_.closes_at):
         _announce(round_, AGAIN_BUT_PAPER if round_.on_paper else AGAIN, now, since=since)
 

@@ -108,6 +108,9 @@ def test_sheet_restores_the_site_and_holds_nothing_that_signs_in(app, server, an
     assert fresh.read_settings()["SECRET_KEY"] != server.read_settings()["SECRET_KEY"]
     assert offsite.read_sheet(fresh) == sheet
     assert fresh.run("restore") == "has_data"
+    fresh.database.write_text("ruined" * 99)
+    assert fresh.run("restore --replace") == ""  # it has no backup of its own yet
+    assert (fresh.is_founded(), (fresh.home / "restoring").exists()) == (True, False)
 
     with app.app_context():
         findings = doctor.examine(app)

@@ -104,7 +104,8 @@ def test_backup_during_voting_contains_all_acknowledged_marks_and_no_ballot(
             assert db.session.scalar(
                 text("SELECT reltuples FROM pg_class WHERE relname = 'roll_mark'")
             ) == len(marks)
-        assert db.session.scalar(select(func.count()).select_from(LogEntry)) == entries
+        kinds = db.session.scalars(select(LogEntry.kind)).all()
+        assert (len(kinds), kinds.count("round.restored")) == (entries + 1, 1)
         db.session.rollback()
         assert [str(finding) for finding in doctor.examine(elsewhere)] == []
         _close_connections()

@@ -12,6 +12,7 @@ from click.testing import CliRunner
 from community.people.roll.test_batched_import import import_roll
 from sqlalchemy import inspect, select
 
+from builders.objections import Objecting, latest_notice
 from builders.phones import admit_phone, open_with_cookie, read_cookie
 from builders.pictures import PDF
 from builders.proposals import TEXT, Story
@@ -33,6 +34,9 @@ from micro_projects.community.people.roll.resident_actions import Details
 from micro_projects.community.people.sign_in import two_step_actions, two_step_rules
 from micro_projects.deliberation.moderation import review_actions, review_queries
 from micro_projects.deliberation.moderation.rules import PostKey
+from micro_projects.disclosure.log import queries as log_queries
+from micro_projects.disclosure.objections import reading_codes
+from micro_projects.disclosure.objections.models import Objection
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -306,7 +310,7 @@ def test_password_never_reaches_a_newcomer_with_the_same_id(founded, back_up, re
         assert db.session.get(Account, first).password_hash == "first"
 
 
-def test_newer_uploads_are_kept_unless_withheld(founded, settings, back_up, restored):
+def test_newer_uploads_are_kept_unless_withheld_and_expire(founded, settings, clock, back_up, restored):
     def upload():
         ready, place = file_actions.prepare(BytesIO(PDF)), founded.place()
         with begin_write() as now:
@@ -320,10 +324,32 @@ def test_newer_uploads_are_kept_unless_withheld(founded, settings, back_up, rest
         file_actions.seal(withheld)
         file_actions.destroy(destroyed)
     tokens = newer.token, destroyed.token
-    with restored():
+    with restored() as app:
         kept = Folder(settings.home / backup.NEWER_UPLOADS)
         assert (list(kept.tokens()), kept.read(tokens[0], "document")) == ([tokens[0]], PDF)
         assert tokens[1] not in set(storage.tokens())
+        for days, left in ((33, 1), (2, 0)):
+            clock.forward(timedelta(days=days))
+            backup.remove_expired(app)
+            assert len(list(kept.tokens())) == left
+
+
+def test_replaced_reading_code_does_not_come_back(inside, clock, founded, back_up, restored):
+    story = Story(inside, clock, founded).begin()
+    proposal = story.screened()
+    while log_queries.newest(proposal.id, "D1") is None:
+        story.pass_days(1)
+    Objecting(story).objects("resident02", latest_notice(proposal, "D1"), "procedure")
+    person_id = find_id("resident02")
+    with begin_write():
+        reading_codes.set_code(person_id, "111111", replace=True)
+    back_up()
+    with begin_write():
+        reading_codes.set_code(person_id, "222222", replace=True)
+    with restored():
+        assert db.session.scalar(select(Objection.reading_code)) == reading_codes.hash_code(
+            person_id, "222222"
+        )
 
 
 def test_server_does_not_start_after_a_killed_restore(inside, settings):

@@ -21,6 +21,8 @@ from support.rented_server import RentedServer, install_server
         ("https://a-125.cos.ap-guangzhou.myqcloud.com/x/", "https://cos.ap-guangzhou.myqcloud.com/a-125/x"),
         ("https：//s3.example.cn:9000/bucket", "https://s3.example.cn:9000/bucket"),
         ("sftp://nas.example.cn", "sftp://nas.example.cn"),
+        ("a.s3.oss-cn-hangzhou-internal.aliyuncs.com", "https://s3.oss-cn-hangzhou-internal.aliyuncs.com/a"),
+        ("https://s3.oss-cn-hangzhou.aliyuncs.com/a/b", "https://s3.oss-cn-hangzhou.aliyuncs.com/a/b"),
     ],
 )
 def test_storage_address_is_read_as_consoles_show_it(typed, address):
@@ -50,10 +52,15 @@ def test_unusable_storage_address_is_refused(typed):
         (("sftp://council.example.cn/backups", "root", "secret"), "same_server"),
         (("sftp://nas.example.cn", "me -oX"), "bad_account"),
         (("sftp://nas.example.cn",), "no_answer"),
+        (
+            ("a.cos.obs.example.invalid", "key", "secret"),
+            "bad_address",
+        ),  # its sheet would name another bucket
     ],
 )
 def test_unusable_storage_is_refused_before_it_is_contacted(tmp_path, answers, code):
     server = install_server(tmp_path)
+    server.fails = lambda call: call.startswith("restic")
     assert server.run("offsite", *answers) == code
     assert not server.sheet.exists()
 
@@ -63,6 +70,7 @@ def test_unusable_storage_is_refused_before_it_is_contacted(tmp_path, answers, c
     [
         ("cos.ap-guangzhou.invalid", ["bucket-lookup=dns", "region=ap-guangzhou"]),
         ("oss-cn-shenzhen-internal.invalid", ["bucket-lookup=dns", "region=oss-cn-shenzhen"]),
+        ("s3.oss-cn-hangzhou-internal.invalid", ["bucket-lookup=dns", "region=oss-cn-hangzhou"]),
         ("obs.cn-north-4.invalid", ["bucket-lookup=dns", "region=cn-north-4"]),
         ("oss-backup.invalid", ["bucket-lookup=auto"]),
     ],

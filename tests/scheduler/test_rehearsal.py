@@ -11,7 +11,7 @@ from config import from_environment
 from micro_projects.app import create_app
 from micro_projects.cli.main import cli
 from micro_projects.disclosure.extensions import uptime_actions
-from micro_projects.disclosure.extensions.uptime_models import Outage
+from micro_projects.disclosure.extensions.uptime_models import Heartbeat, Outage
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.signing.queries import head
 from micro_projects.extensions import db
@@ -164,3 +164,13 @@ def test_the_offset_survives_the_loss_of_the_file_or_the_database(clock, run, da
     replaced = databases.fresh("sqlite")
     run("tick", DATABASE_URL=replaced)
     assert rehearsal.NOT_FOR_PRODUCTION in run("tick", DATABASE_URL=replaced, **PRODUCTION).output
+
+
+def test_older_database_keeps_its_real_gap_as_an_outage_without_the_skipped_days(inside, clock):
+    with begin_write() as now:
+        db.session.add(
+            Heartbeat(part="pages", since=now - timedelta(days=1), seen_at=now - timedelta(hours=1))
+        )
+    clock.kept.set_offset(timedelta(days=2))
+    rehearsal.resume(inside)
+    assert (clock.now() - db.session.get_one(Heartbeat, "pages").seen_at) // timedelta(hours=1) == 1

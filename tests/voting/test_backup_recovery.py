@@ -29,7 +29,7 @@ from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
-from micro_projects.ops import backup, doctor, migrations, open_boxes
+from micro_projects.ops import backup, doctor, migrations
 from micro_projects.server.scheduler import tick
 from micro_projects.voting import integrity
 from micro_projects.voting.codes import actions as code_actions
@@ -218,13 +218,6 @@ def test_cancelled_letter_stays_so_and_no_vote_is_recorded(voting, back_up):
         assert list_findings(again.app) <= findings
 
 
-def test_old_sqlite_database_is_found_where_the_manual_puts_it(tmp_path):
-    (tmp_path / "old").mkdir()
-    (tmp_path / "old" / "x.sqlite3").touch()
-    (old,) = open_boxes._list_old_databases(make_url(f"sqlite:///{tmp_path}/data/x.sqlite3"))
-    assert old.database == str(tmp_path / "old" / "x.sqlite3")
-
-
 def test_restore_to_before_the_first_ballot_asks_everybody_to_vote_again(voting, back_up):
     restored = back_up(voting)
     voting.to(voting.clock.now() + DAY)
@@ -255,6 +248,7 @@ def test_restoring_round_counted_since_backup_files_void_motion(voting, back_up,
     with restored() as again:
         assert (again.round.closes_at, automatic_void_ground(again)) == (first, "key")
         assert "请在截止前重新投票" not in notification_texts(again, "resident02")
+        assert "票箱未能恢复" in notification_texts(again, "resident02")
         with begin_write() as now:
             result_actions.void_decided(again.actor("moderator"), again.round, True, now)
         assert (again.round.state, again.round.void_ground) == ("void", "key")

@@ -47,6 +47,8 @@ BEGUN = {
     "moved": N_("网站更换了网址，公开日志%(old)s的签名停在前%(size)d条；今后公开的内容记入新日志%(new)s。"),
 }
 """The announcement of a successor log, by reason."""
+_RETIRED = N_("公开日志%(old)s在恢复备份前已经停用，签名停在前%(size)d条，不再续写；其后是日志%(new)s。")
+"""The announcement when a restore lost none of the log's entries, but a later log."""
 LEAVES = "leaves"
 """The part of `log.begun` that lists the previous log's leaf hashes after its last checkpoint."""
 MOST_AHEAD = timedelta(minutes=10)
@@ -198,7 +200,7 @@ def succeed(by: Actor, log: Log, why: str, last: Checkpoint | None, host: str, n
         "lost_last": signed_size - 1 if lost else None,
     }
     message = build_message(
-        BEGUN[why],
+        _RETIRED if why == "restored" and not lost else BEGUN[why],
         old=log.code,
         new=successor.code,
         size=signed_size,

@@ -6,6 +6,7 @@ Otherwise anyone with database access could abandon an inconvenient log and have
 from __future__ import annotations
 
 import json
+import re
 from pathlib import Path
 from typing import Any
 
@@ -36,6 +37,16 @@ def find_refusal_reason(head: LogStatus, folder: Path) -> str:
             f"log {head.code} cites a checkpoint of {predecessor} that differs from the one this signer saved"
         )
     return ""
+
+
+def list_lost_successors(folder: Path) -> list[str]:
+    """Return the successor logs that this signer has signed and the database lacks. Any of them retires its logs."""
+    codes = db.session.scalars(select(Log.code).order_by(Log.id)).all()
+    return [
+        code
+        for code in keys.list_checkpointed_logs(folder)
+        if codes and code not in codes and re.fullmatch(rf"{re.escape(codes[0])}-([2-9]|[1-9][0-9]+)", code)
+    ]
 
 
 def _load_opening_facts(log_id: int) -> dict[str, Any]:

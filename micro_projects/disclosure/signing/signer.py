@@ -127,6 +127,8 @@ def _verify_and_sign(head: LogStatus, folder: Path) -> int:
         )
     if saved is not None:
         _require_matches_saved(head, saved)
+    if lost := predecessor_check.list_lost_successors(folder):
+        raise NotSigned("shrunk", f"log {head.code} was succeeded by {lost[0]}, which is not in the database")
     root = verify_extension(head, saved.checkpoint if saved else None)
     db.session.rollback()
     if saved is not None and head.signed < saved.checkpoint.size:

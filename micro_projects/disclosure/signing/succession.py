@@ -28,6 +28,8 @@ def is_own(settings: Settings) -> bool:
     if not settings.signer:
         return head.signed > 0 and head.alarm is None
     folder = settings.keys
+    if predecessor_check.list_lost_successors(folder):
+        return False
     if head.code not in keys.list_checkpointed_logs(folder):
         return not head.signed and not predecessor_check.find_refusal_reason(head, folder)
     last = signer.saved_checkpoint(head, folder)
@@ -36,7 +38,7 @@ def is_own(settings: Settings) -> bool:
 
 
 def after_restore(folder: Path, base_url: str) -> Log | None:
-    """Start and return a successor log if a restore lost or changed signed entries; otherwise return None."""
+    """Start and return a successor log if a restore lost or changed signed entries or logs; otherwise None."""
     successor = None
     while later := _start_successor_if_diverged(folder, base_url):
         successor = later  # the signer may know this log too, from an earlier restore
@@ -48,9 +50,9 @@ def _start_successor_if_diverged(folder: Path, base_url: str) -> Log | None:
         head = queries.head()
         last = signer.saved_checkpoint(head, folder) if head else None
         why = signer.diagnose_divergence(head, last) if head and last else None
-        if head is None or last is None or why is None:
+        if head is None or not (why or predecessor_check.list_lost_successors(folder)):
             return None
-        return _start_successor_log(head, why, last, base_url)
+        return _start_successor_log(head, why or "restored", last or queries.last_signed(head), base_url)
 
 
 def after_loss(folder: Path, base_url: str) -> Log:

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import NoReturn
 
 from micro_projects import paths
-from micro_projects.ops.hosting import install, offsite, preflight, restore, upgrade
+from micro_projects.ops.hosting import install, local_restore, offsite, preflight, restore, upgrade
 from micro_projects.ops.hosting.machine import Machine
 from micro_projects.ops.hosting.terminal import StepError, print_message, print_text
 
@@ -41,6 +41,7 @@ def _parse_arguments(arguments: Sequence[str]) -> argparse.Namespace:
     parsers["restore"].add_argument("domain", nargs="?", default="")
     parsers["restore"].add_argument("--day", type=date.fromisoformat)
     parsers["restore"].add_argument("--ended-roles", default="")
+    parsers["restore"].add_argument("--replace", action="store_true")
     parsers["upgrade"].add_argument("--accept", action="append", default=[])
     return parser.parse_args(arguments)
 
@@ -64,6 +65,10 @@ def run_command(machine: Machine, source: Path, arguments: Sequence[str]) -> Non
     with _take_turn(machine):
         if asked.command == "install":
             install.install_site(machine, source, asked.domain)
+        elif asked.command == "restore" and local_restore.has_site(machine):
+            if not asked.replace or asked.domain:
+                raise StepError("has_data")
+            local_restore.restore_in_place(machine, asked.day, asked.ended_roles)
         elif asked.command == "restore":
             restore.restore_site(machine, source, asked.domain, asked.day, asked.ended_roles)
         elif asked.command == "upgrade":

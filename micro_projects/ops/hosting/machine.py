@@ -117,13 +117,14 @@ class Machine:
         """Return the command that was interrupted, "upgrade" or "restore", or else ""."""
         return self.unfinished.read_text(encoding="utf-8") if self.unfinished.exists() else ""
 
-    def has_row(self, query: str) -> bool:
-        """Return whether a query finds anything in the site's database, which may not have been created yet."""
-        if not self.database.exists():
+    def has_row(self, query: str, database: Path | None = None) -> bool:
+        """Return whether a query finds anything in a database, by default the site's, which may not exist yet."""
+        database = database or self.database
+        if not database.exists():
             return False
-        with closing(sqlite3.connect(self.database, timeout=30)) as connection:
+        with closing(sqlite3.connect(database, timeout=30)) as connection:
             is_migrated = connection.execute("SELECT 1 FROM sqlite_master WHERE name = 'log'").fetchone()
             return bool(is_migrated and connection.execute(query).fetchone())
 
-    def is_founded(self) -> bool:
-        return self.has_row("SELECT 1 FROM place")
+    def is_founded(self, database: Path | None = None) -> bool:
+        return self.has_row("SELECT 1 FROM place", database)

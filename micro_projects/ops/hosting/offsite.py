@@ -49,6 +49,8 @@ def save_sheet(machine: Machine, sheet: Sheet) -> None:
 
 def print_sheet(machine: Machine) -> None:
     sheet = read_sheet(machine)
+    if repository.parse_address(sheet.address) != sheet.address:
+        raise StepError("unusable_sheet")
     print_text("=" * 72)
     print_message("sheet_heading", domain=preflight.read_domain(machine))
     for code, value in asdict(sheet).items():

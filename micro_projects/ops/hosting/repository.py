@@ -19,9 +19,9 @@ PASSPHRASE_LENGTH = 24
 _ADDRESS = re.compile(
     r"(https?|sftp)://[a-z0-9][a-z0-9.-]*(:[1-9]\d{0,3}|:[1-5]\d{4})?(/[\w.-]+)*", re.A | re.I
 )
-_BUCKET_IN_HOST = re.compile(r"(https?://)([\w-]+)\.((?:oss-|cos\.|obs\.|s3[.-])[^/]+)(.*)")
+_BUCKET_IN_HOST = re.compile(r"(https?://)(?!s3\.)([\w-]+)\.((?:oss-|cos\.|obs\.|s3[.-])[^/]+)(.*)")
 _HOST_STYLE_ONLY = (".aliyuncs.com", ".myqcloud.com", ".myhuaweicloud.com")
-_REGION_IN_HOST = re.compile(r"(?:cos\.|obs\.|(?=oss-))((?:oss-)?[a-z]{2}-[\w-]+?)(?:-internal)?\.")
+_REGION_IN_HOST = re.compile(r"(?:cos\.|obs\.|(?:s3\.)?(?=oss-))((?:oss-)?[a-z]{2}-[\w-]+?)(?:-internal)?\.")
 _REFUSALS = {
     "wrong_credentials": r"signature we calculated|access key id you provided|permission denied \(",
     "public_host_forbidden": r"PublicEndpointForbidden|use CNAME",
@@ -50,13 +50,16 @@ class Snapshot:
 def parse_address(typed: str) -> str:
     """Return ``https://HOST/BUCKET[/FOLDER]`` or ``sftp://HOST[/FOLDER]``.
 
-    Providers' consoles show the bucket in the host name, and without a scheme.
+    Providers' consoles show the bucket in the host name, and without a scheme. The result goes on the recovery sheet,
+    so one that would be read differently when it is typed back is refused.
     """
     address = unicodedata.normalize("NFKC", typed).strip().rstrip("/")
     address = address if "://" in address else f"https://{address}"
     if match := _BUCKET_IN_HOST.fullmatch(address):
         address = f"{match[1]}{match[3]}/{match[2]}{match[4]}"
     if not _ADDRESS.fullmatch(address) or not (address.startswith("sftp:") or urlsplit(address).path):
+        raise StepError("bad_address")
+    if _BUCKET_IN_HOST.fullmatch(address):
         raise StepError("bad_address")
     return address
 

@@ -12,7 +12,7 @@ from micro_projects.ops.hosting.machine import ACCOUNT, Machine
 from micro_projects.ops.hosting.repository import Snapshot
 from micro_projects.ops.hosting.terminal import StepError, print_message
 
-_BEIJING = timezone(timedelta(hours=8))
+BEIJING = timezone(timedelta(hours=8))
 
 
 def restore_site(
@@ -22,14 +22,12 @@ def restore_site(
     new_domain = preflight.parse_domain(typed_domain) if typed_domain else ""
     preflight.check_server(machine)
     preflight.check_finished(machine, "restore")
-    if not machine.read_unfinished() and machine.is_founded():
-        raise StepError("has_data")
     print_message("stop_old_server")
     sheet = repository.ask_sheet()
     install.install_packages(machine)
     snapshots = repository.list_snapshots(machine, sheet)
-    chosen = _choose_snapshot(snapshots, day)
-    print_message("fetching", time=f"{chosen.made_at.astimezone(_BEIJING):%Y-%m-%d %H:%M}")
+    chosen = choose_snapshot(snapshots, day)
+    print_message("fetching", time=format_time(chosen))
     incoming = machine.clear_scratch("incoming")
     try:
         # Redactions, settings and the security log come from the newest copy, whichever database is wanted.
@@ -57,14 +55,25 @@ def restore_site(
         print_message("complete_settings", names=" ".join(names), domain=domain)
 
 
-def _choose_snapshot(snapshots: list[Snapshot], day: date | None) -> Snapshot:
+def choose_snapshot(snapshots: list[Snapshot], day: date | None) -> Snapshot:
     """Return the newest copy, or the newest of a day in Beijing time."""
-    by_day = {snapshot.made_at.astimezone(_BEIJING).date(): snapshot for snapshot in snapshots}
+    by_day = {snapshot.made_at.astimezone(BEIJING).date(): snapshot for snapshot in snapshots}
     if not by_day:
         raise StepError("no_copies")
     if day and day not in by_day:
         raise StepError("no_such_day", days=" ".join(map(str, by_day)))
     return by_day[day or max(by_day)]
+
+
+def format_time(snapshot: Snapshot) -> str:
+    return f"{snapshot.made_at.astimezone(BEIJING):%Y-%m-%d %H:%M}"
+
+
+def run_restore(machine: Machine, backup: Path, ended_roles: str, *flags: str) -> None:
+    """Run the application's `restore`, which may ask questions."""
+    answer = [f"--ended-roles={ended_roles}"] if ended_roles else []
+    if machine.try_program("micro-projects", "restore", *flags, *answer, backup, attached=True).returncode:
+        raise StepError("program_failed", program="micro-projects restore")
 
 
 def _restore_settings(machine: Machine, sent: dict[str, str], domain: str) -> None:
@@ -84,9 +93,7 @@ def _restore_data(machine: Machine, incoming: Path, ended_roles: str) -> None:
             shutil.move(incoming / name, machine.home / name)
     shutil.move(incoming / "backup", backup)
     machine.run_program("chown", "-R", f"{ACCOUNT}:", machine.home)
-    answer = [f"--ended-roles={ended_roles}"] if ended_roles else []
-    if machine.try_program("micro-projects", "restore", *answer, backup, attached=True).returncode:
-        raise StepError("program_failed", program="micro-projects restore")
+    run_restore(machine, backup, ended_roles)
     if machine.has_row("SELECT 1 FROM log_checkpoint WHERE log_id = (SELECT max(id) FROM log) AND size > 0"):
         machine.run_program("micro-projects", "log", "succeed", "--lost-key")
     shutil.rmtree(backup)

@@ -499,6 +499,35 @@ def test_restoring_same_database_twice_starts_new_log_each_time(application: Fla
     assert head().size == 2 + check_initial_state_entries("QH-3")
 
 
+@pytest.mark.logs_errors
+def test_retired_log_never_resumes_and_its_lost_successor_is_named(application: Flask, run: Any) -> None:
+    url = application.extensions["settings"].database_url.removeprefix("sqlite:///")
+    with (
+        closing(sqlite3.connect(":memory:")) as older,
+        closing(sqlite3.connect(":memory:")) as newer,
+        closing(sqlite3.connect(url)) as running,
+    ):
+        running.backup(older)
+        append_and_sign(application)
+        running.backup(newer)
+        db.session.remove()
+        older.backup(running)
+        assert "successor log QH-2" in run("log", "succeed", "--restored").output
+        append_and_sign(application, 2)
+        lost = head()
+        db.session.remove()
+        newer.backup(running)
+    signed_size = head().size
+    append_and_sign(application)
+    assert head().size == signed_size
+    assert "successor log QH-3" in run("log", "succeed", "--restored").output
+    facts = begun_facts()
+    assert (facts["predecessor"], facts["signed_root"]) == ("QH-2", lost.root.hex())
+    assert (facts["lost_first"], facts["lost_last"]) == (0, lost.size - 1)
+    append_and_sign(application)
+    assert findings() == []
+
+
 # -- witnesses ---------------------------------------------------------------------------------------------
 
 

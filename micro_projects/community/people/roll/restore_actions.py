@@ -6,14 +6,13 @@ from datetime import datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people import hookspecs, queries
-from micro_projects.community.people.activation import revocation
 from micro_projects.community.people.deaths.queries import find_undecided, list_remaining_terms, load_deceased
-from micro_projects.community.people.models import Account, RollEntry
+from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.own_records import mark_disputable
 from micro_projects.community.people.roll import blind_index, resident_rules
 from micro_projects.community.people.roll.growth import record_growth
 from micro_projects.community.people.roll.removed_queries import find_removed_people
-from micro_projects.community.people.sign_in.resident_actions import end_sign_ins
+from micro_projects.community.people.sign_in.resident_actions import end_access
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -46,7 +45,7 @@ def reinstate_entry(by: Actor, entry: RollEntry, now: datetime) -> None:
     entry.removed_reason = None
     entry.has_clues = None
     if not list_remaining_terms(person_id, now):
-        _end_access(person_id, now)
+        end_access(person_id, now)
         message = mark_disputable(build_message(_RESTORED), "answer", entry.place_id)
         hookspecs.notify_people.emit([person_id], message, "/roll", now)
     audit_trail.write_audit_entry(
@@ -67,10 +66,3 @@ def require_restorable(person_id: int) -> None:
     if (other := queries.entry_of(person_id)) is not None:
         raise Refused(resident_rules.ON_ANOTHER_ROLL, place=db.session.get_one(Place, other.place_id).name)
     require(not (load_deceased([person_id]) or find_undecided(person_id)), resident_rules.DEATH_ON_RECORD)
-
-
-def _end_access(person_id: int, now: datetime) -> None:
-    if (account := db.session.get(Account, person_id)) is not None:
-        account.password_hash = ""
-        end_sign_ins(account)
-    revocation.end_codes([person_id], now)
