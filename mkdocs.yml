@@ -116,6 +116,7 @@ nav:
       - admin/keys.md
       - admin/upgrade.md
       - admin/monitoring.md
+      - admin/memory.md
       - admin/security-log.md
       - admin/postgresql.md
       - admin/several-hosts.md
@@ -161,6 +162,7 @@ nav:
           - decisions/paper.md
           - decisions/equal-shares.md
           - decisions/explanations.md
+          - decisions/vote-check.md
   - Reference:
       - reference/glossary.md
       - reference/cli.md
