@@ -97,7 +97,7 @@ def _install_with_uv(lock: Path) -> bool:
         if settings.get(name)
     }
     # Like pip, look in every index. The hashes make that safe.
-    command = [uv, "pip", "install", "--quiet", "--python", PYTHON, "--index-strategy", "unsafe-first-match"]
+    command = [uv, "pip", "install", "--quiet", "--python", PYTHON, "--index-strategy", "unsafe-best-match"]
     if settings.get("no-index", "").lower() in {"1", "on", "true", "yes"}:
         command.append("--no-index")
     return not subprocess.run([*command, *LOCKED, lock], env=variables | os.environ, check=False).returncode

@@ -4,11 +4,12 @@
 set -eu
 cd "$(dirname "$0")/../requirements"
 lock() {
-    ../.venv/bin/uv pip compile --quiet --universal --python-version 3.11 --generate-hashes \
+    ../.venv/bin/uv pip compile --quiet --universal --python-version 3.15 --generate-hashes \
         --no-emit-index-url --no-header --no-annotate --no-strip-extras "$@"
 }
-lock run.in -o run.txt "$@"
-lock dev.in -c run.txt -o dev.txt "$@"
+# dev.txt comes first: it has the SMS extras, which must fit what run.txt locks.
+lock dev.in --overrides overrides.in -o dev.txt "$@"
+lock run.in -c dev.txt -o run.txt "$@"
 lock test.in -c dev.txt -o test.txt "$@"
 lock docs.in -c dev.txt -o docs.txt "$@"
 lock installer.in -c dev.txt -o installer.txt "$@"

@@ -225,11 +225,15 @@ _STANDALONE = _StandaloneTranslations()
 _g: Callable[[], Any] = g._get_current_object  # bypasses the proxy, as this runs for every message
 
 
-class Catalogue(Domain):  # type: ignore[misc]  # the library has no types
+class Catalogue(Domain):
     """The Flask-Babel domain: English from the catalogue, Chinese from the message ids."""
 
     def get_translations(self) -> Any:
         return _wrap_catalogue(catalogue())
+
+
+class _Babel(Babel):
+    domain_instance = Catalogue()
 
 
 def catalogue() -> NullTranslations:
@@ -272,8 +276,7 @@ def force_chinese() -> Iterator[None]:
 
 
 def init(app: Any) -> None:
-    babel = Babel(app, locale_selector=lambda: LOCALES[language()])
-    babel.domain_instance = Catalogue()
+    _Babel(app, locale_selector=lambda: LOCALES[language()])
 
     @app.after_request
     def mark_chinese(response: Response) -> Response:
