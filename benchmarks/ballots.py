@@ -101,7 +101,7 @@ def load(address: str, requests: list[Request], course: LoadResults, seconds: fl
                 answer = connection.getresponse()
                 answer.read()
                 errors[n] += answer.status not in (200, 303)
-            except (OSError, http.client.HTTPException):
+            except OSError, http.client.HTTPException:
                 errors[n] += 1
                 connection.close()
             mine.append(time.perf_counter() - began)

@@ -150,7 +150,7 @@ def _processor() -> str:
 def _memory() -> str:
     try:
         size = os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES")
-    except (ValueError, OSError):
+    except ValueError, OSError:
         return "memory unknown"
     return f"{size / 2**30:.0f} GiB"
 

@@ -18,7 +18,6 @@ from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.sign_in.sessions import SignedIn
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
-from micro_projects.web.access import View
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.security_notes import get_security_notes
 
@@ -82,7 +81,7 @@ def get_private_reader() -> Actor | None:
     return get_actor() if has_scope("records") else None
 
 
-def require_token(*scopes: str) -> Callable[[View], View]:
+def require_token[View: Callable[..., Any]](*scopes: str) -> Callable[[View], View]:
     """Declare that a view needs a token with one of `scopes`, or any token if none is given."""
 
     def decorate(view: View) -> View:

@@ -6,7 +6,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Any, ClassVar, Generic, NamedTuple, TypeVar
+from typing import Any, ClassVar, NamedTuple
 
 from flask import request
 from flask_babel import lazy_gettext as _l
@@ -21,8 +21,6 @@ from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.web.errors import format_refusal
 from micro_projects.web.forms import Form, iter_errors
 from micro_projects.web.optimistic_lock import CHANGED
-
-Record = TypeVar("Record")
 
 MAX_ROWS = 40
 """Rows per page. It bounds the time under the write lock, and keeps a form below Flask's limit of 1,000 parts."""
@@ -78,7 +76,7 @@ class RowForm(Form):
 
 
 @dataclass
-class Row(Generic[Record]):
+class Row[Record]:
     record: Record
     code: str
     title: str
@@ -117,7 +115,7 @@ class Unsaved(NamedTuple):
     url: str
 
 
-class BulkTable(ABC, Generic[Record]):
+class BulkTable[Record](ABC):
     """One request's table. Subclasses say which records it lists, with which fields, and which action a row calls."""
 
     title: ClassVar[str]

@@ -4,14 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from copy import deepcopy
-from typing import TypeVar
 
 from sqlalchemy.orm import DeclarativeBase, object_mapper
 
-Row = TypeVar("Row", bound=DeclarativeBase)
 
-
-def copy_columns(source: Row, target: Row, *, exclude: Collection[str]) -> None:
+def copy_columns[Row: DeclarativeBase](source: Row, target: Row, *, exclude: Collection[str]) -> None:
     """Copy every stored column except the primary key and `exclude`. Raises `ValueError` for an unknown name."""
     mapper = object_mapper(source)
     columns = {mapper.get_property_by_column(column).key: column for column in mapper.local_table.columns}

@@ -6,16 +6,11 @@ import os
 import threading
 from collections.abc import Callable
 from functools import wraps
-from typing import ParamSpec, TypeVar
 
 from sqlalchemy.sql import WriteableColumnCollection
 
-M = TypeVar("M")
 
-P = ParamSpec("P")
-
-
-def _wrap_in_lock(find: Callable[P, M]) -> Callable[P, M]:
+def _wrap_in_lock[**P, M](find: Callable[P, M]) -> Callable[P, M]:
     """Wrap SQLAlchemy's column lookup in a lock, because shared aliases build their column index lazily.
 
     A concurrent lookup would find nothing, fall back to the base table's column and cache the wrong query for the

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import lru_cache, wraps
 from inspect import signature
-from typing import Any, ParamSpec, TypeVar, cast
+from typing import Any, cast
 
 from sqlalchemy import (
     Dialect,
@@ -22,9 +22,6 @@ from sqlalchemy.types import TypeEngine
 from micro_projects.db import patches  # noqa: F401
 from micro_projects.kernel.actor import Actor, Holding, OnRoll
 
-M = TypeVar("M")
-P = ParamSpec("P")
-S = TypeVar("S", bound=Executable)
 _ActorShape = tuple[tuple[str, ...], int]
 
 KINDS_OF_PEOPLE = 16
@@ -32,7 +29,7 @@ KINDS_OF_PEOPLE = 16
 _ALIASES: dict[tuple[Any, str], Any] = {}
 
 
-def built_once(build: Callable[P, S]) -> Callable[P, tuple[S, dict[str, object]]]:
+def built_once[**P, S: Executable](build: Callable[P, S]) -> Callable[P, tuple[S, dict[str, object]]]:
     """Decorate a query builder to cache its statement: ``db.session.execute(*_below(path, now))``.
 
     The decorated function returns (statement, parameters). Use it only where a profile shows that building the
@@ -78,7 +75,7 @@ def built_once(build: Callable[P, S]) -> Callable[P, tuple[S, dict[str, object]]
     return bind_arguments
 
 
-def _precompute_cache_key(statement: S) -> S:
+def _precompute_cache_key[S: Executable](statement: S) -> S:
     """Compute the statement's cache key before other threads can see it, and return the statement.
 
     If it were computed while another thread adds a `where`, both statements could share one key and run each
@@ -121,7 +118,7 @@ def _build_actor_parameters(actor: Actor) -> dict[str, Any]:
     return values
 
 
-def get_alias(model: type[M], part: str) -> type[M]:
+def get_alias[M](model: type[M], part: str) -> type[M]:
     """An alias costs as much as a small query, so the same `part` always gives the same cached one."""
     if (model, part) not in _ALIASES:
         alias = aliased(model)

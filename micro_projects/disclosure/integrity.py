@@ -267,7 +267,7 @@ def _rebuild_entry_message(entry: LogEntry, community: sole_community.SoleCommun
         facts: Any = canonical.load(entry.sentence_facts.encode())
         with sole_community.assume(community):
             return format_message(entry.sentence, facts, "zh")
-    except (KeyError, TypeError, ValueError):
+    except KeyError, TypeError, ValueError:
         return None
 
 

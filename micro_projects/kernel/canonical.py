@@ -10,10 +10,9 @@ import json
 import re
 from collections.abc import Iterable
 from hashlib import sha256
-from typing import TypeAlias
 from unicodedata import is_normalized
 
-Value: TypeAlias = "str | int | bool | None | list[Value] | dict[str, Value]"
+type Value = str | int | bool | None | list[Value] | dict[str, Value]
 """A value within the profile."""
 
 LARGEST_INT = 2**53 - 1

@@ -64,7 +64,7 @@ class StoredOffsetClock:
         """Return the offset from the system clock, rereading the file if it has changed."""
         try:
             stat = self.file.stat()
-        except (FileNotFoundError, NotADirectoryError, PermissionError):  # `init` needs no usable HOME
+        except FileNotFoundError, NotADirectoryError, PermissionError:  # `init` needs no usable HOME
             return timedelta()
         file_version = (stat.st_ino, stat.st_mtime_ns)
         if file_version != self._read[0]:

@@ -50,7 +50,7 @@ def is_synchronised() -> bool:
     """Return whether the kernel reports its clock as NTP-synchronised; setting it by hand clears this."""
     try:
         return ctypes.CDLL(None).adjtimex(ctypes.create_string_buffer(512)) not in (-1, _NOT_SYNCHRONISED)
-    except (AttributeError, OSError):
+    except AttributeError, OSError:
         return False  # not Linux
 
 
@@ -80,7 +80,7 @@ class ClockJumpDetector:
         try:
             at, count, boot = self._file.read_text(encoding="utf-8").split()
             return ClockReading(float(at), float(count), boot)
-        except (OSError, ValueError):
+        except OSError, ValueError:
             return None  # no reading before the scheduler's first pass
 
 

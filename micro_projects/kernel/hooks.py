@@ -7,10 +7,7 @@ event any number of listeners; `KindHook` and `KindEvent` keep these separately 
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any, Generic, NamedTuple, ParamSpec, TypeVar
-
-P = ParamSpec("P")
-R = TypeVar("R")
+from typing import Any, NamedTuple
 
 NO_KIND = ""
 """The key under which `Hook` and `Event` keep their functions."""
@@ -27,7 +24,7 @@ class Binding(NamedTuple):
         self.hook.register(self.kind, self.function)
 
 
-class Declaration(Generic[P, R]):
+class Declaration[**P, R]:
     """Base class of hooks and events: a name and the registered functions."""
 
     def __init__(self, signature: Callable[P, R]) -> None:
@@ -43,7 +40,7 @@ class Declaration(Generic[P, R]):
             self.functions[kind] = (*registered, function)
 
 
-class BaseHook(Declaration[P, R]):
+class BaseHook[**P, R](Declaration[P, R]):
     """A declaration that allows only one function for each kind."""
 
     def register(self, kind: str, function: Callable[P, R]) -> None:
@@ -60,7 +57,7 @@ class BaseHook(Declaration[P, R]):
         return f"{self.name} for {kind}" if kind else self.name
 
 
-class Hook(BaseHook[P, R]):
+class Hook[**P, R](BaseHook[P, R]):
     """A function that one other package implements."""
 
     def __call__(self, *args: P.args, **kwargs: P.kwargs) -> R:
@@ -73,7 +70,7 @@ class Hook(BaseHook[P, R]):
         return NO_KIND in self.functions
 
 
-class KindHook(BaseHook[P, R]):
+class KindHook[**P, R](BaseHook[P, R]):
     """A function with one implementation for each kind. Callers pass the kind before the declared arguments."""
 
     def __call__(self, kind: str, /, *args: P.args, **kwargs: P.kwargs) -> R:
@@ -89,7 +86,7 @@ class KindHook(BaseHook[P, R]):
         return list(self.functions)
 
 
-class Event(Declaration[P, R]):
+class Event[**P, R](Declaration[P, R]):
     """An event that any number of packages can subscribe to."""
 
     def emit(self, *args: P.args, **kwargs: P.kwargs) -> list[R]:
@@ -100,7 +97,7 @@ class Event(Declaration[P, R]):
         return Binding(self, NO_KIND, listener)
 
 
-class KindEvent(Declaration[P, R]):
+class KindEvent[**P, R](Declaration[P, R]):
     """An event with separate listeners for each kind. Callers pass the kind before the declared arguments."""
 
     def emit(self, kind: str, /, *args: P.args, **kwargs: P.kwargs) -> list[R]:

@@ -3,11 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any
 
 import click
-
-Command = TypeVar("Command", bound=Callable[..., Any])
 
 _FLAGS = (
     (
@@ -22,7 +20,7 @@ _FLAGS = (
 )
 
 
-def add_import_flags(command: Command) -> Command:
+def add_import_flags[Command: Callable[..., Any]](command: Command) -> Command:
     """Add the shared flags to a command. It receives ``--column`` as `columns`; `get_flag` returns the others."""
     for flag, metavar, text in reversed(_FLAGS):
         option = click.option(

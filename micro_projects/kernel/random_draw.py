@@ -82,5 +82,5 @@ def redraw(disclosed: Draw, codes: Iterable[str]) -> bool:
     """Invalid values give False rather than an exception, as they may come from an untrusted file."""
     try:
         return draw(codes, disclosed.log_root, disclosed.number) == disclosed
-    except (ValueError, Refused):
+    except ValueError, Refused:
         return False

@@ -7,9 +7,7 @@ kernel needs no translation library.
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import Any, TypeVar
-
-T = TypeVar("T")
+from typing import Any
 
 
 def N_(text: str) -> str:
@@ -47,7 +45,7 @@ def require(condition: object, refusal: Refusal, **facts: Any) -> None:
         raise Refused(refusal, **facts)
 
 
-def require_found(value: T | None, refusal: Refusal, **facts: Any) -> T:
+def require_found[T](value: T | None, refusal: Refusal, **facts: Any) -> T:
     if value is None:
         raise Refused(refusal, **facts)
     return value

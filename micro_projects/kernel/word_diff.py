@@ -9,11 +9,11 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from micro_projects.kernel.text import CJK
 
-Kind: TypeAlias = Literal["same", "gone", "new"]
+type Kind = Literal["same", "gone", "new"]
 
 
 class Change(NamedTuple):
@@ -21,7 +21,7 @@ class Change(NamedTuple):
     text: str
 
 
-_Pair: TypeAlias = tuple[str, str]
+type _Pair = tuple[str, str]
 """A span as (old, new); the two are equal if it is unchanged."""
 
 _SENTENCE = re.compile("(?<=[\u3002\uff01\uff1f\uff1b\n])|(?<=[.!?;])(?=\\s)")

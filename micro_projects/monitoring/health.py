@@ -124,7 +124,7 @@ def _check_copy(check: str, mark: Path, settings: Settings, now: datetime, is_ex
 def _check_certificate(path: Path, now: datetime) -> Reading:
     try:
         certificate = x509.load_pem_x509_certificates(path.read_bytes())[0]
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return Reading("certificate", N_("无法读取 %(path)s"), {"path": str(path)}, failed=True)
     ends_at = certificate.not_valid_after_utc
     # certbot renews with a third of the lifetime left, which is under two weeks for a short-lived certificate

@@ -72,7 +72,7 @@ def has_data() -> bool:
         return bool(sa.inspect(db.engine).get_table_names())
     try:
         return _get_file().exists() and bool(sa.inspect(db.engine).get_table_names())
-    except (DatabaseError, sqlite3.DatabaseError):
+    except DatabaseError, sqlite3.DatabaseError:
         return True
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import TypeAlias
 
 from flask_babel import gettext as _
 
@@ -12,7 +11,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.portal.links import link
 from micro_projects.web import sole_community
 
-LinkSpec: TypeAlias = tuple[str, str, Mapping[str, str | int]]
+type LinkSpec = tuple[str, str, Mapping[str, str | int]]
 """A link: label, endpoint and URL arguments."""
 _FEATURES = {
     "bank.differences": "bank",

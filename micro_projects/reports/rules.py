@@ -8,7 +8,6 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta
 from statistics import median_high
-from typing import TypeVar
 
 from micro_projects.execution.funds.statement.totals import Totals
 from micro_projects.kernel.money import Money
@@ -128,11 +127,7 @@ def divide(part: int, whole: int) -> float | None:
     return part / whole if whole else None
 
 
-Row = TypeVar("Row")
-Key = TypeVar("Key")
-
-
-def group_rows(rows: Iterable[Row], key: Callable[[Row], Key]) -> defaultdict[Key, list[Row]]:
+def group_rows[Row, Key](rows: Iterable[Row], key: Callable[[Row], Key]) -> defaultdict[Key, list[Row]]:
     groups: defaultdict[Key, list[Row]] = defaultdict(list)
     for row in rows:
         groups[key(row)].append(row)

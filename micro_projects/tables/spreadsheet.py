@@ -132,7 +132,7 @@ def load_sheets(data: bytes, uncached_formulas: _Positions, with_formats: bool) 
         raise
     except calamine.PasswordError as error:
         raise Refused(LOCKED) from error
-    except (KeyboardInterrupt, SystemExit, MemoryError):
+    except KeyboardInterrupt, SystemExit, MemoryError:
         raise
     except BaseException as error:  # a damaged file can cause a Rust panic, which is not an Exception
         raise Refused(TOO_MUCH if "limit exceeded" in str(error) else BROKEN) from error

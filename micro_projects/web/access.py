@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from functools import wraps
-from typing import Any, TypeVar
+from typing import Any
 
 from flask import current_app, g, redirect, request, url_for
 from flask_login import current_user
@@ -128,12 +128,13 @@ def is_within_limit(act: str) -> bool:
     return limit is None or act in limit.acts
 
 
-View = TypeVar("View", bound=Callable[..., Any])
 GUARDED: dict[Callable[..., Any], str] = {}
 """The permission name of each view decorated with `allow`; tests iterate over it."""
 
 
-def allow(act: str, *, first: Callable[..., Any] | None = None) -> Callable[[View], View]:
+def allow[View: Callable[..., Any]](
+    act: str, *, first: Callable[..., Any] | None = None
+) -> Callable[[View], View]:
     """Decorate a view to require the permission `act` in at least one area; the action checks the specific area.
 
     Anonymous users are redirected to sign in; others without the permission get `Refused` (403). `first` is a fast

@@ -56,7 +56,7 @@ class SlotHoldingStream:
     length.
     """
 
-    def __init__(self, pieces: Generator[bytes, None, None]) -> None:
+    def __init__(self, pieces: Generator[bytes]) -> None:
         self._pieces = pieces
         self._seated = False
         self._own = Context()  # isolates the generator's context variables from whoever iterates or closes it

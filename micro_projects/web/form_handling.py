@@ -8,7 +8,7 @@ from contextlib import AbstractContextManager
 from datetime import datetime
 from functools import partial
 from html import unescape
-from typing import TypeVar, overload
+from typing import overload
 
 from flask import Flask, Response, g, make_response, redirect, render_template, request
 from flask.typing import ResponseReturnValue
@@ -27,8 +27,6 @@ from micro_projects.web.forms import Form, format_errors, iter_errors, list_long
 from micro_projects.web.security import is_post_from_this_site
 from micro_projects.web.transactions import ACTED, begin_form_write
 
-T = TypeVar("T")
-A = TypeVar("A")
 Page = Callable[[Refused | None], ResponseReturnValue]
 TransactionFactory = Callable[[], AbstractContextManager[datetime]]
 
@@ -40,7 +38,7 @@ _CHOICE = re.compile(r"[\w.-]*", re.ASCII)
 
 
 @overload
-def handle_form(
+def handle_form[T](
     form: Form | None,
     do: Callable[[datetime], T],
     page: Page,
@@ -51,7 +49,7 @@ def handle_form(
 
 
 @overload
-def handle_form(
+def handle_form[A, T](
     form: Form | None,
     do: Callable[[datetime, A], T],
     page: Page,
@@ -62,7 +60,7 @@ def handle_form(
 ) -> ResponseReturnValue: ...
 
 
-def handle_form(
+def handle_form[T](
     form: Form | None,
     do: Callable[..., T],
     page: Page,

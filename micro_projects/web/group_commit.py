@@ -12,7 +12,7 @@ from collections import deque
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import Any, TypeVar
+from typing import Any
 
 from flask import current_app, has_request_context, request
 
@@ -20,8 +20,6 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import ACTED, begin_write
 
-S = TypeVar("S")
-T = TypeVar("T")
 LINGER = 0.001
 """Seconds to wait for another request to join a batch. Batches are bounded by the small number of threads."""
 
@@ -66,7 +64,7 @@ def get_queue(do: Callable[..., Any]) -> WriteQueue:
     return queues.setdefault(do, WriteQueue())
 
 
-def write_in_group(
+def write_in_group[S, T](
     sent: S, do: Callable[[Sequence[S], datetime], Sequence[T | Refused]]
 ) -> tuple[T, datetime]:
     """Write `sent` in a group commit with concurrent callers; return its result and the transaction's time.

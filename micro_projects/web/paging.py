@@ -4,25 +4,24 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from flask import request
 
 from micro_projects.web.converters import parse_integer
 
 SIZE = 30
-Row = TypeVar("Row")
 
 
 @dataclass(frozen=True, slots=True)
-class Page(Generic[Row]):
+class Page[Row]:
     """A page of rows and the cursor for the next page (None on the last)."""
 
     rows: Sequence[Row]
     next_key: str | None
 
 
-def page(rows: Sequence[Row], key: Callable[[Row], Any], size: int = SIZE) -> Page[Row]:
+def page[Row](rows: Sequence[Row], key: Callable[[Row], Any], size: int = SIZE) -> Page[Row]:
     """Build a page from up to ``size + 1`` rows; the extra row only signals that there is a next page."""
     if len(rows) > size:
         return Page(rows[:size], str(key(rows[size - 1])))

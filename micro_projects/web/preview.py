@@ -24,7 +24,6 @@ from itsdangerous import BadSignature, URLSafeTimedSerializer
 from micro_projects.kernel import canonical, pii, text
 from micro_projects.kernel.refusal import N_, Refusal, Refused
 from micro_projects.web import hookspecs
-from micro_projects.web.access import View
 from micro_projects.web.context import get_actor_or_none, now
 from micro_projects.web.idempotency import FIRST, ONCE, PAGE, reject_duplicate
 from micro_projects.web.pending_disclosure import PublicPage, WouldPublish
@@ -153,7 +152,7 @@ def publish(
             raise PreviewRequired(_add_pages(disclosures), digest, SEEN in request.form)
 
 
-def ask_first(consequence: str) -> Callable[[View], View]:
+def ask_first[View: Callable[..., Any]](consequence: str) -> Callable[[View], View]:
     """Confirm `consequence` first. Unlike `publish`, it has no trial run, so reveals nothing sealed."""
 
     def decorate(view: View) -> View:
@@ -232,7 +231,7 @@ def load_carried_upload(field: str) -> dict[str, Any] | None:
         return None
     try:
         person_id, path, details = _build_signer().loads(token, max_age=KEPT_SECONDS)
-    except (BadSignature, ValueError):
+    except BadSignature, ValueError:
         return None
     return dict(details) if (person_id, path) == (_get_person_id(), request.path) else None
 

@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any
 
 from flask import Flask, abort, current_app, g, request
 from werkzeug.datastructures import ImmutableMultiDict, MultiDict
-
-View = TypeVar("View", bound=Callable[..., Any])
 
 
 def init(app: Flask) -> None:
@@ -16,7 +14,7 @@ def init(app: Flask) -> None:
     app.before_request(_remove_nul)
 
 
-def skip_form_parsing(view: View) -> View:
+def skip_form_parsing[View: Callable[..., Any]](view: View) -> View:
     """Mark a view that reads `request.stream` itself, whatever content type the client claims."""
     view.reads_raw_body = True  # type: ignore[attr-defined]
     return view

@@ -35,7 +35,7 @@ def read_secret(at: str, now: datetime, life: timedelta | None = LIFE) -> Any:
         return None
     try:
         plaintext = _build_cipher().decrypt(ciphertext.encode(), encoder=URLSafeBase64Encoder)
-    except (CryptoError, ValueError):
+    except CryptoError, ValueError:
         return None
     path, stored_at, value = json.loads(plaintext)
     return (

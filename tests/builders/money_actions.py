@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from datetime import date, datetime, timedelta
-from typing import Any, TypeVar
+from typing import Any
 
 from builders.projects import Works, credit
 from micro_projects.execution.acceptance import actions as acceptance_actions
@@ -53,7 +53,6 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require_found
 
 Attempt = Callable[[Works, Actor, datetime, int], Any]
-T = TypeVar("T")
 WHY = "现场情况有变。"
 YUAN = (3_000, 7_000, 1_000, 4_000)
 
@@ -78,7 +77,7 @@ def on_representative_change(do: Callable[..., Any]) -> Attempt:
     return attempt
 
 
-def pick(things: Sequence[T], n: int) -> T:
+def pick[T](things: Sequence[T], n: int) -> T:
     """Select one of the records; raise `Refused` if there are none."""
     return require_found(things[n % len(things)] if things else None, refusals.NO_SUCH_PART)
 

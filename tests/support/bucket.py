@@ -146,6 +146,6 @@ def _wait_and_create_bucket(storage: Storage, server: subprocess.Popen[bytes], f
             if not client.bucket_exists(NAME):
                 client.make_bucket(NAME)
             return
-        except (HTTPError, MinioException):
+        except HTTPError, MinioException:
             time.sleep(0.1)
     raise RuntimeError("the storage did not start:\n" + (folder / "log").read_text()[-4000:])

@@ -67,6 +67,6 @@ def _is_owner_gone(folder: Path) -> bool:
         os.kill(int((folder / "owner").read_text()), 0)
     except ProcessLookupError:
         return True
-    except (OSError, ValueError):  # another user's, or still being created
+    except OSError, ValueError:  # another user's, or still being created
         return False
     return False

@@ -23,7 +23,7 @@ from contextlib import suppress
 from io import BytesIO
 from pathlib import Path
 from time import process_time, time
-from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from flask import has_app_context
 from sqlalchemy import event, inspect
@@ -43,8 +43,6 @@ if TYPE_CHECKING:
 
     from micro_projects.kernel.clock import ManualClock
 
-P = ParamSpec("P")
-R = TypeVar("R")
 MIN_FREE_BYTES = {"sqlite": 3 * 1024**3, "postgresql": 6 * 1024**3}
 """Free bytes below which caching a state first evicts unused ones."""
 EVICT_AFTER_SECONDS = 15 * 60
@@ -53,7 +51,7 @@ MIN_BUILD_SECONDS = {"sqlite": 0.05, "postgresql": 0.4}
 """CPU seconds since the last cached state that justify another copy (3 MB, 25 MB)."""
 
 
-def cached_state(maker: Callable[P, R]) -> Callable[P, R]:
+def cached_state[**P, R](maker: Callable[P, R]) -> Callable[P, R]:
     """Decorate a state-building function so that its database state and result are cached for the run."""
 
     @functools.wraps(maker)
@@ -103,7 +101,7 @@ class StateCache:
         self.copied = False
         self.since = process_time()
 
-    def reach(self, maker: Callable[..., R], args: tuple[Any, ...], kwargs: dict[str, Any]) -> R:
+    def reach[R](self, maker: Callable[..., R], args: tuple[Any, ...], kwargs: dict[str, Any]) -> R:
         """Restore the cached state and result of `maker`, or run it and cache them."""
         name = self.name(maker, args, kwargs)
         if not name:
@@ -141,7 +139,7 @@ class StateCache:
             inputs = cache_keys.describe(
                 (maker, args, kwargs, self.clock.now(), cache_keys.describe_patches(self.patches))
             )
-        except (cache_keys.Uncacheable, RecursionError):
+        except cache_keys.Uncacheable, RecursionError:
             return ""
         return hashlib.sha256(
             f"{self.at} {boards.is_auto_posting()} {self.made_for} {cache_keys.source_hash(maker)} {inputs}".encode()
@@ -183,7 +181,7 @@ class StateCache:
                 return
         try:
             pickled = _dump((reached, self.clock.now()), stories)
-        except (pickle.PicklingError, TypeError, AttributeError):
+        except pickle.PicklingError, TypeError, AttributeError:
             return  # the result cannot be pickled
         if self._let_go() and self.databases.keep_as(self.url, f"kept_{folder.name}"):
             shutil.rmtree(folder, ignore_errors=True)

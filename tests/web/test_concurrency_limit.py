@@ -34,7 +34,7 @@ def all_taken() -> Iterator[list[SlotHoldingStream]]:
         stream.close()
 
 
-def _pieces() -> Generator[bytes, None, None]:
+def _pieces() -> Generator[bytes]:
     yield b"first"
     yield b"last"
 
@@ -70,7 +70,7 @@ def test_slot_is_released_on_completion_close_and_error(all_taken: list[SlotHold
     again.close()  # the reader has gone
     assert _is_slot_free()
 
-    def broken() -> Generator[bytes, None, None]:
+    def broken() -> Generator[bytes]:
         yield b"first"
         raise OSError("the disk has gone")
 

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import sys
 
-if __name__ == "__main__" and hasattr(sys, "set_lazy_imports_filter"):
-    # From Python 3.15 on, Pillow's imports are lazy: they would run when files can no longer be opened.
+if __name__ == "__main__":
+    # Pillow's imports are lazy: they would run when files can no longer be opened.
     sys.set_lazy_imports_filter(lambda *_: False)
 
 import ctypes
@@ -25,7 +25,6 @@ from collections.abc import Callable
 from contextlib import suppress
 from importlib import import_module
 from io import BytesIO
-from operator import mul
 from typing import IO, Any
 
 from PIL import ExifTags, Image, ImageOps
@@ -252,8 +251,8 @@ def _compute_phash(grey: Image.Image) -> str:
         [math.cos(math.pi * frequency * (x + 0.5) / HASH_SIDE) for x in range(HASH_SIDE)]
         for frequency in range(1, HASH_FREQUENCIES + 1)
     ]
-    columns = [[sum(map(mul, wave, row)) for row in rows] for wave in waves]
-    weights = [sum(map(mul, wave, column)) for column in columns for wave in waves]
+    columns = [[math.sumprod(wave, row) for row in rows] for wave in waves]
+    weights = [math.sumprod(wave, column) for column in columns for wave in waves]
     middle = sorted(weights)[len(weights) // 2]
     return f"{sum((weight >= middle) << bit for bit, weight in enumerate(weights)):036x}"
 
@@ -312,7 +311,7 @@ def _run_job(job: dict[str, Any], load: _Loader, decode: _Decoder) -> tuple[dict
         return decode(BytesIO(sys.stdin.buffer.read()), job)
     except Image.DecompressionBombError:
         return {"error": "too_many_pixels"}, []
-    except (ImportError, MemoryError):
+    except ImportError, MemoryError:
         raise
     except Exception as error:  # a decoder fails in many ways; each means the same to the user
         if isinstance(error, OSError) and error.errno == errno.EMFILE:  # a late import: not the image's fault

@@ -29,7 +29,7 @@ def parse_tags(tags: Mapping[str, Any]) -> ExifData:
 def _parse_time(tags: Mapping[str, Any]) -> datetime | None:
     """Assume the local zone if none is given, and return None for an invalid time."""
     timestamp, offset = (str(tags.get(name, "")).strip("\0 ") for name in ("taken", "offset"))
-    if offset:  # since Python 3.15, %z also matches nothing, and the time then has no zone
+    if offset:  # %z also matches nothing, and the time then has no zone
         with suppress(ValueError):
             return datetime.strptime(timestamp + offset, "%Y:%m:%d %H:%M:%S%z")
     with suppress(ValueError):
@@ -41,6 +41,6 @@ def _parse_position(tags: Mapping[str, Any]) -> tuple[int, int] | None:
     """Return (longitude, latitude) in microdegrees, or None if invalid or zero (no GPS fix)."""
     try:
         lon, lat = (round(float(tags[name]) * MICRO) for name in ("longitude", "latitude"))
-    except (KeyError, TypeError, ValueError, OverflowError):
+    except KeyError, TypeError, ValueError, OverflowError:
         return None
     return (lon, lat) if (lon or lat) and abs(lat) <= 90 * MICRO and abs(lon) <= 180 * MICRO else None

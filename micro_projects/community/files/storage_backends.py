@@ -111,7 +111,7 @@ class Folder:
         """Return the sorted part names (photo sizes or `document`), or none for a missing upload."""
         try:
             return sorted(part.name for part in self.place(token).iterdir())
-        except (FileNotFoundError, NotADirectoryError):
+        except FileNotFoundError, NotADirectoryError:
             return []
 
     def discard(self, token: str) -> None:

@@ -79,7 +79,7 @@ def _get_requested_announcement(community: Place) -> Announcement:
 def _parse_batch_time(text: str) -> datetime:
     try:
         return datetime.fromisoformat(text).astimezone(UTC)
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         raise Refused(rules.NO_SUCH_OCCASION) from None
 
 

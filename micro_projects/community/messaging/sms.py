@@ -201,7 +201,7 @@ class Tencent(CloudSms):
             return list(body["Response"][result] or [])
         except TencentCloudSDKException as error:
             raise _classify_error(error.get_code()) from None
-        except (OSError, KeyError, ValueError):
+        except OSError, KeyError, ValueError:
             raise _classify_error("InvalidResponse") from None
 
 

@@ -7,15 +7,13 @@ from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
-from typing import TypeVar, cast
+from typing import cast
 
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.leave import queries as leave_queries
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import TABLE
-
-Loaded = TypeVar("Loaded")
 
 
 @dataclass(frozen=True)
@@ -51,7 +49,7 @@ class Scope:
     def _loaded(self) -> dict[Callable[[Scope], object], object]:
         return {}
 
-    def load_once(self, load: Callable[[Scope], Loaded]) -> Loaded:
+    def load_once[Loaded](self, load: Callable[[Scope], Loaded]) -> Loaded:
         """Return the result of `load`, which runs once however many packages need it."""
         if load not in self._loaded:
             self._loaded[load] = load(self)

@@ -80,7 +80,7 @@ def password_fits(account: Account | None, password: str) -> bool:
     stored_hash = account.password_hash if account else ""
     try:
         _HASHER.verify(stored_hash or _DUMMY_HASH, password)
-    except (VerifyMismatchError, InvalidHashError):
+    except VerifyMismatchError, InvalidHashError:
         return False
     return bool(stored_hash)
 

@@ -229,7 +229,7 @@ def _forget_transaction(session: Session, transaction: SessionTransaction) -> No
 def _log_failure() -> Iterator[None]:
     try:
         yield
-    except (OSError, sqlite3.Error):
+    except OSError, sqlite3.Error:
         log.exception("could not write keys/%s: back up now, as an older backup would undo this change", FILE)
 
 

@@ -200,7 +200,7 @@ def codes_in(data: bytes) -> set[str]:
             if (properties := feature.get("properties"))
             for name in GRID
         ]
-    except (Refused, AttributeError, TypeError):
+    except Refused, AttributeError, TypeError:
         return set()  # `read` reports the error
     return {code.strip().upper() for code in codes if isinstance(code, str)}
 

@@ -6,7 +6,6 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from functools import partial
-from typing import TypeVar
 
 from sqlalchemy import ColumnElement, func, select
 
@@ -22,7 +21,6 @@ from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting.rounds.models import Round
 
-Row = TypeVar("Row", bound=IsSubject)
 LAST_DAYS = timedelta(days=2)
 """Simulated residents vote and rate this long before the deadline."""
 
@@ -87,7 +85,7 @@ class Community:
         account = db.session.get(Account, person_id)
         return account.login.removeprefix(self.stage.cast.mark) if account else ""
 
-    def list_rows(self, model: type[Row], *conditions: ColumnElement[bool]) -> Sequence[Row]:
+    def list_rows[Row: IsSubject](self, model: type[Row], *conditions: ColumnElement[bool]) -> Sequence[Row]:
         """Return the community's records that meet the conditions, oldest first."""
         query = select(model).join(SubjectRow, SubjectRow.id == model.id).order_by(SubjectRow.id)
         return db.session.scalars(query.where(SubjectRow.place_id == self.place_id, *conditions)).all()

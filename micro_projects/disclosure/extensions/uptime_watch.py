@@ -72,7 +72,7 @@ def _has_page(connection: HTTPConnection) -> bool:
         connection.request("GET", PAGE, headers={"User-Agent": "micro-projects-clockwork"})
         is_in_date = not isinstance(connection.sock, ssl.SSLSocket) or _is_in_date(connection.sock)
         return connection.getresponse().status == 200 and is_in_date
-    except (OSError, HTTPException):
+    except OSError, HTTPException:
         return False
     finally:
         connection.close()

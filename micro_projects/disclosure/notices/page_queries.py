@@ -6,7 +6,7 @@ import json
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from datetime import datetime
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from sqlalchemy import Executable, Select, String, and_, bindparam, case, cast, false, func, or_, select
 
@@ -41,8 +41,6 @@ from micro_projects.kernel.batch import slug_to_ordinal
 from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.subject import Subject, SubjectLink
 from micro_projects.kernel.tlog import merkle
-
-Made = TypeVar("Made")
 
 
 class NoticePage(NamedTuple):
@@ -280,7 +278,7 @@ def _select_entry_page(log_code: str, index: int) -> Executable:
     )
 
 
-def with_nodes(log_id: int, work: Callable[[merkle.Read], Made]) -> Made:
+def with_nodes[Made](log_id: int, work: Callable[[merkle.Read], Made]) -> Made:
     """A dry run of the Merkle function `work` finds its nodes, so that one query can fetch them."""
     wanted: list[tuple[int, int]] = []
 

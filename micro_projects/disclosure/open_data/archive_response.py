@@ -48,7 +48,7 @@ def stream_archive(district: Place, in_words: bool) -> Response:
 
 def _generate_chunks(
     app: Flask, district: Place, cycles: Sequence[Cycle], newest: datetime, in_words: bool
-) -> Generator[bytes, None, None]:
+) -> Generator[bytes]:
     """Yield the archive's chunks in a new application context, because streaming outlives the request."""
     with app.app_context():
         yield from archive(district, cycles, newest, in_words)

@@ -43,9 +43,7 @@ class Cycle(NamedTuple):
     year: Slug
 
 
-def archive(
-    district: Place, cycles: Sequence[Cycle], newest: datetime, in_words: bool
-) -> Generator[bytes, None, None]:
+def archive(district: Place, cycles: Sequence[Cycle], newest: datetime, in_words: bool) -> Generator[bytes]:
     """Yield the district's ZIP archive in chunks. With `in_words`, tables also get Chinese headings."""
     zip_stream = StreamingZip()
     with ExitStack() as open_files:

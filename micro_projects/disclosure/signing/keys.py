@@ -84,7 +84,7 @@ def read(folder: Path, code: str, number: int) -> note.Signer | None:
         return note.parse_secret(
             _get_key_path(folder, code, number).read_text(encoding="utf-8").removesuffix("\n")
         )
-    except (FileNotFoundError, PermissionError, ValueError):
+    except FileNotFoundError, PermissionError, ValueError:
         return None
 
 
@@ -116,7 +116,7 @@ def save_checkpoint(folder: Path, code: str, signed: str) -> None:
 def read_checkpoint(folder: Path, code: str) -> str | None:
     try:
         return _get_checkpoint_path(folder, code).read_text("utf-8", "replace")
-    except (FileNotFoundError, PermissionError):
+    except FileNotFoundError, PermissionError:
         return None
 
 

@@ -198,7 +198,7 @@ def has_old_copy(head: LogStatus, folder: Path) -> bool:
         newest = parse(note.open_note(queries.checkpoint(head.id, head.signed).note, verifiers).text)
         verify_extension(head, last)
         verify_extension(head, newest)
-    except (NotSigned, note.BadNote):
+    except NotSigned, note.BadNote:
         return False
     return newest == queries.last_signed(head)
 

@@ -137,7 +137,7 @@ def skip_unreadable() -> Iterator[None]:
     except Refused as refused:
         if refused.refusal in FINAL_REFUSALS:
             raise
-    except (BadZipFile, zlib.error, EOFError, OSError, RuntimeError, ValueError):
+    except BadZipFile, zlib.error, EOFError, OSError, RuntimeError, ValueError:
         return
 
 

@@ -68,7 +68,7 @@ def read_buyer(known: InvoiceWithFile) -> Buyer:
         return Buyer()
     try:
         parsed, _ = read(storage.read(file.token, "document"))
-    except (FileNotFoundError, Refused):
+    except FileNotFoundError, Refused:
         return Buyer()
     return Buyer(parsed.buyer, parsed.buyer_code)
 

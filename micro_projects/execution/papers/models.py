@@ -75,12 +75,10 @@ class Paper(Base):
     confirmed_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     confirmed_at: Mapped[datetime | None]
 
-    scans: Mapped[list["PaperScan"]] = relationship(cascade="all, delete-orphan", order_by="PaperScan.id")
-    signers: Mapped[list["PaperSigner"]] = relationship(
-        cascade="all, delete-orphan", order_by="PaperSigner.id"
-    )
-    lines: Mapped[list["PaperLine"]] = relationship(cascade="all, delete-orphan", order_by="PaperLine.id")
-    typists: Mapped[list["PaperTypist"]] = relationship(cascade="all, delete-orphan")
+    scans: Mapped[list[PaperScan]] = relationship(cascade="all, delete-orphan", order_by="PaperScan.id")
+    signers: Mapped[list[PaperSigner]] = relationship(cascade="all, delete-orphan", order_by="PaperSigner.id")
+    lines: Mapped[list[PaperLine]] = relationship(cascade="all, delete-orphan", order_by="PaperLine.id")
+    typists: Mapped[list[PaperTypist]] = relationship(cascade="all, delete-orphan")
 
     @property
     def corrects_id(self) -> int | None:

@@ -34,7 +34,7 @@ def unseal(key: sealing.PrivateKey, sealed: bytes, receipt: str) -> QuotationCon
     try:
         value: Any = canonical.load(sealing.unseal(key, sealed))
         quoted = QuotationContent(**value)
-    except (CryptoError, canonical.NotCanonical, TypeError):
+    except CryptoError, canonical.NotCanonical, TypeError:
         return None
     return quoted if quoted.receipt() == receipt else None
 

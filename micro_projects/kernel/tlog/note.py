@@ -273,7 +273,7 @@ def strict_base64(encoded: str) -> bytes:
     """Decode canonical, padded base64. Raises `BadNote` for any other spelling."""
     try:
         data = b64decode(encoded, validate=True)
-    except (NotBase64, ValueError):
+    except NotBase64, ValueError:
         raise BadNote("not base64") from None
     if b64encode(data).decode() != encoded:
         raise BadNote("base64 that is written in another way than the standard's")
@@ -295,7 +295,7 @@ def ed25519_verifies(public: bytes, message: bytes, signature: bytes) -> bool:
         return False
     try:
         Ed25519PublicKey.from_public_bytes(public).verify(signature, message)
-    except (InvalidSignature, ValueError):
+    except InvalidSignature, ValueError:
         return False
     return True
 

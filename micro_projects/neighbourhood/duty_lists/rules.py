@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 from micro_projects.kernel.chinese import list_numeral_spellings, to_simplified
 from micro_projects.kernel.refusal import N_, Refusal
@@ -51,10 +51,7 @@ class MatchableLine(Protocol):
     def said(self) -> str: ...
 
 
-L = TypeVar("L", bound=MatchableLine)
-
-
-def find_best_match(text: str, lines: Iterable[L]) -> L | None:
+def find_best_match[L: MatchableLine](text: str, lines: Iterable[L]) -> L | None:
     """The longest match wins, be it a verbatim keyword or most of a name; a tie gives None."""
     text = " ".join(list_numeral_spellings(to_simplified(text)))
     scores = [(_score_match(text, line), line) for line in lines]

@@ -133,7 +133,7 @@ def parse_members(text: str) -> dict[int, Member]:
             continue
         try:
             members[number] = _parse_member(line)
-        except (ValueError, CellError):
+        except ValueError, CellError:
             raise ValidationError(
                 _("第%(n)d行无法识别。请每行填写一位，姓名在前，并核对手机号。", n=number)
             ) from None

@@ -45,7 +45,7 @@ def restore_in_place(machine: Machine, day: date | None, ended_roles: str) -> No
             restore.run_restore(
                 machine, Path(chosen.id) if chosen in local else fetched, ended_roles, "--replace"
             )
-        except (StepError, KeyboardInterrupt):
+        except StepError, KeyboardInterrupt:
             machine.try_program("systemctl", "start", "micro-projects")
             days = sorted({str(_get_day(copy)) for copy in copies})
             raise StepError("not_replaced", days=" ".join(days)) from None

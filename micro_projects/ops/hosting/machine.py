@@ -81,7 +81,7 @@ class Machine:
     def resolve_host(self, host: str) -> set[str]:
         try:
             return {str(found[4][0]) for found in socket.getaddrinfo(host, None)}
-        except (OSError, UnicodeError):
+        except OSError, UnicodeError:
             return set()
 
     def check_reachable(self, host: str, port: int) -> None:

@@ -95,7 +95,7 @@ def _empty_repository(machine: Machine, old_sheet: Sheet, sheet: Sheet) -> None:
         while base32.normalize_code(typed) != base32.normalize_code(sheet.passphrase):
             typed = ask_question("mistyped_passphrase")
         repository.delete_snapshots(machine, old_sheet, repository.list_snapshots(machine, old_sheet))
-    except (StepError, KeyboardInterrupt):
+    except StepError, KeyboardInterrupt:
         raise StepError("old_copies_left", address=old_sheet.address, account=old_sheet.account) from None
     is_same_account = (old_sheet.account, old_sheet.password) == (sheet.account, sheet.password)
     print_message("same_account" if is_same_account else "old_copies_deleted", account=old_sheet.account)

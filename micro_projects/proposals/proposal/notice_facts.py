@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from datetime import datetime
-from typing import Any, TypeVar
+from typing import Any
 
 from sqlalchemy import exists, select
 
@@ -20,8 +20,6 @@ from micro_projects.proposals.proposal.corrected_text import read_annotations
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion, Screening
 from micro_projects.proposals.proposal.redacted_text import redact_versions
 
-_Row = TypeVar("_Row")
-
 
 def build_title_facts(proposal: Proposal, version: ProposalVersion | None = None) -> dict[str, str]:
     """Return the corrected texts of a version, by default the latest. They stand beside its hashed text."""
@@ -31,7 +29,7 @@ def build_title_facts(proposal: Proposal, version: ProposalVersion | None = None
     return {name: mark_user_text(value) for name, value in read_annotations(proposal, text).items()}
 
 
-def follow_corrections(proposal_id: int, successors: Iterable[tuple[datetime, _Row]]) -> _Row | None:
+def follow_corrections[Row](proposal_id: int, successors: Iterable[tuple[datetime, Row]]) -> Row | None:
     """Return the last of a row's dated successors that only corrections led to. Any other change came later."""
     code = select(SubjectRow.code).filter_by(id=proposal_id).scalar_subquery()
     query = select(Correction.decided_at).where(Correction.code == code, Correction.accepted)

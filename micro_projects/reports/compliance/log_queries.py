@@ -86,7 +86,7 @@ def _find_included(signed: signing_queries.SignedLog, leaves: dict[int, bytes]) 
         proofs = with_nodes(
             signed.log.id, lambda read: [merkle.inclusion_proof(index, head.size, read) for index in covered]
         )
-    except (note.BadNote, KeyError):  # a bad signature, or a node missing from the tree
+    except note.BadNote, KeyError:  # a bad signature, or a node missing from the tree
         return set()
     return {
         index

@@ -150,7 +150,7 @@ def export_dossiers(place: str, year: int) -> Response:
         folder = load_folder(project, load_scope(place, year), row, now(), with_scans=with_scans)
         return open_pdf(folder, now())
 
-    def stream() -> Generator[bytes, None, None]:
+    def stream() -> Generator[bytes]:
         archive = StreamingZip()
         for row in rows:
             with build(row) as pdf, archive.begin(f"{row.code}.pdf", ZIP_STORED) as member:

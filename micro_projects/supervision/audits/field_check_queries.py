@@ -8,7 +8,6 @@ from __future__ import annotations
 import secrets
 from collections.abc import Sequence
 from datetime import date, datetime
-from typing import TypeVar
 
 from sqlalchemy import Row, exists, func, select
 
@@ -24,7 +23,6 @@ from micro_projects.extensions import db
 _MEMBERS = 3
 _RESIDENTS = 5
 _SITES = 2
-_Row = TypeVar("_Row")
 
 
 def pick_members(
@@ -85,7 +83,7 @@ def list_covered_projects(place_id: int, today: date) -> Sequence[Project]:
     return db.session.scalars(query.order_by(Project.id)).all()
 
 
-def _pick_evenly(rows: Sequence[_Row], most: int) -> list[_Row]:
+def _pick_evenly[Record](rows: Sequence[Record], most: int) -> list[Record]:
     """Draw one row from each of `most` equal runs, so that a large group that was added together cannot be missed."""
     count = min(most, len(rows))
     return [

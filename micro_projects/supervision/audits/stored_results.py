@@ -13,7 +13,7 @@ from datetime import datetime, timedelta
 from functools import lru_cache
 from hashlib import sha256
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 from flask import current_app
 from itsdangerous import BadSignature, Signer
@@ -34,7 +34,6 @@ LIFETIME = timedelta(days=1)
 SEARCHED = "audit.search_leads"
 """The `due_work` job of the scheduler's searches."""
 OUTDATED = "audit.outdate_results"
-_Value = TypeVar("_Value")
 
 
 def is_district_large() -> bool:
@@ -44,13 +43,13 @@ def is_district_large() -> bool:
 
 
 @pause_collection()
-def load_or_compute(
+def load_or_compute[Value](
     key: tuple[object, ...],
-    compute: Callable[[], _Value],
+    compute: Callable[[], Value],
     now: datetime,
     lifetime: timedelta = LIFETIME,
-    is_worth_storing: Callable[[_Value], bool] = lambda _value: True,
-) -> tuple[_Value, datetime]:
+    is_worth_storing: Callable[[Value], bool] = lambda _value: True,
+) -> tuple[Value, datetime]:
     """Return a result and when it was computed. Threads share it, so do not change it."""
     stamp = read_stamp()  # first, so that text hidden meanwhile outdates the new file
     path = _get_directory() / f"{stamp}.{_hash(*key)}"

@@ -45,7 +45,7 @@ def _send_bundle(code: str, name: str) -> Response:
     return response
 
 
-def _stream_in_app_context(app: Flask, scope: Scope, heads: list[LogHead]) -> Generator[bytes, None, None]:
+def _stream_in_app_context(app: Flask, scope: Scope, heads: list[LogHead]) -> Generator[bytes]:
     """Yield the bundle's chunks in a new application context, because streaming outlives the request."""
     with app.app_context():
         yield from bundle.stream(scope, heads)

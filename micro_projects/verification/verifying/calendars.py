@@ -33,7 +33,7 @@ def calendar_of(facts: dict[str, Any]) -> Calendar:
         raise strict_json.Malformed("zone")
     try:
         zone_info = ZoneInfo(zone)
-    except (KeyError, OSError, ValueError):
+    except KeyError, OSError, ValueError:
         raise NoZone(zone) from None
     table = strict_json.mapping(facts, "days")
     days = {_parse_date(iso_date): strict_json.flag(table, iso_date) for iso_date in table}
@@ -88,7 +88,7 @@ def recompute_extension(
         if strict_json.instant(facts, "ends_at") == by_whole_days.ends:
             return by_whole_days  # earlier releases added the days to the old end, however long the outage lasted
         return after_outage(*bounds, calendar)
-    except (OverflowError, ValueError):
+    except OverflowError, ValueError:
         raise strict_json.Malformed("extended_for") from None
 
 
@@ -96,7 +96,7 @@ def recompute_period(posted: datetime, days: int, calendar: Calendar) -> Period:
     """Recompute a notice period of `days` working days. Raises `Malformed` if the dates are out of range."""
     try:
         return notice_period(posted, days, calendar)
-    except (OverflowError, ValueError):
+    except OverflowError, ValueError:
         raise strict_json.Malformed("days") from None
 
 

@@ -176,7 +176,7 @@ def _read_key_lines(key_or_path: str) -> list[str]:
             return [key_or_path]
         raw = path.read_bytes()[:MOST_KEYS]
         return raw.decode("utf-8-sig").split()
-    except (OSError, ValueError):
+    except OSError, ValueError:
         raise Unreadable(key_or_path, "cannot_open") from None
 
 

@@ -5,9 +5,8 @@ from __future__ import annotations
 import sys
 import time
 from collections.abc import Iterable, Iterator, Sized
-from typing import TextIO, TypeVar
+from typing import TextIO
 
-T = TypeVar("T")
 _AFTER = 1.0
 _EVERY = 0.1
 _WIDTH = 30
@@ -21,7 +20,7 @@ class Progress:
         self._shown = to.isatty()
         self._began = self._drawn = time.monotonic()
 
-    def over(self, name: str, items: Iterable[T], count: int = 0) -> Iterator[T]:
+    def over[T](self, name: str, items: Iterable[T], count: int = 0) -> Iterator[T]:
         """Yield `items` while drawing a bar labelled `name`. `count` estimates the total if they have no length."""
         if not self._shown:
             yield from items

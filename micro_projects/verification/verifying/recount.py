@@ -38,7 +38,7 @@ def ballots_of(records: bytes, frozen: dict[str, Any]) -> tuple[list[Ballot], st
     """Check `records.csv` against the frozen rules; return (ballots, fault code or empty string)."""
     try:
         rows = list(csv.reader(io.StringIO(records.decode("utf-8"), newline=""), strict=True))
-    except (UnicodeDecodeError, csv.Error):
+    except UnicodeDecodeError, csv.Error:
         return [], "records_unreadable"
     header = [*_HEAD, _RECEIPT] if frozen.get("receipts") is True else _HEAD
     if (
@@ -159,7 +159,7 @@ def _get_optional_int(frozen: dict[str, Any], name: str) -> int:
 def _parse_points(text: str) -> int | Fraction:
     try:
         points = Fraction(text) if len(text) <= 20 else None
-    except (ValueError, ZeroDivisionError):
+    except ValueError, ZeroDivisionError:
         points = None
     if points is None:
         raise strict_json.Malformed("points")

@@ -5,12 +5,11 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Generator, Iterable, Iterator
 from dataclasses import dataclass, field
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from micro_projects.verification.verifying.limits import MOST_LINES
 
 FactValue = str | int
-T = TypeVar("T")
 
 
 class Fault(NamedTuple):
@@ -90,7 +89,7 @@ class Report:
                 else:
                     self.cannots.append((check, line))
 
-    def take(self, check: str, lines: Generator[ReportLine, None, T]) -> T:
+    def take[T](self, check: str, lines: Generator[ReportLine, None, T]) -> T:
         """Add the report lines that a check's generator yields, and return the generator's return value."""
         result: list[T] = []
 

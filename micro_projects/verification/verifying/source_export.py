@@ -11,20 +11,20 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
-from micro_projects.kernel.thread_safety import made_once, parsing
+from micro_projects.kernel.thread_safety import made_once
 
 ROOT = "micro_projects"
 PACKAGE = Path(__file__).resolve().parents[2]
 _SIBLING_FILE = re.compile(rb"""Path\(__file__\)\.with_name\("([a-z_]+\.(?:toml|json|html))"\)""")
 """Matches a module's reference to a data file in its own folder."""
 FIRST = (f"{ROOT}.verification.verifying", f"{ROOT}.verification.verifying.__main__")
-MAIN = '''"""The verifier, out of an evidence bundle: ``python -I verifier FILE.zip`` (python 3.11 or later)."""
+MAIN = '''"""The verifier, out of an evidence bundle: ``python -I verifier FILE.zip`` (python 3.15 or later)."""
 
 import os
 import sys
 
-if sys.version_info < (3, 11):
-    sys.exit("python 3.11 or later is needed / 需要 python 3.11 或更新的版本")
+if sys.version_info < (3, 15):
+    sys.exit("python 3.15 or later is needed / 需要 python 3.15 或更新的版本")
 # A bundle's folder stays as it was given: neither python's copies of what is imported, nor the one it makes of this.
 sys.dont_write_bytecode = True
 if __spec__ is not None and __spec__.cached and os.path.exists(__spec__.cached):
@@ -81,9 +81,7 @@ def _iter_parent_packages(name: str) -> Iterator[str]:
 
 def _iter_imports(source: bytes, name: str) -> Iterator[str]:
     """Yield the dotted names that `source` imports from this application, including inside functions."""
-    with parsing():
-        tree = ast.parse(source, name)
-    for node in ast.walk(tree):
+    for node in ast.walk(ast.parse(source, name)):
         if isinstance(node, ast.Import):
             yield from (alias.name for alias in node.names if alias.name.startswith(f"{ROOT}."))
         elif isinstance(node, ast.ImportFrom) and (node.module or "").split(".")[0] == ROOT:

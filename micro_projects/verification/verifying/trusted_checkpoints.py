@@ -74,6 +74,6 @@ def _read_note_file(path: Path) -> TrustedCheckpoint:
             raise Unreadable(str(path), "known_unreadable")
         raw = path.read_bytes()
         head = head_of(raw)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         raise Unreadable(str(path), "known_unreadable") from None
     return TrustedCheckpoint(head.size, head.root, origin=head.origin, note=raw)

@@ -179,7 +179,7 @@ def _fetch_consistency_proof(fetcher: Fetcher, code: str, log: LogState, size: i
         raise NotSigned("unreadable", "proof")
     try:
         proof = [bytes.fromhex(node) for node in nodes]
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         raise NotSigned("unreadable", "proof") from None
     if any(len(node) != merkle.HASH_BYTES for node in proof):
         raise NotSigned("unreadable", "proof")
@@ -196,5 +196,5 @@ def _decode_text(data: bytes) -> str:
 def _parse_json(data: bytes) -> Any:
     try:
         return json.loads(data)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         raise NotSigned("unreadable", "JSON") from None

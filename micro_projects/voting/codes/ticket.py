@@ -37,7 +37,7 @@ def current(kind: Kind, path: str, now: datetime) -> VerifiedCode | None:
         ticket_kind, id_, visit, ticket_path, issued_at = _build_signer().loads(
             request.cookies.get(COOKIE, "")
         )
-    except (BadSignature, ValueError, TypeError):
+    except BadSignature, ValueError, TypeError:
         return None
     age = now - datetime.fromtimestamp(issued_at, UTC)
     is_valid = (ticket_kind, ticket_path) == (kind, path) and age < TICKET_LIFE

@@ -81,7 +81,7 @@ def from_comment(text: str, line: int) -> DeclaredTerms | None:
         return None
     try:
         value, _ = json.JSONDecoder().raw_decode(rest)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         raise Refused(BAD_TERMS, line=line, what="JSON") from None
     return parse_terms(value, line)
 
@@ -142,7 +142,7 @@ class _TermsReader:
         self._need(isinstance(text, str) and len(text) <= 60 and "e" not in text.lower(), key)
         try:
             value = Fraction(str(text))
-        except (ValueError, ZeroDivisionError):
+        except ValueError, ZeroDivisionError:
             raise Refused(BAD_TERMS, line=self.line, what=key) from None
         return value.numerator if value.denominator == 1 else value
 

@@ -33,7 +33,7 @@ def read(code: str) -> tuple[int, int] | None:
     """Return (projects explained, total) for the round, or None if no explanation is in progress."""
     try:
         done, total = map(int, _get_progress_path(code).read_text(encoding="utf-8").split())
-    except (OSError, ValueError):  # The file is missing or being written.
+    except OSError, ValueError:  # The file is missing or being written.
         return None
     return done, total
 

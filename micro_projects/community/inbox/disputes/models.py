@@ -45,7 +45,7 @@ class Dispute(Base):
     at: Mapped[datetime]
     due_at: Mapped[datetime]
 
-    opinions: Mapped[list["DisputeOpinion"]] = relationship(
+    opinions: Mapped[list[DisputeOpinion]] = relationship(
         cascade="all, delete-orphan", order_by="DisputeOpinion.examiner_id"
     )
 
@@ -65,7 +65,7 @@ class Dispute(Base):
         """What the examiner found that the record must say, by the names of its `records.Question`s."""
         return dict(json.loads(self.true_json))
 
-    def find_opinion(self, examiner_id: int) -> "DisputeOpinion | None":
+    def find_opinion(self, examiner_id: int) -> DisputeOpinion | None:
         return next((opinion for opinion in self.opinions if opinion.examiner_id == examiner_id), None)
 
     @property

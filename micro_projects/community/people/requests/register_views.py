@@ -117,7 +117,7 @@ def register_address() -> ResponseReturnValue:
     code = base32.of_secret(secret, LENGTH)
     try:
         return _handle_address_form(_load_submitted_identity(), code)
-    except (Refused, DuplicateSubmission):
+    except Refused, DuplicateSubmission:
         db.session.rollback()
         if request_queries.by_mac(activation_queries.mac(code)) is None:
             raise

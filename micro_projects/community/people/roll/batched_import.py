@@ -11,7 +11,6 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from datetime import datetime, timedelta
-from typing import TypeVar
 
 from sqlalchemy import func, select
 
@@ -47,8 +46,6 @@ ALONE = timedelta(minutes=3)
 """Inactivity after which an import's process is presumed dead."""
 WAITING = resident_rules.STAGED
 LEFT = resident_rules.ABANDONED
-
-T = TypeVar("T")
 
 
 def is_large(found: Renewal) -> bool:
@@ -241,5 +238,5 @@ def _recognise_staged(
     return [recognise(resident) for resident in incoming]
 
 
-def _split_into_batches(items: Sequence[T]) -> Iterator[Sequence[T]]:
+def _split_into_batches[T](items: Sequence[T]) -> Iterator[Sequence[T]]:
     return (items[start : start + LOT] for start in range(0, len(items), LOT))

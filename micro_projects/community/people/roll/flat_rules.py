@@ -78,7 +78,8 @@ def compare_flats(first: str, second: str) -> FlatMatch:
         return FlatMatch.SAME
     if max(len(first), len(second)) > _LONGEST:
         return FlatMatch.DIFFERENT
-    if all(map(_are_nested, _read_place(first), _read_place(second))) and _may_have_same_numbers(one, other):
+    are_nested = map(_are_nested, _read_place(first), _read_place(second), strict=True)
+    if all(are_nested) and _may_have_same_numbers(one, other):
         return FlatMatch.POSSIBLY_SAME
     if _LETTERS_IN_NUMBER.search(f"{one} {other}"):
         is_alike = (

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any
 
 from flask import current_app
 from flask.typing import ResponseReturnValue
@@ -23,7 +23,6 @@ NOT_DONE = Refusal(
     502,
 )
 _AUTH_METHODS = ("client_secret_basic", "client_secret_post")
-T = TypeVar("T")
 
 
 def redirect_to_provider(address: str) -> ResponseReturnValue:
@@ -101,7 +100,7 @@ def _get_client() -> Any:
     return extensions["city_identity"]
 
 
-def _call_provider(call: Callable[[], T]) -> T:
+def _call_provider[T](call: Callable[[], T]) -> T:
     """Turn provider and protocol errors into `Refused` (502)."""
     from authlib.common.errors import AuthlibBaseError
     from joserfc.errors import JoseError

@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 from datetime import datetime
 from functools import wraps
-from typing import Any, ParamSpec, TypeVar
+from typing import Any
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.deliberation.council.live import change_signal, queries
@@ -24,12 +24,10 @@ from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
 
-P = ParamSpec("P")
-T = TypeVar("T")
 _is_batching: ContextVar[bool] = ContextVar("several acts of one press", default=False)
 
 
-def in_session(action: Callable[P, T]) -> Callable[P, T]:
+def in_session[**P, T](action: Callable[P, T]) -> Callable[P, T]:
     """Run `settle` after a command, which must have parameters named `by`, `session` and `now`."""
     signature = inspect.signature(action)
 

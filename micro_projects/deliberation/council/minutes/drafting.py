@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from datetime import datetime
 from itertools import groupby
-from typing import Any, TypeAlias
+from typing import Any
 
 from micro_projects.deliberation.council.minutes import sentence_templates
 from micro_projects.deliberation.council.minutes.drafting_items import items
@@ -17,7 +17,7 @@ from micro_projects.deliberation.council.sessions.stored_messages import seriali
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import Sentence, build_message
 
-Paragraph: TypeAlias = list[dict[str, Any]]
+type Paragraph = list[dict[str, Any]]
 """A paragraph as stored: a list of serialised messages (see `stored_messages.serialize_paragraph`)."""
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from datetime import datetime
-from typing import Any, TypeVar
+from typing import Any
 
 from sqlalchemy import inspect
 
@@ -23,7 +23,6 @@ NO_VOTE = "none"
 CHOICES = {**VOTES, NO_VOTE: N_("未表态")}
 _ABSENT = "absent:"
 """Put before the choice of a member who was not there, so that it returns if that was wrong too."""
-_Row = TypeVar("_Row", bound=Base)
 
 
 @dataclass(frozen=True, slots=True)
@@ -153,7 +152,7 @@ def correct_record(record: Record, present: set[int], values: Mapping[str, Any],
     )
 
 
-def _copy_row(row: _Row, **changes: Any) -> _Row:
+def _copy_row[Row: Base](row: Row, **changes: Any) -> Row:
     """Return a changed copy that belongs to no database session."""
     columns = {column.key: getattr(row, column.key) for column in inspect(type(row)).column_attrs}
     return type(row)(**columns | changes)

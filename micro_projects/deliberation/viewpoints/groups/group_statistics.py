@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from math import prod, sqrt
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:  # import NumPy only when groups are needed
     import numpy as np
@@ -17,7 +17,7 @@ if TYPE_CHECKING:  # import NumPy only when groups are needed
 
     from micro_projects.deliberation.viewpoints.groups.grouping import Labels, Matrix
 
-Counts: TypeAlias = "NDArray[np.int64]"
+type Counts = NDArray[np.int64]
 AGREED = 0
 DISAGREED = 1
 SURE = 1.2816

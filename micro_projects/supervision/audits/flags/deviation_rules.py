@@ -6,10 +6,6 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Sequence
 from math import exp, lgamma, log
 from statistics import NormalDist, median
-from typing import TypeVar
-
-T = TypeVar("T")
-K = TypeVar("K")
 
 OUTLIER = 3.5
 """The robust z-score from which a single value is flagged."""
@@ -18,7 +14,7 @@ MIN_CASES = 3
 """Fewer cases are no pattern."""
 
 
-def group_by(rows: Iterable[T], key: Callable[[T], K]) -> dict[K, list[T]]:
+def group_by[T, K](rows: Iterable[T], key: Callable[[T], K]) -> dict[K, list[T]]:
     groups = defaultdict(list)
     for row in rows:
         groups[key(row)].append(row)

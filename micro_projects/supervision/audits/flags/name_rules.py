@@ -5,11 +5,9 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Hashable, Iterable
 from itertools import chain, islice
-from typing import Generic, TypeVar
 
 from micro_projects.kernel.text import bigrams
 
-T = TypeVar("T")
 CANDIDATES = 200
 """The most names compared with one name. Those sharing its rarest terms come first."""
 PEERS = 60
@@ -21,7 +19,7 @@ def measure_likeness(one: frozenset[str], other: frozenset[str]) -> float:
     return 2 * len(one & other) / (len(one) + len(other) or 1)
 
 
-class NameIndex(Generic[T]):
+class NameIndex[T]:
     """An inverted index of rows by the bigrams of their names."""
 
     def __init__(self, rows: Iterable[tuple[Hashable, str, T]]) -> None:

@@ -37,9 +37,7 @@ from micro_projects.verification.verifying.report import (
 _MINUTES_COPY = f"copy-{MINUTES}"
 
 
-def content(
-    record: LogSource, log: Log, entry: Entry, told: dict[str, Any]
-) -> Generator[ReportLine, None, None]:
+def content(record: LogSource, log: Log, entry: Entry, told: dict[str, Any]) -> Generator[ReportLine]:
     """Verify a log entry's manifest and content parts in its JSON form `told` against their hashes, yielding report
     lines.
 

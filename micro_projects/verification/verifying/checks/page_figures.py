@@ -187,7 +187,7 @@ def _list_time_tokens(iso_time: str) -> set[str]:
         at = datetime.fromisoformat(iso_time)
         at = at.astimezone(_ZONE) if at.tzinfo else at
         days = (at, at - timedelta(days=1))
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         return set()
     numbers = {str(number) for day in days for number in (day.year, day.month, day.day)}
     return numbers | {f"{at:%H}", f"{at:%M}", str(at.hour), "24", "00"}

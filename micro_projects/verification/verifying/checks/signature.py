@@ -153,7 +153,7 @@ def _check_cosignature(
     try:
         _, timestamp = cosignature.verify(line, text, witnesses)
         datetime.fromtimestamp(timestamp, UTC)
-    except (note.BadNote, OverflowError, ValueError, OSError):
+    except note.BadNote, OverflowError, ValueError, OSError:
         yield fault(where, "bad_cosignature", witness=sig.name)
         return
     yield Checked(1)

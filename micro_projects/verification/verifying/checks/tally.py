@@ -126,7 +126,7 @@ def _recount_round(
         return
     try:
         result = count_again(facts, ballots, _get_tie_ranks(entries))
-    except (Refused, ValueError):
+    except Refused, ValueError:
         raise strict_json.Malformed("projects") from None
     if result.needs_lot:
         yield report_unchecked(last.where, "tie_not_drawn", round=code[:64])

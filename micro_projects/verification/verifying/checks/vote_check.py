@@ -182,5 +182,5 @@ def _compute_deadline(case: VerificationRun, closing: Entry) -> datetime:
     try:
         calendars = [calendar_of(entry.facts) for entry in case.of("calendar.version") if entry.facts]
         return min(add_working_days(closing.issued_at, _DAYS, calendar) for calendar in calendars)
-    except (NoZone, OverflowError, ValueError):  # no usable calendar
+    except NoZone, OverflowError, ValueError:  # no usable calendar
         return closing.issued_at + timedelta(days=_DAYS)

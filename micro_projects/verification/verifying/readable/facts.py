@@ -161,6 +161,6 @@ class FactRenderer:
                 return format_instant(datetime.fromisoformat(text), is_deadline=is_deadline)
             if _DATE.fullmatch(text):
                 return format_date(date.fromisoformat(text))
-        except (ValueError, OverflowError):
+        except ValueError, OverflowError:
             pass  # user text that only looks like a date
         return text

@@ -25,5 +25,5 @@ def open_record(what: str) -> LogSource:
         if not path.is_file():
             raise Unreadable(what, "cannot_open")
         return Bundle(ZipFiles(path))
-    except (OSError, ValueError):
+    except OSError, ValueError:
         raise Unreadable(what, "cannot_open") from None

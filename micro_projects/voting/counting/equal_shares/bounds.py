@@ -102,8 +102,10 @@ class _Search:
                     if cheap is not None and floor(cheap) <= dear:
                         after = self._pay(code, lows, dear), self._pay(code, highs, floor(cheap))
                         known = following.get(bought | {code}, after)
-                        merged = list(map(min, after[0], known[0])), list(map(max, after[1], known[1]))
-                        following[bought | {code}] = merged
+                        following[bought | {code}] = (
+                            list(map(min, after[0], known[0], strict=True)),
+                            list(map(max, after[1], known[1], strict=True)),
+                        )
             states = following
         return outcomes
 

@@ -143,7 +143,7 @@ EDITS = {
 def test_an_edited_photo_matches_only_its_original(edit):
     ramp, garden = (Image.open(BytesIO(illustrate(title))) for title in ("坡道", "花园"))
     blank = Image.new("RGB", (90, 60))
-    photos = list(map(make_photo, "ABCDE", (ramp, garden, EDITS[edit](ramp), blank, blank)))
+    photos = list(map(make_photo, "ABCDE", (ramp, garden, EDITS[edit](ramp), blank, blank), strict=True))
     assert [lead.subjects for lead in find("reused_photo", photos=photos)] == [("A", "C")]
 
 

@@ -6,7 +6,7 @@ import json
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from operator import itemgetter
-from typing import Any, TypeVar
+from typing import Any
 
 from sqlalchemy import Executable, Row, case, exists, func, literal, null, select, union
 from sqlalchemy.orm import aliased
@@ -42,7 +42,6 @@ _ACTS = ("proposal.support", "deliberation.comment", "session.confirm_record", "
 _OPENINGS = ("people.reset_password", "people.admit", "people.add_resident", "people.redeem_invitation")
 _RESULT = Motion.state + ""  # or SQLite reads all motions of the district by their state
 _PICTURE = (File.id.label("file_id"), File.sha256, File.perceptual_hash, File.token, File.public)
-_Row = TypeVar("_Row")
 
 
 def load_procedures(paths: Sequence[str]) -> Procedures:
@@ -62,7 +61,7 @@ def load_procedures(paths: Sequence[str]) -> Procedures:
     )
 
 
-def _load_groups(row_type: type[_Row], query: Executable) -> dict[Any, list[_Row]]:
+def _load_groups[Fact](row_type: type[Fact], query: Executable) -> dict[Any, list[Fact]]:
     """Group a query's rows by their first column. A column that `row_type` lacks, or the reverse, is an error."""
     groups = group_by(db.session.execute(query), itemgetter(0))
     return {key: [row_type(**row._asdict()) for row in rows] for key, rows in groups.items()}

@@ -6,7 +6,6 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import pairwise, permutations
 from statistics import median
-from typing import TypeVar
 
 from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.audits.flags.deviation_rules import group_by
@@ -16,7 +15,6 @@ from micro_projects.supervision.audits.flags.rules import titles_alike
 from micro_projects.supervision.audits.flags.spending.rows import Expense, Observation, Spending
 from micro_projects.supervision.audits.flags.spending.text_rules import PATTERNS
 
-T = TypeVar("T")
 HISTORY_DAYS = 365
 """Receipts further apart are not compared."""
 # So many of one seller's numbers, each within this of the last, are a run.
@@ -50,7 +48,7 @@ def _observe_all(receipts: Mapping[Expense, int], message: str, **facts: object)
         yield Observation(code, message, facts, tuple(sorted(by_code.keys() - {code})), receipts=dict(own))
 
 
-def _pair_rows(groups: Iterable[Sequence[T]]) -> Iterator[tuple[T, T]]:
+def _pair_rows[T](groups: Iterable[Sequence[T]]) -> Iterator[tuple[T, T]]:
     """Yield the pairs within each group, boundedly."""
     for rows in groups:
         for start, first in enumerate(rows[:-1], 1):
