@@ -13,6 +13,7 @@ if __name__ == "__main__":
     sys.set_lazy_imports_filter(lambda *_: False)
 
 import ctypes
+import decimal  # noqa: F401 - Pillow would import it while cropping
 import errno
 import json
 import math

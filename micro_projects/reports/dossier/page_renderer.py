@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import sys
 
-if __name__ == "__main__" and hasattr(sys, "set_lazy_imports_filter"):
+if __name__ == "__main__":
     sys.set_lazy_imports_filter(lambda *_: False)  # see decoder.py
 
 import ctypes

@@ -5,6 +5,7 @@ from __future__ import annotations
 from micro_projects.disclosure.facts import key_types, layout, part_labels, values
 from micro_projects.kernel.disclosure import disclosure_codes, disclosure_facts, disclosure_kinds
 from micro_projects.verification.verifying.readable.vocabulary import load_revisions, load_vocabulary
+from micro_projects.verification.verifying.source_export import PYTHON
 
 _PLAIN_FORMATS = ("prose", "count", "flag")
 """The readable page tells these by the value."""
@@ -19,6 +20,7 @@ def find_changes() -> dict[str, str]:
 def _collect_entries() -> dict[str, str]:
     """Return the current labels, formats and sort ranks, keyed as in the bundle page's vocabulary."""
     entries = {f"kind:{kind.code}": kind.name for kind in disclosure_kinds}
+    entries["requires:python"] = PYTHON
     entries |= {f"code:{key}:{code}": name for key, code, name in disclosure_codes}
     entries |= {f"label:{key}": label for key, label in disclosure_facts.labels.items()}
     entries |= {f"keyed-by:{key}": codes for key, codes in key_types.MAPS.items()}

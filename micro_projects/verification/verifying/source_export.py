@@ -18,13 +18,14 @@ PACKAGE = Path(__file__).resolve().parents[2]
 _SIBLING_FILE = re.compile(rb"""Path\(__file__\)\.with_name\("([a-z_]+\.(?:toml|json|html))"\)""")
 """Matches a module's reference to a data file in its own folder."""
 FIRST = (f"{ROOT}.verification.verifying", f"{ROOT}.verification.verifying.__main__")
-MAIN = '''"""The verifier, out of an evidence bundle: ``python -I verifier FILE.zip`` (python 3.15 or later)."""
+PYTHON = "3.15"
+MAIN = f'''"""The verifier, out of an evidence bundle: ``python -I verifier FILE.zip`` (python {PYTHON} or later)."""
 
 import os
 import sys
 
-if sys.version_info < (3, 15):
-    sys.exit("python 3.15 or later is needed / 需要 python 3.15 或更新的版本")
+if sys.version_info < ({PYTHON.replace(".", ", ")}):
+    sys.exit("python {PYTHON} or later is needed / 需要 python {PYTHON} 或更新的版本")
 # A bundle's folder stays as it was given: neither python's copies of what is imported, nor the one it makes of this.
 sys.dont_write_bytecode = True
 if __spec__ is not None and __spec__.cached and os.path.exists(__spec__.cached):

@@ -89,6 +89,7 @@ def render_page(scope: str, logs: Sequence[SignedLog], revision: int) -> bytes:
     period = f"{year}年第{batch}批" if batch else f"{year}年"
     page = Template(TEMPLATE.read_text(encoding="utf-8")).substitute(
         revision=revision,
+        python=vocabulary.get("requires:python", "3.11"),  # as early revisions were published
         title=escape(
             f"{project} {_find_title(disclosures, project)}" if project else f"{place} {period}民生微实事"
         ),
