@@ -64,7 +64,8 @@ class ApprovalTable(ProposalTable):
         ids = [proposal.id for proposal in proposals]
         self.prices = {proposal_id: opinions.price for proposal_id, opinions in in_force(ids).items()}
         costs = select(RoundProject.proposal_id, FINAL_COST).where(RoundProject.proposal_id.in_(ids))
-        self.prices |= {row[0]: row[1] for row in db.session.execute(costs.order_by(RoundProject.round_id))}
+        rows = db.session.execute(costs.order_by(RoundProject.round_id))
+        self.prices |= {proposal_id: cost for proposal_id, cost in rows if proposal_id}
         cleared = select(Proposal.id).where(Proposal.id.in_(ids), select_result_release_time().is_not(None))
         self.cleared = set(db.session.scalars(cleared))
         self.backgrounds = describe_backgrounds([proposal.code for proposal in proposals])

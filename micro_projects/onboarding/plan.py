@@ -147,16 +147,14 @@ class Plan:
         Above `at_once` items, the first holds only the district and its administrator; otherwise the remainder is
         empty.
         """
-        empty_parts: dict[str, Any] = {"places": (), "offices": (), "members": ()}
         admin_office = next(iter(self.administrators(today)), None)
         if admin_office is None or len(self.places) + len(self.offices) + len(self.members) <= at_once:
-            return self, replace(self, **empty_parts)
+            return self, replace(self, places=(), offices=(), members=())
         top = [place for place in self.places if place.key == self.district]
         below = [place for place in self.places if place.key != self.district]
         others = [office for office in self.offices if office is not admin_office]
-        return replace(self, **empty_parts | {"places": top, "offices": [admin_office]}), replace(
-            self, places=below, offices=others
-        )
+        first = replace(self, places=top, offices=[admin_office], members=())
+        return first, replace(self, places=below, offices=others)
 
     def in_turns(self) -> Iterator[Plan]:
         """Yield the plan as small plans, areas first and seats last, so that other writers can run in between."""

@@ -308,7 +308,7 @@ def load_community_counts(cycle_id: int, place_id: int) -> CommunityCounts:
 
 
 @built_once
-def _select_community_counts(cycle_id: int, place_id: int) -> CompoundSelect[Any]:
+def _select_community_counts(cycle_id: int, place_id: int) -> CompoundSelect[*tuple[Any, ...]]:
     """Build the union query of (name, number) rows for a community page's headline figures.
 
     A name is a proposal state with its count in the cycle, or starts with a dot: roll size, unfinished projects,

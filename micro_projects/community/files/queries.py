@@ -6,7 +6,7 @@ from base64 import b64encode
 from collections.abc import Collection, Iterable, Sequence
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Executable, Select, func, null, select
+from sqlalchemy import ColumnElement, Select, func, null, select
 from sqlalchemy.orm import load_only
 
 from micro_projects.community.files import hookspecs, rules, storage
@@ -43,7 +43,6 @@ def openable(token: str, by: Actor | None) -> File:
 
     The `select_sole_file_reader` hook can restrict even a public file to one person.
     """
-    row: File
     row, sole_reader_id = require_found(
         db.session.execute(*_select_with_sole_reader(token)).first(), rules.NO_FILE
     )
@@ -55,12 +54,12 @@ def openable(token: str, by: Actor | None) -> File:
 
 
 @built_once
-def _select_with_sole_reader(token: str) -> Executable:
+def _select_with_sole_reader(token: str) -> Select[File, int | None]:
     """Select a file by token, with the id of its sole permitted reader, if any."""
     return select(File, _select_sole_reader()).where(File.token == token)
 
 
-def _select_sole_reader() -> ColumnElement[int]:
+def _select_sole_reader() -> ColumnElement[int | None]:
     """Return the SQL expression for a file's sole permitted reader; NULL if it is unrestricted."""
     return func.coalesce(
         *(hookspecs.select_sole_file_reader(kind) for kind in hookspecs.select_sole_file_reader.kinds()),

@@ -76,7 +76,7 @@ def _list_groups_sharing_field(kind: str) -> list[tuple[int, ...]]:
     return [tuple(group) for group in groups.values()]
 
 
-def _select_shared_secrets(kind: str, *columns: Any) -> Select[Any]:
+def _select_shared_secrets(kind: str, *columns: Any) -> Select[*tuple[Any, ...]]:
     shared_indexes = (
         select(PersonSecret.blind_index)
         .where(PersonSecret.kind == kind)

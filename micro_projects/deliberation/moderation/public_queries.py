@@ -128,7 +128,7 @@ def list_hidden_posts(place_id: int, before: int, limit: int) -> Sequence[Hidden
     """Return the reviews that hid a post, newest first; `before` is a review id, or 0 at first."""
     appeal_decision = get_alias(ModerationDecision, "second")
     view_count = select(func.count()).where(HiddenReading.review_id == ModerationReview.id)
-    query = (
+    query: Select[*tuple[Any, ...]] = (
         select(
             ModerationReview,
             ModerationDecision,

@@ -48,7 +48,8 @@ def down_since(notice: Notice) -> datetime | None:
     if db.session.scalar(select(Notice.id).where(Notice.id == notice.id, is_posted())) is not None:
         return None
     down_times = select_last_down_times()
-    return db.session.scalar(select(down_times.c.at).where(down_times.c.notice_id == notice.id))
+    query: Select[datetime] = select(down_times.c.at).where(down_times.c.notice_id == notice.id)
+    return db.session.scalar(query)
 
 
 class PostedCopy(NamedTuple):

@@ -180,6 +180,7 @@ def _build_period_data(notice_row: Notice) -> Data:
     assert notice_row.ends_at is not None
     ruleset = cycle_queries.by_id(notice_row.cycle_id).pack
     days = ruleset.for_procedure(notice_row.simplified).get_notice_days(notice_row.kind)
+    assert days is not None
     count = ngettext(
         "%(at)s公布，公示 %(num)s 个工作日（不含公布当日）。",
         "%(at)s公布，公示 %(num)s 个工作日（不含公布当日）。",

@@ -49,7 +49,7 @@ def head() -> LogStatus | None:
 
 
 @built_once
-def _select_log_status() -> Select[Any]:
+def _select_log_status() -> Select[*tuple[Any, ...]]:
     signed = select(func.max(LogCheckpoint.size)).where(LogCheckpoint.log_id == Log.id).scalar_subquery()
     alarm = (
         select(func.max(LogAlarm.id))

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
 from datetime import date
+from typing import Any
 
 from flask_babel import gettext as _
 
@@ -20,7 +21,7 @@ def describe_values(
 ) -> Iterator[tuple[str, list[str]]]:
     """Yield the label and lines of each field that is not empty. `names` has the signers' by person id."""
     layout = LAYOUTS[paper.kind]
-    values = read_values(paper) | {"amount": paper.amount or None, "is_reduction": None}
+    values: dict[str, Any] = read_values(paper) | {"amount": paper.amount or None, "is_reduction": None}
     values["lines"] = [_describe_line(line) for line in list_typed_lines(paper)]
     values["is_passed"] = {True: _("合格"), False: _("不合格"), None: None}[paper.is_passed]
     values["changes_scope"] = _("是") if paper.changes_scope else None

@@ -9,6 +9,7 @@ from typing import Any
 
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
+from flask_babel.speaklater import LazyString
 from wtforms import (
     BooleanField,
     DateField,
@@ -59,11 +60,11 @@ _NAME_SEPARATOR = re.compile(r"[、,，;；/]|(?<=[^\x00-\xff]{2})\s+")  # zh on
 """Punctuation, or a space that is not inside a name such as "Li Ming"."""
 
 
-def _build_text_field(label: str, length: int = 60, **options: Any) -> StringField:
+def _build_text_field(label: LazyString, length: int = 60, **options: Any) -> StringField:
     return StringField(label, [at_most(length)], default="", **options)
 
 
-def _build_money_field(label: str, **options: Any) -> MoneyField:
+def _build_money_field(label: LazyString, **options: Any) -> MoneyField:
     return MoneyField(label, [Optional(), _reject_negative], **options)
 
 
@@ -72,7 +73,7 @@ def _reject_negative(_form: Form, field: Field) -> None:
         raise ValidationError(_("请填写大于零的数字。"))
 
 
-def _build_share_field(label: str) -> DecimalField:
+def _build_share_field(label: LazyString) -> DecimalField:
     return DecimalField(label, [Optional(), NumberRange(0, 100), _require_basis_points], places=None)
 
 
@@ -81,7 +82,7 @@ def _require_basis_points(_form: Form, field: Field) -> None:
         raise ValidationError(_("最多保留两位小数。"))
 
 
-def _build_checkboxes(label: str) -> SelectMultipleField:
+def _build_checkboxes(label: LazyString) -> SelectMultipleField:
     widgets = {"widget": ListWidget(prefix_label=False), "option_widget": CheckboxInput()}
     return SelectMultipleField(label, coerce=int, choices=[], **widgets)
 

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 
 from sqlalchemy import (
     ColumnElement,
+    CompoundSelect,
     Row,
     Select,
     SQLColumnExpression,
@@ -54,7 +55,8 @@ def sum_by_finding(finding_ids: Sequence[int]) -> dict[int, Money]:
     query = select_recovered().add_columns(Recovery.finding_id).where(Recovery.finding_id.in_(finding_ids))
     refunds = select(Paper.amount, Paper.finding_id).where(Paper.finding_id.in_(finding_ids), STANDS)
     sums: dict[int, Money] = {}
-    for amount, finding_id in db.session.execute(union_all(query.group_by(Recovery.finding_id), refunds)):
+    recovered: CompoundSelect[Money, int] = union_all(query.group_by(Recovery.finding_id), refunds)
+    for amount, finding_id in db.session.execute(recovered):
         sums[finding_id] = sums.get(finding_id, ZERO) + amount
     return sums
 

@@ -388,7 +388,7 @@ def _build_round(
     earliest = now if simplified else cycle_queries.phases(cycle.id)["voting"].starts_at
     opens = rules.opening(earliest, now, place_queries.calendar().zone)
     closes = opens + timedelta(days=ruleset.round_days)
-    facts = frozen(cycle, subject, lines, voters, resolve_by, simplified=simplified) | {
+    facts: dict[str, Any] = frozen(cycle, subject, lines, voters, resolve_by, simplified=simplified) | {
         "opens_at": opens.isoformat(),
         "closes_at": closes.isoformat(),
         "frozen_at": now.isoformat(),

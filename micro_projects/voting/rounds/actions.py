@@ -208,7 +208,7 @@ def disclose_step(
     kind: str,
     msgid: str,
     now: datetime,
-    extra_facts: Mapping[str, str] | None = None,
+    extra_facts: Mapping[str, Any] | None = None,
     /,
     **facts: Any,
 ) -> None:

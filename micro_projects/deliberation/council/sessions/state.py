@@ -414,7 +414,7 @@ def _load_voting_data(
 
 
 @built_once
-def _select_voting_data(session_id: int) -> CompoundSelect[Any]:
+def _select_voting_data(session_id: int) -> CompoundSelect[*tuple[Any, ...]]:
     """Build one union query for a session's votes, secret-vote marks, roll-call passes, apologies and speeches."""
     cast = _select_motion_rows(
         CouncilVote, "vote", CouncilVote.choice, CouncilVote.entered_by, CouncilVote.id
@@ -427,7 +427,7 @@ def _select_voting_data(session_id: int) -> CompoundSelect[Any]:
     )
 
 
-def _select_apologies(session_id: int) -> Select[Any]:
+def _select_apologies(session_id: int) -> Select[*tuple[Any, ...]]:
     """The rows are padded to the columns of the union that also loads the votes."""
     return (
         select(literal("apology"), literal(0), Apology.person_id, Person.public_name)
@@ -437,7 +437,7 @@ def _select_apologies(session_id: int) -> Select[Any]:
     )
 
 
-def _select_speeches(session_id: int) -> Select[Any]:
+def _select_speeches(session_id: int) -> Select[*tuple[Any, ...]]:
     """Select the open item's current and finished speeches, padded to the columns of the vote union."""
     return (
         select(literal("speech"), Speech.number, Speech.person_id, Person.public_name)
@@ -449,7 +449,9 @@ def _select_speeches(session_id: int) -> Select[Any]:
     )
 
 
-def _select_motion_rows(table: Any, row_kind: str, choice: Any, number: Any, position: Any) -> Select[Any]:
+def _select_motion_rows(
+    table: Any, row_kind: str, choice: Any, number: Any, position: Any
+) -> Select[*tuple[Any, ...]]:
     """Build a query over `table` (votes, secret-vote marks or missed roll calls) with the common columns of the
     union that loads a council session's voting data. `row_kind` tags the rows, and `position` orders them.
     """

@@ -163,7 +163,8 @@ class SharesWhatIf:
         cost = float(project.cost)
         max_payment = np.full((step_count, 1), np.inf)
         max_payment[: len(self._rhos), 0] = self._rhos[:step_count] * cost
-        shortfall = cost - np.minimum(voter_balances.has[:step_count, rows], max_payment) @ weights
+        payable = np.minimum(voter_balances.has[:step_count, rows], max_payment)
+        shortfall: NDArray[np.float64] = cost - payable @ weights
         shortfall -= NEAR * (cost + float(voter_balances.start))
         if not non_supporters.any():
             return np.where(shortfall <= 0, 0, np.inf)
@@ -181,7 +182,7 @@ class SharesWhatIf:
         )
         with np.errstate(divide="ignore", invalid="ignore"):
             further_voters = np.ceil((shortfall - raised_before) / payments[moments, clamped_index] - NEAR)
-        lower_bounds = np.where(
+        lower_bounds: NDArray[np.float64] = np.where(
             index < len(non_supporters), voters_before + np.maximum(further_voters, 0), np.inf
         )
         return np.where(shortfall <= 0, 0, lower_bounds)

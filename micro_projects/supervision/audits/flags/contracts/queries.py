@@ -4,8 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import timedelta
+from typing import Any
 
 from sqlalchemy import (
+    CompoundSelect,
     Executable,
     case,
     exists,
@@ -120,7 +122,7 @@ def _list_arrears() -> list[Arrears]:
 def _load_handling(exceptions: Sequence[ExceptionRecord]) -> dict[str, Handling]:
     codes = {record.project_id: record.code for record in exceptions}
     payment = PaymentRequest
-    query = union_all(
+    query: CompoundSelect[*tuple[Any, ...]] = union_all(
         select(
             Acceptance.project_id,
             Acceptance.confirmed_by.label("person_id"),
