@@ -1,11 +1,9 @@
-# See docs/admin/containers.md. Any Debian 12 image will do as the base; its apt and pip mirrors are used.
-ARG BASE_IMAGE=debian:12-slim
+# See docs/admin/containers.md. Any Debian image with Python 3.15 will do as the base; its apt and pip mirrors are used.
+ARG BASE_IMAGE=python:3.15-slim-bookworm
 
 FROM ${BASE_IMAGE} AS build
-RUN apt-get update \
-    && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends python3-venv
 COPY requirements/run.txt /source/requirements/
-RUN python3 -m venv /opt/micro-projects \
+RUN python3.15 -m venv /opt/micro-projects \
     && /opt/micro-projects/bin/pip install --no-cache-dir --only-binary :all: \
         --require-hashes -r /source/requirements/run.txt
 COPY . /source
@@ -15,7 +13,7 @@ FROM ${BASE_IMAGE}
 # `backup` and `restore` need the PostgreSQL client.
 RUN apt-get update \
     && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-        ca-certificates postgresql-client python3 \
+        ca-certificates postgresql-client \
     && rm -rf /var/lib/apt/lists/* \
     && useradd --uid 10001 --user-group --home-dir /data --shell /usr/sbin/nologin micro-projects \
     && install -d -m 700 -o micro-projects -g micro-projects /data

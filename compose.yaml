@@ -8,7 +8,7 @@ services:
     build:
       context: .
       args:
-        BASE_IMAGE: ${BASE_IMAGE:-debian:12-slim}
+        BASE_IMAGE: ${BASE_IMAGE:-python:3.15-slim-bookworm}
     env_file: .env
     environment:
       MICRO_PROJECTS_PRODUCTION: "1"

@@ -2,6 +2,7 @@
 # Build the Dockerfile without a container engine, and check that the image serves the demo.
 # Run as root on Debian, with buildah and debootstrap: sh scripts/check_image.sh [ROOTFS]
 # ROOTFS is a Debian 12 tree to use as the base image; by default a new one is made.
+# It gets a copy of python3.15, which must have a folder of its own.
 set -eu
 root=$(CDPATH='' cd -- "$(dirname -- "$0")/.." && pwd)
 scratch=$(mktemp -d)
@@ -18,6 +19,7 @@ rootfs=${1:-$scratch/rootfs}
 [ -d "$rootfs" ] || debootstrap --variant=minbase bookworm "$rootfs"
 base=$(buildah from scratch)
 buildah add --quiet "$base" "$rootfs" /
+buildah add --quiet "$base" "$(python3.15 -c 'import os, sys; print(os.path.realpath(sys.base_prefix))')" /usr/local
 if [ -n "${PIP_CERT:-}" ]; then # trust the certificates that this host's pip trusts
     buildah add --quiet "$base" "$PIP_CERT" /etc/pip-certificates.pem
     buildah config --env PIP_CERT=/etc/pip-certificates.pem "$base"

@@ -44,7 +44,9 @@ exec "$root/.venv/bin/python" "$root/scripts/console.py" "$@"
 def main(which: str) -> None:
     """Install the requirements file `which` into .venv unless its stamp is current."""
     if sys.version_info < (3, 15):
-        sys.exit(f"Python 3.15 or newer is needed; python3 is {sys.version.split()[0]}.")
+        sys.exit(
+            f"Python 3.15 or newer is needed; python3 is {sys.version.split()[0]}. Try: make PYTHON=python3.15"
+        )
     if sys.platform == "win32":
         sys.exit("Windows is not supported: use WSL or the container image (docs/admin/install.md).")
     import fcntl  # Windows lacks it

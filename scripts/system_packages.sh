@@ -41,10 +41,7 @@ for part in "$@"; do
             [ "$(uname)" != Linux ] || command -v ip >/dev/null 2>&1 || wanted="$wanted iproute2"
             ;;
         venv)
-            for python in python3 /usr/bin/python3; do
-                command -v $python >/dev/null 2>&1 || continue
-                $python -c 'import ensurepip, venv' >/dev/null 2>&1 || { wanted="$wanted python3-venv" && break; }
-            done
+            python3 -c 'import ensurepip, venv' >/dev/null 2>&1 || wanted="$wanted python3-venv"
             ;;
         systemd)
             command -v systemd-analyze >/dev/null 2>&1 || wanted="$wanted systemd"

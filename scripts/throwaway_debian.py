@@ -9,12 +9,14 @@ from __future__ import annotations
 
 import json
 import os
+import platform
 import re
 import shutil
 import socket
 import ssl
 import subprocess
 import sys
+import sysconfig
 import tarfile
 import time
 from collections.abc import Callable, Iterator
@@ -33,6 +35,7 @@ sys.path.insert(0, str(ROOT))
 from micro_projects.ops.hosting.install import PACKAGES  # noqa: E402
 
 PYTHONS = {"bookworm": "3.11", "trixie": "3.13"}
+"""Debian's own, on which releases up to 2.0.0 run."""
 PROGRAMS = "debootstrap systemd-nspawn pebble pebble-challtestsrv weed dpkg-scanpackages ip openssl".split()
 DOMAIN = "council.test"
 OTHER_DOMAIN = "moved.test"
@@ -80,7 +83,7 @@ def download_system(cache: Path, suite: str, previous: str) -> None:
         run("unshare", "--mount", *debootstrap)
         (cache / "partial").rename(base)
     packages = cache / "packages"
-    wanted = [*PACKAGES.split(), "systemd-timesyncd", "openssh-server"]
+    wanted = [*PACKAGES.split(), "python3-venv", "systemd-timesyncd", "openssh-server"]
     stamp = packages / "wanted"
     if not stamp.exists() or stamp.read_text(encoding="utf-8").split() != wanted:
         (packages / "partial").mkdir(parents=True, exist_ok=True)
@@ -90,11 +93,32 @@ def download_system(cache: Path, suite: str, previous: str) -> None:
         run(*apt, "install", "--download-only", "--no-install-recommends", *wanted)
         (packages / "Packages").write_text(run("dpkg-scanpackages", ".", folder=packages), encoding="utf-8")
         stamp.write_text(" ".join(wanted), encoding="utf-8")
-    names = ("requirements/run.txt", "requirements/build.txt")
+    names = ("requirements/run.txt", "requirements/build.txt", "requirements/installer.txt")
     locks = "".join((ROOT / name).read_text(encoding="utf-8") for name in names)
-    _download_wheels(cache, PYTHONS[suite], locks)
+    _download_wheels(cache, sysconfig.get_python_version(), locks)
     locks = run("git", "show", *(f"{previous}:{name}" for name in names), folder=ROOT)
-    _download_wheels(cache, PYTHONS[suite], locks)
+    chosen = run("git", "ls-tree", previous, ".python-version", folder=ROOT)
+    python = run("git", "show", f"{previous}:.python-version", folder=ROOT) if chosen else PYTHONS[suite]
+    _download_wheels(cache, python.strip(), locks)
+    _pack_python(packages)
+
+
+def _pack_python(packages: Path) -> None:
+    """Offer the Python that runs this check as uv's download. It must have a folder of its own."""
+    archive = packages / f"python-{platform.python_version()}.tar.gz"
+    if not archive.exists():
+        with tarfile.open(packages / "partial/python.tar.gz", "w:gz", compresslevel=1) as tar:
+            tar.add(Path(sys.base_prefix).resolve(), "python")
+        (packages / "partial/python.tar.gz").rename(archive)
+    download = dict(zip(("major", "minor", "patch"), sys.version_info[:3], strict=True)) | {
+        "name": "cpython",
+        "os": "linux",
+        "libc": "gnu",
+        "arch": {"family": platform.machine()},
+        "url": f"file:///mnt/{archive.name}",
+        "sha256": sha256(archive.read_bytes()).hexdigest(),
+    }
+    (packages / "pythons.json").write_text(json.dumps({archive.name: download}), encoding="utf-8")
 
 
 def _download_wheels(cache: Path, python: str, locks: str) -> None:
@@ -244,6 +268,7 @@ class Network:
             "etc/hosts": "127.0.0.1 localhost rented\n",
             "etc/apt/sources.list": "deb [trusted=yes] file:/mnt ./\n",
             "etc/pip.conf": "[global]\nno-index = true\nfind-links = /mnt/wheels\n",
+            "etc/uv/uv.toml": 'python-downloads-json-url = "/mnt/pythons.json"\n',
             "usr/local/share/ca-certificates/outside.crt": self.certificate.read_text(encoding="utf-8"),
             "usr/local/share/ca-certificates/authority.crt": self.authority.read_text(encoding="utf-8"),
             "root/.config/letsencrypt/cli.ini": "server = https://authority.test:14000/dir\n",

@@ -38,6 +38,15 @@ def fail_on_new_release(server, *beginnings):
     server.fails = lambda call: call.startswith(beginnings) and server.current.readlink() != old_release
 
 
+@pytest.mark.parametrize(("is_broken", "kept"), [(False, {"second"}), (True, {"first", "second"})])
+def test_the_old_python_goes_only_with_the_old_release(server, is_broken, kept):
+    server.python = server.pythons / "second/cpython/bin/python3"
+    server.fails = lambda call: is_broken and call == "micro-projects init"
+    assert server.run("upgrade") == ("not_upgraded" if is_broken else "")
+    assert {folder.name for folder in server.pythons.iterdir()} == kept
+    assert (server.current / "bin/python").exists()
+
+
 def test_good_upgrade_starts_last_and_keeps_neither_the_old_release_nor_the_copy(server):
     old_release = server.current.readlink()
     assert server.run("upgrade") == ""

@@ -33,6 +33,7 @@ class RentedServer(Machine):
     def __init__(self, folder: Path) -> None:
         super().__init__(folder / "disk")
         self.source = folder / "source"
+        self.python = self.pythons / "first/cpython/bin/python3"
         self.calls: list[str] = []
         self.fails: Callable[[str], bool] = lambda call: False
         self.refuses: Callable[[str, dict], str] = lambda call, variables: ""
@@ -71,12 +72,15 @@ class RentedServer(Machine):
         if " -m venv " in call:
             release = command[-1]
             shutil.rmtree(release, ignore_errors=True)
+            self.write_file(self.python, "")
+            (release / "bin").mkdir(parents=True)
+            (release / "bin/python").symlink_to(self.python)
             shutil.copytree(ROOT / "deploy", release / "share/micro-projects")
             files = "micro_projects/ops/hosting/files"
-            shutil.copytree(ROOT / files, release / "lib/python3.11/site-packages" / files)
+            shutil.copytree(ROOT / files, release / "lib/python3.15/site-packages" / files)
             extras = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]["optional-dependencies"]
             lines = [f"Requires-Dist: {wanted[0]}; extra == '{name}'\n" for name, wanted in extras.items()]
-            metadata = release / "lib/python3.11/site-packages/micro_projects-0.dist-info/METADATA"
+            metadata = release / "lib/python3.15/site-packages/micro_projects-0.dist-info/METADATA"
             self.write_file(metadata, "".join(lines))
         elif call.endswith("pip config list"):
             return self.pip_config

@@ -12,9 +12,7 @@ from micro_projects.ops.hosting import preflight, releases, settings_file
 from micro_projects.ops.hosting.machine import ACCOUNT, Machine
 from micro_projects.ops.hosting.terminal import StepError, ask_question, print_message
 
-PACKAGES = (
-    "ca-certificates certbot curl nginx-light openssh-client python3-venv restic tzdata unattended-upgrades"
-)
+PACKAGES = "ca-certificates certbot curl nginx-light openssh-client restic tzdata unattended-upgrades"
 _START_SECONDS = 180
 
 

@@ -34,6 +34,7 @@ class Machine:
         self.unfinished = self.config / "unfinished"
         self.sheet = self.config / "offsite.json"
         self.releases = root / "opt/micro-projects-releases"
+        self.pythons = root / "opt/micro-projects-pythons"
         self.current = root / "opt/micro-projects"
 
     def try_program(

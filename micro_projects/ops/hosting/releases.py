@@ -50,7 +50,7 @@ def build_release(machine: Machine, source: Path) -> Path:
     print_message("building", release=release.name)
     pip = (release / "bin/python", *_PIP_INSTALL)
     locks = [f"--requirement={source / 'requirements' / name}" for name in ("run.txt", "build.txt")]
-    machine.run_program("/usr/bin/python3", "-m", "venv", "--clear", release)
+    machine.run_program(sys.executable, "-m", "venv", "--clear", release)
     # The hashes make a mirror without HTTPS safe.
     trust = [f"--trusted-host={host}" for host in _list_ignored_mirrors(machine, release)]
     machine.run_program(*pip, "--require-hashes", "--only-binary=:all:", *trust, *locks, failure="pip_failed")
@@ -94,7 +94,13 @@ def activate_release(machine: Machine, release: Path) -> None:
 
 
 def remove_unused(machine: Machine) -> None:
+    """Delete the other releases, and the Pythons that only they ran on."""
     for release in machine.releases.iterdir():
         if release.name != machine.current.readlink().name:
             (release / _COMPLETE).unlink(missing_ok=True)
             shutil.rmtree(release)
+    python = (machine.current / "bin/python").resolve()
+    for folder in machine.pythons.glob("*"):
+        if not python.is_relative_to(folder.resolve()):
+            (folder / "python").unlink(missing_ok=True)  # installers/python.sh takes it for a complete folder
+            shutil.rmtree(folder)
