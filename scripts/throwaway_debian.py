@@ -103,12 +103,17 @@ def download_system(cache: Path, suite: str, previous: str) -> None:
     _pack_python(packages)
 
 
+def _skip_absolute_link(member: tarfile.TarInfo) -> tarfile.TarInfo | None:
+    """uv refuses an archive that has one."""
+    return None if member.linkname.startswith("/") else member
+
+
 def _pack_python(packages: Path) -> None:
     """Offer the Python that runs this check as uv's download. It must have a folder of its own."""
     archive = packages / f"python-{platform.python_version()}.tar.gz"
     if not archive.exists():
         with tarfile.open(packages / "partial/python.tar.gz", "w:gz", compresslevel=1) as tar:
-            tar.add(Path(sys.base_prefix).resolve(), "python")
+            tar.add(Path(sys.base_prefix).resolve(), "python", filter=_skip_absolute_link)
         (packages / "partial/python.tar.gz").rename(archive)
     download = dict(zip(("major", "minor", "patch"), sys.version_info[:3], strict=True)) | {
         "name": "cpython",
