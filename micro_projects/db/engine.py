@@ -22,6 +22,8 @@ def configure_engine(engine: Engine) -> Engine:
     """Attach our connection settings and BEGIN statements to `engine`, once. Other engines are left alone."""
     if not engine.get_execution_options().get("configured"):
         engine.dispose()  # connections pooled so far lack the settings
+        if engine.dialect.name == "sqlite":
+            engine.dialect.statement_compiler = sqlite.Compiler
         event.listen(engine, "do_connect", _open_connection)
         event.listen(engine, "connect", _configure_connection)
         event.listen(engine, "begin", _emit_begin)

@@ -13,6 +13,7 @@ from threading import BoundedSemaphore, Thread
 from typing import IO, Any
 
 from sqlalchemy import Engine
+from sqlalchemy.dialects.sqlite.base import SQLiteCompiler
 from sqlalchemy.exc import OperationalError, SQLAlchemyError
 
 from micro_projects.kernel import atomic_file
@@ -44,6 +45,14 @@ _WAITERS = BoundedSemaphore(64)
 """Threads that wait for the file lock. They outlive their deadline, so a stuck holder must not multiply them."""
 _IN_MEMORY = (None, "", ":memory:")
 _SHARED = stat.S_ISGID | stat.S_IWGRP
+
+
+class Compiler(SQLiteCompiler):
+    """Writes `LIMIT +?`. With a bare `LIMIT ?`, recent SQLite can plan a large query anew on every execution."""
+
+    def limit_clause(self, select: Any, **options: Any) -> str:
+        clause: str = super().limit_clause(select, **options)  # type: ignore[no-untyped-call]
+        return clause.replace("LIMIT ", "LIMIT +", 1)
 
 
 def before_connecting(database: str) -> None:

@@ -58,9 +58,9 @@ def record_queries(app: Flask) -> tuple[str, dict[str, tuple]]:
     """Return the database and a record of all later queries."""
     with app.app_context():
         engine = db.engine
-    usual = {"SELECT id FROM place WHERE code > ? AND name > ? LIMIT ?": ("A", "", 1)}
+    usual = {"SELECT id FROM place WHERE code > ? AND name > ?": ("A", "")}
     if find_replanned_queries(engine.url.database, usual):
-        pytest.skip("this SQLite plans anew for any bound limit or range")
+        pytest.skip("this SQLite plans anew for any bound range")
     asked = {}
     event.listen(
         engine, "before_cursor_execute", lambda *event_args: asked.setdefault(event_args[2], event_args[3])
