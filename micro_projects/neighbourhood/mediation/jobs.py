@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime
 
-from sqlalchemy import exists
+from sqlalchemy import select
 
 from micro_projects.community.audit_trail.time_placeholders import TODAY
 from micro_projects.community.people.models import RoleHolding
@@ -16,7 +16,11 @@ from micro_projects.neighbourhood.deadline_jobs import build_deadline_job
 from micro_projects.neighbourhood.mediation import actions, legal_actions, negotiation_actions, queries, rules
 from micro_projects.neighbourhood.mediation.models import LegalQuestion, Mediation
 
-_A_TERM_ENDED = exists().where(RoleHolding.role.in_(rules.OFFICES), RoleHolding.until_on <= TODAY)
+_ENDED_TERMS = select(RoleHolding.id).where(
+    RoleHolding.role.in_(rules.OFFICES), RoleHolding.until_on <= TODAY
+)
+# Without the limit, SQLite makes this a join and reads every past term first.
+_A_TERM_ENDED = _ENDED_TERMS.limit(1).exists()
 
 
 def out_of_office(now: datetime) -> Iterator[Due]:
