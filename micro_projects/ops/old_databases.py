@@ -10,6 +10,7 @@ import os
 import secrets
 import shutil
 import sqlite3
+import time
 from collections.abc import Iterator
 from contextlib import closing, contextmanager, suppress
 from dataclasses import dataclass
@@ -80,8 +81,12 @@ def is_in_use() -> bool:
     """Return whether another process, such as a separate signer or another host, has the database open."""
     _disconnect()
     if not _is_sqlite():
-        with db.engine.connect() as connection:
-            return bool(connection.scalar(_OTHER_CONNECTIONS))
+        for _ in range(20):  # PostgreSQL still lists our own connections for a moment after they close
+            with db.engine.connect() as connection:
+                if not connection.scalar(_OTHER_CONNECTIONS):
+                    return False
+            time.sleep(0.1)
+        return True
     try:
         with closing(sqlite3.connect(_get_file(), timeout=0)) as probe:
             probe.executescript("PRAGMA locking_mode=EXCLUSIVE; BEGIN EXCLUSIVE; ROLLBACK")
