@@ -34,7 +34,9 @@ def explain_queries(work: Callable[[], object]) -> str:
 
 
 def test_evaluation_job_does_not_scan_finished_projects(clock):
-    assert "ix_project_state" not in explain_queries(lambda: due_queries.to_begin(clock.now()))
+    steps = explain_queries(lambda: due_queries.to_begin(clock.now()))
+    assert "(state=?)" not in steps  # a search by state and id finds one row
+    assert "SCAN project" not in steps
 
 
 def test_finance_tasks_do_not_scan_all_ledger_entries_or_bank_lines():

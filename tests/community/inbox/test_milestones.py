@@ -7,6 +7,7 @@ from micro_projects.community.inbox.headings import build_headings
 from micro_projects.community.inbox.models import Notification
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
+from micro_projects.supervision.evaluations.notifications import DRAWN, INVITED
 
 pytestmark = [pytest.mark.played, pytest.mark.slow, pytest.mark.usefixtures("inside")]
 
@@ -22,9 +23,8 @@ def test_an_uneventful_project_sends_few_messages_under_its_title():
     for milestone in ("已通过初审", "已完成商议", "已入选", "已办成"):
         assert sum(milestone in msgid for msgid in to_author) == 1, to_author
     supporters = queries.followers(project.id) - {project.author_id}
-    counts = {
-        sum(row.person_id == person and row.subject_id is not None for row in sent) for person in supporters
-    }
-    assert counts == {4}  # the fourth says that rating has opened
+    news = [row for row in sent if row.subject_id is not None or row.msgid in (DRAWN, INVITED)]
+    counts = {sum(row.person_id == person for row in news) for person in supporters}
+    assert counts == {4}  # the fourth says that rating has opened, or invites a drawn supporter to rate
     for heading in build_headings([f"{project.code}-F1", f"{project.code}-M1"]).values():
         assert heading.endswith(project.title)
