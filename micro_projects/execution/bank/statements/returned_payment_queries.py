@@ -13,7 +13,6 @@ from sqlalchemy import (
     Select,
     and_,
     exists,
-    func,
     or_,
     select,
     type_coerce,
@@ -236,14 +235,16 @@ def _select_unpaid_but_matched(path: str, came: Money, went: Money, on: date) ->
     `went` is that amount negated and `on` the latest booking date. Rows are (area code, order number, ordered
     payment, match, line).
     """
-    paid = Posting.act.in_(PAID_OUT)
-    same_voucher = Posting.voucher_id == func.coalesce(OrderedPayment.payment_id, OrderedPayment.refund_id)
+    # A voucher's id is unique, and indexed, only together with its act.
+    books_payment = and_(Posting.act.in_(PAID_OUT), Posting.voucher_id == OrderedPayment.payment_id)
+    books_refund = and_(Posting.act == PledgeMove.act, Posting.voucher_id == PledgeMove.id)
     return (
         select(Place.code, PaymentOrder.number, OrderedPayment, BankMatch, BankLine)
         .select_from(Place)
         .join(PaymentOrder, PaymentOrder.place_id == Place.id)
         .join(OrderedPayment, OrderedPayment.order_id == PaymentOrder.id)
-        .join(Posting, and_(same_voucher, paid == OrderedPayment.payment_id.is_not(None)))
+        .outerjoin(PledgeMove, PledgeMove.id == OrderedPayment.refund_id)
+        .join(Posting, or_(books_payment, books_refund))
         .join(BankMatch, and_(BankMatch.posting_id == Posting.id, BankMatch.undone_at.is_(None)))
         .join(BankLine, BankLine.id == BankMatch.line_id)
         .where(Place.path == path, PaymentOrder.state.in_(("sent", "turned_down")))
