@@ -38,6 +38,7 @@ WORDS = {
     "voting": N_("居民正在投票，决定优先实施的项目。"),
     "resolving": N_("居民议事会正在逐项表决优先实施的项目，结果将予公示。"),
     "vote_owed": N_("因系统一度无法访问，投票时间将顺延，顺延期间仍可投票。"),
+    "stopped": N_("票箱在系统恢复时丢失，本轮已停止投票。"),
     "counting": N_("投票已截止，正在计票，结果待议事会确认。"),
     "counted": N_("计票已完成，可查看结果。结果经议事会确认后生效。"),
     "decided": N_("投票结果正在公示，如有不同意见，可提出异议。"),
@@ -107,6 +108,7 @@ class Vote:
     days_owed: bool = False
     counted: bool = False
     """Whether the result is public and awaits adoption."""
+    has_lost_box: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -196,6 +198,8 @@ def _is_result_of_round(result: NoticeSummary, vote: Vote | None) -> bool:
 def _compute_voting_progress(vote: Vote, now: datetime) -> CycleProgress:
     if vote.by_council:
         return CycleProgress(RESOLVE, "resolving")
+    if vote.has_lost_box:
+        return CycleProgress(RESOLVE, "stopped")
     if vote.counted:
         return CycleProgress(RESOLVE, "counted")
     if now < vote.opens_at:

@@ -145,7 +145,7 @@ def _select_news(below: Sequence[str], now: datetime, week_ago: datetime) -> Exe
         select_occasion(
             "vote",
             Round.state_since,
-            is_round & (Round.state == "open") & (Round.resolve_by == "residents"),
+            is_round & (Round.state == "open") & (Round.resolve_by == "residents") & ~Round.has_lost_box,
             Round.closes_at > now,
         ),
         select_occasion(

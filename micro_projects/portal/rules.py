@@ -131,6 +131,7 @@ RESOLVING = Offer(
     N_("查看这些项目"),
 )
 RESULT = Offer(N_("查看投票情况"), N_("投票已经截止；结果由议事会确认后公示。"), "vote", N_("查看本轮投票"))
+STOPPED = Offer(N_("查看投票情况"), N_("票箱在系统恢复时丢失，本轮已停止投票。"), "vote", N_("查看本轮投票"))
 COUNTED = Offer(N_("查看计票结果"), N_("结果由议事会确认后公示。"), "result", N_("查看计票结果"))
 PROJECTS = Offer(
     N_("查看项目进展"), N_("进度、付款和验收情况见项目页，如发现问题，欢迎反映。"), "projects", N_("查看项目")
@@ -171,6 +172,7 @@ _VOTING = {
     "voting": (VOTE,),
     "resolving": (RESOLVING,),
     "vote_owed": (BALLOT,),
+    "stopped": (STOPPED,),
     "counting": (RESULT,),
     "counted": (COUNTED,),
 }

@@ -49,9 +49,7 @@ def list_votes(place: str) -> str:
             "state": round_pages.state_of(voting_round),
             "closes": get_closing_time(voting_round, at),
             "may_vote": actor is None or any(voting_round.code in codes for codes in frozen_rolls),
-            "is_open": voting_round.state == "open"
-            and voting_round.resolve_by == "residents"
-            and at < voting_round.closes_at,
+            "is_open": voting_round.takes_ballots(at),
         }
         for voting_round in reversed(rounds)
         if voting_round.cycle_id in years

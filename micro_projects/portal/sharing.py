@@ -210,7 +210,7 @@ def _format_projects(projects: Sequence[tuple[str, Money | None]]) -> tuple[tupl
 def _summarize_round(code: str, now: datetime) -> ShareContent:
     voting_round = round_queries.round_or_404(code)
     summary = round_pages.state_of(voting_round)
-    if voting_round.state == "open" and voting_round.resolve_by == "residents":
+    if voting_round.takes_ballots(now):
         summary = _(
             "正在投票，%(closes)s截止。名册上的居民均可参加。", closes=last_minute(voting_round.closes_at)
         )

@@ -407,6 +407,22 @@ def test_nobody_is_asked_to_explain_a_lost_box(site):
     assert (story.round.state, automatic_void_ground(story)) == ("entering", "difference")
 
 
+def test_round_whose_box_is_lost_takes_no_ballot_and_is_not_extended(site):
+    story = site.story
+    site.vote(1)
+    site.back_up()
+    site.move_database("elsewhere")
+    site.restore()
+    for vote in (lambda: site.vote(1, first=2), lambda: papers.handed_in(story, ["resident20"])):
+        with pytest.raises(Refused) as refused:
+            vote()
+        assert refused.value.refusal.code == "box_lost"
+    assert "本轮已停止投票" in read_round_page(story)
+    assert "本轮已停止投票" in story.app.test_client().get(f"/c/{queries.place_of(story.round).code}").text
+    story.to(story.round.closes_at)
+    assert (story.round.extended_from, story.round.state) == (None, "entering")
+
+
 def test_restore_that_keeps_every_ballot_is_an_outage_and_office_holders_are_told(site):
     story = site.story
     site.back_up()

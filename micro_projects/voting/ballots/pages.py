@@ -69,12 +69,14 @@ class ChannelContext:
 def render_ballot(
     round_: Round, form: BallotForm, way: ChannelContext, refused: Refused | None = None
 ) -> Response:
-    in_time = round_.state == "open" and round_.opens_at <= now() < round_.closes_at
+    in_time = round_.opens_at <= now() and round_.takes_ballots(now())
     if in_time and (way.mine.channel or (refused and refused.refusal is rules.ALREADY_VOTED)):
         page = _render_page("voting/ballots/voted.html", round_, None, way, refused=refused is not None)
         return build_uncached_response(page, rules.ALREADY_VOTED.status if refused else 200)
     barred = rules.NOT_ON_WEB if in_time and _is_off_web(round_, way) else None
-    if seems_closed(round_, now()):
+    if round_.has_lost_box:
+        barred = rules.BOX_LOST
+    elif seems_closed(round_, now()):
         barred = DAYS_OWED
     open_ = in_time and not barred
     lines = queries.lines(round_.id) if open_ and way.mine.voter else []

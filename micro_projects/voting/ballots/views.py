@@ -147,7 +147,7 @@ def get_denial_state(round_: Round) -> str:
         return ""
     if queries.is_ballot_missing(round_.id, voter.entry_id):
         return "made"
-    return "offered" if round_.state == "open" and now() < round_.closes_at else ""
+    return "offered" if round_.takes_ballots(now()) else ""
 
 
 @bp.get("/rounds/<code>/recorded")
@@ -163,7 +163,7 @@ def recorded(code: str) -> ResponseReturnValue:
         title=pages.title_of(round_),
         crumbs=pages.breadcrumbs(round_),
         mine=voter_status,
-        open=round_.state == "open" and now() < round_.closes_at,
+        open=round_.takes_ballots(now()),
         barred=not round_.on_web,
         receipt=bool(receipt and receipt.code and round_.state == "open"),
         channel=_(rules.CHANNELS[voter_status.channel]) if voter_status.channel else "",

@@ -21,7 +21,6 @@ from micro_projects.voting.reconciliation.models import RoundAccount, RoundDiffe
 from micro_projects.voting.reconciliation.rules import EXPLAIN_DAYS, REMIND_DAYS, PileCount, differing
 from micro_projects.voting.rounds import keys, queries, rules
 from micro_projects.voting.rounds.models import RollMark, Round, VoidRequest
-from micro_projects.voting.rounds.restore_losses import HAS_LOST_BOX
 from micro_projects.voting.samples.check_models import VoteCheck
 
 _UNEXPLAINED = (
@@ -179,8 +178,9 @@ def entering() -> list[Entering]:
         exists().where(PaperFinish.round_id == Round.id),
         ~exists().where(RollMark.round_id == Round.id, RollMark.channel == "paper"),
     )
+    # A lost box's voters are not all marked, so no difference would be true.
     query = select(Round, voted, ready).where(
-        Round.state == "entering", Round.imported.is_(False), ~HAS_LOST_BOX
+        Round.state == "entering", Round.imported.is_(False), ~Round.has_lost_box
     )
     return [
         Entering(row[0], _is_turnout_too_low(row[0], row[1]), bool(row[2]))
@@ -216,7 +216,7 @@ def list_rounds_to_void() -> Sequence[tuple[Round, int]]:
     )
     return _list_without_void_motion(
         Round.state.in_(("entering", "counted")),
-        or_(may_change_winners, _match_overdue_difference(Round.id), HAS_LOST_BOX),
+        or_(may_change_winners, _match_overdue_difference(Round.id), Round.has_lost_box),
     )
 
 

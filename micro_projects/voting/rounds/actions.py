@@ -137,7 +137,8 @@ def open_round(by: Actor, round_: Round, now: datetime) -> None:
     audit_trail.apply_transition(round_, MACHINE, "open", by=by, at=now)
     round_.closes_at += timedelta(days=trustee_queries.late_days(round_))
     disclose_step(round_, "round.opened", OPENED, now, roll=round_.roll_size, closes=round_.closes_at)
-    announcements.began(round_, now)
+    if not round_.has_lost_box:
+        announcements.began(round_, now)
 
 
 def close_round(by: Actor, round_: Round, now: datetime, ahead: Roots | None = None) -> None:
@@ -158,7 +159,8 @@ def close_round(by: Actor, round_: Round, now: datetime, ahead: Roots | None = N
         announcements.announce_extension(round_, now)
         notifications.leave_box_shut(round_, now)
         return
-    if round_.extended_from is None and not rules.enough(voted, round_.roll_size, round_.min_turnout):
+    may_extend = round_.extended_from is None and not round_.has_lost_box
+    if may_extend and not rules.enough(voted, round_.roll_size, round_.min_turnout):
         require_due(not keys.is_lost(round_))  # Wait until the round is voided or its key is found.
         round_.extended_from = round_.closes_at
         round_.closes_at = rules.extended_until(round_.closes_at, round_.extension_days, now)

@@ -122,7 +122,9 @@ def _build_reminder_key(round_: Round) -> str:
 def ending(now: datetime) -> Iterator[Due]:
     """Yield the open rounds that close within a day and have had no reminder for that date."""
     closing_soon = [
-        round_ for round_ in queries.in_states("open") if round_.closes_at - A_DAY <= now < round_.closes_at
+        round_
+        for round_ in queries.in_states("open")
+        if round_.takes_ballots(now) and round_.closes_at - A_DAY <= now
     ]
     sent_keys = (
         announced([f"{round_.id}-{_build_reminder_key(round_)}" for round_ in closing_soon])
@@ -136,7 +138,7 @@ def ending(now: datetime) -> Iterator[Due]:
 
 def send_closing_reminder(due: Due, now: datetime) -> None:
     round_ = queries.by_id(int(due.key.partition(":")[0]))
-    require_due(round_.state == "open")
+    require_due(round_.takes_ballots(now))
     place = db.session.get_one(Place, round_.place_id)
     sentence = build_message(LAST, place=place.name, closes=round_.closes_at)
     url = _build_vote_url(round_)

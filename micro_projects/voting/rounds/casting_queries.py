@@ -46,6 +46,7 @@ class CastingRound(NamedTuple):
     frozen_hash: bytes
     ballot_size: int
     channels: str
+    has_lost_box: bool
 
     @property
     def ref(self) -> Subject:

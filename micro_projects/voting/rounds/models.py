@@ -118,6 +118,12 @@ class Round(IsSubject, HasState, Base):
     void_ground: Mapped[str | None]
     rest_decided_by: Mapped[str | None]
     """Set if only the safe winners were adopted: whether ``residents`` or the ``council`` decide the rest."""
+    has_lost_box: Mapped[bool] = mapped_column(default=False, server_default=false())
+    """Set by a restore that could not keep its ballots. It takes no more, and can only be voided."""
+
+    def takes_ballots(self, now: datetime) -> bool:
+        is_open = self.state == "open" and self.resolve_by == "residents" and not self.has_lost_box
+        return is_open and now < self.closes_at
 
     @property
     def needs_repeat(self) -> bool:

@@ -19,9 +19,9 @@ def after_outages(round_: Round, now: datetime) -> datetime | None:
     """Return the round's closing time after making up for outages, or None if no extension is due.
 
     It starts from the frozen dates plus any trustee delay. A round already extended for low turnout, or whose key
-    is lost, is not extended.
+    or box is lost, is not extended.
     """
-    if round_.extended_from is not None or keys.is_lost(round_):
+    if round_.extended_from is not None or round_.has_lost_box or keys.is_lost(round_):
         return None
     delay = timedelta(days=trustee_queries.late_days(round_))
     closes = datetime.fromisoformat(json.loads(round_.frozen_json)["closes_at"])
@@ -41,5 +41,6 @@ def seems_closed(round_: Round | CastingRound, now: datetime) -> bool:
 
 def require_in_time(round_: Round | CastingRound, now: datetime) -> None:
     """Raise `Refused` unless the round accepts ballots now; a pending outage extension is not reported as closed."""
+    require(not round_.has_lost_box or round_.state == "void", rules.BOX_LOST)
     require(not seems_closed(round_, now), DAYS_OWED)
     rules.require_in_time(round_.state, round_.opens_at, round_.closes_at, now)

@@ -48,6 +48,8 @@ def state_of(round_: Round) -> str:
         return str(_("已计票"))
     if round_.resolve_by == "council" and round_.state in RUNNING:
         return str(_("居民议事会逐项表决"))
+    if round_.has_lost_box and round_.state in RUNNING:
+        return str(_("已停止，等待作废"))
     if round_.state == "adopted" and round_.is_adoption_void:
         return str(_("确认结果的表决无效"))
     return str(_(STATES[round_.state]))

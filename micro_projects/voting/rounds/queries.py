@@ -423,7 +423,7 @@ def select_to_vote(entry_ids: Sequence[int], now: datetime) -> Select[Round]:
             RoundVoter,
             and_(RoundVoter.round_id == Round.id, RoundVoter.entry_id == row_of(Round.id, RollEntry.id)),
         )
-        .where(Round.state == "open", Round.closes_at > now, ~marked)
+        .where(Round.state == "open", ~Round.has_lost_box, Round.closes_at > now, ~marked)
     )
     return query.order_by(Round.closes_at)
 

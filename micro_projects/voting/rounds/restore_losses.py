@@ -31,13 +31,13 @@ _LOSSES = {
 }
 _IS_LOSS = (AuditEntry.subject_kind == "round") & (AuditEntry.act == "round.restore_loss")
 HAS_LOSS = exists().where(_IS_LOSS, AuditEntry.subject_id == Round.id)
-HAS_LOST_BOX = HAS_LOSS.where(AuditEntry.facts.contains('"restore_loss":"box"'))
-"""Condition: the round can only be voided. Its lost voters are not all marked, so no difference would be true."""
 
 
 def publish_loss(round_: Round, loss: str, since: datetime, now: datetime) -> Sentence:
     facts = {"backup_at": since.isoformat(), "restore_loss": loss}
     message = _describe(round_, facts)
+    if loss == "box":
+        round_.has_lost_box = True
     audit_trail.write_audit_entry(
         CLOCK_ACTOR, "round.restore_loss", round_.ref, now, backup_at=since.isoformat(), restore_loss=loss
     )
