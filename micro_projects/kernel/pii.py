@@ -20,10 +20,11 @@ _FIGURE = re.compile(r"\d+[XxＸｘ]?")
 _SPACES = re.compile(r"[\s\-‐‑–—−]")
 _LINK = re.compile(r"(?:https?://|www\.)[\w./?=&%#:+~-]+", re.ASCII | re.IGNORECASE)
 _GAP = r"[\s\-‐–—−]"
-_BREAK = r"[\s\-‐–—−./,·_()]"
+_BREAK = r"[\s\-‐–—−./,·_()、~]"  # zh only
 _MOBILE_DIGITS = re.compile(r"1[3-9]\d{9}")
 _MOBILE = re.compile(
-    r"(?<!\d)(?:(?:00)?86)?("
+    # Without a gap, a leading 0 starts an invoice code.
+    rf"(?<!\d)(?:(?:00)?86|0(?=\d{{3}}{_GAP}))?("
     r"1[3-9]\d(?P<gap> *[ \-‐–—−] *)?\d{4}(?(gap)(?P=gap)?|[ -]?)\d{4}"  # whole, or grouped as usual
     r"|1[3-9]\d[.·]\d{4}[.·]\d{4}"
     r"|(?:1[3-9]\d{9}){2,3}"
@@ -33,20 +34,25 @@ _MOBILE = re.compile(
 )
 # In other groups, digits are prices or flats unless the text calls them a phone number.
 _CALLED_MOBILE = re.compile(
-    rf"(?:电话|手机|微信|联系|致电|打|找|tel|phone|mobile|call)[^\d\n]{{0,4}}(?:86{_GAP}?)?"  # zh only
+    rf"(?:电话|手机|微信|联系|致电|打|找|tel|phone|mobile|call)[^\d\n]{{0,4}}(?:86{_GAP}?|0)?"  # zh only
     rf"(1[3-9]\d(?:{_GAP}{{0,3}}\d){{8}})(?!\d| ?元)",  # zh only
     re.ASCII | re.IGNORECASE,
 )
 _COUNTY = r"(?:1[1-5]|2[1-3]|3[1-7]|4[1-6]|5[0-4]|6[1-5]|71|8[1-3])\d{4}"
 _BIRTHDAY = r"(?:0[1-9]|1[0-2])(?:0[1-9]|[12]\d|3[01])"
-_ID_NUMBER = re.compile(rf"(?<!\d){_COUNTY}(?:19|20)\d\d{_BIRTHDAY}\d{{3}}[\dXx](?!\d)", re.ASCII)
+_ID_NUMBER = re.compile(
+    rf"(?<!\d){_COUNTY}(?:(?:19|20)\d\d{_BIRTHDAY}\d{{3}}[\dXx]"
+    # The rest gives the last character, an X that people also type as another sign or leave out.
+    rf"|(?:19\d|20[01])\d{_BIRTHDAY}\d{{3}})(?!\d)",
+    re.ASCII,
+)
 _OLD_ID_NUMBER = re.compile(rf"(?<![\dA-Za-z]){_COUNTY}[2-9]\d{_BIRTHDAY}\d{{3}}(?![\dA-Za-z])", re.ASCII)
 # A mistyped card still gives most of the real one away, so the usual kinds need no valid check digit.
 _UNIONPAY = re.compile(r"(?:62\d\d|955[89])\d{12}(?:\d{3})?")
 _OTHER_CARD = re.compile(r"(?:4\d|5[1-5]|35)\d{14}|(?:6[02]\d|955)\d{13,16}|(?:436742|456351)\d{13}")
 _CALLED_CARD_OR_ID = re.compile(
     rf"(?:卡号|银行卡|储蓄卡|借记卡|信用卡|身份证|证件号|\bcard)[^\d\n]{{0,4}}"  # zh only
-    rf"(\d(?:{_GAP}{{0,3}}\d){{14,18}}X?)(?!\d)",
+    rf"(\d(?:{_GAP}{{0,3}}\d){{14,29}}X?)(?!\d)",
     re.ASCII | re.IGNORECASE,
 )
 _GROUPS = re.compile(rf"\d+(?:{_BREAK}{{1,3}}\d+)*(?:{_GAP}?[Xx])?", re.ASCII)
@@ -115,7 +121,7 @@ def list_as_written(text: str) -> list[str]:
     """Return the passages that hold `numbers`, with their own digits and separators."""
     folded = "".join(normalize("NFKC", character)[0] for character in text)
     patterns = (f"{_BREAK}*".join(number) for number in numbers(text))
-    found = (re.finditer(rf"(?<!\d)(?:(?:00)?86)?{pattern}(?!\d)", folded) for pattern in patterns)
+    found = (re.finditer(rf"(?<!\d)(?:(?:00)?86|0)?{pattern}(?!\d)", folded) for pattern in patterns)
     return list(dict.fromkeys(text[match.start() : match.end()] for matches in found for match in matches))
 
 

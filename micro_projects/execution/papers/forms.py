@@ -99,8 +99,9 @@ def _require(*fields: Field) -> None:
 
 def _reject_private_numbers(form: Form) -> None:
     for field in form:
-        is_typed = isinstance(field, StringField) and not isinstance(field, HiddenField)
-        if is_typed and not field.errors and (found := pii.numbers(field.data or "")):
+        is_typed = isinstance(field, StringField | MoneyField) and not isinstance(field, HiddenField)
+        text = field.data.plain() if isinstance(field.data, Money) else field.data
+        if is_typed and not field.errors and (found := pii.numbers(text or "")):
             field.errors = [format_refusal(Refused(refusals.PRIVATE_NUMBER, number=pii.shorten(found[0])))]
 
 
