@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, select
+from sqlalchemy import ColumnElement, select, union_all
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.models import File
@@ -172,8 +172,12 @@ def load_checked_texts(record: Correctable) -> dict[str, str]:
 
 def find_corrected_code(log_id: int, index: int) -> str | None:
     """Return the code under which a log entry was corrected, or None if it was not."""
-    query = select(LogEntry.subject_code).filter_by(log_id=log_id, supersedes=index, kind=rules.ENTRY_KIND)
-    return db.session.scalar(query.limit(1))
+    superseded = select(LogEntry.subject_code).filter_by(
+        log_id=log_id, supersedes=index, kind=rules.ENTRY_KIND
+    )
+    # A voted price's correction is filed under its proposal, and supersedes none of the notices that it changes.
+    repriced = select(Notice.code).filter_by(log_id=log_id, log_index=index).where(Notice.has_corrected_price)
+    return db.session.scalar(union_all(superseded, repriced).limit(1))
 
 
 def load_photos(fields: Sequence[Field]) -> dict[str, File]:

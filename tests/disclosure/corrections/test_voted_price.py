@@ -65,6 +65,8 @@ def test_notices_are_printed_and_posted_again(batch, forms, proposal):
         assert forms.read(path).file.startswith(b"%PDF"), path
     sheet = forms.read(f"{result}.pdf").file
     assert sheet != posted
+    qr_target = forms.read(f"/v/QH/{latest_notice(proposal, 'D3').log_index}")
+    assert "¥5,400.00" in forms.read(qr_target.link("/corrections/FT-LH-2026-D3")).text
     forms.sign_in("worker1").submit(
         f"{result}/report", files=make_uploads("photo"), board="北门", photo_alt="公示"
     )
