@@ -6,12 +6,13 @@ from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
-from typing import Any
+from typing import Any, NamedTuple
 
 from sqlalchemy import select
 
+from micro_projects.disclosure.browser_verification.queries import LogPosition
 from micro_projects.disclosure.facts.redactable_parts import RedactedText
-from micro_projects.disclosure.log.models import ContentPart, LogEntry
+from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.disclosure.masks.rules import REDACTED
 from micro_projects.disclosure.notices.page_queries import facts_of
 from micro_projects.execution.papers import facts, marks, rules
@@ -50,6 +51,8 @@ class Entry:
     retention_share: int | None = None
     marks: Sequence[str] = ()
     withdrawal: Withdrawal | None = None
+    position: LogPosition | None = None
+    """Its entry in the public log, where its words can be redacted."""
 
     @property
     def label(self) -> str:
@@ -67,7 +70,7 @@ def list_entries(project_id: int, known: Sequence[ProjectFact]) -> list[Entry]:
     published, marked = _load_published(project_id), marks.load_marks([project_id])
     withdrawals = {
         paper.withdraws_id: Withdrawal(
-            _show(published[paper.number].get("reason")),
+            _show(published[paper.number].facts.get("reason")),
             paper.confirmed_at.astimezone(ZONE).date(),
             paper.number,
         )
@@ -84,19 +87,28 @@ def list_entries(project_id: int, known: Sequence[ProjectFact]) -> list[Entry]:
     return sorted(entries, key=lambda entry: (entry.fact.day, kinds.index(entry.fact.kind)))
 
 
-def _load_published(project_id: int) -> defaultdict[int | None, dict[str, Any]]:
+class _Published(NamedTuple):
+    facts: Mapping[str, Any] = {}
+    position: LogPosition | None = None
+
+
+def _load_published(project_id: int) -> defaultdict[int | None, _Published]:
     """Return the logged facts of each paper by its number; none where they were redacted as a whole."""
     query = (
-        select(ContentPart)
+        select(Log.code, ContentPart)
+        .join_from(ContentPart, Log, Log.id == ContentPart.log_id)
         .join(LogEntry, (LogEntry.log_id == ContentPart.log_id) & (LogEntry.index == ContentPart.index))
         .where(LogEntry.subject_kind == Project.KIND, LogEntry.subject_id == project_id)
         .where(LogEntry.kind.in_(("project.paper", "project.paper_withdrawn")))
     )
-    parts: dict[tuple[int, int], dict[str, ContentPart]] = defaultdict(dict)
-    for part in db.session.scalars(query):
-        parts[part.log_id, part.index][part.name] = part
-    logged = filter(None, map(facts_of, parts.values()))
-    return defaultdict(dict, {values["number"]: values for values in logged})
+    parts: dict[LogPosition, dict[str, ContentPart]] = defaultdict(dict)
+    for log_code, part in db.session.execute(query):
+        parts[LogPosition(log_code, part.index)][part.name] = part
+    published: defaultdict[int | None, _Published] = defaultdict(_Published)
+    for position, entry_parts in parts.items():
+        if logged := facts_of(entry_parts):
+            published[logged["number"]] = _Published(logged, position)
+    return published
 
 
 def _show(text: str | None) -> str:
@@ -104,9 +116,10 @@ def _show(text: str | None) -> str:
 
 
 def _build_entry(
-    paper: Paper, logged: Mapping[str, Any], codes: Sequence[str], withdrawal: Withdrawal | None
+    paper: Paper, published: _Published, codes: Sequence[str], withdrawal: Withdrawal | None
 ) -> Entry:
     assert paper.entered_at is not None
+    logged = published.facts
     return Entry(
         facts.to_fact(paper),
         number=paper.number,
@@ -122,6 +135,7 @@ def _build_entry(
         retention_share=paper.retention_share,
         marks=codes,
         withdrawal=withdrawal,
+        position=published.position,
     )
 
 

@@ -3,10 +3,11 @@
 from io import BytesIO
 
 import pytest
-from sqlalchemy import String
+from sqlalchemy import String, select
 
 from builders import invoices, papers
 from builders.paper_pages import PaperPages
+from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution.papers import queries
 from micro_projects.execution.papers.models import Paper, PaperLine, PaperSigner
 from micro_projects.extensions import db
@@ -37,6 +38,12 @@ def test_every_field_refuses_a_number_and_its_last_digits_pass(approved, staff):
         "lines-0-seller": f"王建{CARD}",
         "lines-0-invoice_number": IDENTITY,
     }
+    assert (
+        "138…51"
+        in staff.type(
+            staff.open(), status=422, payment1={"day": approved.today(), "amount": "13800000051"}
+        ).errors
+    )
     page = staff.type(staff.open(), status=422, payment1={"day": approved.today(), "amount": "300", **typed})
     assert page.errors.count("付款凭证 · ") == len(typed)
     assert "只填末6位" in page.errors
@@ -48,6 +55,14 @@ def test_every_field_refuses_a_number_and_its_last_digits_pass(approved, staff):
     public = staff.visits.sees("", f"/projects/{approved.code}")
     assert "王建" in public
     assert CARD not in public
+
+
+def test_a_paper_links_to_the_entry_where_it_can_be_redacted(approved, staff):
+    papers.record(approved, papers.paper(approved, "payment", yuan=300, text="转给三栋的王建"))
+    entry = db.session.scalars(select(LogEntry).filter_by(kind="project.paper")).one()
+    path = f"/disclosures/QH/{entry.index}"
+    assert f'href="{path}"' in approved.app.test_client().get(f"/projects/{approved.code}").text
+    assert "转给三栋的王建" in staff.visits.sees("", path)
 
 
 def test_a_number_read_from_an_invoice_is_refused_and_can_be_removed(approved, staff):
