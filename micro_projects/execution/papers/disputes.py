@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
-from sqlalchemy import ColumnElement, Select, select
+from sqlalchemy import ColumnElement, Select, and_, exists, select
+from sqlalchemy.orm import aliased
 
 from micro_projects.community.files.models import File
 from micro_projects.community.inbox.disputes.actions import find_examiners
@@ -18,22 +19,27 @@ from micro_projects.web.context import now
 
 
 def select_disputed(*conditions: ColumnElement[bool]) -> Select[int]:
-    """Select the ids of the papers of these disputes, and of their corrections that still name the disputer.
+    """Select the ids of the papers of these disputes, and of their corrections that may still name the disputer.
 
-    Corrections are left out once a dispute has ended as corrected.
+    A newly typed name may be theirs in another form, which only the examiner can tell. Corrections are left out once a
+    dispute has ended as corrected.
     """
-    first = select(Dispute.paper_id, Dispute.person_id, Dispute.ending).join(
-        Paper, Paper.id == Dispute.paper_id
-    )
-    versions = first.where(*conditions).cte(recursive=True)
+    was_payee = (Paper.payee_id == Dispute.person_id).label("was_payee")
+    first = select(Dispute.paper_id, Paper.id.label("first_id"), was_payee, Dispute.person_id, Dispute.ending)
+    versions = first.join(Paper, Paper.id == Dispute.paper_id).where(*conditions).cte(recursive=True)
     versions = versions.union_all(
-        select(Paper.id, versions.c.person_id, versions.c.ending)
+        select(Paper.id, versions.c.first_id, versions.c.was_payee, versions.c.person_id, versions.c.ending)
         .join(versions, Paper.replaces_id == versions.c.paper_id)
         .where(versions.c.ending.is_distinct_from("corrected"))
     )
     is_named = (Paper.payee_id == versions.c.person_id) | (PaperSigner.person_id == versions.c.person_id)
+    earlier = aliased(PaperSigner)
+    was_signer = exists().where(earlier.paper_id == versions.c.first_id, earlier.name == PaperSigner.name)
+    has_new_signer = (PaperSigner.name != "") & ~was_signer.correlate_except(earlier)
+    has_unknown_payee = and_(versions.c.was_payee, Paper.payee_id.is_(None), Paper.contractor_id.is_(None))
     query = select(Paper.id).join(versions, versions.c.paper_id == Paper.id)
-    return query.outerjoin(PaperSigner, PaperSigner.paper_id == Paper.id).where(is_named)
+    query = query.outerjoin(PaperSigner, PaperSigner.paper_id == Paper.id)
+    return query.where(is_named | has_new_signer | has_unknown_payee)
 
 
 def list_upheld(project_ids: Collection[int] | Select[int]) -> set[int]:

@@ -174,6 +174,28 @@ def test_an_upheld_dispute_follows_the_corrections_that_still_name_the_signer(ap
     assert states == [(None, True), (None, True), ("corrected", False)]
 
 
+@pytest.mark.each_database
+@pytest.mark.parametrize("disguised", ["signer", "payee"])
+def test_retyping_the_disputers_name_leaves_the_dispute_to_its_examiner(approved, disguised):
+    officer = approved.as_("officer")
+    signed = {"signers": ("finance",), "outsiders": ("刘工",)}
+    if disguised == "signer":
+        before = signed | {"signers": ("finance", "officer")}
+        after = signed | {"outsiders": ("刘工", f"街道{officer.name}")}
+    else:
+        before, after = signed | {"party": officer.name}, signed | {"party": f"街道{officer.name}"}
+    (payment,) = record(approved, paper(approved, "payment", yuan=9_000, **before))
+    row = dispute(approved, "officer")
+    with begin_write() as at:
+        disputes.answer_dispute(approved.as_("affairs"), row, "upheld", "与本人无关", at)
+    states = []
+    for values in (after, signed | {"party": approved.as_("moderator").name}):
+        wrong, payment = payment, paper(approved, "payment", yuan=9_000, **values)
+        papers.withdraw(approved, wrong, payment)
+        states.append((disputes.load_record(row).find_ending(), "disputed" in read_marks(approved, payment)))
+    assert states == [(None, True), ("corrected", False)]
+
+
 def test_an_examiner_closes_a_dispute_whose_amount_was_corrected(approved):
     (wrong,) = record(approved, paper(approved, "payment", yuan=9_000, signers=("officer",)))
     row, examiner = dispute(approved, "officer"), approved.as_("affairs")

@@ -58,7 +58,7 @@ class DisputedPaper(PersonalRecord):
         return ""
 
     def render_evidence(self) -> Markup:
-        """Show the paper, and each correction that still names the person."""
+        """Show the paper, and each correction that may still name the person."""
         papers = sorted(list_versions(self.dispute), key=lambda paper: paper.id)
         people = {key for paper in papers for key in (paper.entered_by, paper.confirmed_by)}
         people |= {signer.person_id for paper in papers for signer in paper.signers}
@@ -77,7 +77,7 @@ class DisputedPaper(PersonalRecord):
         return Markup(page)  # nosec B704 - the template has escaped it
 
     def find_ending(self) -> str | None:
-        """It is repaired by being withdrawn, or replaced by one that does not name the person."""
+        """It is repaired by being withdrawn, or replaced by one that surely does not name the person."""
         stands = db.session.scalar(select_disputed(Dispute.id == self.dispute.id).where(STANDS).limit(1))
         return None if stands else "corrected"
 
