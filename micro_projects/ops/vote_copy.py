@@ -32,13 +32,15 @@ from micro_projects.web.i18n.messages import Sentence
 Row = dict[str, Any]
 STAGES = ("frozen", "open", "closed", "entering", "reconciled", "counted", "adopted")
 _OF_THE_ROUND = (
-    *("round_enrolment", "round_voter", "round_member", "key_split", "key_share"),
+    *("round_enrolment", "round_voter", "round_member", "frozen_flat", "key_split", "key_share"),
     *("code_run", "voting_code", "booth_shift", "booth_checkin"),
     *("paper_run", "paper_serial", "paper_issue", "paper_stub"),
     *("paper_pass", "paper_entry", "paper_settlement", "paper_finish"),
     *("roll_mark", "missing_ballot", BOX, "round_difference", "round_account", "cast_vote_record"),
 )
 """The roll, the marks, the ballots and all that accounts for them, parents first."""
+_NEWER_TABLES = ("frozen_flat",)
+"""Those that release 2.0.0 lacks. Any other missing table means damage."""
 _ALSO_WRITTEN = ("round", "round_project", "lot", "lot_place")
 _BATCH_SIZE = 500
 
@@ -94,7 +96,10 @@ def read_rows(connection: Connection, name: str, **values: object) -> list[Row]:
     """Read the rows with these values, or one of a set. An old database may lack a newer release's columns."""
     table = db.metadata.tables[name]
     schema = connection.get_execution_options().get("schema_translate_map", {}).get(None)
-    present = {column["name"] for column in sa.inspect(connection).get_columns(name, schema)}
+    inspector = sa.inspect(connection)
+    if name in _NEWER_TABLES and not inspector.has_table(name, schema):
+        return []
+    present = {column["name"] for column in inspector.get_columns(name, schema)}
     query = sa.select(*(column for column in table.c if column.name in present)).order_by(*table.primary_key)
     for column, value in values.items():
         query = query.where(table.c[column].in_(value if isinstance(value, set) else [value]))

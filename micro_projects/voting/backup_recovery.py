@@ -20,19 +20,19 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import N_
 from micro_projects.voting.reconciliation.actions import move_void
 from micro_projects.voting.rounds import keys, queries, turnout_record, void_queries
-from micro_projects.voting.rounds.announcements import RESULT_IS_NEWS
+from micro_projects.voting.rounds.announcements import RESULT_IS_NEWS, expire_all
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.restore_losses import publish_loss
 from micro_projects.voting.samples.rules import CHECKER_ROLES
 from micro_projects.web.i18n.messages import build_message
 
 AGAIN = N_(
-    "%(place)s居民投票：系统已恢复至%(since)s的备份，此后投出或修改的选票未能保留。如您在此之后投过票，"
-    "请在截止前重新投票。"
+    "%(place)s居民投票：系统已恢复至%(since)s的备份，此后投出的选票未能全部保留。如您在此之后投过票，"
+    "请在截止前重新投票。如提示已经投过票，说明您的选票仍在。"
 )
 AGAIN_BUT_PAPER = N_(
-    "%(place)s居民投票：系统已恢复至%(since)s的备份，此后投出或修改的选票未能保留。如您在此之后投过票，"
-    "请在截止前重新投票；如交的是纸质选票，请勿重投，到社区窗口重新登记即可。"
+    "%(place)s居民投票：系统已恢复至%(since)s的备份，此后投出的选票未能全部保留。如您在此之后投过票，"
+    "请在截止前重新投票；如交的是纸质选票，请勿重投，到社区窗口重新登记即可。如提示已经投过票，说明您的选票仍在。"
 )
 FORGOTTEN = N_(
     "系统已恢复至%(since)s的备份，%(round)s此后的记录未能保留。此后打印的投票信和选票须重新打印，"
@@ -40,6 +40,10 @@ FORGOTTEN = N_(
 )
 REPEAT = N_(
     "%(place)s居民投票：系统已从备份恢复，但票箱未能恢复，本轮须作废后重新投票。重新投票开始时将另行通知，"
+    "即使您已投过票，届时也请再投一次。"
+)
+ROUND_LOST = N_(
+    "%(place)s居民投票：系统已从备份恢复，%(round)s未能恢复，须重新投票。重新投票开始时将另行通知，"
     "即使您已投过票，届时也请再投一次。"
 )
 
@@ -63,7 +67,7 @@ def restored(since: datetime, kept_ids: Collection[int], lost_codes: Collection[
         may_move = void_queries.open_void_request(round_.id) is None
         if keys.is_lost(round_):
             if round_.state in ("frozen", "open") and (has_lost_ballots(round_) or has_lost_marks(round_)):
-                publish_loss(round_, "box", since, now)
+                _stop_voting(round_, since, now)
             if now < round_.closes_at and may_move:
                 move_void(CLOCK_ACTOR, round_, now, "key")  # After closing, the scheduler files it.
             if round_.opens_at <= now:
@@ -71,9 +75,9 @@ def restored(since: datetime, kept_ids: Collection[int], lost_codes: Collection[
         elif round_.state not in ("frozen", "open"):
             continue  # Its box is in the backup.
         elif has_lost_ballots(round_):
-            publish_loss(round_, "box", since, now)
+            _stop_voting(round_, since, now)
             if may_move:
-                move_void(CLOCK_ACTOR, round_, now, "difference")
+                move_void(CLOCK_ACTOR, round_, now, "box")
             _announce(round_, REPEAT, now)
         elif round_.resolve_by == "residents" and round_.id not in kept_ids:
             if round_.opens_at <= now:
@@ -81,6 +85,12 @@ def restored(since: datetime, kept_ids: Collection[int], lost_codes: Collection[
             _ask_to_vote_again(round_, {"moment": since.isoformat()}, now)
     for code in lost_codes:
         _tell_of_lost_round(code, {"moment": since.isoformat()}, now)
+
+
+def _stop_voting(round_: Round, since: datetime, now: datetime) -> None:
+    round_.has_lost_box = True
+    expire_all(round_, now)
+    publish_loss(round_, "box", since, now)
 
 
 def tell_of_lost_check(round_: Round, since: datetime, now: datetime) -> None:
@@ -96,7 +106,7 @@ def _tell_of_lost_round(code: str, since: dict[str, str], now: datetime) -> None
     if place := db.session.scalar(query.order_by(func.length(Place.code).desc()).limit(1)):
         url = f"/c/{place.code}"
         roll = db.session.scalars(select(RollEntry.person_id).filter_by(place_id=place.id, removed_at=None))
-        send_notification(roll.all(), build_message(REPEAT, place=place.name), url, now)
+        send_notification(roll.all(), build_message(ROUND_LOST, place=place.name, round=code), url, now)
         _tell_staff(place.path, code, since, url, now)
 
 

@@ -55,7 +55,7 @@ from micro_projects.voting.results import files as result_files
 from micro_projects.voting.results import notice_queries
 from micro_projects.voting.results import pages as result_pages
 from micro_projects.voting.results.background import describe_backgrounds
-from micro_projects.voting.rounds import enrolment, pages, queries, rules, void_queries
+from micro_projects.voting.rounds import enrolment, frozen_flats, pages, queries, rules, void_queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.samples import actions as sample_actions
 from micro_projects.voting.samples import check_queries
@@ -428,6 +428,8 @@ BINDINGS = (
     proposal_hookspecs.proposals_disqualified.bind(result_actions.not_approvable),
     proposal_hookspecs.collect_proposal_history.bind(proposal_life),
     people_hookspecs.check_vote_under_way.bind(enrolment.is_vote_under_way),
+    people_hookspecs.residents_moving.bind(frozen_flats.keep_flats),
+    people_hookspecs.person_erased.bind(frozen_flats.erase_flats),
     people_hookspecs.list_voting_units.bind(enrolment.list_voting_units),
     people_hookspecs.list_frozen_roll_entries.bind(enrolment.list_voting_rights),
     cycle_hookspecs.check_cycle_unfinished.bind(unfinished),

@@ -27,6 +27,7 @@ from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import translate_refusal
 from micro_projects.web.form_handling import handle_form
+from micro_projects.web.i18n.messages import translate_message
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.pdf import documents
 from micro_projects.web.preview import publish
@@ -88,11 +89,12 @@ def _render_round_page(round_: Round, form: VoidForm, refused: Refused | None) -
         review_until=review_until(round_, now()) if round_.state == "void" else None,
         staying=approved_titles,
         again=will_repeat,
+        follows_doubt=queries.follows_doubt(round_),
         may_recount=round_.state in rules.COUNTED
         and round_.ballots is not None
         and may(actor, "round.recount", round_.place_id, round_.path),
         difference=reconciliation_pages.difference(round_, actor) if pending.differs else "",
-        losses=restore_losses.list_losses(round_) if pending.has_restore_loss else [],
+        losses=map(translate_message, restore_losses.list_losses(round_)) if pending.has_restore_loss else [],
         panels=round_panels.render_panels(round_, actor, now()),
         by_channel=by_channel,
         voted=sum(by_channel.values()),

@@ -108,7 +108,7 @@ def test_backup_holds_no_open_box_so_a_restore_without_it_repeats_the_vote(votin
     copied = b"".join(file.read_bytes() for file in (tmp_path / "copy").glob("database.*"))
     assert not any(piece in copied for ballot_ in sealed for piece in (ballot_[:16], ballot_[-16:]))
     with restored() as again:
-        assert (queries.sealed(again.round.id), automatic_void_ground(again)) == ([], "difference")
+        assert (queries.sealed(again.round.id), automatic_void_ground(again)) == ([], "box")
         assert "票箱未能恢复" in notification_texts(again, "resident02")
         assert "作废" in again.app.test_client().get(f"/rounds/{again.round.code}").text
         with begin_write() as now:

@@ -15,8 +15,8 @@ import pytest
 from click.testing import CliRunner
 from sqlalchemy import event, func, select
 from verification.verifying.conftest import run_verifier
-from voting.samples.test_doubted_winners import answer_calls
-from voting.samples.test_vote_check import ask
+from voting.samples.test_doubted_winners import answer_calls, move
+from voting.samples.test_vote_check import ask, list_motions
 from voting.samples.test_voter_sample import draw_sample
 from voting.test_backup_recovery import automatic_void_ground, notification_texts
 from voting.test_thinning import place
@@ -40,7 +40,7 @@ from micro_projects.settings import WrongSetting
 from micro_projects.supervision.oversight.findings.models import Finding
 from micro_projects.verification.evidence import bundle
 from micro_projects.voting.results.actions import void_decided
-from micro_projects.voting.rounds import provenance, queries
+from micro_projects.voting.rounds import frozen_flats, provenance, queries
 from micro_projects.voting.samples.check_queries import find_check
 from micro_projects.web.transactions import begin_write
 from support import ballot, papers
@@ -294,7 +294,7 @@ def test_vote_frozen_after_the_backup_is_kept_and_counted(unfrozen):
 def test_roll_is_told_of_a_lost_vote_that_the_backup_never_knew(unfrozen, capsys):
     unfrozen.move_database("elsewhere")
     unfrozen.restore()
-    assert REPEAT in notification_texts(unfrozen.story, "resident02")
+    assert "%(round)s未能恢复" in notification_texts(unfrozen.story, "resident02")
     assert "must be repeated" in capsys.readouterr().err
 
 
@@ -380,6 +380,8 @@ def test_lost_answers_are_published_however_often_one_restores(site, capsys):
         assert (count_published_losses(), LOST_CHECK in read_round_page(story)) == (1, True)
         assert all(LOST_CHECK in notification_texts(story, login) for login in ("moderator", "auditor"))
         assert "could not all be kept" in capsys.readouterr().err
+    answer_calls(story, deniers=[])
+    assert (LOST_CHECK in list_motions(story)[0], read_round_page(story).count(LOST_CHECK)) == (True, 1)
 
 
 def test_lost_audit_sample_is_published(site):
@@ -404,7 +406,18 @@ def test_nobody_is_asked_to_explain_a_lost_box(site):
     page = read_round_page(story)
     assert ("的选票因此丢失" in page, "票数有差异" in page, count_published_losses()) == (True, False, 1)
     assert "书面说明" not in notification_texts(story, "moderator")
-    assert (story.round.state, automatic_void_ground(story)) == ("entering", "difference")
+    assert (story.round.state, automatic_void_ground(story)) == ("entering", "box")
+
+
+def test_flat_at_freezing_is_kept(site):
+    story = site.story
+    site.back_up()
+    site.vote(1)
+    entry = papers.entry_of(story, "resident01")
+    frozen = {entry.id: entry.household}
+    move(story, entry.person_id, "8-801")
+    site.restore(replace=True)
+    assert frozen_flats.map_former_flats(story.round.id, list(frozen)) == frozen
 
 
 def test_round_whose_box_is_lost_takes_no_ballot_and_is_not_extended(site):

@@ -3,7 +3,7 @@
 # mypy: disable-error-code="empty-body"
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
@@ -157,6 +157,11 @@ def list_frozen_roll_entries(person_id: int, /) -> dict[str, tuple[int, int, boo
     """Return, by code of each unclosed voting round, the person's (roll entry id, id of the entry they vote under,
     whether the ballot is shared with their household, whether it was cast).
     """
+
+
+@Event
+def residents_moving(place_id: int, entry_ids: Collection[int], /) -> None:
+    """These roll entries are about to be given another flat."""
 
 
 @Event

@@ -95,12 +95,12 @@ def authors_of(ids: Sequence[int]) -> dict[int, set[int]]:
     return authors_by_id
 
 
-def _build_author_query(ids: Sequence[int]) -> Select[int, int]:
+def build_author_query(ids: Sequence[int]) -> Select[int, int]:
     parts = _select_parts(ids)
     return select(parts.c.whole, parts.c.author_id)
 
 
-_select_authors = built_once(_build_author_query)
+_select_authors = built_once(build_author_query)
 
 
 def _select_parts(ids: Sequence[int]) -> CTE:
@@ -126,7 +126,7 @@ def find_authors_and_housemates(ids: Sequence[int]) -> set[int]:
 
 @built_once
 def _select_authors_and_housemates(ids: Sequence[int]) -> Select[int, int, int]:
-    authors = _build_author_query(ids).subquery()
+    authors = build_author_query(ids).subquery()
     own = aliased(RollEntry)
     other = aliased(RollEntry)
     return (

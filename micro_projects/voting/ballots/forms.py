@@ -23,7 +23,7 @@ from micro_projects.kernel import text
 from micro_projects.kernel.refusal import require
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import ballot_rules
-from micro_projects.voting.rounds.rules import GROUNDS, UPHELD
+from micro_projects.voting.rounds.rules import CITABLE_GROUNDS, GROUNDS
 from micro_projects.web.forms import Form, at_most, reject_personal_numbers, required
 
 BESIDE = "at-"
@@ -142,7 +142,7 @@ class VoidForm(Form):
 
     ground = SelectField(
         _l("程序性理由"),
-        choices=[SelectChoice(code, _l(label)) for code, label in GROUNDS.items() if code != UPHELD],
+        choices=[SelectChoice(code, _l(GROUNDS[code])) for code in CITABLE_GROUNDS],
     )
     reason = TextAreaField(
         _l("事情经过"),

@@ -18,6 +18,7 @@ from micro_projects.voting.paper import rules as paper_rules
 from micro_projects.voting.paper.marks import Marks
 from micro_projects.voting.paper.models import PaperEntry, PaperFinish, PaperPass, PaperSettlement
 from micro_projects.voting.rounds.actions import disclose_step
+from micro_projects.voting.rounds.frozen_flats import find_involved
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import permit
 
@@ -213,7 +214,7 @@ def finish(by: Actor, round_: Round, in_box: int, because: str, now: datetime) -
 
 
 def _require_uninvolved(by: Actor, round_: Round) -> None:
-    require(by.id not in queries.find_involved(round_.id), paper_rules.INVOLVED)
+    require(by.id not in find_involved(round_.id), paper_rules.INVOLVED)
 
 
 def _require_entering(round_: Round) -> None:

@@ -21,6 +21,7 @@ from micro_projects.kernel.refusal import N_, NC_
 from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.voting.double_entry import queries
 from micro_projects.voting.paper.models import PaperFinish, PaperPass, PaperRun, PaperStub
+from micro_projects.voting.rounds.frozen_flats import find_involved
 from micro_projects.voting.rounds.models import RollMark, Round
 from micro_projects.voting.step_queries import OpenRound, list_resident_votes
 
@@ -74,7 +75,7 @@ def _iter_open_entry_step(
     """Yield the entry, for the workers if two of them can do it and else for all staff; or then its declaration."""
     assign = partial(assign_step, scope, row.record, due=due)
     if not is_entered:
-        involved = queries.find_involved(row.round.id)
+        involved = find_involved(row.round.id)
         has_two = len(scope.find_people({"worker"}, row.record.place_id, excluding=involved)) > 1
         roles = {"worker"} if has_two else get_roles("paper.enter")
         page = row.link_to("voting.paper_entry")
@@ -131,7 +132,7 @@ def iter_ruling_steps(scope: Scope) -> Iterator[NextStep]:
             if difference.first.round_id == row.round.id
         ]
         if entrant_ids:
-            barred = entrant_ids[0].intersection(*entrant_ids) | queries.find_involved(row.round.id)
+            barred = entrant_ids[0].intersection(*entrant_ids) | find_involved(row.round.id)
             is_local = scope.find_people(_RULERS, row.record.place_id, excluding=barred)
             yield assign_step(
                 scope,

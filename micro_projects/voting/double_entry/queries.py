@@ -15,7 +15,6 @@ from micro_projects.community.places.calendar_rules import Calendar, add_working
 from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refusal
-from micro_projects.proposals.proposal.page_queries import find_authors_and_housemates
 from micro_projects.voting.paper import rules as paper_rules
 from micro_projects.voting.paper.models import PaperEntry, PaperPass, PaperSerial, PaperSettlement
 from micro_projects.voting.rounds import queries
@@ -28,12 +27,6 @@ def deadline(round_: Round, working_days: Calendar | None = None) -> datetime:
         round_.closes_at - timedelta.resolution
     )  # A round that closes at midnight ends on the previous day.
     return add_working_days(last_day, round_.entering_days, working_days or place_queries.calendar())
-
-
-def find_involved(round_id: int) -> set[int]:
-    """Return the authors of the proposals on the ballot, and their households."""
-    proposal_ids = [line.proposal_id for line in queries.projects(round_id) if line.proposal_id]
-    return find_authors_and_housemates(proposal_ids)
 
 
 def numbers(round_id: int) -> dict[int, str]:

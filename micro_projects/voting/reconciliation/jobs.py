@@ -205,7 +205,8 @@ def move_void(due: Due, now: datetime) -> None:
         actions.move_void(CLOCK_ACTOR, round_, now, "key")
         return
     require_due(round_.state in ("entering", "counted"))
-    actions.move_void(CLOCK_ACTOR, round_, now, "false_ballots" if forces_repeat(round_) else "difference")
+    ground = "box" if round_.has_lost_box else "false_ballots" if forces_repeat(round_) else "difference"
+    actions.move_void(CLOCK_ACTOR, round_, now, ground)
 
 
 JOBS = (

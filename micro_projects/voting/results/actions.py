@@ -206,7 +206,7 @@ def _count_decided_by_office(round_: Round) -> int:
 def ask_void(by: Actor, round_: Round, ground: str, reason: str, now: datetime) -> VoidRequest:
     """File a motion to void the round on a procedural ground."""
     permit(by, "round.ask_void", round_.place_id, round_.path)
-    require(ground in rules.GROUNDS and ground != rules.UPHELD, rules.UNKNOWN_GROUND)
+    require(ground in rules.CITABLE_GROUNDS, rules.UNKNOWN_GROUND)
     require(round_.state in rules.RUNNING and not round_.imported, rules.ROUND_OVER)
     require(void_queries.open_void_request(round_.id) is None, rules.ALREADY_ASKED)
     request = VoidRequest(round_id=round_.id, ground=ground, reason=reason, by_id=by.id, at=now)

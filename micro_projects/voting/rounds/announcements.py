@@ -101,10 +101,14 @@ def not_repeated(round_: Round, now: datetime) -> None:
     )
 
 
-def _replace_announcements(round_: Round, occasion: str, msgid: str, now: datetime) -> None:
-    """Expire the round's earlier announcements and, if residents were to vote in it, announce `msgid` instead."""
+def expire_all(round_: Round, now: datetime) -> None:
     earlier = update(Announcement).where(Announcement.subject_id == round_.id, Announcement.until > now)
     db.session.execute(earlier.values(until=now))
+
+
+def _replace_announcements(round_: Round, occasion: str, msgid: str, now: datetime) -> None:
+    """Expire the round's earlier announcements and, if residents were to vote in it, announce `msgid` instead."""
+    expire_all(round_, now)
     if round_.without_vote:
         return
     place = db.session.get_one(Place, round_.place_id)

@@ -221,6 +221,16 @@ class RoundMember(Base):
     voter_id: Mapped[int]
 
 
+class FrozenFlat(Base):
+    """The flat, when a round was frozen, of a resident who was moved while it ran."""
+
+    __tablename__ = "frozen_flat"
+
+    round_id: Mapped[int] = mapped_column(ForeignKey("round.id"), primary_key=True)
+    entry_id: Mapped[int] = mapped_column(ForeignKey("roll_entry.id"), primary_key=True)
+    household: Mapped[str]
+
+
 class RoundEnrolment(Base):
     """A batch of the roll snapshot, stored as one row until its voter rows are written."""
 

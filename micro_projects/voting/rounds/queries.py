@@ -134,6 +134,14 @@ def list_by_procedure(cycle_id: int, simplified: bool) -> list[Round]:
     return [round_ for round_ in of_cycle(cycle_id) if round_.simplified == simplified]
 
 
+def follows_doubt(round_: Round) -> bool:
+    """Return whether the round decides the money that an earlier one's doubted winners left."""
+    if round_.number == 1 or round_.cycle_id is None:
+        return False
+    rounds = list_by_procedure(round_.cycle_id, round_.simplified)
+    return any(other.rest_decided_by for other in rounds if other.id < round_.id)
+
+
 WITHOUT_VOTE = (Round.resolve_by == "council") & Round.public_key.is_(None)
 """`Round.without_vote` in SQL."""
 

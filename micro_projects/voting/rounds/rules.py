@@ -74,6 +74,7 @@ GROUNDS = {
     "counting": N_("没有按冻结的规则计票"),
     "difference": N_("选票数与名册登记数不符，可能改变结果"),
     "key": N_("开票钥匙找不回来，选票永远打不开"),
+    "box": N_("票箱在系统恢复时丢失"),
     "objection": N_("经异议认定程序有误"),
 }
 """The procedural grounds for voiding a round. Disliking the result is not one."""
@@ -91,6 +92,8 @@ REST_NOT_REPEATED = N_("%(round)s未获确认的项目不再重新表决：已�
 """That entry's message if the round's safe winners were adopted."""
 UPHELD = "objection"
 """The one ground that no motion can cite: an upheld objection against D3."""
+CITABLE_GROUNDS = tuple(ground for ground in GROUNDS if ground not in (UPHELD, "box"))
+"""What people may cite. Only a restore knows that it lost a box."""
 
 NO_ROUND = Refusal("no_round", N_("未找到该投票轮次。"), N_("请从社区主页或批次页面查找。"), 404)
 NO_PLACE = Refusal(

@@ -18,9 +18,10 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
 from micro_projects.voting.counting import doubt
 from micro_projects.voting.counting.calls import count_calls
-from micro_projects.voting.double_entry.queries import find_involved
 from micro_projects.voting.rounds import provenance, queries
+from micro_projects.voting.rounds.frozen_flats import find_involved
 from micro_projects.voting.rounds.models import Round, RoundProject
+from micro_projects.voting.rounds.restore_losses import HAS_LOSS, list_losses
 from micro_projects.voting.samples import rules
 from micro_projects.voting.samples.check_models import VoteCall, VoteCheck
 from micro_projects.voting.samples.models import MarkAsked, MarkSample
@@ -188,7 +189,9 @@ def find_takers(round_: Round, check: VoteCheck, now: datetime) -> dict[VoteCall
 
 
 def list_doubts(round_: Round) -> list[Sentence]:
-    """Return what else speaks against a closed vote: upheld disputes of its ballots, and denials in other samples."""
+    """Return what else speaks against a closed vote: upheld disputes of its ballots, denials in other samples, and
+    what a restore lost.
+    """
     if round_.mark_root is None or round_.resolve_by != "residents":
         return []
     disputes = select(func.count()).join_from(
@@ -199,9 +202,11 @@ def list_doubts(round_: Round) -> list[Sentence]:
     denials = select(func.count(MarkAsked.entry_id.distinct())).join(MarkSample)
     denials = denials.where(MarkSample.round_id == round_.id, MarkAsked.answer.in_(rules.DENIALS))
     denials = denials.where(MarkSample.reported_at.is_not(None) | MarkSample.lot_id.is_(None))
-    counts = db.session.execute(select(disputes.scalar_subquery(), denials.scalar_subquery())).one()
+    query = select(HAS_LOSS, disputes.scalar_subquery(), denials.scalar_subquery())
+    has_loss, *counts = db.session.execute(query.select_from(Round).where(Round.id == round_.id)).one()
     msgids = (_DISPUTED, _DENIED_IN_SAMPLES)
-    return [build_message(msgid, n=count) for msgid, count in zip(msgids, counts, strict=True) if count]
+    doubts = [build_message(msgid, n=count) for msgid, count in zip(msgids, counts, strict=True) if count]
+    return doubts + list_losses(round_) if has_loss else doubts
 
 
 def list_adopted_votes(proposal_ids: Collection[int]) -> Sequence[Round]:

@@ -16,7 +16,7 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.ballots.pages import build_uncached_response
 from micro_projects.voting.blueprint import bp
-from micro_projects.voting.rounds import pages, provenance, queries
+from micro_projects.voting.rounds import frozen_flats, pages, provenance, queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.samples import check_actions, check_queries, rules
 from micro_projects.voting.samples.check_models import VoteCall, VoteCheck
@@ -70,7 +70,7 @@ def check_vote(code: str) -> ResponseReturnValue:
     takers = check_queries.find_takers(round_, check, now()) if check else {}
     calls = [call for call, people in takers.items() if by.id in people]
     voter_ids = [call.entry_id for call in calls]
-    form = _build_form(calls, provenance.map_entries(round_, voter_ids), round_.unit)
+    form = _build_form(calls, provenance.map_entries(round_, voter_ids), round_)
     # Not read from the form, so that an answer to a call that somebody else has taken is refused, not dropped.
     posted = {call.rank: request.form.get(f"voter{call.rank}") for call in (check.drawn if check else ())}
     answers = {rank: answer for rank, answer in posted.items() if answer}
@@ -83,7 +83,12 @@ def check_vote(code: str) -> ResponseReturnValue:
             crumbs=pages.breadcrumbs(round_),
             calls=calls,
             follow_ups=_name_voters(
-                {call: people for call, people in map_follow_ups(round_).items() if call.reviewer_id == by.id}
+                round_,
+                {
+                    call: people
+                    for call, people in map_follow_ups(round_).items()
+                    if call.reviewer_id == by.id
+                },
             ),
             due=min(check_queries.compute_due_time(check, call) for call in calls)
             if check and calls
@@ -105,25 +110,34 @@ def check_vote(code: str) -> ResponseReturnValue:
     )
 
 
-def _build_form(calls: Sequence[VoteCall], entries: Mapping[int, Sequence[RollEntry]], unit: str) -> Form:
+def _build_form(calls: Sequence[VoteCall], entries: Mapping[int, Sequence[RollEntry]], round_: Round) -> Form:
     """Build a question for each voter."""
 
     class CheckForm(Form):
         """What voters told the reader."""
 
-    names = _name_voters({call: entries[call.entry_id] for call in calls})
+    names = _name_voters(round_, {call: entries[call.entry_id] for call in calls})
     for call in calls:
-        labels = rules.list_choices(call.answer, unit)
+        labels = rules.list_choices(call.answer, round_.unit)
         choices = [SelectChoice(code, _(label)) for code, label in labels.items()]
         question = RadioField(names[call], choices=choices, validators=[Optional()])
         setattr(CheckForm, f"voter{call.rank}", question)
     return CheckForm()
 
 
-def _name_voters(entries: Mapping[VoteCall, Sequence[RollEntry]]) -> dict[VoteCall, str]:
-    """Return each call's flat and full names: a masked name would fit a whole family."""
-    names = people_queries.secrets([entry.person_id for each in entries.values() for entry in each], "name")
-    return {
-        call: _("、").join(f"{entry.household} {names.get(entry.person_id, '')}".strip() for entry in each)
-        for call, each in entries.items()
-    }
+def _name_voters(round_: Round, entries: Mapping[VoteCall, Sequence[RollEntry]]) -> dict[VoteCall, str]:
+    """Return each call's flat at freezing and full names: a masked name would fit a whole family."""
+    listed = [entry for each in entries.values() for entry in each]
+    names = people_queries.secrets([entry.person_id for entry in listed], "name")
+    former_flats = frozen_flats.map_former_flats(round_.id, [entry.id for entry in listed]) if listed else {}
+
+    def describe(entry: RollEntry) -> str:
+        flat = former_flats.get(entry.id, entry.household)
+        voter = f"{flat} {names.get(entry.person_id, '')}".strip()
+        if flat == entry.household:
+            return voter
+        return str(
+            _("%(voter)s（名册冻结后被改为%(flat)s，请先到原住址核实）", voter=voter, flat=entry.household)
+        )
+
+    return {call: _("、").join(map(describe, each)) for call, each in entries.items()}

@@ -9,14 +9,16 @@ from zipfile import ZipFile
 
 import pytest
 from sqlalchemy import select, text, update
-from voting.samples.test_vote_check import ROUND, find_takers, has_task, list_motions, record
+from voting.samples.test_vote_check import ROUND, find_takers, get_login, has_task, list_motions, record
 from voting.samples.test_voter_sample import facts
 
 from builders.resolving import read_open_data_table
 from builders.visitors import Visits
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.data_retention.actions import forget_person
 from micro_projects.community.people.models import Account, RollEntry
+from micro_projects.community.people.roll.resident_actions import Details, correct_resident
 from micro_projects.community.people.sign_in.resident_actions import open_without_password
 from micro_projects.deliberation.moderation import review_actions
 from micro_projects.deliberation.moderation.rules import PostKey
@@ -30,7 +32,7 @@ from micro_projects.verification.verifying.command import verify
 from micro_projects.voting import hooks
 from micro_projects.voting.integrity import check_doubts
 from micro_projects.voting.results.pages import build_result_page
-from micro_projects.voting.rounds import queries
+from micro_projects.voting.rounds import frozen_flats, queries
 from micro_projects.voting.rounds.actions import deny_voting
 from micro_projects.voting.samples.check_actions import prepare_report, report_check
 from micro_projects.voting.samples.check_queries import load_checkers
@@ -177,6 +179,10 @@ def test_rest_is_voted_on_once_more_and_then_decided_by_the_council(adopted, tmp
     notice = queries.notice_of(queries.round_or_404("FT-LH-2026-R2").id)
     visits = Visits(story.app, story.clock)
     assert "改由议事会记名逐项表决" in visits.sees("", f"/notices/{notice.code}")
+    explained = [
+        "本轮就剩余资金重新表决" in visits.sees("", path) for path in (ROUND, "/rounds/FT-LH-2026-R2")
+    ]
+    assert explained == [False, True]
     assert "其余项目改由议事会记名表决" in visits.sees("", "/rounds/FT-LH-2026-R2/result")
     assert (story.round.number, story.round.resolve_by) == (3, "council")
     assert list_problems() == []
@@ -350,6 +356,34 @@ def test_authors_and_their_households_neither_call_nor_review(opened):
     for at in (opened.clock.now(), opened.clock.now() + timedelta(days=10)):
         opened.to(at)
         assert all(people and not people & barred for people in find_takers(opened).values())
+
+
+def move(story, person_id, flat):
+    with begin_write() as now:
+        entry = people_queries.entry_of(person_id)
+        place = queries.place_of(story.round)
+        correct_resident(story.actor("worker1"), place, entry, Details(household=flat), now)
+
+
+@pytest.mark.each_database
+def test_moves_after_the_freezing_change_neither_the_callers_nor_the_doors(opened, sees):
+    opened.cast_many([[FILM]] * 5, first=10)
+    author, housemate, member, voter = (
+        opened.actor(login).id for login in ("resident01", "council01", "council02", "resident10")
+    )
+    move_in_with_author(opened, [housemate])
+    door = people_queries.entry_of(voter).household
+    for person_id, flat in ((housemate, "7-707"), (member, "9-909"), (voter, "8-801"), (voter, "8-802")):
+        move(opened, person_id, flat)
+    assert frozen_flats.find_involved(opened.round.id) & {author, housemate, member} == {author, housemate}
+    opened.close()
+    entry_id = people_queries.entry_of(voter).id
+    (caller,) = next(people for call, people in find_takers(opened).items() if call.entry_id == entry_id)
+    page = sees(get_login(caller), f"{ROUND}/check")
+    assert re.search(rf"{door} \S+（名册冻结后被改为8-802", page)
+    with begin_write() as now:
+        forget_person(CLOCK_ACTOR, voter, now)
+    assert frozen_flats.map_former_flats(opened.round.id, [entry_id]) == {}
 
 
 def test_calls_wait_for_a_substitute_if_every_office_holder_lives_with_an_author(opened):

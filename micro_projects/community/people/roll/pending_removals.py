@@ -46,8 +46,14 @@ def hold_removals(by: Actor, place_id: int, entry_ids: Sequence[int]) -> bool:
 
 
 def hold_moves(by: Actor, place_id: int, moves: Mapping[int, str]) -> None:
-    """Keep the ballot of each flat that is about to be emptied into another. `moves` has the new flats by entry."""
-    if not moves or "household" not in hookspecs.list_voting_units(place_id):
+    """Keep moves out of running votes, and keep the ballot of each flat that is about to be emptied into another.
+
+    `moves` has the new flats by entry.
+    """
+    if not moves:
+        return
+    hookspecs.residents_moving.emit(place_id, moves.keys())
+    if "household" not in hookspecs.list_voting_units(place_id):
         return
     roll = select(RollEntry.id, VOTING_FLAT).where(RollEntry.place_id == place_id, HAS_VOTE)
     flats: dict[int, str] = dict(db.session.execute(roll).all())
