@@ -177,7 +177,8 @@ def find_corrected_code(log_id: int, index: int) -> str | None:
     )
     # A voted price's correction is filed under its proposal, and supersedes none of the notices that it changes.
     repriced = select(Notice.code).filter_by(log_id=log_id, log_index=index).where(Notice.has_corrected_price)
-    return db.session.scalar(union_all(superseded, repriced).limit(1))
+    code: str | None = db.session.scalar(union_all(superseded, repriced).limit(1))
+    return code
 
 
 def load_photos(fields: Sequence[Field]) -> dict[str, File]:
