@@ -90,6 +90,8 @@ _task: ContextVar[_Task | None] = ContextVar("memory_task", default=None)
 _share = _Share()
 _places = threading.BoundedSemaphore(MOST_REQUESTS)
 _slow_places = threading.BoundedSemaphore(MOST_SLOW_REQUESTS)
+_heavy_task_ids: set[int] = set()
+_has_held_much = threading.Event()
 
 
 def init(home: Path | None) -> None:
@@ -109,9 +111,19 @@ def run_task(*, is_request: bool) -> Iterator[None]:
         _task.reset(token)
         for places in task.places:
             places.release()
+        _heavy_task_ids.discard(id(task))
         if _share.size > max(before, SMALL):
+            _has_held_much.set()
             gc.collect()  # a refusal's traceback keeps the rows in a cycle
         _resize(before)
+
+
+def should_be_replaced() -> bool:
+    """Return whether this process has held a large job's data itself, and no heavy request is using it now.
+
+    Much of that memory stays with the process after it is freed, where the budget cannot count it.
+    """
+    return _has_held_much.is_set() and not _heavy_task_ids
 
 
 @contextmanager
@@ -136,6 +148,7 @@ def admit(*, is_slow: bool = False) -> None:
     task = _task.get()
     if task is None or not task.is_request:
         return
+    _heavy_task_ids.add(id(task))
     with task.lock:
         for places in (_slow_places, _places) if is_slow else (_places,):
             if places not in task.places:

@@ -2,6 +2,7 @@
 
 import subprocess
 import sys
+import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from contextvars import Context
@@ -96,3 +97,18 @@ def test_waiters_for_large_jobs_leave_threads_for_small_ones_and_those_for_pages
     for _ in range(2):
         with ExitStack() as requests:
             assert (count_admitted(is_slow=True), count_admitted(is_slow=False)) == (4, 4)
+
+
+def test_a_process_that_held_a_large_job_is_replaced_once_its_heavy_requests_have_ended(monkeypatch):
+    monkeypatch.setattr(memory_budget, "_has_held_much", threading.Event())
+    with run_task(is_request=True), memory_budget.reserve(LARGEST):  # as for a decoder's own process
+        pass
+    with run_task(is_request=True):
+        memory_budget.hold(SMALL)
+    assert not memory_budget.should_be_replaced()
+    with run_task(is_request=True):
+        memory_budget.admit()
+        with run_task(is_request=True):
+            memory_budget.hold(SMALL + 1)
+        assert not memory_budget.should_be_replaced()
+    assert memory_budget.should_be_replaced()
