@@ -22,6 +22,7 @@ from voting.test_backup_recovery import automatic_void_ground, notification_text
 from voting.test_thinning import place
 
 from builders import outages
+from builders.phones import admit_phone
 from micro_projects.app import create_app
 from micro_projects.cli.main import cli
 from micro_projects.community.people.models import Account
@@ -44,6 +45,7 @@ from micro_projects.voting.rounds import frozen_flats, provenance, queries
 from micro_projects.voting.samples.check_queries import find_check
 from micro_projects.web.transactions import begin_write
 from support import ballot, papers
+from support.client import Client
 
 PROPOSALS = {"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000}
 REPEAT, AGAIN = "票箱未能恢复", "请在截止前重新投票"
@@ -430,7 +432,11 @@ def test_round_whose_box_is_lost_takes_no_ballot_and_is_not_extended(site):
         with pytest.raises(Refused) as refused:
             vote()
         assert refused.value.refusal.code == "box_lost"
-    assert "本轮已停止投票" in read_round_page(story)
+    assert "已停止，等待作废" in read_round_page(story)
+    story.app.test_client_class = Client
+    phone = admit_phone(story.app, story.actor("resident01").id)
+    for page in ("vote", "recorded"):
+        assert "本轮已停止投票" in phone.get(f"/rounds/{story.round.code}/{page}").text
     assert "本轮已停止投票" in story.app.test_client().get(f"/c/{queries.place_of(story.round).code}").text
     story.to(story.round.closes_at)
     assert (story.round.extended_from, story.round.state) == (None, "entering")
