@@ -209,7 +209,8 @@ def test_released_data_is_backed_up_and_restored_without_upgrading_first(
         losses = new.execute("SELECT subject_id FROM log_entry WHERE kind = 'round.restored'").fetchall()
         voting = new.execute("SELECT id FROM round WHERE state = 'open' AND public_key NOT NULL").fetchall()
     assert sorted(losses) == sorted(voting), "later ballots may be lost, and the log says so"
-    assert lost == ['"ballot_box"'] * (release in OPEN_BOXES) + ['"log"'] * bool(losses)
+    stopped_votes = ['"announcement"', '"ballot_box"']  # their calls to vote end early
+    assert lost == stopped_votes * (release in OPEN_BOXES) + ['"log"'] * bool(losses)
 
 
 @pytest.mark.slow
