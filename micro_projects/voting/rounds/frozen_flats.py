@@ -15,8 +15,8 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.page_queries import build_author_query
 from micro_projects.voting.rounds import queries, rules
-from micro_projects.voting.rounds.households import match_round_community
-from micro_projects.voting.rounds.models import FrozenFlat
+from micro_projects.voting.rounds.households import match_round_community, row_of
+from micro_projects.voting.rounds.models import FrozenFlat, RoundVoter
 
 _BATCH_SIZE = 10_000
 
@@ -46,10 +46,13 @@ def find_involved(round_id: int) -> set[int]:
     """Return the authors of the proposals on the ballot, and who lived with them when it was frozen."""
     proposal_ids = [line.proposal_id for line in queries.projects(round_id) if line.proposal_id]
     authors = select(build_author_query(proposal_ids).subquery().c.author_id)
+    was_on_roll = exists().where(
+        RoundVoter.round_id == round_id, RoundVoter.entry_id == row_of(round_id, RollEntry.id)
+    )
     residents = (
         select(RollEntry.person_id, func.coalesce(FrozenFlat.household, RollEntry.household).label("flat"))
         .outerjoin(FrozenFlat, (FrozenFlat.round_id == round_id) & (FrozenFlat.entry_id == RollEntry.id))
-        .where(match_round_community(round_id), RollEntry.removed_at.is_(None))
+        .where(match_round_community(round_id), RollEntry.removed_at.is_(None) | was_on_roll)
         .cte()
     )
     flats = select(residents.c.flat).where(residents.c.person_id.in_(authors), residents.c.flat != "")

@@ -375,6 +375,8 @@ def test_moves_after_the_freezing_change_neither_the_callers_nor_the_doors(opene
     door = people_queries.entry_of(voter).household
     for person_id, flat in ((housemate, "7-707"), (member, "9-909"), (voter, "8-801"), (voter, "8-802")):
         move(opened, person_id, flat)
+    with begin_write() as now:
+        db.session.execute(update(RollEntry).filter_by(person_id=author).values(removed_at=now))
     assert frozen_flats.find_involved(opened.round.id) & {author, housemate, member} == {author, housemate}
     opened.close()
     entry_id = people_queries.entry_of(voter).id
