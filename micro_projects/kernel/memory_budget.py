@@ -91,7 +91,7 @@ _share = _Share()
 _places = threading.BoundedSemaphore(MOST_REQUESTS)
 _slow_places = threading.BoundedSemaphore(MOST_SLOW_REQUESTS)
 _heavy_task_ids: set[int] = set()
-_has_held_much = threading.Event()
+_has_run_large_job = threading.Event()
 
 
 def init(home: Path | None) -> None:
@@ -113,17 +113,17 @@ def run_task(*, is_request: bool) -> Iterator[None]:
             places.release()
         _heavy_task_ids.discard(id(task))
         if _share.size > max(before, SMALL):
-            _has_held_much.set()
+            _has_run_large_job.set()
             gc.collect()  # a refusal's traceback keeps the rows in a cycle
         _resize(before)
 
 
-def should_be_replaced() -> bool:
+def should_restart_worker() -> bool:
     """Return whether this process has held a large job's data itself, and no heavy request is using it now.
 
     Much of that memory stays with the process after it is freed, where the budget cannot count it.
     """
-    return _has_held_much.is_set() and not _heavy_task_ids
+    return _has_run_large_job.is_set() and not _heavy_task_ids
 
 
 @contextmanager

@@ -100,15 +100,15 @@ def test_waiters_for_large_jobs_leave_threads_for_small_ones_and_those_for_pages
 
 
 def test_a_process_that_held_a_large_job_is_replaced_once_its_heavy_requests_have_ended(monkeypatch):
-    monkeypatch.setattr(memory_budget, "_has_held_much", threading.Event())
+    monkeypatch.setattr(memory_budget, "_has_run_large_job", threading.Event())
     with run_task(is_request=True), memory_budget.reserve(LARGEST):  # as for a decoder's own process
         pass
     with run_task(is_request=True):
         memory_budget.hold(SMALL)
-    assert not memory_budget.should_be_replaced()
+    assert not memory_budget.should_restart_worker()
     with run_task(is_request=True):
         memory_budget.admit()
         with run_task(is_request=True):
             memory_budget.hold(SMALL + 1)
-        assert not memory_budget.should_be_replaced()
-    assert memory_budget.should_be_replaced()
+        assert not memory_budget.should_restart_worker()
+    assert memory_budget.should_restart_worker()
