@@ -2,11 +2,11 @@
 
 import subprocess
 import sys
-import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from contextvars import Context
 from random import Random
+from textwrap import dedent
 from threading import Barrier
 
 import pytest
@@ -99,16 +99,27 @@ def test_waiters_for_large_jobs_leave_threads_for_small_ones_and_those_for_pages
             assert (count_admitted(is_slow=True), count_admitted(is_slow=False)) == (4, 4)
 
 
-def test_a_process_that_held_a_large_job_is_replaced_once_its_heavy_requests_have_ended(monkeypatch):
-    monkeypatch.setattr(memory_budget, "_has_run_large_job", threading.Event())
-    with run_task(is_request=True), memory_budget.reserve(LARGEST):  # as for a decoder's own process
-        pass
-    with run_task(is_request=True):
-        memory_budget.hold(SMALL)
-    assert not memory_budget.should_restart_worker()
-    with run_task(is_request=True):
-        memory_budget.admit()
-        with run_task(is_request=True):
-            memory_budget.hold(SMALL + 1)
-        assert not memory_budget.should_restart_worker()
-    assert memory_budget.should_restart_worker()
+def test_a_process_that_held_a_large_job_is_replaced_once_its_heavy_requests_have_ended(tmp_path):
+    # A new process, because this one may have run a large job in an earlier test.
+    code = """
+        import pathlib, sys
+        from micro_projects.kernel import memory_budget as budget
+        budget.init(pathlib.Path(sys.argv[1]))
+        with budget.run_task(is_request=True), budget.reserve(budget.LARGEST):  # as for a decoder's own process
+            pass
+        with budget.run_task(is_request=True):
+            budget.hold(budget.SMALL)
+        print("after a small job:", budget.should_restart_worker())
+        with budget.run_task(is_request=True):
+            budget.admit()
+            with budget.run_task(is_request=True):
+                budget.hold(budget.SMALL + 1)
+            print("after a large job, beside another request:", budget.should_restart_worker())
+        print("after both:", budget.should_restart_worker())
+    """
+    output = subprocess.check_output([sys.executable, "-c", dedent(code), tmp_path], cwd=ROOT, text=True)
+    assert output.splitlines() == [
+        "after a small job: False",
+        "after a large job, beside another request: False",
+        "after both: True",
+    ]
