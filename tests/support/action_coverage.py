@@ -15,7 +15,8 @@ from support.resubmission import READ_ONLY_POSTS
 
 WRITE_NOTHING = f"""{READ_ONLY_POSTS}
 front.preferences neighbourhood.follow_post neighbourhood.leave people.find_on_roll people.sign_out voting.tablet_step
-people.join_for_another people.request_sms_code api_v1.upload_photo notices.open_own_objections notices.close_own_objections
+people.join_for_another people.request_sms_code api_v1.upload_photo
+notices.open_own_objections notices.close_own_objections voting.finish_voting
 people.switch_person counter.brought founding.open_start people.activate voting.code_typed voting.tablet_typed
 """.split()
 """Endpoints that count as exercised without writing; those on the last line only check a code."""
