@@ -32,9 +32,9 @@ from micro_projects.demo import year as demo_year
 from micro_projects.demo.founding import again
 from micro_projects.disclosure.log import random_draws
 from micro_projects.disclosure.log.models import RandomDraw
-from micro_projects.execution.bank.models import BankMatch
-from micro_projects.execution.bank.rules import payment_code
-from micro_projects.execution.bank.statements import explain_actions, explain_queries
+from micro_projects.execution.money.bank.models import BankMatch
+from micro_projects.execution.money.bank.rules import payment_code
+from micro_projects.execution.money.bank.statements import explain_actions, explain_queries
 from micro_projects.extensions import db
 from micro_projects.kernel import sealing
 from micro_projects.kernel.actor import CLOCK_ACTOR

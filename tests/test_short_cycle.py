@@ -7,7 +7,7 @@ from micro_projects.demo.filling import browser
 from micro_projects.demo.ideas import LAST_YEAR
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.year import FIT, Year
-from micro_projects.execution.funds import queries as funds_queries
+from micro_projects.execution.money.funds import queries as funds_queries
 from micro_projects.execution.project import queries as project_queries
 from support.founded import PASSWORD
 

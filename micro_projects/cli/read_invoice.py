@@ -8,8 +8,8 @@ from typing import IO, Any
 import click
 
 from micro_projects.community.files.rules import MAX_PHOTO_BYTES
-from micro_projects.execution.invoices.uploads import read_invoice
-from micro_projects.execution.invoices.warnings import BUYER_NOT_CHECKED
+from micro_projects.execution.money.invoices.uploads import read_invoice
+from micro_projects.execution.money.invoices.warnings import BUYER_NOT_CHECKED
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require_found
 
 UNREADABLE = Refusal(

@@ -16,11 +16,11 @@ from micro_projects.community.people.roll.file_parser import read_list, read_tab
 from micro_projects.community.places import calendar_file, map_rules
 from micro_projects.deliberation.discussion.opinions import price_rows
 from micro_projects.deliberation.discussion.opinions.rules import quantity
-from micro_projects.execution.bank.statements import upload_parsing
-from micro_projects.execution.bank.statements.columns import STATEMENT
-from micro_projects.execution.bank.statements.rules import StatementLine, matches_account_number
 from micro_projects.execution.imported.ledger_parser import read_ledger
 from micro_projects.execution.imported.table import LEDGER
+from micro_projects.execution.money.bank.statements import upload_parsing
+from micro_projects.execution.money.bank.statements.columns import STATEMENT
+from micro_projects.execution.money.bank.statements.rules import StatementLine, matches_account_number
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refused
 from micro_projects.tables import Choices, Note, ParsedTable, Table, cell_types, read, read_workbook

@@ -10,9 +10,9 @@ from micro_projects.demo.casting import Cast
 from micro_projects.demo.executing import FIRMS, Work
 from micro_projects.demo.founding import COMMUNITY
 from micro_projects.demo.stage import Stage
-from micro_projects.execution.bank.rules import Movement
-from micro_projects.execution.bank.statements import ledger_queries
-from micro_projects.execution.bank.statements import queries as statement_queries
+from micro_projects.execution.money.bank.rules import Movement
+from micro_projects.execution.money.bank.statements import ledger_queries
+from micro_projects.execution.money.bank.statements import queries as statement_queries
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.formatting import ZONE
 

@@ -13,8 +13,8 @@ from micro_projects.demo.pictures import illustrate
 from micro_projects.demo.stage import Stage
 from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.funds import queries as funds_queries
-from micro_projects.execution.procurement import actions as procurement_actions
+from micro_projects.execution.money.funds import queries as funds_queries
+from micro_projects.execution.on_screen.procurement import actions as procurement_actions
 from micro_projects.execution.project import award_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.kernel.money import ZERO, Money

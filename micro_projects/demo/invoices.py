@@ -9,7 +9,7 @@ import segno
 
 from micro_projects.demo import scenes
 from micro_projects.demo.canvas import Canvas
-from micro_projects.execution.invoices.contents import InvoiceContents
+from micro_projects.execution.money.invoices.contents import InvoiceContents
 from micro_projects.kernel.money import ZERO
 
 _FONT = (

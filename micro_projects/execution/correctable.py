@@ -9,10 +9,10 @@ from micro_projects.disclosure.corrections import queries as correction_queries
 from micro_projects.disclosure.corrections.records import Correctable
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.execution.acceptance.actions import build_delivery_figures
-from micro_projects.execution.acceptance.correctable import list_fault_records
-from micro_projects.execution.contracts.correctable import list_contract_records
-from micro_projects.execution.milestones.correctable import list_delivery_records
+from micro_projects.execution.on_screen.acceptance.actions import build_delivery_figures
+from micro_projects.execution.on_screen.acceptance.correctable import list_fault_records
+from micro_projects.execution.on_screen.contracts.correctable import list_contract_records
+from micro_projects.execution.on_screen.milestones.correctable import list_delivery_records
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.correctable import list_description_records
 from micro_projects.execution.project.models import Project

@@ -4,15 +4,16 @@ from __future__ import annotations
 
 from micro_projects.disclosure.objections.rules import OUTCOMES
 from micro_projects.execution.contractors.rules import GROUNDS
-from micro_projects.execution.external_awards.rules import SOURCES
+from micro_projects.execution.contractors.tie_rules import OVERSEERS, WHYS
 from micro_projects.execution.imported import disclosures as imported_disclosures
+from micro_projects.execution.on_screen.external_awards.rules import SOURCES
+from micro_projects.execution.on_screen.payments.rules import SENT_BACK
+from micro_projects.execution.on_screen.procurement.rules import FIRM_SUSPENDED, VOID, WITHDRAWN
+from micro_projects.execution.on_screen.purchases.rules import ENTRY_METHODS, METHODS
 from micro_projects.execution.papers import disclosures as paper_disclosures
-from micro_projects.execution.payments.rules import SENT_BACK
-from micro_projects.execution.procurement.rules import FIRM_SUSPENDED, OVERSEERS, VOID, WHYS, WITHDRAWN
 from micro_projects.execution.project.machine import MILESTONE_STATES, PAYMENT_KINDS, STATES, VARIATION_STATES
 from micro_projects.execution.project.rules import HOLDERS, WAITS
-from micro_projects.execution.purchases.rules import ENTRY_METHODS, METHODS
-from micro_projects.execution.termination import disclosures as termination_disclosures
+from micro_projects.execution.project.termination import disclosures as termination_disclosures
 from micro_projects.kernel.disclosure import DisclosureKind, Fact
 from micro_projects.kernel.refusal import N_
 

@@ -24,29 +24,32 @@ from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.notices.actions import shut_gates
 from micro_projects.disclosure.objections.answers import upheld_answer
 from micro_projects.execution import hookspecs, job_queries
-from micro_projects.execution.acceptance import actions as acceptance_actions
-from micro_projects.execution.acceptance import queries as acceptance_queries
 from micro_projects.execution.activities.next_steps import list_steps as list_activity_steps
 from micro_projects.execution.activities.participation_actions import erase_participation
 from micro_projects.execution.contractors import queries as contractor_queries
 from micro_projects.execution.contractors import suspension_actions
+from micro_projects.execution.contractors.conflict_queries import tied_to_winner
 from micro_projects.execution.contractors.next_steps import list_steps as list_suspension_steps
+from micro_projects.execution.contractors.providers.next_steps import list_steps as list_provider_steps
 from micro_projects.execution.contractors.tasks import list_tasks
-from micro_projects.execution.contracts import actions as contract_actions
-from micro_projects.execution.contracts import variation_actions
 from micro_projects.execution.correctable import list_project_records, rebuild_project_notice
 from micro_projects.execution.imported.next_steps import list_steps as list_opening_steps
 from micro_projects.execution.imported.review_actions import apply_upheld_objection
 from micro_projects.execution.imported.review_queries import describe_subjects, find_interested_people
 from micro_projects.execution.next_steps.steps import list_awaited_motions, list_steps
+from micro_projects.execution.on_screen.acceptance import actions as acceptance_actions
+from micro_projects.execution.on_screen.acceptance import queries as acceptance_queries
+from micro_projects.execution.on_screen.contracts import actions as contract_actions
+from micro_projects.execution.on_screen.contracts import variation_actions
+from micro_projects.execution.on_screen.procurement import actions as procurement_actions
+from micro_projects.execution.on_screen.procurement import award_actions, role_change_actions
+from micro_projects.execution.on_screen.procurement import queries as procurement_queries
+from micro_projects.execution.on_screen.settlement import actions as settlement_actions
+from micro_projects.execution.on_screen.settlement.models import Termination
 from micro_projects.execution.papers.booking import rebalance
 from micro_projects.execution.papers.disputes import may_open_disputed_scan
 from micro_projects.execution.papers.next_steps import list_steps as list_paper_steps
 from micro_projects.execution.papers.publishing import disclose_marks
-from micro_projects.execution.procurement import actions as procurement_actions
-from micro_projects.execution.procurement import award_actions, role_change_actions
-from micro_projects.execution.procurement import queries as procurement_queries
-from micro_projects.execution.procurement.conflict_queries import tied_to_winner
 from micro_projects.execution.project import (
     actions,
     award_queries,
@@ -62,13 +65,10 @@ from micro_projects.execution.project.machine import STATES
 from micro_projects.execution.project.milestone_notifications import find_milestones
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.obstacle_queries import list_payment_obstacles
-from micro_projects.execution.providers.next_steps import list_steps as list_provider_steps
-from micro_projects.execution.settlement import actions as settlement_actions
-from micro_projects.execution.settlement.models import Termination
-from micro_projects.execution.termination import termination_actions
-from micro_projects.execution.urgent import actions as urgent_project_actions
-from micro_projects.execution.urgent import rules as urgent_rules
-from micro_projects.execution.urgent.queries import list_payment_holds
+from micro_projects.execution.project.termination import termination_actions
+from micro_projects.execution.project.urgent import actions as urgent_project_actions
+from micro_projects.execution.project.urgent import rules as urgent_rules
+from micro_projects.execution.project.urgent.queries import list_payment_holds
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.money import Money

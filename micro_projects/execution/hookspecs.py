@@ -11,7 +11,7 @@ from markupsafe import Markup
 from sqlalchemy import ColumnElement, ScalarSelect, Select, SQLColumnExpression
 
 from micro_projects.community.audit_trail.models import SubjectRow
-from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import Event, Hook

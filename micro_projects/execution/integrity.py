@@ -12,23 +12,23 @@ from sqlalchemy.orm import aliased
 from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.db.types import to_money
 from micro_projects.disclosure import integrity as disclosure_integrity
-from micro_projects.execution.acceptance.models import Acceptance
-from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.external_awards.integrity import check_external_awards
-from micro_projects.execution.funds.income_reversals.filter_queries import is_not_reversed
-from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.imported.integrity import check_opening_balances
-from micro_projects.execution.milestones.models import Milestone, MilestoneCheck
+from micro_projects.execution.money.funds.income_reversals.filter_queries import is_not_reversed
+from micro_projects.execution.money.funds.models import LedgerAccount, Posting
+from micro_projects.execution.on_screen.acceptance.models import Acceptance
+from micro_projects.execution.on_screen.contracts.models import Contract
+from micro_projects.execution.on_screen.external_awards.integrity import check_external_awards
+from micro_projects.execution.on_screen.milestones.models import Milestone, MilestoneCheck
+from micro_projects.execution.on_screen.payments.models import PaymentRequest, Reversal
+from micro_projects.execution.on_screen.purchases.integrity import check_purchases
+from micro_projects.execution.on_screen.settlement.models import Settlement
 from micro_projects.execution.papers.integrity import check_paper_hands, check_paper_money
-from micro_projects.execution.payments.models import PaymentRequest, Reversal
 from micro_projects.execution.project.evaluation_actions import SETTLED
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.execution.project.rules import HOLDERS, WAITS
-from micro_projects.execution.purchases.integrity import check_purchases
-from micro_projects.execution.settlement.models import Settlement
-from micro_projects.execution.termination import integrity as termination_integrity
-from micro_projects.execution.urgent.integrity import check_urgent_projects
+from micro_projects.execution.project.termination import integrity as termination_integrity
+from micro_projects.execution.project.urgent.integrity import check_urgent_projects
 from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
 from micro_projects.voting.rounds.models import FINAL_COST, Allocation, Round, RoundProject

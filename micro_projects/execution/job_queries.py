@@ -14,18 +14,18 @@ from micro_projects.db.expressions import inline_literal
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.execution.contractors.models import Suspension
-from micro_projects.execution.contracts.models import Contract, Variation
-from micro_projects.execution.contracts.pause_models import Pause
-from micro_projects.execution.funds.models import LedgerAccount
-from micro_projects.execution.funds.months import months_over
+from micro_projects.execution.money.funds.models import LedgerAccount
+from micro_projects.execution.money.funds.months import months_over
+from micro_projects.execution.on_screen.contracts.models import Contract, Variation
+from micro_projects.execution.on_screen.contracts.pause_models import Pause
+from micro_projects.execution.on_screen.procurement.models import Award
+from micro_projects.execution.on_screen.settlement.models import RepairOrder
 from micro_projects.execution.papers.models import Paper
-from micro_projects.execution.procurement.models import Award
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.queries import OPEN_VARIATIONS
 from micro_projects.execution.project.rules import BEING_ACCEPTED, REPORTED
 from micro_projects.execution.project.task_actions import OF_RUNNING
-from micro_projects.execution.settlement.models import RepairOrder
-from micro_projects.execution.warranty.queries import ASKED_WITHIN
+from micro_projects.execution.project.warranty.queries import ASKED_WITHIN
 from micro_projects.extensions import db
 
 

@@ -10,21 +10,21 @@ from micro_projects.community.audit_trail.time_placeholders import NOW, TODAY, a
 from micro_projects.disclosure.log.queries import last_entry_position
 from micro_projects.execution import job_queries
 from micro_projects.execution.activities.jobs import RATING_JOB
-from micro_projects.execution.milestones import actions as milestone_actions
+from micro_projects.execution.on_screen.milestones import actions as milestone_actions
+from micro_projects.execution.on_screen.procurement import award_actions
+from micro_projects.execution.on_screen.procurement import queries as procurement_queries
+from micro_projects.execution.on_screen.procurement import sealing as procurement_sealing
+from micro_projects.execution.on_screen.procurement.models import Award
+from micro_projects.execution.on_screen.settlement.models import RepairOrder
 from micro_projects.execution.papers import notices as paper_notices
 from micro_projects.execution.papers.jobs import MARKS_JOB
 from micro_projects.execution.papers.leftovers import LEFTOVERS_JOB
-from micro_projects.execution.procurement import award_actions
-from micro_projects.execution.procurement import queries as procurement_queries
-from micro_projects.execution.procurement import sealing as procurement_sealing
-from micro_projects.execution.procurement.models import Award
 from micro_projects.execution.project import deadline_actions, overdue_actions, queries
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.rules import REPORTED
-from micro_projects.execution.settlement.models import RepairOrder
-from micro_projects.execution.termination import termination_actions
-from micro_projects.execution.warranty import actions
-from micro_projects.execution.warranty import queries as warranty_queries
+from micro_projects.execution.project.termination import termination_actions
+from micro_projects.execution.project.warranty import actions
+from micro_projects.execution.project.warranty import queries as warranty_queries
 from micro_projects.extensions import db
 from micro_projects.kernel import atomic_file
 from micro_projects.kernel.actor import CLOCK_ACTOR

@@ -8,9 +8,9 @@ from typing import Any
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
-from micro_projects.execution.acceptance import rules as acceptance_rules
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.on_screen.acceptance import rules as acceptance_rules
+from micro_projects.execution.on_screen.contracts.models import Contract
 from micro_projects.execution.project import page_queries, queries
 from micro_projects.execution.project.page_queries import ProjectPage
 from micro_projects.execution.project.refusals import NO_SUCH_PART

@@ -18,22 +18,22 @@ from micro_projects.deliberation.moderation.rules import COUNTED_KINDS
 from micro_projects.disclosure.redactions.redacted_columns import (
     select_by_id,
 )
-from micro_projects.execution.acceptance.models import (
+from micro_projects.execution.activities.models import Activity
+from micro_projects.execution.activities.queries import list_series
+from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.imported.models import ImportedProject
+from micro_projects.execution.on_screen.acceptance.models import (
     Acceptance,
     CheckItem,
     CheckItemEvent,
     Impression,
     ImpressionAnswer,
 )
-from micro_projects.execution.activities.models import Activity
-from micro_projects.execution.activities.queries import list_series
-from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contracts.models import Variation
-from micro_projects.execution.imported.models import ImportedProject
-from micro_projects.execution.milestones.models import Evidence, Milestone, MilestoneCheck
-from micro_projects.execution.procurement.models import Procurement, Quotation
+from micro_projects.execution.on_screen.contracts.models import Variation
+from micro_projects.execution.on_screen.milestones.models import Evidence, Milestone, MilestoneCheck
+from micro_projects.execution.on_screen.procurement.models import Procurement, Quotation
+from micro_projects.execution.on_screen.settlement.models import SettlementDraft, SettlementPoint
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.settlement.models import SettlementDraft, SettlementPoint
 from micro_projects.kernel.refusal import N_
 
 _imported = ImportedProject

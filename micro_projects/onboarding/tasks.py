@@ -7,7 +7,7 @@ from datetime import datetime
 
 from micro_projects.community.people.activation import queries as activation_queries
 from micro_projects.community.places.queries import get_sole_community_code
-from micro_projects.execution.providers.queries import select_paper_provider_ids
+from micro_projects.execution.contractors.providers.queries import select_paper_provider_ids
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, NC_
 from micro_projects.kernel.task_labels import Button, label_task

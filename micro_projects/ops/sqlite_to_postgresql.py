@@ -20,7 +20,7 @@ from sqlalchemy.exc import ArgumentError, DBAPIError
 from micro_projects.db import sqlite
 from micro_projects.db.engine import create_engine
 from micro_projects.disclosure.log.models import Log, LogEntry
-from micro_projects.execution.funds.models import LedgerAccount, Posting
+from micro_projects.execution.money.funds.models import LedgerAccount, Posting
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require

@@ -205,8 +205,8 @@ def rebuild_derived_data() -> None:
     """Rebuild the derived data that migrations cannot compute, such as search indexes and missing drafts."""
     from micro_projects.deliberation.council.live import state_updates
     from micro_projects.execution.contractors import actions as contractor_actions
-    from micro_projects.execution.funds.statement import closing_actions
-    from micro_projects.execution.settlement import actions as settlement_actions
+    from micro_projects.execution.money.funds.statement import closing_actions
+    from micro_projects.execution.on_screen.settlement import actions as settlement_actions
     from micro_projects.kernel.actor import CLOCK_ACTOR
     from micro_projects.portal import search_index
     from micro_projects.proposals.similar import actions as similar_actions

@@ -19,7 +19,7 @@ from micro_projects.deliberation.council.sessions.rules import SESSION
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.log.queries import is_release_pending
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
-from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
 from micro_projects.execution.project.models import IS_RUNNING, Project
 from micro_projects.execution.project.queries import OPEN_PAYMENTS
 from micro_projects.extensions import db

@@ -31,7 +31,7 @@ from micro_projects.db.expressions import in_or_below
 from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.execution.acceptance.models import Acceptance
+from micro_projects.execution.on_screen.acceptance.models import Acceptance
 from micro_projects.execution.papers.facts import STANDS
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.project.card_queries import FINISHED

@@ -21,7 +21,7 @@ from micro_projects.deliberation.moderation.rules import (
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.masks.signed_parts import load_bodies
 from micro_projects.disclosure.redactions.rules import OFFICES as REDACTING_OFFICES
-from micro_projects.execution.milestones.models import MilestoneCheck
+from micro_projects.execution.on_screen.milestones.models import MilestoneCheck
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require

@@ -18,10 +18,10 @@ from micro_projects.db.expressions import in_or_below
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections.models import Objection, ObjectionVote
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.procurement.models import Award, Procurement
+from micro_projects.execution.on_screen.contracts.models import Contract
+from micro_projects.execution.on_screen.procurement.models import Award, Procurement
+from micro_projects.execution.on_screen.settlement.models import RepairOrder
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.settlement.models import RepairOrder
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.next_steps import NextStep

@@ -10,7 +10,7 @@ from flask_babel import gettext as _
 
 from micro_projects.disclosure.corrections.links import build_history_url
 from micro_projects.disclosure.masks.rules import has_placeholder
-from micro_projects.execution.sending import queries as sending_queries
+from micro_projects.execution.on_screen.sending import queries as sending_queries
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.reports import overview, queries, reconciliation, rules
 from micro_projects.reports.achievements import add_achievements

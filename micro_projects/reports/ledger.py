@@ -8,9 +8,9 @@ from datetime import datetime
 from flask_babel import gettext as _
 
 from micro_projects.cycles.ruleset.definition import KINDS, PROCEDURES
-from micro_projects.execution.funds.statement.calculation import ProjectTotals
+from micro_projects.execution.money.funds.statement.calculation import ProjectTotals
+from micro_projects.execution.on_screen.sending import queries as sending_queries
 from micro_projects.execution.project.machine import STATES
-from micro_projects.execution.sending import queries as sending_queries
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.reports import queries, rules

@@ -13,8 +13,8 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.labels import format_cycle
 from micro_projects.cycles.ruleset.definition import KINDS
-from micro_projects.execution.funds.statement.totals import Totals
-from micro_projects.execution.funds.year.queries import load_totals_by_year
+from micro_projects.execution.money.funds.statement.totals import Totals
+from micro_projects.execution.money.funds.year.queries import load_totals_by_year
 from micro_projects.execution.project.rules import HOLDERS, WAITS, held_by
 from micro_projects.kernel.batch import make_slug
 from micro_projects.kernel.garbage_collection import pause_collection

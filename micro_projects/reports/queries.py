@@ -13,15 +13,15 @@ from sqlalchemy.orm import aliased, undefer
 from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles.models import Cycle
-from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contracts.models import Contract, Variation
-from micro_projects.execution.funds.models import COUNTED_AT, LedgerAccount, Posting
-from micro_projects.execution.funds.statement.calculation import FlowTotal, ProjectTotals, add_up
 from micro_projects.execution.imported.models import ImportedProject
+from micro_projects.execution.money.funds.models import COUNTED_AT, LedgerAccount, Posting
+from micro_projects.execution.money.funds.statement.calculation import FlowTotal, ProjectTotals, add_up
+from micro_projects.execution.on_screen.acceptance.models import Acceptance
+from micro_projects.execution.on_screen.contracts.models import Contract, Variation
+from micro_projects.execution.on_screen.payments.models import Recovery
 from micro_projects.execution.papers import rules as paper_rules
 from micro_projects.execution.papers.facts import load_facts
-from micro_projects.execution.payments.models import Recovery
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.extensions import db

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import fields
 
-from micro_projects.execution.funds.statement.totals import Totals
+from micro_projects.execution.money.funds.statement.totals import Totals
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from datetime import date, timedelta
 from statistics import median_high
 
-from micro_projects.execution.funds.statement.totals import Totals
+from micro_projects.execution.money.funds.statement.totals import Totals
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, require_found
 

@@ -6,7 +6,7 @@ import pytest
 from sqlalchemy import event
 
 from micro_projects.disclosure.open_data.feeds import sitemap_queries
-from micro_projects.execution.bank import step_queries
+from micro_projects.execution.money.bank import step_queries
 from micro_projects.extensions import db
 from micro_projects.supervision.audits.flags import money_queries
 from micro_projects.supervision.audits.flags import queries as flag_queries

@@ -30,7 +30,7 @@ UNSHOWN = {
     "deliberation.viewpoints.arguments.views.pick": HELD,
     "deliberation.viewpoints.arguments.views.write": HELD,
     "deliberation.council.paper_records.views.enter_record": "a dry run: the second attendee previews and publishes",
-    "execution.procurement.views.open_quotations": SEALED,
+    "execution.on_screen.procurement.views.open_quotations": SEALED,
     "disclosure.notices.draw_views.enter_number": SEALED,
     "deliberation.council.minutes.views.enter_number": SEALED,
     "deliberation.council.minutes.views.name_lot": SEALED,
@@ -50,10 +50,10 @@ UNSHOWN = {
     "deliberation.forums.views.reply": "a resident's own answer: what is published is which code the lot names next",
     "neighbourhood.service_requests.reply_views.reply": SAID,
     "neighbourhood.views._send": SAID,
-    "execution.funds.year.views.record_return": "only its three fields and a name are published, as the form says",
-    "execution.bank.orders.views.send_order": LISTED,
-    "execution.bank.statements.views.new_statement": BANK_DAY,
-    "execution.bank.statements.views.match": BANK_DAY,
+    "execution.money.funds.year.views.record_return": "only its three fields and a name are published, as the form says",
+    "execution.money.bank.orders.views.send_order": LISTED,
+    "execution.money.bank.statements.views.new_statement": BANK_DAY,
+    "execution.money.bank.statements.views.match": BANK_DAY,
     "disclosure.views.letter_box": BUTTON,
     "disclosure.redactions.views.confirm_redaction": LISTED,
     "disclosure.redactions.views.decide_redaction": LISTED,
@@ -178,4 +178,4 @@ def test_call_graph_finds_known_publishing_views() -> None:
         "proposals.screening.views.decide",
     ):
         assert view in shown
-    assert ("micro_projects.execution.acceptance.actions", "accept") in find_publishing_functions()
+    assert ("micro_projects.execution.on_screen.acceptance.actions", "accept") in find_publishing_functions()

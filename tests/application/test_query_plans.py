@@ -24,12 +24,16 @@ from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.notices import correction_history, page_queries
 from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.open_data import queries as open_data_queries
-from micro_projects.execution.bank.differences import queries as difference_queries
-from micro_projects.execution.bank.orders import double_payment_queries
-from micro_projects.execution.bank.orders.double_payment_rules import Attempts
-from micro_projects.execution.bank.statements import explain_queries, ledger_queries, returned_payment_queries
-from micro_projects.execution.payments import queries as payment_queries
-from micro_projects.execution.procurement import conflict_queries
+from micro_projects.execution.contractors import conflict_queries
+from micro_projects.execution.money.bank.differences import queries as difference_queries
+from micro_projects.execution.money.bank.orders import double_payment_queries
+from micro_projects.execution.money.bank.orders.double_payment_rules import Attempts
+from micro_projects.execution.money.bank.statements import (
+    explain_queries,
+    ledger_queries,
+    returned_payment_queries,
+)
+from micro_projects.execution.on_screen.payments import queries as payment_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.kernel.money import Money

@@ -15,7 +15,7 @@ from micro_projects.deliberation.discussion.council_actions import D2_TEXT, D2_W
 from micro_projects.disclosure.log.models import SUPPLEMENT_BEGINS
 from micro_projects.disclosure.log.rules import ONLY_OVER
 from micro_projects.disclosure.open_data.tables import old_advances
-from micro_projects.execution.acceptance.rules import ALWAYS
+from micro_projects.execution.on_screen.acceptance.rules import ALWAYS
 from micro_projects.kernel.subject import Subject
 from micro_projects.portal import rules as portal_rules
 from micro_projects.proposals.proposal.disclosure_actions import D1_TEXT, SUPPLEMENT, SUPPLEMENT_OF_SEVERAL

@@ -20,7 +20,7 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll.resident_actions import Details, correct_resident
 from micro_projects.disclosure.browser_verification import assets
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.execution.procurement.award_actions import award
+from micro_projects.execution.on_screen.procurement.award_actions import award
 from micro_projects.execution.project.queries import contractor_of
 from micro_projects.extensions import db
 from micro_projects.kernel import base32

@@ -11,8 +11,8 @@ from builders.warranty import get_contractor
 from micro_projects.community.people import queries as people_queries
 from micro_projects.deliberation.discussion.comments.actions import comment, revise
 from micro_projects.disclosure.objections.actions import ObjectionInput, enter_objection
-from micro_projects.execution.acceptance.feedback_actions import say_impression
-from micro_projects.execution.procurement.award_actions import award
+from micro_projects.execution.on_screen.acceptance.feedback_actions import say_impression
+from micro_projects.execution.on_screen.procurement.award_actions import award
 from micro_projects.proposals.proposal.actions import second
 from micro_projects.web.transactions import begin_write
 from support.integrity_checks import findings

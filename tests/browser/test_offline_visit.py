@@ -13,8 +13,8 @@ from builders.oversight import SupervisionScenario
 from builders.pictures import picture
 from micro_projects.community.files.models import File
 from micro_projects.demo.founding import again
-from micro_projects.execution.milestones import actions as milestone_actions
-from micro_projects.execution.milestones.models import MilestoneCheck
+from micro_projects.execution.on_screen.milestones import actions as milestone_actions
+from micro_projects.execution.on_screen.milestones.models import MilestoneCheck
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.supervision.oversight import queries, rules

@@ -10,23 +10,28 @@ import pytest
 
 from builders.projects import Works, credit
 from micro_projects.community.places.models import Place
-from micro_projects.execution.bank import queries
-from micro_projects.execution.bank.accounts import actions as account_actions
-from micro_projects.execution.bank.accounts.encryption import AccountDetails
-from micro_projects.execution.bank.models import BankStatement, PayeeAccount, PayingAccount, PaymentOrder
-from micro_projects.execution.bank.orders import actions as order_actions
-from micro_projects.execution.bank.rules import payment_code
-from micro_projects.execution.bank.statements import actions as statement_actions
-from micro_projects.execution.bank.statements import review_actions, review_queries, upload_parsing
-from micro_projects.execution.funds import project_actions
-from micro_projects.execution.payments import actions as payment_actions
-from micro_projects.execution.payments import advance_actions, reversal_actions
-from micro_projects.execution.payments import queries as payment_queries
-from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.money.bank import queries
+from micro_projects.execution.money.bank.accounts import actions as account_actions
+from micro_projects.execution.money.bank.accounts.encryption import AccountDetails
+from micro_projects.execution.money.bank.models import (
+    BankStatement,
+    PayeeAccount,
+    PayingAccount,
+    PaymentOrder,
+)
+from micro_projects.execution.money.bank.orders import actions as order_actions
+from micro_projects.execution.money.bank.rules import payment_code
+from micro_projects.execution.money.bank.statements import actions as statement_actions
+from micro_projects.execution.money.bank.statements import review_actions, review_queries, upload_parsing
+from micro_projects.execution.money.funds import project_actions
+from micro_projects.execution.on_screen.payments import actions as payment_actions
+from micro_projects.execution.on_screen.payments import advance_actions, reversal_actions
+from micro_projects.execution.on_screen.payments import queries as payment_queries
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.sending import actions as sending_actions
+from micro_projects.execution.on_screen.sending.rules import SendingDetails
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.sending import actions as sending_actions
-from micro_projects.execution.sending.rules import SendingDetails
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused

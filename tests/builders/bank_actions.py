@@ -8,23 +8,23 @@ from typing import Any
 from builders.bank import NUMBERS, OWN, Entry, csv_of
 from builders.money_actions import WHY, Attempt, payment, pick
 from builders.projects import Works, credit
-from micro_projects.execution.bank import queries, refusals
-from micro_projects.execution.bank.accounts import actions as account_actions
-from micro_projects.execution.bank.accounts.encryption import AccountDetails
-from micro_projects.execution.bank.comparison.actions import record_comparison
-from micro_projects.execution.bank.models import PayingAccount
-from micro_projects.execution.bank.orders import actions as order_actions
-from micro_projects.execution.bank.orders import receipt_actions
-from micro_projects.execution.bank.rules import payment_code
-from micro_projects.execution.bank.statements import actions as statement_actions
-from micro_projects.execution.bank.statements import (
+from micro_projects.execution.money.bank import queries, refusals
+from micro_projects.execution.money.bank.accounts import actions as account_actions
+from micro_projects.execution.money.bank.accounts.encryption import AccountDetails
+from micro_projects.execution.money.bank.comparison.actions import record_comparison
+from micro_projects.execution.money.bank.models import PayingAccount
+from micro_projects.execution.money.bank.orders import actions as order_actions
+from micro_projects.execution.money.bank.orders import receipt_actions
+from micro_projects.execution.money.bank.rules import payment_code
+from micro_projects.execution.money.bank.statements import actions as statement_actions
+from micro_projects.execution.money.bank.statements import (
     match_actions,
     review_actions,
     review_queries,
     upload_parsing,
 )
-from micro_projects.execution.bank.statements import queries as statement_queries
-from micro_projects.execution.funds.pledges import queries as pledge_queries
+from micro_projects.execution.money.bank.statements import queries as statement_queries
+from micro_projects.execution.money.funds.pledges import queries as pledge_queries
 from micro_projects.execution.project import parties
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money

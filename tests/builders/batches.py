@@ -5,7 +5,7 @@ from datetime import timedelta
 
 from builders.proposals import TEXT
 from micro_projects.cycles import actions, batch_actions
-from micro_projects.execution.funds.statement import closing_actions
+from micro_projects.execution.money.funds.statement import closing_actions
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.web.transactions import begin_write
 

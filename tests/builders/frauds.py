@@ -15,13 +15,13 @@ from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people.activation import actions as activation_actions
 from micro_projects.community.people.identity import Newcomer
 from micro_projects.cycles import queries as cycle_queries
-from micro_projects.execution.bank.models import BankLine
-from micro_projects.execution.bank.statements import match_actions
-from micro_projects.execution.contracts import actions as contract_actions
-from micro_projects.execution.contracts import variation_actions
-from micro_projects.execution.payments import actions as payment_actions
-from micro_projects.execution.procurement import actions as procurement_actions
-from micro_projects.execution.procurement import award_actions, opening_actions
+from micro_projects.execution.money.bank.models import BankLine
+from micro_projects.execution.money.bank.statements import match_actions
+from micro_projects.execution.on_screen.contracts import actions as contract_actions
+from micro_projects.execution.on_screen.contracts import variation_actions
+from micro_projects.execution.on_screen.payments import actions as payment_actions
+from micro_projects.execution.on_screen.procurement import actions as procurement_actions
+from micro_projects.execution.on_screen.procurement import award_actions, opening_actions
 from micro_projects.execution.project import actions as project_actions
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db

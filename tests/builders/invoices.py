@@ -9,7 +9,7 @@ from zipfile import ZIP_DEFLATED, ZipFile
 
 import pypdfium2
 
-from micro_projects.execution.invoices.contents import InvoiceContents
+from micro_projects.execution.money.invoices.contents import InvoiceContents
 from micro_projects.kernel.money import Money
 
 NUMBER = "26442000000012345678"

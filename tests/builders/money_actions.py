@@ -11,42 +11,42 @@ from datetime import date, datetime, timedelta
 from typing import Any
 
 from builders.projects import Works, credit
-from micro_projects.execution.acceptance import actions as acceptance_actions
-from micro_projects.execution.acceptance import checklist_actions
-from micro_projects.execution.budget_codes import actions as budget_code_actions
-from micro_projects.execution.budget_codes.rules import Codes
 from micro_projects.execution.contractors import actions as contractor_actions
 from micro_projects.execution.contractors import queries as contractor_queries
 from micro_projects.execution.contractors import representative_actions
-from micro_projects.execution.contracts import actions as contract_actions
-from micro_projects.execution.contracts import pause_actions, variation_actions
-from micro_projects.execution.debts import actions as debt_actions
-from micro_projects.execution.funds.freezes import actions as freeze_actions
-from micro_projects.execution.funds.freezes import queries as freeze_queries
-from micro_projects.execution.funds.income_reversals import actions as income_reversal_actions
-from micro_projects.execution.funds.income_reversals import queries as income_reversal_queries
-from micro_projects.execution.funds.pledges import actions as pledge_actions
-from micro_projects.execution.funds.pledges import queries as pledge_queries
-from micro_projects.execution.funds.top_ups import actions as top_up_actions
-from micro_projects.execution.funds.top_ups.models import TopUp
-from micro_projects.execution.invoices import actions as invoice_actions
-from micro_projects.execution.invoices.rules import InvoiceDetails
-from micro_projects.execution.milestones import actions as milestone_actions
-from micro_projects.execution.milestones.models import Milestone
-from micro_projects.execution.payments import actions as payment_actions
-from micro_projects.execution.payments import advance_actions, reversal_actions
-from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.procurement import actions as procurement_actions
-from micro_projects.execution.procurement import award_actions, rescope_actions, withdrawal_actions
-from micro_projects.execution.procurement import opening_actions as procurement_opening_actions
+from micro_projects.execution.money.budget_codes import actions as budget_code_actions
+from micro_projects.execution.money.budget_codes.rules import Codes
+from micro_projects.execution.money.funds.freezes import actions as freeze_actions
+from micro_projects.execution.money.funds.freezes import queries as freeze_queries
+from micro_projects.execution.money.funds.income_reversals import actions as income_reversal_actions
+from micro_projects.execution.money.funds.income_reversals import queries as income_reversal_queries
+from micro_projects.execution.money.funds.pledges import actions as pledge_actions
+from micro_projects.execution.money.funds.pledges import queries as pledge_queries
+from micro_projects.execution.money.funds.top_ups import actions as top_up_actions
+from micro_projects.execution.money.funds.top_ups.models import TopUp
+from micro_projects.execution.money.invoices import actions as invoice_actions
+from micro_projects.execution.money.invoices.rules import InvoiceDetails
+from micro_projects.execution.on_screen.acceptance import actions as acceptance_actions
+from micro_projects.execution.on_screen.acceptance import checklist_actions
+from micro_projects.execution.on_screen.contracts import actions as contract_actions
+from micro_projects.execution.on_screen.contracts import pause_actions, variation_actions
+from micro_projects.execution.on_screen.debts import actions as debt_actions
+from micro_projects.execution.on_screen.milestones import actions as milestone_actions
+from micro_projects.execution.on_screen.milestones.models import Milestone
+from micro_projects.execution.on_screen.payments import actions as payment_actions
+from micro_projects.execution.on_screen.payments import advance_actions, reversal_actions
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.procurement import actions as procurement_actions
+from micro_projects.execution.on_screen.procurement import award_actions, rescope_actions, withdrawal_actions
+from micro_projects.execution.on_screen.procurement import opening_actions as procurement_opening_actions
+from micro_projects.execution.on_screen.sending import actions as sending_actions
+from micro_projects.execution.on_screen.sending.rules import SendingDetails
+from micro_projects.execution.on_screen.settlement import actions as settlement_actions
+from micro_projects.execution.on_screen.settlement import reply_actions as settlement_reply_actions
 from micro_projects.execution.project import actions, award_queries, parties, queries, refusals
-from micro_projects.execution.sending import actions as sending_actions
-from micro_projects.execution.sending.rules import SendingDetails
-from micro_projects.execution.settlement import actions as settlement_actions
-from micro_projects.execution.settlement import reply_actions as settlement_reply_actions
-from micro_projects.execution.termination import replacement_actions, termination_actions
-from micro_projects.execution.warranty import actions as warranty_actions
-from micro_projects.execution.warranty import queries as warranty_queries
+from micro_projects.execution.project.termination import replacement_actions, termination_actions
+from micro_projects.execution.project.warranty import actions as warranty_actions
+from micro_projects.execution.project.warranty import queries as warranty_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money

@@ -14,26 +14,26 @@ from micro_projects.demo.pictures import picture
 from micro_projects.disclosure.corrections import actions as correction_actions
 from micro_projects.disclosure.corrections.records import Assessment, Correctable, Field
 from micro_projects.disclosure.facts.redactable_parts import mark_person_name, mark_user_text
-from micro_projects.execution.acceptance import actions as acceptance_actions
-from micro_projects.execution.acceptance import checklist_actions
-from micro_projects.execution.acceptance.models import Acceptance
-from micro_projects.execution.acceptance.rules import RECEIPTS
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contracts import actions as contract_actions
-from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.contracts.template import PlannedMilestone
-from micro_projects.execution.funds import project_actions
-from micro_projects.execution.milestones.models import Evidence, EvidenceFile
-from micro_projects.execution.payments import actions as payment_actions
-from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.money.funds import project_actions
+from micro_projects.execution.on_screen.acceptance import actions as acceptance_actions
+from micro_projects.execution.on_screen.acceptance import checklist_actions
+from micro_projects.execution.on_screen.acceptance.models import Acceptance
+from micro_projects.execution.on_screen.acceptance.rules import RECEIPTS
+from micro_projects.execution.on_screen.contracts import actions as contract_actions
+from micro_projects.execution.on_screen.contracts.models import Contract
+from micro_projects.execution.on_screen.contracts.template import PlannedMilestone
+from micro_projects.execution.on_screen.milestones.models import Evidence, EvidenceFile
+from micro_projects.execution.on_screen.payments import actions as payment_actions
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.purchases.models import PurchaseReceipt
+from micro_projects.execution.on_screen.purchases.queries import find_claim
+from micro_projects.execution.on_screen.sending import actions as sending_actions
+from micro_projects.execution.on_screen.services_and_goods.actions import record_lines
+from micro_projects.execution.on_screen.services_and_goods.rules import DeliveredItem
 from micro_projects.execution.project import award_queries, on_screen, queries, task_actions
 from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.machine import MACHINE, MILESTONE, PAYMENT
-from micro_projects.execution.purchases.models import PurchaseReceipt
-from micro_projects.execution.purchases.queries import find_claim
-from micro_projects.execution.sending import actions as sending_actions
-from micro_projects.execution.services_and_goods.actions import record_lines
-from micro_projects.execution.services_and_goods.rules import DeliveredItem
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.next_steps import Link

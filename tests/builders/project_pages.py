@@ -11,8 +11,8 @@ from builders.projects import Works
 from builders.visitors import Visits
 from micro_projects.cycles import hookspecs as cycle_hookspecs
 from micro_projects.demo.visitor import Page
-from micro_projects.execution.contracts import actions as contract_actions
-from micro_projects.execution.procurement import actions as procurement_actions
+from micro_projects.execution.on_screen.contracts import actions as contract_actions
+from micro_projects.execution.on_screen.procurement import actions as procurement_actions
 from micro_projects.execution.project import queries
 from micro_projects.web.transactions import begin_write
 from support.client import PageText

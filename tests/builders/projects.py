@@ -19,26 +19,26 @@ from micro_projects.cycles import hookspecs as cycle_hookspecs
 from micro_projects.disclosure.log import random_draws
 from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.disclosure.signing.signer import sign_due
-from micro_projects.execution.acceptance import actions as acceptance_actions
-from micro_projects.execution.acceptance import checklist_actions
-from micro_projects.execution.acceptance.actions import HandOver
-from micro_projects.execution.acceptance.checklist_actions import Fault
 from micro_projects.execution.contractors import actions as contractor_actions
 from micro_projects.execution.contractors import rules as contractor_rules
-from micro_projects.execution.contracts import actions as contract_actions
-from micro_projects.execution.contracts.template import PlannedMilestone, Terms
-from micro_projects.execution.milestones import actions as milestone_actions
-from micro_projects.execution.payments import actions as payment_actions
-from micro_projects.execution.procurement import actions as procurement_actions
-from micro_projects.execution.procurement import award_actions
-from micro_projects.execution.procurement import opening_actions as procurement_opening_actions
-from micro_projects.execution.procurement.models import BidderTie
+from micro_projects.execution.on_screen.acceptance import actions as acceptance_actions
+from micro_projects.execution.on_screen.acceptance import checklist_actions
+from micro_projects.execution.on_screen.acceptance.actions import HandOver
+from micro_projects.execution.on_screen.acceptance.checklist_actions import Fault
+from micro_projects.execution.on_screen.contracts import actions as contract_actions
+from micro_projects.execution.on_screen.contracts.template import PlannedMilestone, Terms
+from micro_projects.execution.on_screen.milestones import actions as milestone_actions
+from micro_projects.execution.on_screen.payments import actions as payment_actions
+from micro_projects.execution.on_screen.procurement import actions as procurement_actions
+from micro_projects.execution.on_screen.procurement import award_actions
+from micro_projects.execution.on_screen.procurement import opening_actions as procurement_opening_actions
+from micro_projects.execution.on_screen.procurement.models import BidderTie
+from micro_projects.execution.on_screen.sending.rules import SendingDetails
+from micro_projects.execution.on_screen.settlement import actions as settlement_actions
+from micro_projects.execution.on_screen.settlement import reply_actions as settlement_reply_actions
 from micro_projects.execution.project import actions, queries
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.sending.rules import SendingDetails
-from micro_projects.execution.settlement import actions as settlement_actions
-from micro_projects.execution.settlement import reply_actions as settlement_reply_actions
-from micro_projects.execution.termination import replacement_actions, termination_actions
+from micro_projects.execution.project.termination import replacement_actions, termination_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.proposals import hookspecs as proposal_hookspecs

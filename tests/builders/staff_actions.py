@@ -10,20 +10,20 @@ from builders.projects import credit
 from micro_projects.community.files.actions import attach_file
 from micro_projects.community.files.uploads import prepare_photo
 from micro_projects.community.places import queries as place_queries
-from micro_projects.execution.funds.statement.closing_actions import close_year_early
-from micro_projects.execution.funds.year.return_actions import record_return
+from micro_projects.execution.contractors.providers import actions as provider_actions
 from micro_projects.execution.imported.actions import import_projects
 from micro_projects.execution.imported.ledger_parser import read_ledger
 from micro_projects.execution.imported.opening_actions import confirm_balances
 from micro_projects.execution.imported.planning import plan_import
 from micro_projects.execution.imported.queries import list_waiting
 from micro_projects.execution.imported.review_actions import approve_import
+from micro_projects.execution.money.funds.statement.closing_actions import close_year_early
+from micro_projects.execution.money.funds.year.return_actions import record_return
 from micro_projects.execution.papers import actions as paper_actions
 from micro_projects.execution.papers.confirm_actions import confirm
 from micro_projects.execution.papers.models import Paper, PaperScan
 from micro_projects.execution.papers.queries import WAITING, list_papers
 from micro_projects.execution.project import award_queries
-from micro_projects.execution.providers import actions as provider_actions
 from micro_projects.kernel.money import Money
 from micro_projects.tables import Choices
 

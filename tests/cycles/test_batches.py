@@ -13,8 +13,8 @@ from micro_projects.community.audit_trail.actions import apply_transition
 from micro_projects.cycles import actions, queries
 from micro_projects.cycles.rules import MACHINE
 from micro_projects.cycles.ruleset.definition import ALWAYS_ON, Ruleset
-from micro_projects.execution.funds.statement import closing_actions
-from micro_projects.execution.funds.year.queries import find_available, load_year_totals
+from micro_projects.execution.money.funds.statement import closing_actions
+from micro_projects.execution.money.funds.year.queries import find_available, load_year_totals
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.transactions import begin_write

@@ -17,9 +17,9 @@ from micro_projects.cycles.presets import build_ruleset
 from micro_projects.cycles.queries import phases
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.deliberation.council.convening.actions import due_motions
-from micro_projects.execution.contracts import variation_actions
-from micro_projects.execution.funds import queries as funds_queries
-from micro_projects.execution.milestones.models import Milestone
+from micro_projects.execution.money.funds import queries as funds_queries
+from micro_projects.execution.on_screen.contracts import variation_actions
+from micro_projects.execution.on_screen.milestones.models import Milestone
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.ops.doctor import examine

@@ -11,7 +11,7 @@ from micro_projects.deliberation.discussion.comments.models import Comment
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.demo.browsing import browser
 from micro_projects.demo.visitor import Visitor
-from micro_projects.execution.funds.year.queries import load_year_totals
+from micro_projects.execution.money.funds.year.queries import load_year_totals
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money

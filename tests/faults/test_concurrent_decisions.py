@@ -24,8 +24,8 @@ from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.disclosure.objections import actions as objection_actions
 from micro_projects.disclosure.objections.actions import ObjectionInput
 from micro_projects.disclosure.objections.models import Objection
-from micro_projects.execution.funds.models import Posting
-from micro_projects.execution.payments import actions as payment_actions
+from micro_projects.execution.money.funds.models import Posting
+from micro_projects.execution.on_screen.payments import actions as payment_actions
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock

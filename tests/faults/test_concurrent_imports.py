@@ -9,8 +9,8 @@ import pytest
 from builders.bank import Bank, Entry, csv_of
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.roll import resident_actions, search
-from micro_projects.execution.bank.statements import actions as statement_actions
-from micro_projects.execution.bank.statements import upload_parsing
+from micro_projects.execution.money.bank.statements import actions as statement_actions
+from micro_projects.execution.money.bank.statements import upload_parsing
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.server.scheduler import tick

@@ -6,15 +6,15 @@ import pytest
 
 from builders.bank import Bank
 from builders.projects import Works
-from micro_projects.execution.bank.models import OrderedPayment
-from micro_projects.execution.bank.orders import actions as order_actions
-from micro_projects.execution.bank.rules import payment_code
-from micro_projects.execution.contracts import actions as contract_actions
-from micro_projects.execution.funds import queries as funds_queries
-from micro_projects.execution.funds.freezes import actions as freeze_actions
-from micro_projects.execution.funds.freezes import queries as freeze_queries
-from micro_projects.execution.funds.pledges import actions as pledge_actions
-from micro_projects.execution.payments import actions as payment_actions
+from micro_projects.execution.money.bank.models import OrderedPayment
+from micro_projects.execution.money.bank.orders import actions as order_actions
+from micro_projects.execution.money.bank.rules import payment_code
+from micro_projects.execution.money.funds import queries as funds_queries
+from micro_projects.execution.money.funds.freezes import actions as freeze_actions
+from micro_projects.execution.money.funds.freezes import queries as freeze_queries
+from micro_projects.execution.money.funds.pledges import actions as pledge_actions
+from micro_projects.execution.on_screen.contracts import actions as contract_actions
+from micro_projects.execution.on_screen.payments import actions as payment_actions
 from micro_projects.execution.project import queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money

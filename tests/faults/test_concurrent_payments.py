@@ -7,11 +7,11 @@ from collections.abc import Callable
 import pytest
 
 from builders.projects import Works
-from micro_projects.execution.contracts import variation_actions
-from micro_projects.execution.funds import queries as funds_queries
-from micro_projects.execution.milestones import actions as milestone_actions
-from micro_projects.execution.payments import actions as payment_actions
-from micro_projects.execution.payments import reversal_actions
+from micro_projects.execution.money.funds import queries as funds_queries
+from micro_projects.execution.on_screen.contracts import variation_actions
+from micro_projects.execution.on_screen.milestones import actions as milestone_actions
+from micro_projects.execution.on_screen.payments import actions as payment_actions
+from micro_projects.execution.on_screen.payments import reversal_actions
 from micro_projects.execution.project import queries
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused

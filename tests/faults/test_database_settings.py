@@ -19,9 +19,9 @@ from config import Settings
 from micro_projects.app import create_app
 from micro_projects.cli.main import cli
 from micro_projects.community.places.models import Place
-from micro_projects.execution.bank.models import OrderedPayment
-from micro_projects.execution.bank.orders import actions as order_actions
-from micro_projects.execution.bank.rules import payment_code
+from micro_projects.execution.money.bank.models import OrderedPayment
+from micro_projects.execution.money.bank.orders import actions as order_actions
+from micro_projects.execution.money.bank.rules import payment_code
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.money import Money

@@ -15,7 +15,7 @@ from flask import Flask
 from builders.projects import Works
 from config import Settings
 from micro_projects.cli.main import cli
-from micro_projects.execution.procurement import actions, opening_actions
+from micro_projects.execution.on_screen.procurement import actions, opening_actions
 from micro_projects.execution.project import queries
 from micro_projects.kernel import shared_folder
 from micro_projects.kernel.clock import ManualClock

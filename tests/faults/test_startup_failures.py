@@ -18,7 +18,7 @@ from config import Settings
 from micro_projects.cli.main import cli
 from micro_projects.community.files import storage
 from micro_projects.deliberation.council.secret_votes import keys as secret_vote_keys
-from micro_projects.execution.procurement import sealing as procurement_sealing
+from micro_projects.execution.on_screen.procurement import sealing as procurement_sealing
 from micro_projects.extensions import db
 from micro_projects.ops import doctor, migrations, startup
 from micro_projects.proposals.similar.models import SimilarTerm

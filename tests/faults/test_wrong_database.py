@@ -26,7 +26,7 @@ from micro_projects.demo.founding import found
 from micro_projects.disclosure.log.writer import disclose
 from micro_projects.disclosure.signing import succession
 from micro_projects.disclosure.signing.signer import sign_due
-from micro_projects.execution.procurement import sealing as procurement_sealing
+from micro_projects.execution.on_screen.procurement import sealing as procurement_sealing
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.ops import backup, startup

@@ -9,8 +9,8 @@ import pytest
 
 from micro_projects.community.people.roll.file_parser import read_table
 from micro_projects.deliberation.discussion.opinions.price_rows import read_prices
-from micro_projects.execution.bank.statements import csv as statement_csv
 from micro_projects.execution.imported.ledger_parser import parse_ledger
+from micro_projects.execution.money.bank.statements import csv as statement_csv
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.onboarding import plan_builder, sheets

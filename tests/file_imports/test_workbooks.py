@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from micro_projects.cli.validate_import import ValidationOptions, validate_file
-from micro_projects.execution.bank.statements import csv as statement_csv
-from micro_projects.execution.bank.statements.rules import legacy_fingerprints, line_fingerprints
+from micro_projects.execution.money.bank.statements import csv as statement_csv
+from micro_projects.execution.money.bank.statements.rules import legacy_fingerprints, line_fingerprints
 from micro_projects.kernel.text import public_name
 from micro_projects.onboarding import plan_builder, sheets
 from micro_projects.tables import Choices, cell_types, read_workbook

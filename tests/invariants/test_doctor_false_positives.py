@@ -12,7 +12,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import actions as redaction_actions
 from micro_projects.disclosure.redactions import queries as redaction_queries
-from micro_projects.execution.funds import integrity as funds_integrity
+from micro_projects.execution.money.funds import integrity as funds_integrity
 from micro_projects.extensions import db
 from micro_projects.voting import integrity as voting_integrity
 from micro_projects.voting.paper import integrity as paper_integrity

@@ -132,10 +132,10 @@ def test_projects_from_schema_0004_are_readable_after_upgrade(inside: Any) -> No
 
 
 def check_work_and_payments() -> None:
-    from micro_projects.execution.funds.statement import closing_queries
-    from micro_projects.execution.milestones import queries as milestone_queries
-    from micro_projects.execution.milestones.models import Milestone
-    from micro_projects.execution.payments.models import PaymentRequest
+    from micro_projects.execution.money.funds.statement import closing_queries
+    from micro_projects.execution.on_screen.milestones import queries as milestone_queries
+    from micro_projects.execution.on_screen.milestones.models import Milestone
+    from micro_projects.execution.on_screen.payments.models import PaymentRequest
     from micro_projects.execution.project import queries
 
     [evidence] = milestone_queries.history(1)
@@ -152,9 +152,9 @@ def check_work_and_payments() -> None:
 
 def check_quotations() -> None:
     """Opened ones stay; one that waits is sealed, and only the invitation's key reads it."""
-    from micro_projects.execution.procurement import queries as procurement_queries
-    from micro_projects.execution.procurement import sealing as procurement_sealing
-    from micro_projects.execution.procurement.models import Procurement, Quotation
+    from micro_projects.execution.on_screen.procurement import queries as procurement_queries
+    from micro_projects.execution.on_screen.procurement import sealing as procurement_sealing
+    from micro_projects.execution.on_screen.procurement.models import Procurement, Quotation
 
     opened = db.session.get_one(Quotation, 1)
     assert (opened.amount and opened.amount.fen, opened.days) == (500, None)
@@ -169,7 +169,7 @@ def check_quotations() -> None:
 
 def check_acceptances() -> None:
     """What failed is to be mended item by item; what stands still says why."""
-    from micro_projects.execution.acceptance import queries as acceptance_queries
+    from micro_projects.execution.on_screen.acceptance import queries as acceptance_queries
     from micro_projects.execution.project import queries
     from micro_projects.execution.project.models import ProjectTask
 

@@ -13,7 +13,7 @@ from micro_projects.community.people import queries as people_queries
 from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.contractors.models import Hearing, Suspension
 from micro_projects.execution.project import queries as project_queries
-from micro_projects.execution.warranty import actions
+from micro_projects.execution.project.warranty import actions
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money

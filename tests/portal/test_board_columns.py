@@ -14,7 +14,7 @@ from builders.simplified import TEA, Batch
 from builders.visitors import Visits
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.disclosure.masks import actions as mask_actions
-from micro_projects.execution.contracts import pause_actions
+from micro_projects.execution.on_screen.contracts import pause_actions
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.web.transactions import begin_write
 from support import voids

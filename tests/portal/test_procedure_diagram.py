@@ -13,7 +13,7 @@ from builders.proposals import Story
 from builders.simplified import Batch
 from micro_projects.cycles.presets import build_ruleset
 from micro_projects.disclosure.notices.actions import post_notice
-from micro_projects.execution.contracts import pause_actions
+from micro_projects.execution.on_screen.contracts import pause_actions
 from micro_projects.portal import queries
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write

@@ -10,8 +10,8 @@ from zipfile import ZipFile
 
 import pytest
 from docx import Document
-from execution.funds.test_budget_cuts import CUT, record_cut
-from execution.funds.test_income_reversals import reverse_latest_income
+from execution.money.funds.test_budget_cuts import CUT, record_cut
+from execution.money.funds.test_income_reversals import reverse_latest_income
 from openpyxl import load_workbook
 from pypdf import PdfReader
 

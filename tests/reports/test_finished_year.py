@@ -15,7 +15,7 @@ from micro_projects.community.files.models import File
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.writer import current_log
 from micro_projects.disclosure.redactions import actions as redaction_actions
-from micro_projects.execution.funds.models import LedgerAccount
+from micro_projects.execution.money.funds.models import LedgerAccount
 from micro_projects.extensions import db
 from micro_projects.reports.compliance.queries import load_report
 from micro_projects.reports.scope import load_scope

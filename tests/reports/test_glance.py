@@ -14,8 +14,8 @@ from builders.simplified import Batch
 from builders.visitors import Visits
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.deliberation.council.sessions.models import CouncilSession
-from micro_projects.execution.contracts import pause_actions
-from micro_projects.execution.termination import termination_actions
+from micro_projects.execution.on_screen.contracts import pause_actions
+from micro_projects.execution.project.termination import termination_actions
 from micro_projects.extensions import db
 from micro_projects.reports.compliance import rules
 from micro_projects.reports.compliance.rules import Cell, Check

@@ -10,7 +10,7 @@ from typing import Any
 import sqlalchemy as sa
 from flask import Flask
 
-from micro_projects.execution.funds.rules import SOURCES
+from micro_projects.execution.money.funds.rules import SOURCES
 from micro_projects.extensions import db
 
 INCONSISTENCIES_SQL = f"""

@@ -11,7 +11,7 @@ from micro_projects.demo.visitor import Page
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.procurement import actions as procurement_actions
+from micro_projects.execution.on_screen.procurement import actions as procurement_actions
 from micro_projects.execution.project import award_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db

@@ -15,7 +15,7 @@ from builders.visitors import Visits
 from micro_projects.community.files.decoder_sandbox import decode_photo
 from micro_projects.community.files.pages import decode_pile
 from micro_projects.community.places.models import Place
-from micro_projects.execution.invoices.uploads import read_invoice
+from micro_projects.execution.money.invoices.uploads import read_invoice
 from micro_projects.extensions import db
 from micro_projects.kernel.memory_budget import LARGEST, SMALL, run_task
 from micro_projects.kernel.refusal import Refused

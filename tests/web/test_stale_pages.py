@@ -20,7 +20,7 @@ from micro_projects.community.people import queries as people_queries
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.sessions import queries as session_queries
 from micro_projects.deliberation.discussion.amendments import actions as amendment_actions
-from micro_projects.execution.milestones import actions as milestone_actions
+from micro_projects.execution.on_screen.milestones import actions as milestone_actions
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.exchange.models import Need

@@ -17,14 +17,14 @@ from micro_projects.api.v1.schemas import (
     build_url,
     describe,
 )
+from micro_projects.execution.on_screen.sending import queries as sending_queries
+from micro_projects.execution.on_screen.sending import rules as sending_rules
 from micro_projects.execution.pages import project_page
 from micro_projects.execution.papers.marks import MARKS
 from micro_projects.execution.papers.rules import KINDS
 from micro_projects.execution.project import page_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.machine import MILESTONE_STATES, PAYMENT_KINDS, PAYMENT_STATES
-from micro_projects.execution.sending import queries as sending_queries
-from micro_projects.execution.sending import rules as sending_rules
 from micro_projects.web.access import allow
 from micro_projects.web.context import now
 

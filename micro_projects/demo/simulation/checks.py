@@ -21,13 +21,13 @@ from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.log.queries import is_release_pending
 from micro_projects.disclosure.signing.signer import sign_due
-from micro_projects.execution.debts.queries import list_debts
-from micro_projects.execution.funds import integrity as funds_integrity
-from micro_projects.execution.funds.models import LedgerAccount, Posting
-from micro_projects.execution.funds.rules import ACCOUNTS
-from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.money.funds import integrity as funds_integrity
+from micro_projects.execution.money.funds.models import LedgerAccount, Posting
+from micro_projects.execution.money.funds.rules import ACCOUNTS
+from micro_projects.execution.on_screen.debts.queries import list_debts
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.sending import queries as sending_queries
 from micro_projects.execution.project.models import ProjectTask
-from micro_projects.execution.sending import queries as sending_queries
 from micro_projects.extensions import db
 
 _AT_REST: set[tuple[str, str]] = {("payee_account", "confirmed"), ("supervisor", "reserve")}

@@ -12,7 +12,7 @@ from micro_projects.demo.simulation.papers import LAG
 from micro_projects.demo.simulation.player import Player, Task
 from micro_projects.demo.simulation.world import Mishap, World
 from micro_projects.execution.contractors.models import Suspension
-from micro_projects.execution.funds.models import Posting
+from micro_projects.execution.money.funds.models import Posting
 from micro_projects.extensions import db
 
 _PAPER_MISHAPS = ("early_receipt", "other_payer", "night_repair", "receipt_above_approval", "wrong_receipt")

@@ -14,7 +14,7 @@ from micro_projects.community.next_steps.scope import Scope
 from micro_projects.community.places import queries as place_queries
 from micro_projects.demo import banking
 from micro_projects.demo.skipping.tasks import Community, Task
-from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
 from micro_projects.extensions import db
 from micro_projects.web.formatting import ZONE
 

@@ -11,11 +11,11 @@ from flask_babel import gettext as _
 
 from micro_projects.execution.activities import queries, rules
 from micro_projects.execution.activities.models import Activity
+from micro_projects.execution.on_screen.services_and_goods.queries import list_lines
+from micro_projects.execution.on_screen.services_and_goods.rules import DeliveredItem, Feedback
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.disclosure_actions import to_date_argument
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.services_and_goods.queries import list_lines
-from micro_projects.execution.services_and_goods.rules import DeliveredItem, Feedback
 from micro_projects.kernel.refusal import N_
 from micro_projects.web import slips
 from micro_projects.web.i18n.messages import build_message

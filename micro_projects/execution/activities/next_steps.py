@@ -12,7 +12,7 @@ from micro_projects.db.query_cache import built_once
 from micro_projects.execution.activities import rules
 from micro_projects.execution.activities.models import Activity, Participant
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.on_screen.contracts.models import Contract
 from micro_projects.execution.project.machine import STATES
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord

@@ -10,14 +10,14 @@ from micro_projects.community.audit_trail.actions import write_audit_entry
 from micro_projects.community.inbox.actions import send_notification
 from micro_projects.community.places.queries import due_after
 from micro_projects.execution.contractors import queries, rules, suspension_actions
+from micro_projects.execution.contractors.conflict_queries import require_untied
 from micro_projects.execution.contractors.log_names import name_in_summary
 from micro_projects.execution.contractors.models import Contractor, Hearing
-from micro_projects.execution.procurement.conflict_queries import require_untied
+from micro_projects.execution.contractors.providers.actions import enter_statement
 from micro_projects.execution.project import parties, refusals
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import url
 from micro_projects.execution.project.queries import by_id, newest_contract
-from micro_projects.execution.providers.actions import enter_statement
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require

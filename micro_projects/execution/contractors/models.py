@@ -8,8 +8,8 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column
 from micro_projects.community.audit_trail.models import HasState
 from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
 from micro_projects.disclosure.redactions import redacted_columns
+from micro_projects.execution.on_screen.settlement.models import reason_withheld
 from micro_projects.execution.project.machine import SUSPENSION
-from micro_projects.execution.settlement.models import reason_withheld
 from micro_projects.extensions import Base
 
 

@@ -13,7 +13,7 @@ from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.execution.contractors.models import Contractor, Hearing, Suspension
 from micro_projects.execution.contractors.rules import HEARING_DAYS
-from micro_projects.execution.funds.step_people import Assigner
+from micro_projects.execution.money.funds.step_people import Assigner
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
 from micro_projects.kernel.refusal import N_, NC_

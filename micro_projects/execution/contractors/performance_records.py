@@ -10,12 +10,12 @@ from sqlalchemy import Executable, Select, func, literal, or_, select
 
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution import hookspecs as execution_hookspecs
-from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contractors.rules import PerformanceRecord
-from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.funds.models import Posting
-from micro_projects.execution.milestones.models import Milestone, MilestoneCheck
+from micro_projects.execution.money.funds.models import Posting
+from micro_projects.execution.on_screen.acceptance.models import Acceptance
+from micro_projects.execution.on_screen.contracts.models import Contract
+from micro_projects.execution.on_screen.milestones.models import Milestone, MilestoneCheck
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.task_actions import WORK

@@ -16,10 +16,10 @@ from micro_projects.db.text_search import match_words
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.execution.contractors.models import Contractor, Hearing, RepresentativeChange, Suspension
 from micro_projects.execution.contractors.rules import PAYEE_KINDS
-from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.procurement.models import Award, Procurement, Quotation
+from micro_projects.execution.on_screen.contracts.models import Contract
+from micro_projects.execution.on_screen.procurement.models import Award, Procurement, Quotation
+from micro_projects.execution.on_screen.settlement.models import RepairOrder
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.settlement.models import RepairOrder
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.kernel.text import normalize_width

@@ -11,12 +11,11 @@ from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people import second_person
 from micro_projects.disclosure.facts.redactable_parts import mark_user_text
 from micro_projects.disclosure.log.writer import disclose
-from micro_projects.execution.contractors import queries
+from micro_projects.execution.contractors import conflict_queries, queries
 from micro_projects.execution.contractors.log_names import mark_name, name_in_summary
 from micro_projects.execution.contractors.models import Contractor, RepresentativeChange
 from micro_projects.execution.contractors.rules import PAYEE_KINDS
-from micro_projects.execution.procurement import conflict_queries
-from micro_projects.execution.procurement.opening_actions import note_ties, tie_facts
+from micro_projects.execution.on_screen.procurement.opening_actions import note_ties, tie_facts
 from micro_projects.execution.project import award_queries, hook_queries, parties, refusals
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor

@@ -10,13 +10,12 @@ from wtforms.fields import SelectChoice
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people import second_person
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.contractors import queries, representative_actions
+from micro_projects.execution.contractors import conflict_queries, queries, representative_actions
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.procurement import conflict_queries
+from micro_projects.execution.contractors.providers.actions import require_code_issuer
+from micro_projects.execution.contractors.providers.queries import find_inviting_area
 from micro_projects.execution.project import award_queries, refusals
 from micro_projects.execution.project.forms import RepresentativeForm
-from micro_projects.execution.providers.actions import require_code_issuer
-from micro_projects.execution.providers.queries import find_inviting_area
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor, now

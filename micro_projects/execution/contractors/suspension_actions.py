@@ -12,10 +12,10 @@ from micro_projects.disclosure.facts.redactable_parts import mark_user_text
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices.actions import shut_gates
 from micro_projects.execution.contractors import queries as contractor_queries
+from micro_projects.execution.contractors.conflict_queries import require_untied
 from micro_projects.execution.contractors.log_names import mark_name, name_in_summary
 from micro_projects.execution.contractors.models import Contractor, Suspension
 from micro_projects.execution.contractors.rules import GROUNDS, HEARING_DAYS, STILL_HEARING
-from micro_projects.execution.procurement.conflict_queries import require_untied
 from micro_projects.execution.project import queries, refusals, rules
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.disclosure_actions import as_corrected, disclose, post

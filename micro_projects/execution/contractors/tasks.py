@@ -9,8 +9,8 @@ from sqlalchemy import (
 )
 
 from micro_projects.db.expressions import in_or_below
+from micro_projects.execution.contractors.conflict_queries import found_tied
 from micro_projects.execution.contractors.models import Contractor, RepresentativeChange
-from micro_projects.execution.procurement.conflict_queries import found_tied
 from micro_projects.execution.project import award_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor

@@ -10,11 +10,11 @@ from flask.typing import ResponseReturnValue
 from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.contractors import actions, performance_records, queries, rules
-from micro_projects.execution.procurement import pages as procurement_pages
+from micro_projects.execution.on_screen.procurement import pages as procurement_pages
+from micro_projects.execution.on_screen.purchases import seller_queries
 from micro_projects.execution.project import award_queries, page_queries
 from micro_projects.execution.project.forms import RegisterContractor
 from micro_projects.execution.project.machine import STATES, TONES
-from micro_projects.execution.purchases import seller_queries
 from micro_projects.kernel import text
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may

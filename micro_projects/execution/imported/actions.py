@@ -17,12 +17,12 @@ from micro_projects.disclosure.facts.redactable_parts import mark_user_text
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.writer import disclose
 from micro_projects.disclosure.notices.actions import shut_gates
-from micro_projects.execution.funds.actions import post
-from micro_projects.execution.funds.models import Posting
-from micro_projects.execution.funds.year.queries import is_closed
 from micro_projects.execution.imported import queries, rules
 from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.imported.planning import Plan
+from micro_projects.execution.money.funds.actions import post
+from micro_projects.execution.money.funds.models import Posting
+from micro_projects.execution.money.funds.year.queries import is_closed
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require

@@ -8,9 +8,9 @@ from collections.abc import Iterator
 from sqlalchemy import select
 
 from micro_projects.disclosure.integrity import GATES
-from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.imported.review_queries import load_standing
+from micro_projects.execution.money.funds.models import LedgerAccount, Posting
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding

@@ -11,15 +11,15 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.notices.actions import require_gate
 from micro_projects.execution import hookspecs as execution_hookspecs
-from micro_projects.execution.funds import actions as funds_actions
 from micro_projects.execution.imported import rules
 from micro_projects.execution.imported.actions import describe_line, record_source
 from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.imported.review_queries import load_standing
+from micro_projects.execution.money.funds import actions as funds_actions
 from micro_projects.execution.project import task_actions
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.services_and_goods.rules import is_small_repair
+from micro_projects.execution.project.size_rules import is_small_repair
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO

@@ -9,9 +9,9 @@ from sqlalchemy import func, select
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.expressions import in_or_below
-from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.imported import rules
 from micro_projects.execution.imported.models import ImportedProject
+from micro_projects.execution.on_screen.contracts.models import Contract
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money

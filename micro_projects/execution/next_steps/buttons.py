@@ -12,17 +12,17 @@ from flask_babel import pgettext
 
 from micro_projects.community.next_steps.display import StepLine
 from micro_projects.execution import hookspecs
-from micro_projects.execution.acceptance.rules import HEARD
-from micro_projects.execution.contracts.models import Variation
-from micro_projects.execution.contracts.variation_actions import VARIABLE
-from micro_projects.execution.payments import advance_actions
-from micro_projects.execution.procurement import queries as procurement_queries
+from micro_projects.execution.on_screen.acceptance.rules import HEARD
+from micro_projects.execution.on_screen.contracts.models import Variation
+from micro_projects.execution.on_screen.contracts.variation_actions import VARIABLE
+from micro_projects.execution.on_screen.payments import advance_actions
+from micro_projects.execution.on_screen.procurement import queries as procurement_queries
 from micro_projects.execution.project import parties, queries
+from micro_projects.execution.project.announce_actions import can_purchase
 from micro_projects.execution.project.machine import FOLLOWS_PAPERS, MACHINE
 from micro_projects.execution.project.page_queries import ProjectPage
 from micro_projects.execution.project.step_rules import NO_MANDATE, OBSTACLES, ON_SCREEN
-from micro_projects.execution.purchases.actions import can_purchase
-from micro_projects.execution.urgent import rules as urgent_rules
+from micro_projects.execution.project.urgent import rules as urgent_rules
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import may

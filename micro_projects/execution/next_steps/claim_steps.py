@@ -6,14 +6,14 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from micro_projects.community.next_steps.scope import Scope
-from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.next_steps.people import PeopleFinder
 from micro_projects.execution.next_steps.queries import OpenProject, load_open_projects
 from micro_projects.execution.next_steps.rows import ContractRow, TaskRow
+from micro_projects.execution.on_screen.contracts.models import Contract
+from micro_projects.execution.on_screen.settlement import queries as settlement_queries
+from micro_projects.execution.on_screen.settlement.rules import compute_penalty_holdback
 from micro_projects.execution.project import queries, rules
-from micro_projects.execution.settlement import queries as settlement_queries
-from micro_projects.execution.settlement.rules import compute_penalty_holdback
-from micro_projects.execution.warranty import queries as warranty_queries
+from micro_projects.execution.project.warranty import queries as warranty_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import ZERO, Money

@@ -13,25 +13,25 @@ from sqlalchemy import (
 from micro_projects.community.next_steps.scope import Scope, get_roles
 from micro_projects.community.people import matching
 from micro_projects.deliberation.council.recusals.interest_models import Interest
+from micro_projects.execution.contractors import conflict_queries
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contractors.queries import select_suspended
 from micro_projects.execution.contractors.rules import PAYEE_KINDS
-from micro_projects.execution.invoices.queries import load_paying_bodies
-from micro_projects.execution.invoices.rules import PayingBody, check_buyer
+from micro_projects.execution.contractors.tie_rules import Overseer, ties
+from micro_projects.execution.money.invoices.queries import load_paying_bodies
+from micro_projects.execution.money.invoices.rules import PayingBody, check_buyer
 from micro_projects.execution.next_steps.queries import (
     OpenProject,
     load_buyers,
     load_open_projects,
 )
 from micro_projects.execution.next_steps.rows import ContractRow, TaskRow
-from micro_projects.execution.payments import queries as payment_queries
-from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.procurement import conflict_queries
-from micro_projects.execution.procurement.queries import list_barred_from_withdrawal
-from micro_projects.execution.procurement.rules import Overseer, ties
+from micro_projects.execution.on_screen.payments import queries as payment_queries
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.procurement.queries import list_barred_from_withdrawal
+from micro_projects.execution.on_screen.settlement.models import RepairOrder
 from micro_projects.execution.project import interest_queries, queries
 from micro_projects.execution.project.step_rules import STEPS, find_barred
-from micro_projects.execution.settlement.models import RepairOrder
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, Remedy
 from micro_projects.kernel.refusal import N_

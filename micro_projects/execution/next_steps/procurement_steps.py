@@ -8,7 +8,7 @@ from dataclasses import replace
 from micro_projects.execution.next_steps.people import WORKER, PeopleFinder
 from micro_projects.execution.next_steps.queries import OpenProject
 from micro_projects.execution.next_steps.rows import TaskRow
-from micro_projects.execution.procurement.award_options import AwardChoice
+from micro_projects.execution.on_screen.procurement.award_options import AwardChoice
 from micro_projects.execution.project import interest_queries
 from micro_projects.kernel.next_steps import NextStep
 from micro_projects.kernel.refusal import N_, NC_

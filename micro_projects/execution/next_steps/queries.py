@@ -26,17 +26,20 @@ from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.deliberation.moderation.models import Contribution
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.execution import hookspecs as execution_hookspecs
-from micro_projects.execution.acceptance.models import Acceptance, CheckItem, Impression
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contracts.models import Contract, Variation
-from micro_projects.execution.funds.models import LedgerAccount
-from micro_projects.execution.invoices.models import Invoice
-from micro_projects.execution.milestones.models import Milestone
+from micro_projects.execution.money.funds.models import LedgerAccount
+from micro_projects.execution.money.invoices.models import Invoice
 from micro_projects.execution.next_steps.rows import ContractRow, ProjectRow, RecordRow, TaskRow
-from micro_projects.execution.payments.models import PaymentRequest, Reversal
-from micro_projects.execution.payments.queries import ends_early
-from micro_projects.execution.payments.rules import AFTER_SETTLEMENT
-from micro_projects.execution.procurement.models import Procurement, Quotation
+from micro_projects.execution.on_screen.acceptance.models import Acceptance, CheckItem, Impression
+from micro_projects.execution.on_screen.contracts.models import Contract, Variation
+from micro_projects.execution.on_screen.milestones.models import Milestone
+from micro_projects.execution.on_screen.payments.models import PaymentRequest, Reversal
+from micro_projects.execution.on_screen.payments.queries import ends_early
+from micro_projects.execution.on_screen.payments.rules import AFTER_SETTLEMENT
+from micro_projects.execution.on_screen.procurement.models import Procurement, Quotation
+from micro_projects.execution.on_screen.purchases.models import PurchaseReceipt
+from micro_projects.execution.on_screen.settlement.models import RepairOrder, SettlementDraft, Termination
+from micro_projects.execution.on_screen.settlement.queries import HAD_A_HAND
 from micro_projects.execution.project import queries
 from micro_projects.execution.project.interest_queries import select_interests
 from micro_projects.execution.project.machine import KEPT, STATES
@@ -44,9 +47,6 @@ from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.obstacle_queries import select_obstacles
 from micro_projects.execution.project.step_rules import OBSTACLES
 from micro_projects.execution.project.task_actions import OF_PAYMENTS
-from micro_projects.execution.purchases.models import PurchaseReceipt
-from micro_projects.execution.settlement.models import RepairOrder, SettlementDraft, Termination
-from micro_projects.execution.settlement.queries import HAD_A_HAND
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.next_steps import Link, OpenRecord

@@ -22,12 +22,12 @@ from micro_projects.execution.next_steps.people import (
 )
 from micro_projects.execution.next_steps.queries import OpenProject, load_open_projects
 from micro_projects.execution.next_steps.rows import TaskRow
-from micro_projects.execution.procurement.award_options import load_award_choices
+from micro_projects.execution.on_screen.procurement.award_options import load_award_choices
+from micro_projects.execution.on_screen.settlement import rules as settlement_rules
 from micro_projects.execution.project import interest_queries, queries, rules
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.step_rules import FALLEN_VOTE, LABELS, OBSTACLES, STEPS
 from micro_projects.execution.project.task_actions import OF_PAYMENTS, WORK
-from micro_projects.execution.settlement import rules as settlement_rules
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.next_steps import NextStep

@@ -12,23 +12,23 @@ from sqlalchemy import select, update
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.cycles.models import Cycle
-from micro_projects.execution.bank.models import BankMatch
-from micro_projects.execution.contracts.queries import on_notice_elsewhere
-from micro_projects.execution.funds import queries as funds_queries
-from micro_projects.execution.funds.actions import LATE, Move, post
-from micro_projects.execution.funds.freezes.queries import list_in_force
-from micro_projects.execution.funds.models import Posting
-from micro_projects.execution.funds.pledges import queries as pledge_queries
-from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
-from micro_projects.execution.funds.queries import LedgerLine
-from micro_projects.execution.funds.year import queries as year_queries
+from micro_projects.execution.money.bank.models import BankMatch
+from micro_projects.execution.money.funds import queries as funds_queries
+from micro_projects.execution.money.funds.actions import LATE, Move, post
+from micro_projects.execution.money.funds.freezes.queries import list_in_force
+from micro_projects.execution.money.funds.models import Posting
+from micro_projects.execution.money.funds.pledges import queries as pledge_queries
+from micro_projects.execution.money.funds.pledges.models import Pledge, PledgeMove
+from micro_projects.execution.money.funds.queries import LedgerLine
+from micro_projects.execution.money.funds.year import queries as year_queries
+from micro_projects.execution.on_screen.contracts.queries import on_notice_elsewhere
+from micro_projects.execution.on_screen.sending.refund_queries import is_on_its_way
 from micro_projects.execution.papers import facts, funding, rules
 from micro_projects.execution.papers.funding import Need, Step
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.rules import ProjectFact
 from micro_projects.execution.project.disclosure_actions import to_date_argument
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.sending.refund_queries import is_on_its_way
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import midnight

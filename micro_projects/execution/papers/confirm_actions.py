@@ -11,7 +11,11 @@ from micro_projects.community.audit_trail.actions import apply_transition, write
 from micro_projects.community.inbox.actions import send_notification
 from micro_projects.community.people.actions import require_independent_signer
 from micro_projects.execution.activities.project_changes import cancel_coming_activities
-from micro_projects.execution.contracts import pause_actions, variation_actions
+from micro_projects.execution.on_screen.contracts import pause_actions, variation_actions
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.procurement.queries import find_open_withdrawal
+from micro_projects.execution.on_screen.procurement.rules import WITHDRAWAL
+from micro_projects.execution.on_screen.purchases.payee_queries import get_payee
 from micro_projects.execution.papers import (
     booking,
     facts,
@@ -27,9 +31,6 @@ from micro_projects.execution.papers.actions import require_waiting
 from micro_projects.execution.papers.leftovers import OUTLIVING, draft_claim
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.rules import Standing
-from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.procurement.queries import find_open_withdrawal
-from micro_projects.execution.procurement.rules import WITHDRAWAL
 from micro_projects.execution.project import award_queries, parties
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.disclosure_actions import disclose
@@ -37,7 +38,6 @@ from micro_projects.execution.project.machine import FOLLOWS_PAPERS, LAPSES, MAC
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.notifications import PAYMENT_RETURNED, url
 from micro_projects.execution.project.rules import add_months
-from micro_projects.execution.purchases.payee_queries import get_payee
 from micro_projects.extensions import db
 from micro_projects.kernel import pii
 from micro_projects.kernel.actor import Actor

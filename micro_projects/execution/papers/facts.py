@@ -28,21 +28,21 @@ from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.redactions.redacted_columns import any_withheld, redact_column, select_by_id
-from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contracts.models import Contract, Variation
-from micro_projects.execution.external_awards.models import ExternalAward
-from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.imported.models import ImportedProject
-from micro_projects.execution.milestones.models import Milestone, MilestoneCheck
+from micro_projects.execution.money.funds.models import LedgerAccount, Posting
+from micro_projects.execution.on_screen.acceptance.models import Acceptance
+from micro_projects.execution.on_screen.contracts.models import Contract, Variation
+from micro_projects.execution.on_screen.external_awards.models import ExternalAward
+from micro_projects.execution.on_screen.milestones.models import Milestone, MilestoneCheck
+from micro_projects.execution.on_screen.payments.models import PAYEE_CODE, PaymentRequest
+from micro_projects.execution.on_screen.procurement.models import Award, Quotation
+from micro_projects.execution.on_screen.sending.models import Sending
+from micro_projects.execution.on_screen.settlement.models import Settlement
 from micro_projects.execution.papers import rules
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.rules import ProjectFact, Standing
-from micro_projects.execution.payments.models import PAYEE_CODE, PaymentRequest
-from micro_projects.execution.procurement.models import Award, Quotation
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.sending.models import Sending
-from micro_projects.execution.settlement.models import Settlement
 from micro_projects.extensions import db
 from micro_projects.web.formatting import ZONE
 

@@ -33,10 +33,10 @@ from micro_projects.community.files import queries as file_queries
 from micro_projects.community.files.photos_field import PhotosField
 from micro_projects.community.files.uploads import prepare
 from micro_projects.community.people import queries as people_queries
-from micro_projects.execution.invoices.contents import load_contents
-from micro_projects.execution.invoices.forms import InvoiceField, fill_empty_fields
-from micro_projects.execution.invoices.identity import is_same_number
-from micro_projects.execution.invoices.uploads import prepare_invoice
+from micro_projects.execution.money.invoices.contents import load_contents
+from micro_projects.execution.money.invoices.forms import InvoiceField, fill_empty_fields
+from micro_projects.execution.money.invoices.identity import is_same_number
+from micro_projects.execution.money.invoices.uploads import prepare_invoice
 from micro_projects.execution.papers import refusals, rules
 from micro_projects.execution.papers.fields import ENCLOSURES, LAYOUTS
 from micro_projects.execution.papers.models import Paper, PaperLine, PaperSigner

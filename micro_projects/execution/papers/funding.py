@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from datetime import date
 from typing import NamedTuple
 
-from micro_projects.execution.funds.rules import split, take
+from micro_projects.execution.money.funds.rules import split, take
 from micro_projects.execution.papers import rules
 from micro_projects.execution.papers.rules import ProjectFact
 from micro_projects.kernel.money import ZERO, Money

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from sqlalchemy import exists, select
 
 from micro_projects.community.audit_trail.models import SubjectRow
-from micro_projects.execution.funds import queries as funds_queries
+from micro_projects.execution.money.funds import queries as funds_queries
 from micro_projects.execution.papers import facts, rules
 from micro_projects.execution.papers.models import Paper, PaperScan, PaperTypist
 from micro_projects.execution.project.models import Project

@@ -15,15 +15,15 @@ from micro_projects.community.audit_trail.actions import write_audit_entry
 from micro_projects.community.audit_trail.time_placeholders import any_of
 from micro_projects.disclosure.redactions.redacted_columns import or_blank
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.on_screen.contracts.models import Contract
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.purchases.payee_queries import get_payee
+from micro_projects.execution.on_screen.purchases.queries import find_claim, list_receipts
 from micro_projects.execution.papers.models import Paper, PaperLine, PaperScan
-from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.machine import FOLLOWS_PAPERS, KEPT
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.rules import ASKS
-from micro_projects.execution.purchases.payee_queries import get_payee
-from micro_projects.execution.purchases.queries import find_claim, list_receipts
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job

@@ -24,9 +24,11 @@ from micro_projects.deliberation.council.sessions.models import AgendaItem, Coun
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.execution import hookspecs
+from micro_projects.execution.contractors.conflict_queries import bidders
 from micro_projects.execution.contractors.models import Contractor, Suspension
-from micro_projects.execution.funds.freezes.models import MoneyFreeze
-from micro_projects.execution.funds.queries import sum_overspent, total
+from micro_projects.execution.contractors.tie_rules import Overseer, ties
+from micro_projects.execution.money.funds.freezes.models import MoneyFreeze
+from micro_projects.execution.money.funds.queries import sum_overspent, total
 from micro_projects.execution.papers import facts, mark_rules, rules
 from micro_projects.execution.papers.disputes import list_upheld
 from micro_projects.execution.papers.mark_rules import MARKS as MARKS
@@ -35,12 +37,10 @@ from micro_projects.execution.papers.models import Paper, PaperLine
 from micro_projects.execution.papers.queries import list_papers
 from micro_projects.execution.papers.repeats import find_repeats
 from micro_projects.execution.papers.rules import ProjectFact, Standing
-from micro_projects.execution.procurement.conflict_queries import bidders
-from micro_projects.execution.procurement.rules import Overseer, ties
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.queries import open_variation
 from micro_projects.execution.project.rules import method
-from micro_projects.execution.services_and_goods.rules import may_purchase
+from micro_projects.execution.project.size_rules import may_purchase
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import ZERO, Money

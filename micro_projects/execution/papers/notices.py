@@ -9,7 +9,7 @@ from micro_projects.disclosure.facts.redactable_parts import mark_person_name, m
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.notices.actions import post_notice, shut_gates
 from micro_projects.disclosure.notices.voiding import mark_void
-from micro_projects.execution.funds import queries as funds_queries
+from micro_projects.execution.money.funds import queries as funds_queries
 from micro_projects.execution.papers import facts, marks, queries, rules
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.publishing import to_log_facts

@@ -14,9 +14,9 @@ from wtforms import Field, HiddenField, MultipleFileField, SelectChoice, SelectF
 
 from micro_projects.community.files import pages, uploads
 from micro_projects.community.files.rules import MAX_PHOTO_BYTES
-from micro_projects.execution.invoices.forms import InvoiceField
-from micro_projects.execution.invoices.parser import NOT_AN_INVOICE
-from micro_projects.execution.invoices.uploads import prepare_invoice
+from micro_projects.execution.money.invoices.forms import InvoiceField
+from micro_projects.execution.money.invoices.parser import NOT_AN_INVOICE
+from micro_projects.execution.money.invoices.uploads import prepare_invoice
 from micro_projects.execution.papers import rules, sheets
 from micro_projects.execution.papers.entry import Entry
 from micro_projects.execution.papers.forms import PaperForm, read_values

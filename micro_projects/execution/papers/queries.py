@@ -9,7 +9,7 @@ from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import aliased, selectinload
 
 from micro_projects.community.audit_trail.models import SubjectRow
-from micro_projects.execution.funds.models import Posting
+from micro_projects.execution.money.funds.models import Posting
 from micro_projects.execution.papers import facts, refusals, rules
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.rules import ProjectFact

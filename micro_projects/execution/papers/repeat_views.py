@@ -8,7 +8,7 @@ from datetime import timedelta
 from flask_babel import gettext as _
 
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.funds.queries import LedgerLine
+from micro_projects.execution.money.funds.queries import LedgerLine
 from micro_projects.execution.papers import facts, marks, queries, repeats, rules
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.project.models import Project

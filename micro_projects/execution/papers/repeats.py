@@ -29,19 +29,19 @@ from sqlalchemy import (
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.models import File
-from micro_projects.execution.invoices.identity import (
+from micro_projects.execution.money.invoices.identity import (
     Identity,
     is_same_document,
     is_same_number,
     list_match_keys,
 )
-from micro_projects.execution.invoices.models import Invoice
+from micro_projects.execution.money.invoices.models import Invoice
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.purchases.models import PurchaseReceipt
 from micro_projects.execution.papers.facts import STANDS
 from micro_projects.execution.papers.models import Paper, PaperLine, PaperScan
 from micro_projects.execution.papers.rules import SPENDING
-from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.queries import VOID_PAYMENTS
-from micro_projects.execution.purchases.models import PurchaseReceipt
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_

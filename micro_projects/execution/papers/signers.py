@@ -14,13 +14,13 @@ from micro_projects.community.people.encrypted_field_queries import secrets
 from micro_projects.community.people.household_queries import load_households, with_households
 from micro_projects.community.people.matching import fold_name
 from micro_projects.deliberation.council.recusals.interest_models import Interest
+from micro_projects.execution.contractors.conflict_queries import bidders
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.contractors.tie_rules import Overseer, ties
+from micro_projects.execution.on_screen.contracts.models import Contract
 from micro_projects.execution.papers.facts import STANDS
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.queries import WAITING
-from micro_projects.execution.procurement.conflict_queries import bidders
-from micro_projects.execution.procurement.rules import Overseer, ties
 from micro_projects.execution.project import parties
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db

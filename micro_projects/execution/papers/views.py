@@ -15,6 +15,7 @@ from micro_projects.community.people.office_queries import load_barred_signers
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.execution.access import OFFICE_HOLDER
 from micro_projects.execution.blueprint import bp
+from micro_projects.execution.on_screen.procurement import rescope_actions
 from micro_projects.execution.papers import (
     actions,
     confirm_actions,
@@ -31,7 +32,6 @@ from micro_projects.execution.papers.forms import ReasonForm
 from micro_projects.execution.papers.mark_rules import PETTY
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.printing import rules as printing_rules
-from micro_projects.execution.procurement import rescope_actions
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.machine import STATES
 from micro_projects.execution.project.models import Project

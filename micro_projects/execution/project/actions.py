@@ -13,17 +13,17 @@ from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.disclosure.corrections.notes import read_location
 from micro_projects.execution import hookspecs as execution_hookspecs
-from micro_projects.execution.funds import project_actions
-from micro_projects.execution.funds import queries as funds_queries
-from micro_projects.execution.project import queries, task_actions
+from micro_projects.execution.money.funds import project_actions
+from micro_projects.execution.money.funds import queries as funds_queries
+from micro_projects.execution.on_screen.services_and_goods import rules as goods_rules
+from micro_projects.execution.project import queries, size_rules, task_actions
 from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.obstacle_queries import require_unblocked
 from micro_projects.execution.project.on_screen import permit_step
 from micro_projects.execution.project.queries import newest_contract
-from micro_projects.execution.services_and_goods import rules as goods_rules
-from micro_projects.execution.urgent import rules as urgent_rules
+from micro_projects.execution.project.urgent import rules as urgent_rules
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
@@ -89,7 +89,7 @@ def create_project(
         cap=ruleset.cap(proposal.kind),
         simplified=proposal.simplified,
         by_kind=ruleset.by_kind,
-        small_repair=goods_rules.is_small_repair(proposal.kind, asked or cost, ruleset),
+        small_repair=size_rules.is_small_repair(proposal.kind, asked or cost, ruleset),
         urgent_start=urgent and ruleset.urgent_start,
         born_at=now,
         in_use_on=None,
@@ -101,7 +101,7 @@ def create_project(
     db.session.flush()
     audit_trail.write_audit_entry(by, "project.bear", project.ref, now, proposal=proposal.id, cost=cost.fen)
     apply_transition(project, MACHINE, "fund", by=by, at=now)
-    is_small = goods_rules.may_purchase(project.paperwork, project.procedure_amount, ruleset)
+    is_small = size_rules.may_purchase(project.paperwork, project.procedure_amount, ruleset)
     if db.session.get_one(Place, project.place_id).uses("online_steps") and not is_small:
         due = place_queries.due_after(now, ruleset.procure_days)
         task_actions.open_task(project, "procure", "officer", now, due=due)

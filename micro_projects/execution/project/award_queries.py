@@ -8,7 +8,7 @@ from sqlalchemy import Select, select
 
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.procurement.models import Award, Procurement, Quotation
+from micro_projects.execution.on_screen.procurement.models import Award, Procurement, Quotation
 from micro_projects.execution.project.refusals import NO_SUCH_FIRM
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found

@@ -13,12 +13,12 @@ from micro_projects.community.files.models import File
 from micro_projects.community.inbox.disputes.models import IS_OPEN, OF_PAPER_RECORD, Dispute
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.execution import hookspecs
-from micro_projects.execution.acceptance.models import Acceptance, CheckItem, CheckItemEvent
-from micro_projects.execution.milestones.models import Milestone, MilestoneCheck
-from micro_projects.execution.procurement.models import Withdrawal
+from micro_projects.execution.on_screen.acceptance.models import Acceptance, CheckItem, CheckItemEvent
+from micro_projects.execution.on_screen.milestones.models import Milestone, MilestoneCheck
+from micro_projects.execution.on_screen.procurement.models import Withdrawal
+from micro_projects.execution.on_screen.settlement.models import SettlementDraft
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.photo_queries import add_photos
-from micro_projects.execution.settlement.models import SettlementDraft
 from micro_projects.extensions import db
 from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion

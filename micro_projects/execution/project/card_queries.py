@@ -29,18 +29,18 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.query_cache import built_once
 from micro_projects.db.text_search import match_words
-from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.funds.models import LedgerAccount
 from micro_projects.execution.imported.models import ImportedProject
-from micro_projects.execution.milestones.models import Milestone
+from micro_projects.execution.money.funds.models import LedgerAccount
+from micro_projects.execution.on_screen.acceptance.models import Acceptance
+from micro_projects.execution.on_screen.contracts.models import Contract
+from micro_projects.execution.on_screen.milestones.models import Milestone
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.purchases.models import PurchaseReceipt
 from micro_projects.execution.papers.facts import PUBLIC_PARTY, STANDS, select_latest
 from micro_projects.execution.papers.models import Paper
-from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project import photo_queries
 from micro_projects.execution.project.models import Project, ProjectTask
-from micro_projects.execution.purchases.models import PurchaseReceipt
 from micro_projects.extensions import db
 from micro_projects.proposals.photos.queries import first as select_proposal_photo
 from micro_projects.web.converters import parse_integer

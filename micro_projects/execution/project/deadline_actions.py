@@ -14,7 +14,7 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.next_steps.collector import collect_steps
 from micro_projects.community.next_steps.scope import Scope
 from micro_projects.community.places import queries as place_queries
-from micro_projects.execution.milestones.models import Milestone
+from micro_projects.execution.on_screen.milestones.models import Milestone
 from micro_projects.execution.project import queries, task_actions
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.models import Project, ProjectTask

@@ -12,13 +12,13 @@ from flask.typing import ResponseReturnValue
 
 from micro_projects.community.files import actions as file_actions
 from micro_projects.community.files.uploads import StoredUpload
-from micro_projects.execution.contracts.models import Variation
-from micro_projects.execution.payments.models import Reversal
+from micro_projects.execution.on_screen.contracts.models import Variation
+from micro_projects.execution.on_screen.payments.models import Reversal
+from micro_projects.execution.on_screen.settlement.models import Termination
 from micro_projects.execution.project import parties
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.on_screen import require_step_exists
-from micro_projects.execution.settlement.models import Termination
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.proposals import hookspecs as proposal_hookspecs

@@ -29,8 +29,8 @@ from micro_projects.community.files.forms import (
 )
 from micro_projects.community.files.uploads import StoredUpload, prepare_with_exif
 from micro_projects.execution.contractors.rules import Registration, credit_code
-from micro_projects.execution.procurement.rules import PAPERS
-from micro_projects.execution.procurement.sealing import MOST_TEXT
+from micro_projects.execution.on_screen.procurement.rules import PAPERS
+from micro_projects.execution.on_screen.procurement.sealing import MOST_TEXT
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import (
     Form,

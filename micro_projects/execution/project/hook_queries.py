@@ -23,18 +23,18 @@ from micro_projects.community.files.models import File
 from micro_projects.community.people.models import Person
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contracts.models import Contract, Variation
-from micro_projects.execution.milestones.models import EvidenceFile, Milestone
+from micro_projects.execution.on_screen.contracts.models import Contract, Variation
+from micro_projects.execution.on_screen.milestones.models import EvidenceFile, Milestone
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.procurement.models import Award, BidderTie, Procurement
+from micro_projects.execution.on_screen.settlement.models import RepairOrder, Termination
 from micro_projects.execution.papers.facts import STANDS
 from micro_projects.execution.papers.models import Paper
-from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.procurement.models import Award, BidderTie, Procurement
 from micro_projects.execution.project import interest_queries
 from micro_projects.execution.project.machine import KEPT
 from micro_projects.execution.project.models import IS_RUNNING, Project, ProjectTask
 from micro_projects.execution.project.queries import OPEN_PAYMENTS
 from micro_projects.execution.project.rules import ASKS
-from micro_projects.execution.settlement.models import RepairOrder, Termination
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money

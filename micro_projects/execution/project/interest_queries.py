@@ -17,13 +17,13 @@ from sqlalchemy import (
 from micro_projects.community.people.models import RollEntry
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.on_screen.contracts.models import Contract
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.procurement.models import Award, BidderTie, Procurement
+from micro_projects.execution.on_screen.settlement.models import RepairOrder
 from micro_projects.execution.papers.facts import STANDS
 from micro_projects.execution.papers.models import Paper
-from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.procurement.models import Award, BidderTie, Procurement
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.settlement.models import RepairOrder
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.author_queries import is_part_of
 from micro_projects.proposals.proposal.models import Proposal

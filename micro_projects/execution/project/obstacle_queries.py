@@ -21,17 +21,17 @@ from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections.models import Objection
-from micro_projects.execution.contracts.models import Variation
-from micro_projects.execution.funds.freezes import queries as freeze_queries
-from micro_projects.execution.milestones.models import Milestone
-from micro_projects.execution.payments.models import PaymentRequest, Reversal
-from micro_projects.execution.procurement.models import Withdrawal
+from micro_projects.execution.money.funds.freezes import queries as freeze_queries
+from micro_projects.execution.on_screen.contracts.models import Variation
+from micro_projects.execution.on_screen.milestones.models import Milestone
+from micro_projects.execution.on_screen.payments.models import PaymentRequest, Reversal
+from micro_projects.execution.on_screen.procurement.models import Withdrawal
+from micro_projects.execution.on_screen.settlement.models import Termination
 from micro_projects.execution.project import queries, refusals, void_votes
 from micro_projects.execution.project.description_queries import lacks_description
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.step_rules import FALLEN_VOTE, STEPS
-from micro_projects.execution.settlement.models import Termination
-from micro_projects.execution.urgent.queries import is_payment_held
+from micro_projects.execution.project.urgent.queries import is_payment_held
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal.models import Proposal

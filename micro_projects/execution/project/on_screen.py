@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
+from micro_projects.execution.on_screen.purchases.rules import NOT_FOR_PURCHASE
 from micro_projects.execution.papers.refusals import ON_PAPER
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.step_rules import ON_SCREEN
-from micro_projects.execution.purchases.rules import NOT_FOR_PURCHASE
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import permit

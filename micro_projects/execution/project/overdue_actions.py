@@ -15,11 +15,15 @@ from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution import job_queries
 from micro_projects.execution.contractors.log_names import name_in_summary
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.debts import queries as debt_queries
-from micro_projects.execution.funds.freezes import queries as freeze_queries
-from micro_projects.execution.payments import conditions as payment_conditions
-from micro_projects.execution.payments.models import AdvanceOwed, PaymentRequest
+from micro_projects.execution.money.funds.freezes import queries as freeze_queries
+from micro_projects.execution.on_screen.contracts.models import Contract
+from micro_projects.execution.on_screen.debts import queries as debt_queries
+from micro_projects.execution.on_screen.payments import conditions as payment_conditions
+from micro_projects.execution.on_screen.payments.models import AdvanceOwed, PaymentRequest
+from micro_projects.execution.on_screen.settlement import claims
+from micro_projects.execution.on_screen.settlement import queries as settlement_queries
+from micro_projects.execution.on_screen.settlement.models import RepairOrder
+from micro_projects.execution.on_screen.settlement.rules import reply_days
 from micro_projects.execution.project import (
     award_queries,
     deadline_actions,
@@ -33,10 +37,6 @@ from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.machine import KEPT
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.notifications import LONGER_BY_HOLIDAYS, OVERDUE, STILL_YOURS, url
-from micro_projects.execution.settlement import claims
-from micro_projects.execution.settlement import queries as settlement_queries
-from micro_projects.execution.settlement.models import RepairOrder
-from micro_projects.execution.settlement.rules import reply_days
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money

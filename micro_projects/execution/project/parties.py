@@ -7,11 +7,11 @@ from collections.abc import Mapping
 from micro_projects.community.people import queries as people_queries
 from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.contracts.models import Contract
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.settlement.models import Termination
 from micro_projects.execution.project import award_queries, hook_queries, queries, refusals
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.settlement.models import Termination
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web import context

@@ -10,9 +10,9 @@ from sqlalchemy.orm import aliased
 
 from micro_projects.community.files.models import File
 from micro_projects.execution import hookspecs
-from micro_projects.execution.acceptance.models import Acceptance
-from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.milestones.models import EvidenceFile, Milestone
+from micro_projects.execution.on_screen.acceptance.models import Acceptance
+from micro_projects.execution.on_screen.contracts.models import Contract
+from micro_projects.execution.on_screen.milestones.models import EvidenceFile, Milestone
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.proposals.photos.queries import first as select_proposal_photo

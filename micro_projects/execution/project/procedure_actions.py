@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.cycles import queries as cycle_queries
-from micro_projects.execution.funds import queries as funds_queries
+from micro_projects.execution.money.funds import queries as funds_queries
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor

@@ -11,18 +11,18 @@ from sqlalchemy.orm import undefer
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.db.query_cache import built_once
 from micro_projects.db.types import to_money
-from micro_projects.execution.acceptance.models import Acceptance, CheckItem
-from micro_projects.execution.contracts.models import Contract, Variation
-from micro_projects.execution.contracts.pause_models import Pause
-from micro_projects.execution.milestones.models import Evidence, Milestone
-from micro_projects.execution.payments.mistaken_payments import not_owed
-from micro_projects.execution.payments.models import PaymentRequest, Reversal
-from micro_projects.execution.procurement.models import Procurement
+from micro_projects.execution.on_screen.acceptance.models import Acceptance, CheckItem
+from micro_projects.execution.on_screen.contracts.models import Contract, Variation
+from micro_projects.execution.on_screen.contracts.pause_models import Pause
+from micro_projects.execution.on_screen.milestones.models import Evidence, Milestone
+from micro_projects.execution.on_screen.payments.mistaken_payments import not_owed
+from micro_projects.execution.on_screen.payments.models import PaymentRequest, Reversal
+from micro_projects.execution.on_screen.procurement.models import Procurement
+from micro_projects.execution.on_screen.settlement.models import Settlement, Termination
 from micro_projects.execution.project.award_queries import contractor_of as contractor_of
 from micro_projects.execution.project.award_queries import procurement as procurement
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.refusals import NO_PROJECT, NO_SUCH_PART
-from micro_projects.execution.settlement.models import Settlement, Termination
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require_found

@@ -7,8 +7,8 @@ from datetime import date, datetime, timedelta
 from sqlalchemy import select
 
 from micro_projects.community.audit_trail import actions as audit_trail
-from micro_projects.execution.acceptance.models import CheckItem
-from micro_projects.execution.milestones.models import Milestone
+from micro_projects.execution.on_screen.acceptance.models import CheckItem
+from micro_projects.execution.on_screen.milestones.models import Milestone
 from micro_projects.execution.project import parties
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.task_actions import end_of

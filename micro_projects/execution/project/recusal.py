@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from datetime import datetime
 
-from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.procurement import conflict_queries
-from micro_projects.execution.procurement.queries import list_barred_from_withdrawal
+from micro_projects.execution.contractors import conflict_queries
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.procurement.queries import list_barred_from_withdrawal
+from micro_projects.execution.on_screen.settlement.queries import list_handlers
 from micro_projects.execution.project import step_rules
 from micro_projects.execution.project.hook_queries import list_recused_people
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.settlement.queries import list_handlers
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refusal, Refused
 from micro_projects.web.context import now as read_now

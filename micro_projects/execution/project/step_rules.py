@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 
-from micro_projects.execution.acceptance.rules import OWN_IMPRESSION
+from micro_projects.execution.on_screen.acceptance.rules import OWN_IMPRESSION
+from micro_projects.execution.on_screen.settlement.rules import TOOK_PART
 from micro_projects.execution.project import refusals
 from micro_projects.execution.project.rules import WAITS
-from micro_projects.execution.settlement.rules import TOOK_PART
-from micro_projects.execution.urgent import rules as urgent_rules
+from micro_projects.execution.project.urgent import rules as urgent_rules
 from micro_projects.kernel.refusal import N_, Refusal
 
 OBSTACLES = {

@@ -8,13 +8,13 @@ from flask_babel import gettext as _
 from flask_babel import pgettext
 from sqlalchemy import select
 
+from micro_projects.execution.on_screen.purchases.rules import METHODS
 from micro_projects.execution.papers.rules import Deal, Standing
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.card_queries import FINISHED
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.page_queries import ProjectPage
-from micro_projects.execution.purchases.rules import METHODS
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_

@@ -16,11 +16,11 @@ from micro_projects.community.people.office_queries import list_administrators
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.db.query_cache import built_once
-from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.milestones.models import Milestone
-from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.payments.queries import reversal
-from micro_projects.execution.procurement.conflict_queries import whole_finance_tied
+from micro_projects.execution.contractors.conflict_queries import whole_finance_tied
+from micro_projects.execution.on_screen.contracts.models import Contract
+from micro_projects.execution.on_screen.milestones.models import Milestone
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.payments.queries import reversal
 from micro_projects.execution.project import queries, rules
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.notifications import ALL_APART, url

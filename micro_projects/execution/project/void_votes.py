@@ -6,11 +6,11 @@ from sqlalchemy import ColumnElement, Exists, exists, or_
 
 from micro_projects.db.query_cache import get_alias
 from micro_projects.deliberation.council.sessions.models import AgendaItem, Motion
-from micro_projects.execution.contracts.models import Variation
+from micro_projects.execution.on_screen.contracts.models import Variation
+from micro_projects.execution.on_screen.settlement.models import Termination
 from micro_projects.execution.project import queries
 from micro_projects.execution.project.machine import TERMINABLE
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.settlement.models import Termination
 from micro_projects.voting.rounds.models import RoundProject
 
 

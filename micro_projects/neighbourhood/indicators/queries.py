@@ -18,8 +18,8 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections.models import Objection
-from micro_projects.execution.funds.statement.total_queries import load_totals
-from micro_projects.execution.funds.statement.totals import Totals
+from micro_projects.execution.money.funds.statement.total_queries import load_totals
+from micro_projects.execution.money.funds.statement.totals import Totals
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db

@@ -12,9 +12,9 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.extensions.rules import posting_deadline
 from micro_projects.disclosure.log.models import Notice, PostingReport
-from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.milestones.models import Milestone
-from micro_projects.execution.milestones.timeline import SUBMITTED, count_days_late
+from micro_projects.execution.on_screen.contracts.models import Contract
+from micro_projects.execution.on_screen.milestones.models import Milestone
+from micro_projects.execution.on_screen.milestones.timeline import SUBMITTED, count_days_late
 from micro_projects.execution.project.models import ProjectTask
 from micro_projects.extensions import db
 

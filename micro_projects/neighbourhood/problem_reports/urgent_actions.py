@@ -14,7 +14,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.execution.project import actions as project_actions
 from micro_projects.execution.project import hook_queries, overdue_actions
-from micro_projects.execution.urgent.early_repair import explain_repair
+from micro_projects.execution.project.urgent.early_repair import explain_repair
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.money import ZERO, Money

@@ -12,7 +12,7 @@ from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.project import award_queries
 from micro_projects.execution.project.parties import CLERKS
 from micro_projects.execution.project.queries import by_id
-from micro_projects.execution.warranty.queries import find_warranty
+from micro_projects.execution.project.warranty.queries import find_warranty
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.mentions import accuses_office, names_person

@@ -13,10 +13,10 @@ from micro_projects.community.files.actions import attach_file
 from micro_projects.community.files.uploads import StoredUpload
 from micro_projects.community.people import queries as people_queries
 from micro_projects.deliberation.moderation import queries as moderation_queries
+from micro_projects.execution.contractors.providers.actions import enter_statement
 from micro_projects.execution.project import award_queries
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.real_days import validate_day
-from micro_projects.execution.providers.actions import enter_statement
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require, require_found

@@ -17,7 +17,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.db.expressions import inline_literal
 from micro_projects.deliberation.moderation import queries as moderation_queries
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.funds.models import LedgerAccount
+from micro_projects.execution.money.funds.models import LedgerAccount
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord

@@ -13,7 +13,7 @@ from micro_projects.cycles.queries import select_paying, select_year_ids
 from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.deliberation.moderation import queries as moderation_queries
-from micro_projects.execution.funds.models import LedgerAccount
+from micro_projects.execution.money.funds.models import LedgerAccount
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest, ServiceRequestEvent

@@ -16,10 +16,10 @@ from micro_projects.community.inbox.disputes.models import IS_OPEN, OF_PAPER_REC
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.disclosure.departures.queries import Departure
 from micro_projects.disclosure.log.models import LogEntry
-from micro_projects.execution.contracts.models import Contract, Variation
+from micro_projects.execution.on_screen.contracts.models import Contract, Variation
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
 from micro_projects.execution.papers.mark_rules import MARKS
 from micro_projects.execution.papers.models import LoggedMarks, Paper
-from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal, Screening

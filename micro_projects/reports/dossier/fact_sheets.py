@@ -8,12 +8,12 @@ from flask_babel import gettext as _
 from sqlalchemy import literal, select, union_all
 
 from micro_projects.community.people.models import Person
-from micro_projects.execution.acceptance.models import Acceptance
-from micro_projects.execution.procurement.models import Award
+from micro_projects.execution.on_screen.acceptance.models import Acceptance
+from micro_projects.execution.on_screen.procurement.models import Award
+from micro_projects.execution.on_screen.sending.queries import load_statuses
+from micro_projects.execution.on_screen.sending.rules import STATES as SENDING_STATES
 from micro_projects.execution.project.machine import PAYMENT_KINDS, PAYMENT_STATES
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.sending.queries import load_statuses
-from micro_projects.execution.sending.rules import STATES as SENDING_STATES
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Decision, Proposal
 from micro_projects.reports.dossier.payment_queries import PaymentRecord

@@ -7,6 +7,8 @@ from typing import NamedTuple
 
 from flask import url_for
 
+from micro_projects.execution.on_screen.sending.queries import load_statuses
+from micro_projects.execution.on_screen.services_and_goods.queries import list_lines
 from micro_projects.execution.papers.mark_rules import PETTY
 from micro_projects.execution.papers.queries import awaits_papers
 from micro_projects.execution.papers.rules import KINDS
@@ -14,9 +16,7 @@ from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.execution.project.queries import contract as find_contract
-from micro_projects.execution.sending.queries import load_statuses
-from micro_projects.execution.services_and_goods.queries import list_lines
-from micro_projects.execution.services_and_goods.rules import may_purchase
+from micro_projects.execution.project.size_rules import may_purchase
 from micro_projects.kernel.refusal import N_
 from micro_projects.reports.dossier import rules
 from micro_projects.reports.dossier.records import Records

@@ -8,11 +8,11 @@ from dataclasses import dataclass
 from sqlalchemy import select
 
 from micro_projects.community.people.models import Person
-from micro_projects.execution.invoices.models import Invoice
-from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.money.invoices.models import Invoice
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.purchases.models import PurchaseReceipt
+from micro_projects.execution.on_screen.purchases.payee_queries import select_public_payee
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.purchases.models import PurchaseReceipt
-from micro_projects.execution.purchases.payee_queries import select_public_payee
 from micro_projects.extensions import db
 from micro_projects.reports.rules import group_rows
 

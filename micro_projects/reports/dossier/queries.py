@@ -16,15 +16,15 @@ from micro_projects.deliberation.council.paper_records.models import PaperRecord
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.disclosure.log.models import Notice, NoticeSubject, PostingReport
 from micro_projects.disclosure.printouts.models import NoticeSheet
-from micro_projects.execution.external_awards.models import ExternalAward
+from micro_projects.execution.on_screen.external_awards.models import ExternalAward
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.procurement.models import Procurement
+from micro_projects.execution.on_screen.purchases.models import PurchaseReceipt
+from micro_projects.execution.on_screen.services_and_goods.models import DeliveryLine
 from micro_projects.execution.papers.facts import STANDS
 from micro_projects.execution.papers.models import Paper, PaperScan
-from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.procurement.models import Procurement
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.queries import VOID_PAYMENTS
-from micro_projects.execution.purchases.models import PurchaseReceipt
-from micro_projects.execution.services_and_goods.models import DeliveryLine
 from micro_projects.extensions import db
 from micro_projects.proposals.conditions.models import WrittenPromise
 from micro_projects.proposals.prior_review.models import PriorReview

@@ -15,12 +15,12 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.db.text_search import match_words
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections.models import Objection
-from micro_projects.execution.bank.models import BankLine, BankMatch, BankStatement
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contracts.models import Contract, Variation
-from micro_projects.execution.funds.models import Posting
-from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.procurement.models import Award, Procurement, Quotation
+from micro_projects.execution.money.bank.models import BankLine, BankMatch, BankStatement
+from micro_projects.execution.money.funds.models import Posting
+from micro_projects.execution.on_screen.contracts.models import Contract, Variation
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.procurement.models import Award, Procurement, Quotation
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money

@@ -14,8 +14,8 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections.models import Objection
-from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.contracts.models import Contract
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_

@@ -8,13 +8,13 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column
 from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.db.user_text import CopiedText, UserText
 from micro_projects.disclosure.redactions import redacted_columns
-from micro_projects.execution.debts.models import Repayment
-from micro_projects.execution.funds.income_reversals.models import IncomeReversal
-from micro_projects.execution.funds.models import LedgerAccount, Posting
-from micro_projects.execution.payments.models import AdvanceOwed, PaymentRequest
-from micro_projects.execution.payments.rules import AFTER_SETTLEMENT
+from micro_projects.execution.money.funds.income_reversals.models import IncomeReversal
+from micro_projects.execution.money.funds.models import LedgerAccount, Posting
+from micro_projects.execution.on_screen.debts.models import Repayment
+from micro_projects.execution.on_screen.payments.models import AdvanceOwed, PaymentRequest
+from micro_projects.execution.on_screen.payments.rules import AFTER_SETTLEMENT
+from micro_projects.execution.on_screen.settlement.models import Settlement
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.settlement.models import Settlement
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.proposals.proposal.models import NOTICES

@@ -15,11 +15,11 @@ from micro_projects.cycles.queries import find_for_new_proposal
 from micro_projects.db.query_cache import built_once
 from micro_projects.db.text_search import match_words
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
-from micro_projects.execution.acceptance.models import Acceptance
-from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.on_screen.acceptance.models import Acceptance
+from micro_projects.execution.on_screen.contracts.models import Contract
+from micro_projects.execution.on_screen.settlement.models import Settlement
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.settlement.models import Settlement
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion

@@ -19,9 +19,9 @@ from micro_projects.community.people.queries import holders
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.execution import hookspecs as execution_hookspecs
-from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.hookspecs import Defect
-from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.contracts.models import Contract
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.hook_queries import list_recused_people

@@ -10,10 +10,10 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.disclosure.log.models import DrawEntrant, RandomDraw
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.funds.income_reversals.queries import of_cycle
-from micro_projects.execution.funds.models import Posting
-from micro_projects.execution.payments.models import Recovery
-from micro_projects.execution.procurement.models import Award
+from micro_projects.execution.money.funds.income_reversals.queries import of_cycle
+from micro_projects.execution.money.funds.models import Posting
+from micro_projects.execution.on_screen.payments.models import Recovery
+from micro_projects.execution.on_screen.procurement.models import Award
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding

@@ -25,9 +25,9 @@ from micro_projects.community.next_steps.scope import Scope
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.execution.next_steps.queries import is_in_scope, select_records
+from micro_projects.execution.on_screen.settlement.models import Termination
 from micro_projects.execution.project.hook_queries import has_interest
 from micro_projects.execution.project.models import Project, ProjectTask
-from micro_projects.execution.settlement.models import Termination
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.tasks import MOST

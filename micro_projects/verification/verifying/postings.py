@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-from micro_projects.execution.funds.rules import FLOWS
+from micro_projects.execution.money.funds.rules import FLOWS
 from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.case import Entry, LogPosition, VerificationRun
 from micro_projects.verification.verifying.checks.entry_runner import check_each_entry

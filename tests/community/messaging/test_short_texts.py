@@ -15,7 +15,7 @@ from micro_projects.cycles.reminders import SENTENCES
 from micro_projects.deliberation.moderation.notifications import HIDDEN, SUSPENDED
 from micro_projects.disclosure.log.notifications import RECEIVED, REJECTED
 from micro_projects.execution.activities.notifications import CANCELLED, MOVED
-from micro_projects.execution.bank.notifications import ENTERED
+from micro_projects.execution.money.bank.notifications import ENTERED
 from micro_projects.kernel.sms_templates import TEMPLATES
 from micro_projects.voting.rounds.notifications import HELD, NEWER
 from micro_projects.web.formatting import ZONE

@@ -33,7 +33,7 @@ from micro_projects.disclosure.redactions import actions as redaction_actions
 from micro_projects.disclosure.redactions.redacted_columns import WITHHELD
 from micro_projects.execution.project import parties
 from micro_projects.execution.project import queries as project_queries
-from micro_projects.execution.termination.termination_actions import propose_termination
+from micro_projects.execution.project.termination.termination_actions import propose_termination
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused

@@ -21,8 +21,8 @@ from micro_projects.demo.visitor import Stuck
 from micro_projects.disclosure.corrections import queries as correction_queries
 from micro_projects.disclosure.corrections.records import Field
 from micro_projects.disclosure.open_data import export
-from micro_projects.execution.invoices.identity import Identity
-from micro_projects.execution.invoices.use_queries import list_uses
+from micro_projects.execution.money.invoices.identity import Identity
+from micro_projects.execution.money.invoices.use_queries import list_uses
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money

@@ -22,8 +22,8 @@ from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.log.writer import current_log
 from micro_projects.disclosure.notices import page_queries as notice_page_queries
 from micro_projects.disclosure.redactions import actions as redaction_actions
-from micro_projects.execution.contracts import actions as contract_actions
-from micro_projects.execution.funds import queries as funds_queries
+from micro_projects.execution.money.funds import queries as funds_queries
+from micro_projects.execution.on_screen.contracts import actions as contract_actions
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money

@@ -16,7 +16,7 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.log import entry_json, event_listeners
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, NoticeSubject
 from micro_projects.disclosure.log.writer import disclose
-from micro_projects.execution.funds.models import Posting
+from micro_projects.execution.money.funds.models import Posting
 from micro_projects.extensions import db
 from micro_projects.kernel.disclosure import disclosure_kinds
 from micro_projects.web.i18n.messages import Sentence

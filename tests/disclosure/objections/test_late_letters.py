@@ -17,7 +17,7 @@ from micro_projects.community.people.data_retention.rules import ERASED, KEPT
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.objections import queries
 from micro_projects.disclosure.objections.models import Objection
-from micro_projects.execution.contracts import variation_actions
+from micro_projects.execution.on_screen.contracts import variation_actions
 from micro_projects.extensions import db
 from micro_projects.web.transactions import begin_write
 

@@ -27,8 +27,8 @@ from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections.actions import ObjectionInput
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.disclosure.signing import actions as signing_actions
-from micro_projects.execution.contracts import variation_actions
-from micro_projects.execution.funds import queries as funds_queries
+from micro_projects.execution.money.funds import queries as funds_queries
+from micro_projects.execution.on_screen.contracts import variation_actions
 from micro_projects.execution.project import award_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db

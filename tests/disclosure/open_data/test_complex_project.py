@@ -14,14 +14,14 @@ from builders.project_pages import ProjectPages
 from builders.projects import Works, credit
 from micro_projects.disclosure.open_data import export
 from micro_projects.disclosure.signing.signer import sign_due
-from micro_projects.execution.contracts import pause_actions, variation_actions
-from micro_projects.execution.funds import queries as funds_queries
-from micro_projects.execution.funds.pledges import actions as pledge_actions
-from micro_projects.execution.milestones.models import Milestone
-from micro_projects.execution.payments import actions as payment_actions
-from micro_projects.execution.payments import reversal_actions
+from micro_projects.execution.money.funds import queries as funds_queries
+from micro_projects.execution.money.funds.pledges import actions as pledge_actions
+from micro_projects.execution.on_screen.contracts import pause_actions, variation_actions
+from micro_projects.execution.on_screen.milestones.models import Milestone
+from micro_projects.execution.on_screen.payments import actions as payment_actions
+from micro_projects.execution.on_screen.payments import reversal_actions
+from micro_projects.execution.on_screen.settlement import queries as settlement_queries
 from micro_projects.execution.project import queries
-from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.verification.evidence import bundle

@@ -10,7 +10,7 @@ from disclosure.open_data.test_project_lifecycle import CODE, A, B, Log, compile
 
 from micro_projects.disclosure.open_data.export import PAYING
 from micro_projects.disclosure.open_data.tables import tables
-from micro_projects.execution.payments.advance_actions import CAME_BACK_UNDER
+from micro_projects.execution.on_screen.payments.advance_actions import CAME_BACK_UNDER
 
 CYCLE, ROUND, RIVAL, THIRD = "FT-LH-2026", "FT-LH-2026-R1", "FT-LH-2026-002", "FT-LH-2026-003"
 CODES = (CODE, RIVAL, THIRD)

@@ -17,9 +17,9 @@ from micro_projects.cycles import hookspecs as cycle_hookspecs
 from micro_projects.deliberation.council.convening import actions as convening_actions
 from micro_projects.deliberation.council.petitions import actions as petition_actions
 from micro_projects.deliberation.discussion.amendments import actions as amendment_actions
-from micro_projects.execution.contracts import pause_actions, variation_actions
+from micro_projects.execution.on_screen.contracts import pause_actions, variation_actions
 from micro_projects.execution.project import queries as project_queries
-from micro_projects.execution.termination import replacement_actions, termination_actions
+from micro_projects.execution.project.termination import replacement_actions, termination_actions
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions import risk_actions
 from micro_projects.web.transactions import begin_write

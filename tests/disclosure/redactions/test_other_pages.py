@@ -30,8 +30,8 @@ from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.disclosure.masks.rules import REDACTED
 from micro_projects.disclosure.objections.answers import upheld_answer
-from micro_projects.execution.contracts import pause_actions
-from micro_projects.execution.funds.pledges import actions as pledge_actions
+from micro_projects.execution.money.funds.pledges import actions as pledge_actions
+from micro_projects.execution.on_screen.contracts import pause_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.proposals import hookspecs as proposal_hookspecs

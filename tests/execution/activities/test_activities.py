@@ -23,8 +23,8 @@ from micro_projects.execution.activities.delivery_record import suggest_feedback
 from micro_projects.execution.activities.models import Participant
 from micro_projects.execution.activities.participation_actions import rate_activity, sign_up, take_attendance
 from micro_projects.execution.activities.rules import Plan
-from micro_projects.execution.contracts import pause_actions
-from micro_projects.execution.termination.termination_actions import terminate
+from micro_projects.execution.on_screen.contracts import pause_actions
+from micro_projects.execution.project.termination.termination_actions import terminate
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money

@@ -15,14 +15,14 @@ from micro_projects.community.people import queries as people_queries
 from micro_projects.deliberation.council.recusals import interest_actions
 from micro_projects.deliberation.council.seats import actions as seat_actions
 from micro_projects.deliberation.council.seats import member_actions
-from micro_projects.execution.bank import queries as bank_queries
-from micro_projects.execution.bank.accounts import actions as account_actions
-from micro_projects.execution.bank.accounts.encryption import AccountDetails
 from micro_projects.execution.contractors import actions as contractor_actions
 from micro_projects.execution.contractors import representative_actions
-from micro_projects.execution.payments import advance_actions, reversal_actions
+from micro_projects.execution.money.bank import queries as bank_queries
+from micro_projects.execution.money.bank.accounts import actions as account_actions
+from micro_projects.execution.money.bank.accounts.encryption import AccountDetails
+from micro_projects.execution.on_screen.payments import advance_actions, reversal_actions
 from micro_projects.execution.project import award_queries, queries
-from micro_projects.execution.termination import termination_actions
+from micro_projects.execution.project.termination import termination_actions
 from micro_projects.web.transactions import begin_write
 from support.integrity_checks import findings
 from support.statements import record_statements

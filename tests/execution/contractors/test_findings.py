@@ -8,7 +8,7 @@ import pytest
 
 from builders.warranty import assign_repair, finish_project, get_contractor
 from micro_projects.execution.contractors import performance_records
-from micro_projects.execution.warranty import actions
+from micro_projects.execution.project.warranty import actions
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight.findings import actions as finding_actions

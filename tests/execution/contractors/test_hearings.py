@@ -13,7 +13,7 @@ from builders.visitors import Visits
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.execution.contractors import performance_records, queries
 from micro_projects.execution.contractors.suspension_actions import suspend
-from micro_projects.execution.milestones.actions import deliver, inspect, verify
+from micro_projects.execution.on_screen.milestones.actions import deliver, inspect, verify
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.ops.doctor import examine

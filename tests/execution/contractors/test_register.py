@@ -23,10 +23,10 @@ from micro_projects.execution.contractors import performance_records
 from micro_projects.execution.contractors import queries as contractor_queries
 from micro_projects.execution.contractors import rules as contractor_rules
 from micro_projects.execution.contractors.suspension_actions import suspend
-from micro_projects.execution.milestones import actions as milestone_actions
-from micro_projects.execution.procurement import actions as procurement_actions
+from micro_projects.execution.on_screen.milestones import actions as milestone_actions
+from micro_projects.execution.on_screen.procurement import actions as procurement_actions
 from micro_projects.execution.project import award_queries, queries
-from micro_projects.execution.termination import termination_actions
+from micro_projects.execution.project.termination import termination_actions
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.evaluations import rate_queries

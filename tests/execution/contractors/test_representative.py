@@ -19,7 +19,7 @@ from micro_projects.community.people import queries as people_queries
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution.contractors import actions as contractor_actions
 from micro_projects.execution.contractors import queries as contractor_queries
-from micro_projects.execution.milestones import evidence_actions
+from micro_projects.execution.on_screen.milestones import evidence_actions
 from micro_projects.execution.project import award_queries, queries
 from micro_projects.extensions import db
 from micro_projects.web.transactions import begin_write

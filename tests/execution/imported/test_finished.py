@@ -7,7 +7,7 @@ from builders.money_checks import assert_records_are_sound, list_steps
 from builders.projects import Works
 from builders.visitors import Visits
 from micro_projects.cycles.ruleset.definition import Ruleset
-from micro_projects.execution.funds.year.queries import load_year_totals
+from micro_projects.execution.money.funds.year.queries import load_year_totals
 from micro_projects.kernel.money import ZERO, Money
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]

@@ -6,7 +6,7 @@ from random import Random
 import pytest
 
 from builders import papers
-from micro_projects.execution.funds import queries as funds
+from micro_projects.execution.money.funds import queries as funds
 from micro_projects.execution.papers import marks
 from micro_projects.execution.papers.facts import load_standing
 from micro_projects.kernel.money import ZERO, Money

@@ -13,15 +13,15 @@ from builders.money_checks import assert_records_are_sound
 from builders.papers import paper, record, withdraw
 from micro_projects.community.audit_trail.actions import apply_transition
 from micro_projects.cycles.rules import MACHINE as CYCLE
-from micro_projects.execution.funds import queries
-from micro_projects.execution.funds.freezes import actions as freeze_actions
-from micro_projects.execution.funds.freezes import queries as freeze_queries
-from micro_projects.execution.funds.pledges import actions as pledge_actions
-from micro_projects.execution.funds.pledges import queries as pledge_queries
-from micro_projects.execution.funds.year.queries import load_year_totals
+from micro_projects.execution.money.funds import queries
+from micro_projects.execution.money.funds.freezes import actions as freeze_actions
+from micro_projects.execution.money.funds.freezes import queries as freeze_queries
+from micro_projects.execution.money.funds.pledges import actions as pledge_actions
+from micro_projects.execution.money.funds.pledges import queries as pledge_queries
+from micro_projects.execution.money.funds.year.queries import load_year_totals
 from micro_projects.execution.papers import booking
 from micro_projects.execution.papers.rules import ProjectFact, add_up
-from micro_projects.execution.termination import termination_actions
+from micro_projects.execution.project.termination import termination_actions
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money
 from micro_projects.web.formatting import ZONE

@@ -13,13 +13,13 @@ from micro_projects.community.people.encrypted_field_queries import secrets
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.deliberation.council.recusals.interest_models import Interest
 from micro_projects.disclosure.log.models import LogEntry, Notice
-from micro_projects.execution.contracts import pause_actions
+from micro_projects.execution.on_screen.contracts import pause_actions
 from micro_projects.execution.papers import actions
 from micro_projects.execution.papers.facts import load_standing
 from micro_projects.execution.papers.jobs import MARKS_JOB
 from micro_projects.execution.papers.models import LoggedMarks
 from micro_projects.execution.project import queries as project_queries
-from micro_projects.execution.termination import replacement_actions, termination_actions
+from micro_projects.execution.project.termination import replacement_actions, termination_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused

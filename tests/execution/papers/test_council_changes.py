@@ -9,7 +9,7 @@ from builders import papers
 from builders.council import Council
 from builders.money_checks import assert_records_are_sound, take_step
 from builders.resolving import carry_first_item
-from micro_projects.execution.funds import queries as funds_queries
+from micro_projects.execution.money.funds import queries as funds_queries
 from micro_projects.execution.papers import facts, marks
 from micro_projects.execution.project import evaluation_actions
 from micro_projects.kernel.actor import CLOCK_ACTOR

@@ -3,7 +3,7 @@
 import pytest
 
 from builders import papers
-from micro_projects.execution.funds import queries as funds_queries
+from micro_projects.execution.money.funds import queries as funds_queries
 from micro_projects.execution.papers.facts import load_standing
 from micro_projects.kernel.money import ZERO, Money
 

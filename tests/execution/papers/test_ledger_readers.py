@@ -17,9 +17,9 @@ from builders.papers import FIRM, paper, record, withdraw
 from builders.visitors import Visits
 from micro_projects.disclosure.open_data import export
 from micro_projects.disclosure.open_data.tables.dictionary import TABLES
-from micro_projects.execution.bank.statements import ledger_queries
-from micro_projects.execution.bank.vouchers import queries as voucher_queries
-from micro_projects.execution.funds.statement.closing_queries import closings
+from micro_projects.execution.money.bank.statements import ledger_queries
+from micro_projects.execution.money.bank.vouchers import queries as voucher_queries
+from micro_projects.execution.money.funds.statement.closing_queries import closings
 from micro_projects.execution.papers import publishing
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money

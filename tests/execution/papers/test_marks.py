@@ -7,8 +7,8 @@ import pytest
 from builders import papers
 from builders.council import Council
 from builders.resolving import carry_first_item
-from micro_projects.execution.contracts.variation_actions import confirm_variation
-from micro_projects.execution.funds.queries import sum_overspent
+from micro_projects.execution.money.funds.queries import sum_overspent
+from micro_projects.execution.on_screen.contracts.variation_actions import confirm_variation
 from micro_projects.execution.papers import marks
 from micro_projects.web import formatting
 from micro_projects.web.transactions import begin_write

@@ -18,13 +18,13 @@ from micro_projects.community.next_steps.scope import Scope
 from micro_projects.community.people.activation.queries import logins
 from micro_projects.community.people.queries import account, holders
 from micro_projects.disclosure.log.models import LogEntry
-from micro_projects.execution.funds import queries as funds
+from micro_projects.execution.money.funds import queries as funds
+from micro_projects.execution.on_screen.payments.recovery_queries import sum_for_finding
 from micro_projects.execution.papers.marks import load_marks
 from micro_projects.execution.papers.models import LoggedMarks, PaperSigner
 from micro_projects.execution.papers.repeats import find_repeats
-from micro_projects.execution.payments.recovery_queries import sum_for_finding
 from micro_projects.execution.project.hook_queries import list_recused_people
-from micro_projects.execution.termination.termination_actions import terminate
+from micro_projects.execution.project.termination.termination_actions import terminate
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused

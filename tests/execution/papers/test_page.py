@@ -11,7 +11,7 @@ from builders.pictures import picture
 from builders.second_person import make_administrator
 from micro_projects.community.files import storage
 from micro_projects.community.files.models import File
-from micro_projects.execution.contracts import pause_actions
+from micro_projects.execution.on_screen.contracts import pause_actions
 from micro_projects.execution.papers import queries
 from micro_projects.execution.papers.facts import load_standing
 from micro_projects.execution.papers.models import Paper

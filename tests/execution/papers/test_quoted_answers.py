@@ -1,7 +1,7 @@
 """A fault or a finding that repeats an objection's answer follows the correction of that answer."""
 
 import pytest
-from execution.acceptance.test_acceptance import advance_to_acceptance
+from execution.on_screen.acceptance.test_acceptance import advance_to_acceptance
 
 from builders import papers
 from builders.corrections import CorrectionForms

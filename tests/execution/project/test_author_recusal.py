@@ -18,14 +18,14 @@ from micro_projects.community.inbox.models import Notification
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.execution.contractors import actions as contractor_actions
-from micro_projects.execution.contractors import representative_actions
-from micro_projects.execution.payments import actions as payment_actions
-from micro_projects.execution.procurement import actions as procurement_actions
-from micro_projects.execution.procurement import award_actions, conflict_queries
+from micro_projects.execution.contractors import conflict_queries, representative_actions
+from micro_projects.execution.on_screen.payments import actions as payment_actions
+from micro_projects.execution.on_screen.procurement import actions as procurement_actions
+from micro_projects.execution.on_screen.procurement import award_actions
 from micro_projects.execution.project import queries
 from micro_projects.execution.project.notifications import ALL_APART
-from micro_projects.execution.warranty import actions
-from micro_projects.execution.warranty import queries as warranty_queries
+from micro_projects.execution.project.warranty import actions
+from micro_projects.execution.project.warranty import queries as warranty_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused

@@ -223,7 +223,7 @@ def test_invalid_project_transitions_are_rejected(works: Works) -> None:
 
 
 def test_contracted_state_is_rejected_before_award_notice_ends(works: Works) -> None:
-    from micro_projects.execution.procurement import award_actions
+    from micro_projects.execution.on_screen.procurement import award_actions
     from micro_projects.execution.project import queries
     from micro_projects.web.transactions import begin_write
 

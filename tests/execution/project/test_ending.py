@@ -7,7 +7,7 @@ from lxml import html
 
 from builders.projects import SUPERVISOR
 from builders.visitors import Visits
-from micro_projects.execution.acceptance.actions import request_acceptance
+from micro_projects.execution.on_screen.acceptance.actions import request_acceptance
 from micro_projects.extensions import db
 from micro_projects.portal import sharing
 from micro_projects.proposals.proposal.queries import by_code

@@ -17,19 +17,19 @@ from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
-from micro_projects.execution.acceptance import actions as acceptance_actions
-from micro_projects.execution.contracts import actions as contract_actions
-from micro_projects.execution.contracts import pause_actions, variation_actions
-from micro_projects.execution.funds import queries as funds_queries
-from micro_projects.execution.milestones import actions as milestone_actions
-from micro_projects.execution.payments import actions as payment_actions
-from micro_projects.execution.procurement import actions as procurement_actions
-from micro_projects.execution.procurement import award_actions
-from micro_projects.execution.procurement import opening_actions as procurement_opening_actions
+from micro_projects.execution.money.funds import queries as funds_queries
+from micro_projects.execution.on_screen.acceptance import actions as acceptance_actions
+from micro_projects.execution.on_screen.contracts import actions as contract_actions
+from micro_projects.execution.on_screen.contracts import pause_actions, variation_actions
+from micro_projects.execution.on_screen.milestones import actions as milestone_actions
+from micro_projects.execution.on_screen.payments import actions as payment_actions
+from micro_projects.execution.on_screen.procurement import actions as procurement_actions
+from micro_projects.execution.on_screen.procurement import award_actions
+from micro_projects.execution.on_screen.procurement import opening_actions as procurement_opening_actions
+from micro_projects.execution.on_screen.settlement import actions as settlement_actions
 from micro_projects.execution.project import award_queries, hook_queries, queries
 from micro_projects.execution.project.models import ProjectTask
-from micro_projects.execution.settlement import actions as settlement_actions
-from micro_projects.execution.termination import replacement_actions, termination_actions
+from micro_projects.execution.project.termination import replacement_actions, termination_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused

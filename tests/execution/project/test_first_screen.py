@@ -9,7 +9,7 @@ from lxml import html
 
 from builders.projects import settled
 from builders.visitors import Visits
-from micro_projects.execution.procurement.award_actions import award
+from micro_projects.execution.on_screen.procurement.award_actions import award
 from micro_projects.execution.project.machine import STATES
 from micro_projects.execution.project.news import omit_name
 from micro_projects.execution.project.queries import contractor_of

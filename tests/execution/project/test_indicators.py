@@ -8,7 +8,7 @@ from builders.projects import SUPERVISOR, Works
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.log import queries as log_queries
-from micro_projects.execution.milestones import actions as milestone_actions
+from micro_projects.execution.on_screen.milestones import actions as milestone_actions
 from micro_projects.execution.project import queries
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.indicators.queries import of_years

@@ -5,18 +5,18 @@ from __future__ import annotations
 from datetime import timedelta
 
 import pytest
-from execution.settlement.test_settlement import advance_to_settling, refused, settle
+from execution.on_screen.settlement.test_settlement import advance_to_settling, refused, settle
 
 from builders import holidays
 from builders.projects import Works
 from builders.visitors import Visits
 from micro_projects.cycles import hookspecs as cycle_hookspecs
-from micro_projects.execution.procurement import actions as procurement_actions
-from micro_projects.execution.procurement import award_actions
+from micro_projects.execution.on_screen.procurement import actions as procurement_actions
+from micro_projects.execution.on_screen.procurement import award_actions
+from micro_projects.execution.on_screen.settlement import queries as settlement_queries
+from micro_projects.execution.on_screen.settlement import reply_actions
 from micro_projects.execution.project import queries
-from micro_projects.execution.settlement import queries as settlement_queries
-from micro_projects.execution.settlement import reply_actions
-from micro_projects.execution.termination import replacement_actions, termination_actions
+from micro_projects.execution.project.termination import replacement_actions, termination_actions
 from micro_projects.kernel.money import Money
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write

@@ -17,11 +17,11 @@ from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.writer import current_log
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.disclosure.signing import actions as signing_actions
-from micro_projects.execution.acceptance import actions as acceptance_actions
 from micro_projects.execution.contractors import queries as contractor_queries
-from micro_projects.execution.contracts import variation_actions
+from micro_projects.execution.on_screen.acceptance import actions as acceptance_actions
+from micro_projects.execution.on_screen.contracts import variation_actions
+from micro_projects.execution.on_screen.settlement import actions as settlement_actions
 from micro_projects.execution.project import award_queries, queries, task_actions
-from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.server.scheduler import tick

@@ -9,7 +9,7 @@ from supervision.audits.test_lifecycle import read_latest_log_part
 
 from builders.projects import Works
 from micro_projects.disclosure.log import queries as log_queries
-from micro_projects.execution.funds import queries as funds_queries
+from micro_projects.execution.money.funds import queries as funds_queries
 from micro_projects.execution.project import queries
 from micro_projects.kernel.money import Money
 

@@ -8,10 +8,10 @@ from builders.projects import SUPERVISOR, link_to_bidder
 from builders.purchases import ProjectForms
 from micro_projects.community.next_steps import hookspecs as next_step_hookspecs
 from micro_projects.community.next_steps.collector import build_area_scope, collect_steps
-from micro_projects.execution.payments import actions as payment_actions
+from micro_projects.execution.on_screen.payments import actions as payment_actions
+from micro_projects.execution.on_screen.settlement import queries as settlement_queries
+from micro_projects.execution.on_screen.settlement.rules import count_waiting_days
 from micro_projects.execution.project import queries
-from micro_projects.execution.settlement import queries as settlement_queries
-from micro_projects.execution.settlement.rules import count_waiting_days
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.ops.stuck_records import check_stuck_records

@@ -14,7 +14,7 @@ from micro_projects.community.people.models import Account
 from micro_projects.disclosure.log import random_draws
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.objections import queries as objection_queries
-from micro_projects.execution.acceptance import feedback_actions
+from micro_projects.execution.on_screen.acceptance import feedback_actions
 from micro_projects.extensions import db
 from micro_projects.server import scheduler
 from micro_projects.web.transactions import begin_write

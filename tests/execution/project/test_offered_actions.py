@@ -8,11 +8,11 @@ from builders.project_pages import ProjectPages
 from builders.projects import SUPERVISOR, Works, link_to_bidder
 from builders.warranty import get_contractor
 from micro_projects.community.people import actions as people_actions
-from micro_projects.execution.acceptance import feedback_actions
 from micro_projects.execution.contractors import actions as contractor_actions
 from micro_projects.execution.contractors import representative_actions
-from micro_projects.execution.payments import actions as payment_actions
-from micro_projects.execution.procurement import award_actions
+from micro_projects.execution.on_screen.acceptance import feedback_actions
+from micro_projects.execution.on_screen.payments import actions as payment_actions
+from micro_projects.execution.on_screen.procurement import award_actions
 from micro_projects.execution.project import queries
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write

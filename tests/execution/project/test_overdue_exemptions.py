@@ -5,15 +5,15 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 import pytest
-from execution.funds.test_freezes import freeze_funds, lift_freeze
-from execution.payments.test_returned_advance import end_contract_after_advance
+from execution.money.funds.test_freezes import freeze_funds, lift_freeze
+from execution.on_screen.payments.test_returned_advance import end_contract_after_advance
 from execution.project.test_offered_actions import list_offered_links
 
 from micro_projects.cycles import hookspecs as cycle_hookspecs
-from micro_projects.execution.payments import actions as payment_actions
-from micro_projects.execution.payments import reversal_actions
+from micro_projects.execution.on_screen.payments import actions as payment_actions
+from micro_projects.execution.on_screen.payments import reversal_actions
+from micro_projects.execution.on_screen.settlement import claims
 from micro_projects.execution.project import queries
-from micro_projects.execution.settlement import claims
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.formatting import last_minute
 from micro_projects.web.transactions import begin_write

@@ -10,8 +10,8 @@ from builders.page_navigation import PageNavigator, published_facts
 from builders.project_pages import ProjectPages
 from builders.projects import SUPERVISOR, Works
 from micro_projects.cycles import hookspecs as cycle_hookspecs
-from micro_projects.execution.funds import queries as funds_queries
-from micro_projects.execution.settlement import queries as settlement_queries
+from micro_projects.execution.money.funds import queries as funds_queries
+from micro_projects.execution.on_screen.settlement import queries as settlement_queries
 from micro_projects.web.transactions import begin_write
 
 if TYPE_CHECKING:

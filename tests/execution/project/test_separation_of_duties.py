@@ -9,7 +9,7 @@ from builders.projects import SUPERVISOR, Works
 from builders.visitors import Visits
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import Account
-from micro_projects.execution.termination import replacement_actions
+from micro_projects.execution.project.termination import replacement_actions
 from micro_projects.extensions import db
 from micro_projects.web.transactions import begin_write
 from support.task_lists import list_project_tasks

@@ -11,7 +11,7 @@ from builders.project_pages import ProjectPages
 from builders.projects import SUPERVISOR, Works
 from builders.visitors import Visits
 from micro_projects.demo.visitor import Page
-from micro_projects.execution.procurement import actions as procurement_actions
+from micro_projects.execution.on_screen.procurement import actions as procurement_actions
 from micro_projects.execution.project import queries
 from micro_projects.web.optimistic_lock import CHANGED
 from micro_projects.web.transactions import begin_write

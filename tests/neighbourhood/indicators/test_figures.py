@@ -14,8 +14,8 @@ from sqlalchemy import select
 from micro_projects.community.people.models import RollEntry
 from micro_projects.disclosure.extensions.models import NoticeExtension
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.execution.funds.models import LedgerAccount, Posting
-from micro_projects.execution.milestones.models import Milestone
+from micro_projects.execution.money.funds.models import LedgerAccount, Posting
+from micro_projects.execution.on_screen.milestones.models import Milestone
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db

@@ -22,8 +22,8 @@ from micro_projects.disclosure.objections.actions import ObjectionInput, file_ob
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.disclosure.objections.rules import MACHINE as OBJECTION
 from micro_projects.disclosure.signing.signer import sign_due
-from micro_projects.execution.funds import queries as funds_queries
-from micro_projects.execution.procurement import actions as procurement_actions
+from micro_projects.execution.money.funds import queries as funds_queries
+from micro_projects.execution.on_screen.procurement import actions as procurement_actions
 from micro_projects.execution.project import actions as project_actions
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db

@@ -17,7 +17,7 @@ from builders.problem_reports import Neighbourhood
 from builders.visitors import Visits
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.data_retention import actions as data_retention_actions
-from micro_projects.execution.acceptance import rules as acceptance_rules
+from micro_projects.execution.on_screen.acceptance import rules as acceptance_rules
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.neighbourhood.problem_reports import actions

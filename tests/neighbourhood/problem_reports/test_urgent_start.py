@@ -5,7 +5,7 @@ from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
-from execution.services_and_goods.test_repairs import RULES
+from execution.on_screen.services_and_goods.test_repairs import RULES
 from neighbourhood.problem_reports.test_urgent import ratify
 from onboarding.test_standalone_council import CYCLE, Council
 from sqlalchemy.exc import IntegrityError
@@ -18,7 +18,7 @@ from builders.sole_community import PLACE
 from micro_projects.cycles.presets import PRESETS
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.disclosure.signing.signer import sign_due
-from micro_projects.execution.funds import queries as funds_queries
+from micro_projects.execution.money.funds import queries as funds_queries
 from micro_projects.execution.project import award_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db

@@ -8,7 +8,7 @@ import sqlalchemy as sa
 from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
-from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
 from micro_projects.extensions import db
 from micro_projects.supervision.audits.flags import audit_trail_queries
 from support.audit_scope_check import ALONE

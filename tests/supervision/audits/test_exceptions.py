@@ -22,13 +22,13 @@ from micro_projects.deliberation.moderation.rules import PostKey
 from micro_projects.demo.invoices import build_invoice_pdf, draw_receipt
 from micro_projects.disclosure.departures.actions import disclose_departure
 from micro_projects.execution.contractors.actions import register_contractor
-from micro_projects.execution.contracts import variation_actions
-from micro_projects.execution.debts import actions as debt_actions
-from micro_projects.execution.funds.top_ups import actions as top_up_actions
-from micro_projects.execution.milestones.models import Evidence
-from micro_projects.execution.payments import actions as payment_actions
+from micro_projects.execution.money.funds.top_ups import actions as top_up_actions
+from micro_projects.execution.on_screen.contracts import variation_actions
+from micro_projects.execution.on_screen.debts import actions as debt_actions
+from micro_projects.execution.on_screen.milestones.models import Evidence
+from micro_projects.execution.on_screen.payments import actions as payment_actions
+from micro_projects.execution.on_screen.settlement.reply_actions import waive_penalty
 from micro_projects.execution.project import queries as project_queries
-from micro_projects.execution.settlement.reply_actions import waive_penalty
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money

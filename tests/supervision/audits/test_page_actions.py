@@ -10,7 +10,7 @@ from supervision.audits.test_lifecycle import open_test_audit, read_latest_log_p
 from builders.oversight import SupervisionScenario
 from builders.visitors import Visits
 from micro_projects.community.people.actions import add_role_holding
-from micro_projects.execution.procurement import actions as procurement_actions
+from micro_projects.execution.on_screen.procurement import actions as procurement_actions
 from micro_projects.supervision.audits import queries, sample_actions
 from micro_projects.supervision.oversight.findings import actions as finding_actions
 from micro_projects.web.transactions import begin_write

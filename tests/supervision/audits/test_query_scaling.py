@@ -7,8 +7,8 @@ from contextlib import closing
 import pytest
 
 from micro_projects.community.places import queries as place_queries
-from micro_projects.execution.bank import queries as bank_queries
-from micro_projects.execution.bank import step_queries
+from micro_projects.execution.money.bank import queries as bank_queries
+from micro_projects.execution.money.bank import step_queries
 from micro_projects.extensions import db
 from micro_projects.supervision.audits.flags import cap_queries, catalogue, money_queries
 from micro_projects.supervision.audits.flags import queries as flag_queries

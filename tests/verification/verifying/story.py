@@ -17,7 +17,7 @@ from verification.verifying.bench import Edit, LogBuilder
 
 from micro_projects.community.places.calendar_rules import Calendar, Period, notice_period
 from micro_projects.deliberation.forums import draw_rules
-from micro_projects.execution.procurement.receipt import QuotationContent
+from micro_projects.execution.on_screen.procurement.receipt import QuotationContent
 from micro_projects.kernel import canonical
 from micro_projects.kernel import random_draw as kernel_random_draw
 from micro_projects.supervision.evaluations import rules

@@ -8,7 +8,7 @@ import pytest
 from verification.verifying.bench import Edit, LogBuilder
 from verification.verifying.conftest import Ask, finding_codes
 
-from micro_projects.execution.funds.statement.calculation import FlowTotal, add_up
+from micro_projects.execution.money.funds.statement.calculation import FlowTotal, add_up
 
 pytestmark = pytest.mark.integration
 

@@ -6,7 +6,7 @@ from datetime import timedelta
 
 import pytest
 
-from micro_projects.execution.funds import queries as funds_queries
+from micro_projects.execution.money.funds import queries as funds_queries
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.screening import decision_actions

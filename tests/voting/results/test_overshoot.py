@@ -6,7 +6,7 @@ import pytest
 from sqlalchemy import text
 from sqlalchemy.exc import IntegrityError
 
-from micro_projects.execution.funds import queries as funds_queries
+from micro_projects.execution.money.funds import queries as funds_queries
 from micro_projects.execution.project.actions import create_project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money

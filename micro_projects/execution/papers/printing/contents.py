@@ -16,7 +16,7 @@ from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.ruleset.groups.money import KINDS as CATEGORIES
-from micro_projects.execution.funds.queries import total
+from micro_projects.execution.money.funds.queries import total
 from micro_projects.execution.papers import facts
 from micro_projects.execution.papers.fields import ENCLOSURES
 from micro_projects.execution.papers.forms import list_typed_lines

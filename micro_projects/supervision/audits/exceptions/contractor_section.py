@@ -7,7 +7,7 @@ from markupsafe import Markup
 from sqlalchemy import select
 
 from micro_projects.community.audit_trail.models import SubjectRow
-from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.on_screen.contracts.models import Contract
 from micro_projects.extensions import db
 from micro_projects.supervision.audits.exceptions.queries import load_exceptions
 from micro_projects.supervision.audits.exceptions.rows import ExceptionRecord

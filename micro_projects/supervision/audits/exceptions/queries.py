@@ -23,7 +23,7 @@ from micro_projects.disclosure.facts.redactable_parts import RedactedText
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.disclosure.masks.rules import REDACTED
 from micro_projects.disclosure.notices.page_queries import facts_of
-from micro_projects.execution.contracts.correctable import PENALTY_CHANGES
+from micro_projects.execution.on_screen.contracts.correctable import PENALTY_CHANGES
 from micro_projects.execution.papers.mark_rules import MARKS
 from micro_projects.execution.papers.rules import KINDS as PAPERS
 from micro_projects.execution.project.models import Project

@@ -34,17 +34,17 @@ from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.disclosure.departures.rules import ENTRY_KIND
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution import hookspecs as execution_hookspecs
-from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contracts.models import Contract, Variation
-from micro_projects.execution.debts.models import WriteOff
-from micro_projects.execution.funds.top_ups.models import TopUp
-from micro_projects.execution.milestones.models import Milestone
+from micro_projects.execution.money.funds.top_ups.models import TopUp
+from micro_projects.execution.on_screen.acceptance.models import Acceptance
+from micro_projects.execution.on_screen.contracts.models import Contract, Variation
+from micro_projects.execution.on_screen.debts.models import WriteOff
+from micro_projects.execution.on_screen.milestones.models import Milestone
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.procurement.models import Award
+from micro_projects.execution.on_screen.settlement.models import PenaltyWaiver
 from micro_projects.execution.papers.models import LoggedMarks, Paper
-from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.procurement.models import Award
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.settlement.models import PenaltyWaiver
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.supervision.audits.flags.scope import overlapping
 

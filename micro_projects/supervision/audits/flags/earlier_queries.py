@@ -12,7 +12,7 @@ from micro_projects.deliberation.discussion.opinions.models import Opinion, Opin
 from micro_projects.deliberation.discussion.opinions.price_rows import Item
 from micro_projects.disclosure.corrections.history import EarlierVersion, list_earlier_versions
 from micro_projects.disclosure.corrections.models import Correction
-from micro_projects.execution.milestones.models import EvidenceFile
+from micro_projects.execution.on_screen.milestones.models import EvidenceFile
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal.models import ProposalVersion

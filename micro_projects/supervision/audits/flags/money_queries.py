@@ -32,7 +32,8 @@ from micro_projects.community.places.queries import ids_within
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.expressions import starts_with
 from micro_projects.db.query_cache import built_once, get_alias
-from micro_projects.execution.bank.models import (
+from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.money.bank.models import (
     BankLine,
     BankMatch,
     BankStatement,
@@ -40,14 +41,13 @@ from micro_projects.execution.bank.models import (
     PayingAccount,
     PaymentOrder,
 )
-from micro_projects.execution.bank.statements import review_queries
-from micro_projects.execution.bank.statements.returned_payment_queries import is_manual_return
-from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.funds.income_reversals.filter_queries import select_struck
-from micro_projects.execution.funds.income_reversals.queries import is_near
-from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.procurement.models import Award, Procurement, Quotation
+from micro_projects.execution.money.bank.statements import review_queries
+from micro_projects.execution.money.bank.statements.returned_payment_queries import is_manual_return
+from micro_projects.execution.money.funds.income_reversals.filter_queries import select_struck
+from micro_projects.execution.money.funds.income_reversals.queries import is_near
+from micro_projects.execution.on_screen.contracts.models import Contract
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.procurement.models import Award, Procurement, Quotation
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.money import Money as Amount

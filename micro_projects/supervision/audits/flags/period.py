@@ -8,10 +8,10 @@ from typing import NamedTuple
 from sqlalchemy import CompoundSelect, exists, select, true, union
 
 from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.settlement.models import Settlement
 from micro_projects.execution.papers.facts import STANDS
 from micro_projects.execution.papers.models import Paper
-from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.settlement.models import Settlement
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
 from micro_projects.web.formatting import ZONE

@@ -35,11 +35,11 @@ from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.disclosure.log.models import Notice, NoticeSubject, PostingReport
-from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contracts.models import Contract, Variation
-from micro_projects.execution.milestones.models import Milestone
-from micro_projects.execution.procurement.models import Award, Procurement, Quotation
+from micro_projects.execution.on_screen.acceptance.models import Acceptance
+from micro_projects.execution.on_screen.contracts.models import Contract, Variation
+from micro_projects.execution.on_screen.milestones.models import Milestone
+from micro_projects.execution.on_screen.procurement.models import Award, Procurement, Quotation
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db

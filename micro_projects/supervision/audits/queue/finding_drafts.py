@@ -12,7 +12,7 @@ from sqlalchemy import select
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people import independence
 from micro_projects.community.places import queries as place_queries
-from micro_projects.execution.funds import queries as funds_queries
+from micro_projects.execution.money.funds import queries as funds_queries
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money

@@ -15,7 +15,7 @@ from micro_projects.deliberation.moderation.models import InterimHiding, Moderat
 from micro_projects.deliberation.moderation.rules import HIDING, MACHINE
 from micro_projects.disclosure.log.models import LogEntry, Notice, NoticeSubject
 from micro_projects.disclosure.objections.models import Objection
-from micro_projects.execution.contracts.models import Contract, Variation
+from micro_projects.execution.on_screen.contracts.models import Contract, Variation
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal, Screening

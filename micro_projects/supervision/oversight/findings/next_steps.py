@@ -15,8 +15,8 @@ from micro_projects.community.next_steps.scope import Scope
 from micro_projects.community.people.models import Account
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.next_steps.queries import load_relations
+from micro_projects.execution.on_screen.contracts.models import Contract
 from micro_projects.execution.project.interest_queries import RECUSED
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db

@@ -26,7 +26,7 @@ from micro_projects.community.people.models import Person
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.on_screen.contracts.models import Contract
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 from micro_projects.supervision.oversight import rules

@@ -8,15 +8,15 @@ from sqlalchemy import select
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.inbox.actions import send_notification
-from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.funds import project_actions
-from micro_projects.execution.funds import queries as funds_queries
-from micro_projects.execution.funds.models import Posting
-from micro_projects.execution.funds.rules import NOTHING_TO_MOVE, bank_reference
+from micro_projects.execution.contractors.conflict_queries import require_untied
+from micro_projects.execution.money.funds import project_actions
+from micro_projects.execution.money.funds import queries as funds_queries
+from micro_projects.execution.money.funds.models import Posting
+from micro_projects.execution.money.funds.rules import NOTHING_TO_MOVE, bank_reference
+from micro_projects.execution.on_screen.contracts.models import Contract
+from micro_projects.execution.on_screen.payments import recovery_queries as payment_recovery_queries
+from micro_projects.execution.on_screen.payments.models import Recovery
 from micro_projects.execution.papers.refusals import ON_PAPER
-from micro_projects.execution.payments import recovery_queries as payment_recovery_queries
-from micro_projects.execution.payments.models import Recovery
-from micro_projects.execution.procurement.conflict_queries import require_untied
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor

@@ -8,10 +8,10 @@ from sqlalchemy import ColumnElement, ScalarSelect, SQLColumnExpression, func, s
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.hookspecs import Unrecovered
-from micro_projects.execution.payments import recovery_queries as payment_recovery_queries
-from micro_projects.execution.payments.models import PAYEE_CODE, PaymentRequest, Recovery
+from micro_projects.execution.on_screen.contracts.models import Contract
+from micro_projects.execution.on_screen.payments import recovery_queries as payment_recovery_queries
+from micro_projects.execution.on_screen.payments.models import PAYEE_CODE, PaymentRequest, Recovery
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.supervision.oversight.findings.models import Finding

@@ -16,7 +16,7 @@ from micro_projects.community.files.queries import by_ids
 from micro_projects.community.inbox import hookspecs as inbox_hookspecs
 from micro_projects.community.people.queries import names
 from micro_projects.community.places import queries as place_queries
-from micro_projects.execution.payments import recovery_queries
+from micro_projects.execution.on_screen.payments import recovery_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.parties import CLERKS
 from micro_projects.kernel.money import ZERO, Money

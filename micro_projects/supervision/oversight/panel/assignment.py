@@ -11,12 +11,12 @@ from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.household_queries import with_households
 from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.log.writer import disclose_about
-from micro_projects.execution.procurement.conflict_queries import tied_to_winner
+from micro_projects.execution.contractors.conflict_queries import tied_to_winner
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.actions import get_ruleset
+from micro_projects.execution.project.announce_actions import can_purchase
 from micro_projects.execution.project.hook_queries import list_recused_people
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.purchases.actions import can_purchase
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.supervision.oversight import queries as oversight_queries

@@ -13,7 +13,7 @@ from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.household_queries import with_households
 from micro_projects.community.people.leave import queries as leave_queries
 from micro_projects.disclosure.log.writer import disclose_about
-from micro_projects.execution.procurement.conflict_queries import tied_to_winner
+from micro_projects.execution.contractors.conflict_queries import tied_to_winner
 from micro_projects.execution.project import parties
 from micro_projects.execution.project.hook_queries import list_recused_people
 from micro_projects.execution.project.models import Project

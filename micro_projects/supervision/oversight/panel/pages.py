@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from flask import render_template
 
+from micro_projects.execution.project.announce_actions import uses_receipts
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.purchases.actions import uses_receipts
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight import forms
 from micro_projects.supervision.oversight import queries as oversight_queries

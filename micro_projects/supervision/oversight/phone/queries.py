@@ -11,8 +11,8 @@ from sqlalchemy.orm import undefer
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.db.query_cache import built_once
-from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.milestones.models import Milestone, MilestoneCheck
+from micro_projects.execution.on_screen.contracts.models import Contract
+from micro_projects.execution.on_screen.milestones.models import Milestone, MilestoneCheck
 from micro_projects.execution.project.hook_queries import has_interest
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.extensions import db

@@ -10,8 +10,8 @@ from flask.typing import ResponseReturnValue
 from flask_wtf.csrf import generate_csrf
 
 from micro_projects.community.people.queries import vault
-from micro_projects.execution.milestones import actions as milestone_actions
-from micro_projects.execution.milestones import queries as milestone_queries
+from micro_projects.execution.on_screen.milestones import actions as milestone_actions
+from micro_projects.execution.on_screen.milestones import queries as milestone_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.form_handling import attach_project_file
 from micro_projects.execution.project.forms import Inspect

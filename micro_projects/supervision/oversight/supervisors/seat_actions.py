@@ -13,7 +13,7 @@ from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log import random_draws
 from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.disclosure.log.writer import disclose_about
-from micro_projects.execution.procurement.conflict_queries import tied_to_winner
+from micro_projects.execution.contractors.conflict_queries import tied_to_winner
 from micro_projects.execution.project.hook_queries import list_recused_people
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project

@@ -10,8 +10,8 @@ from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.rules import ROLES
 from micro_projects.execution.project import page_queries
 from micro_projects.execution.project import queries as project_queries
+from micro_projects.execution.project.announce_actions import uses_receipts
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.purchases.actions import uses_receipts
 from micro_projects.supervision.oversight import forms, queries
 from micro_projects.supervision.oversight.blueprint import bp
 from micro_projects.supervision.oversight.visits import guide_texts, report_actions, report_queries

@@ -8,8 +8,8 @@ from collections.abc import Iterator
 from itertools import pairwise
 from typing import Any
 
-from micro_projects.execution.funds.rules import ACCOUNTS, FLOWS, OF_PROJECT, SOURCES, STRUCK
-from micro_projects.execution.funds.statement.calculation import FlowTotal, add_up
+from micro_projects.execution.money.funds.rules import ACCOUNTS, FLOWS, OF_PROJECT, SOURCES, STRUCK
+from micro_projects.execution.money.funds.statement.calculation import FlowTotal, add_up
 from micro_projects.kernel import canonical
 from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.case import Entry, LogPosition, VerificationRun

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from datetime import datetime
 from typing import Any
 
-from micro_projects.execution.procurement.receipt import QuotationContent
+from micro_projects.execution.on_screen.procurement.receipt import QuotationContent
 from micro_projects.kernel import canonical
 from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.case import Entry, VerificationRun

@@ -8,8 +8,8 @@ from collections.abc import Set as AbstractSet
 from dataclasses import dataclass, field
 from typing import Any
 
-from micro_projects.execution.funds.rules import OF_PROJECT, split
-from micro_projects.execution.settlement import rules as settlement_rules
+from micro_projects.execution.money.funds.rules import OF_PROJECT, split
+from micro_projects.execution.on_screen.settlement import rules as settlement_rules
 from micro_projects.kernel.money import Money
 from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.case import Entry

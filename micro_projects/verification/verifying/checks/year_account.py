@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from micro_projects.execution.funds.figures import IF_ANY, LEDGER, SENDING
-from micro_projects.execution.funds.rules import ACCOUNTS
-from micro_projects.execution.funds.statement.calculation import FlowTotal, add_up
-from micro_projects.execution.funds.statement.totals import compute_totals
+from micro_projects.execution.money.funds.figures import IF_ANY, LEDGER, SENDING
+from micro_projects.execution.money.funds.rules import ACCOUNTS
+from micro_projects.execution.money.funds.statement.calculation import FlowTotal, add_up
+from micro_projects.execution.money.funds.statement.totals import compute_totals
 from micro_projects.verification.verifying import strict_json
 from micro_projects.verification.verifying.case import Entry, VerificationRun
 from micro_projects.verification.verifying.checks.entry_runner import check_each_entry

@@ -24,7 +24,7 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.deliberation.council.seats.member_actions import end_member
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.notices.display import sentence
-from micro_projects.execution.termination import termination_actions
+from micro_projects.execution.project.termination import termination_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused

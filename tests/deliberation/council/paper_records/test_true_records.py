@@ -21,7 +21,7 @@ from micro_projects.deliberation.council.convening.actions import convene
 from micro_projects.deliberation.council.motions.models import Motion
 from micro_projects.deliberation.moderation import post_queries
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
-from micro_projects.execution.funds import queries as funds_queries
+from micro_projects.execution.money.funds import queries as funds_queries
 from micro_projects.execution.project.hook_queries import of_proposal
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money

@@ -6,7 +6,7 @@ from typing import get_type_hints
 
 import pytest
 
-from micro_projects.execution.invoices.identity import Identity
+from micro_projects.execution.money.invoices.identity import Identity
 from micro_projects.execution.papers.marks import MARKS
 from micro_projects.execution.papers.repeats import REASONS
 from micro_projects.kernel.money import Money

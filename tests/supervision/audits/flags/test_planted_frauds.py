@@ -11,8 +11,8 @@ from builders.bank import Bank, Entry, csv_of
 from builders.proposals import TEXT
 from micro_projects.community.places import actions as place_actions
 from micro_projects.community.places import queries as place_queries
-from micro_projects.execution.payments import actions as payment_actions
-from micro_projects.execution.procurement import award_actions
+from micro_projects.execution.on_screen.payments import actions as payment_actions
+from micro_projects.execution.on_screen.procurement import award_actions
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money

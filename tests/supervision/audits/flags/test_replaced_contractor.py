@@ -9,7 +9,7 @@ import pytest
 from builders.project_pages import ProjectPages
 from builders.projects import Works
 from micro_projects.community.places import queries as place_queries
-from micro_projects.execution.contracts import variation_actions
+from micro_projects.execution.on_screen.contracts import variation_actions
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits.flags import money_queries, money_rules, rules
 from micro_projects.supervision.audits.flags import queries as flag_queries

@@ -8,7 +8,7 @@ import pytest
 from execution.project.test_overdue_exemptions import get_pending_step, verify_payment
 
 from builders import projects
-from micro_projects.execution.payments.actions import release_payment, return_payment
+from micro_projects.execution.on_screen.payments.actions import release_payment, return_payment
 from micro_projects.execution.project import queries
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight.findings import actions

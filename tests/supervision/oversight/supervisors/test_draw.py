@@ -14,7 +14,7 @@ from micro_projects.community.inbox import queries as inbox_queries
 from micro_projects.community.people import actions as people_actions
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.execution import hookspecs as execution_hookspecs
-from micro_projects.execution.termination import termination_actions
+from micro_projects.execution.project.termination import termination_actions
 from micro_projects.extensions import db
 from micro_projects.kernel import random_draw as kernel_random_draw
 from micro_projects.kernel.refusal import Refused

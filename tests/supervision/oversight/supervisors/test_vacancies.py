@@ -16,7 +16,7 @@ from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.community.places import queries as place_queries
 from micro_projects.deliberation.council.seats import member_actions
 from micro_projects.disclosure.log import queries as log_queries
-from micro_projects.execution.termination import termination_actions
+from micro_projects.execution.project.termination import termination_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight import queries

@@ -24,17 +24,22 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
-from micro_projects.execution.acceptance.models import Acceptance, Impression, ImpressionAnswer
-from micro_projects.execution.bank.models import PayeeAccount
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contracts.models import Contract, Variation
-from micro_projects.execution.external_awards.models import ExternalAward
-from micro_projects.execution.invoices.contents import load_contents
-from micro_projects.execution.invoices.models import Invoice
-from micro_projects.execution.milestones.models import Evidence, EvidenceFile, Milestone, MilestoneCheck
-from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.procurement.models import Award, BidderTie, Procurement, Quotation
-from micro_projects.execution.procurement.rules import WITHDRAWN
+from micro_projects.execution.money.bank.models import PayeeAccount
+from micro_projects.execution.money.invoices.contents import load_contents
+from micro_projects.execution.money.invoices.models import Invoice
+from micro_projects.execution.on_screen.acceptance.models import Acceptance, Impression, ImpressionAnswer
+from micro_projects.execution.on_screen.contracts.models import Contract, Variation
+from micro_projects.execution.on_screen.external_awards.models import ExternalAward
+from micro_projects.execution.on_screen.milestones.models import (
+    Evidence,
+    EvidenceFile,
+    Milestone,
+    MilestoneCheck,
+)
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.procurement.models import Award, BidderTie, Procurement, Quotation
+from micro_projects.execution.on_screen.procurement.rules import WITHDRAWN
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.extensions import db

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from micro_projects.execution.invoices.identity import is_same_document
+from micro_projects.execution.money.invoices.identity import is_same_document
 from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.audits.flags.contracts.rows import Deal, Dealings
 from micro_projects.supervision.audits.flags.deviation_rules import group_by

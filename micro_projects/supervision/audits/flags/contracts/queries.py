@@ -25,18 +25,18 @@ from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.execution import hookspecs as execution_hookspecs
-from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.debts.models import WriteOff
-from micro_projects.execution.debts.queries import list_debts
-from micro_projects.execution.invoices.identity import Identity
-from micro_projects.execution.invoices.models import Invoice
-from micro_projects.execution.payments.models import AdvanceOwed, PaymentRequest
+from micro_projects.execution.money.invoices.identity import Identity
+from micro_projects.execution.money.invoices.models import Invoice
+from micro_projects.execution.on_screen.acceptance.models import Acceptance
+from micro_projects.execution.on_screen.contracts.models import Contract
+from micro_projects.execution.on_screen.debts.models import WriteOff
+from micro_projects.execution.on_screen.debts.queries import list_debts
+from micro_projects.execution.on_screen.payments.models import AdvanceOwed, PaymentRequest
+from micro_projects.execution.on_screen.purchases.models import PurchaseReceipt
+from micro_projects.execution.on_screen.settlement.models import Termination
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.queries import VOID_PAYMENTS
-from micro_projects.execution.purchases.models import PurchaseReceipt
-from micro_projects.execution.settlement.models import Termination
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.supervision.audits.exceptions.queries import load_exceptions

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from datetime import date, datetime
 from typing import NamedTuple
 
-from micro_projects.execution.invoices.identity import Identity
+from micro_projects.execution.money.invoices.identity import Identity
 from micro_projects.supervision.audits.exceptions.rows import ExceptionRecord
 from micro_projects.supervision.audits.flags.spending.rows import Claim, Observation
 

@@ -32,19 +32,24 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.deliberation.council.recusals.rules import Location
 from micro_projects.deliberation.discussion.opinions.models import Opinion, OpinionItem
-from micro_projects.execution.acceptance.models import Acceptance, CheckItem, CheckItemEvent
-from micro_projects.execution.bank.models import PayeeAccount
 from micro_projects.execution.contractors.models import Contractor, ContractorMatchHash
-from micro_projects.execution.contracts.models import Contract, Variation
 from micro_projects.execution.imported.models import ImportedProject
-from micro_projects.execution.milestones.models import Evidence, EvidenceFile, Milestone, MilestoneCheck
-from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.procurement.models import Award, Procurement, Quotation
+from micro_projects.execution.money.bank.models import PayeeAccount
+from micro_projects.execution.on_screen.acceptance.models import Acceptance, CheckItem, CheckItemEvent
+from micro_projects.execution.on_screen.contracts.models import Contract, Variation
+from micro_projects.execution.on_screen.milestones.models import (
+    Evidence,
+    EvidenceFile,
+    Milestone,
+    MilestoneCheck,
+)
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.procurement.models import Award, Procurement, Quotation
+from micro_projects.execution.on_screen.purchases.models import PurchaseReceipt
+from micro_projects.execution.on_screen.settlement.models import PenaltyWaiver
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.queries import VOID_PAYMENTS
-from micro_projects.execution.purchases.models import PurchaseReceipt
-from micro_projects.execution.settlement.models import PenaltyWaiver
 from micro_projects.extensions import db
 from micro_projects.proposals.locations.models import ProposalPoint
 from micro_projects.proposals.proposal.models import Decision, Proposal, Screening

@@ -8,9 +8,9 @@ from datetime import date
 from typing import NamedTuple
 
 from micro_projects.community.files.models import File
-from micro_projects.execution.invoices.contents import load_contents
-from micro_projects.execution.invoices.identity import is_same_number
-from micro_projects.execution.milestones.models import EvidenceFile
+from micro_projects.execution.money.invoices.contents import load_contents
+from micro_projects.execution.money.invoices.identity import is_same_number
+from micro_projects.execution.on_screen.milestones.models import EvidenceFile
 from micro_projects.supervision.audits.flags.deviation_rules import group_by
 from micro_projects.supervision.audits.flags.earlier_queries import load_files
 from micro_projects.supervision.audits.flags.earlier_rules import Rewind, Undone, list_rewinds

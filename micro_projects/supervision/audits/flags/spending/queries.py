@@ -16,15 +16,15 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.db.query_cache import get_alias
 from micro_projects.deliberation.discussion.opinions.models import Opinion, OpinionItem
-from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contracts.models import Contract, Variation
-from micro_projects.execution.milestones.models import Evidence, EvidenceFile, Milestone
-from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.acceptance.models import Acceptance
+from micro_projects.execution.on_screen.contracts.models import Contract, Variation
+from micro_projects.execution.on_screen.milestones.models import Evidence, EvidenceFile, Milestone
+from micro_projects.execution.on_screen.payments.models import PaymentRequest
+from micro_projects.execution.on_screen.purchases.models import PurchaseReceipt
+from micro_projects.execution.on_screen.services_and_goods.models import DeliveryLine
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.queries import VOID_PAYMENTS
-from micro_projects.execution.purchases.models import PurchaseReceipt
-from micro_projects.execution.services_and_goods.models import DeliveryLine
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.supervision.audits.flags.earlier_queries import load_history

@@ -13,9 +13,9 @@ from sqlalchemy import exists, select
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.invoices.queries import find_paying_bodies
-from micro_projects.execution.invoices.rules import check_buyer
+from micro_projects.execution.money.invoices.queries import find_paying_bodies
+from micro_projects.execution.money.invoices.rules import check_buyer
+from micro_projects.execution.on_screen.contracts.models import Contract
 from micro_projects.execution.project import parties
 from micro_projects.execution.project.description_queries import apply_description
 from micro_projects.execution.project.models import Project

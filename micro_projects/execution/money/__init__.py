@@ -1,0 +1,1 @@
+"""The ledger, the bank, budget codes and invoices."""

@@ -1,0 +1,81 @@
+"""Queries for pledges and their receipts and refunds."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any, NamedTuple
+
+from sqlalchemy import ScalarSelect, Select, func, select
+
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.db.query_cache import built_once
+from micro_projects.db.types import to_money
+from micro_projects.execution.money.funds.income_reversals.filter_queries import unstruck
+from micro_projects.execution.money.funds.pledges.models import Pledge, PledgeMove
+from micro_projects.execution.money.funds.pledges.rules import NO_PLEDGE, NO_PROJECT
+from micro_projects.execution.money.funds.rules import bank_reference
+from micro_projects.extensions import db
+from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import require_found
+
+STANDS = unstruck(PledgeMove.act, PledgeMove.id)
+"""A SQL condition that a `PledgeMove` has not been reversed."""
+
+
+class PledgeTotals(NamedTuple):
+    pledge: Pledge
+    arrived: Money
+    back: Money
+
+    @property
+    def balance(self) -> Money:
+        return self.arrived - self.back
+
+
+def of_project(project_id: int) -> Sequence[PledgeTotals]:
+    rows = [
+        (row[0], to_money(row[1]), to_money(row[2]))
+        for row in db.session.execute(*_select_of_project(project_id))
+    ]
+    return [PledgeTotals(pledge, received, total_moved - received) for pledge, received, total_moved in rows]
+
+
+@built_once
+def _select_of_project(project_id: int) -> Select[Pledge, Money, Money]:
+    arrived = func.sum(PledgeMove.amount).filter(PledgeMove.act == "contribute")
+    return (
+        select(Pledge, arrived, func.sum(PledgeMove.amount))
+        .outerjoin(PledgeMove, (PledgeMove.pledge_id == Pledge.id) & STANDS)
+        .where(Pledge.project_id == project_id)
+        .group_by(Pledge.id)
+        .order_by(Pledge.number)
+    )
+
+
+def contributed(project_id: Any) -> ScalarSelect[Any]:
+    arrived = select(func.sum(PledgeMove.amount)).join(Pledge, Pledge.id == PledgeMove.pledge_id)
+    arrived = arrived.where(Pledge.project_id == project_id, PledgeMove.act == "contribute", STANDS)
+    return arrived.scalar_subquery()
+
+
+def by_number(project_id: int, number: int) -> PledgeTotals:
+    return require_found(
+        next((totals for totals in of_project(project_id) if totals.pledge.number == number), None), NO_PLEDGE
+    )
+
+
+def has_arrived(pledge_id: int, amount: Money, reference: str) -> bool:
+    query = select(PledgeMove.reference).where(PledgeMove.pledge_id == pledge_id, STANDS)
+    same = query.where(PledgeMove.act == "contribute", PledgeMove.amount == amount)
+    return bank_reference(reference) in map(bank_reference, db.session.scalars(same).all())
+
+
+def project(code: str) -> SubjectRow:
+    query = select(SubjectRow).where(SubjectRow.kind == "project", SubjectRow.code == code)
+    return require_found(db.session.scalar(query), NO_PROJECT)
+
+
+def next_number(project_id: int) -> int:
+    return (
+        db.session.scalar(select(func.max(Pledge.number)).where(Pledge.project_id == project_id)) or 0
+    ) + 1

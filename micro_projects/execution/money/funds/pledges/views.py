@@ -1,0 +1,136 @@
+"""Views for a project's funding sources, pledges and received contributions."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import datetime
+from typing import Any
+
+from flask import render_template, url_for
+from flask.typing import ResponseReturnValue
+from flask_babel import gettext as _
+
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.inbox import hookspecs as inbox_hookspecs
+from micro_projects.execution import hookspecs as execution_hookspecs
+from micro_projects.execution.money.funds import queries as funds_queries
+from micro_projects.execution.money.funds.blueprint import bp
+from micro_projects.execution.money.funds.form_handling import handle_funds_form
+from micro_projects.execution.money.funds.forms import AgreePledge, ReasonForm, RecordContribution
+from micro_projects.execution.money.funds.pledges import actions, queries
+from micro_projects.execution.money.funds.pledges.rules import PARTIES
+from micro_projects.execution.project import queries as project_queries
+from micro_projects.kernel.money import ZERO, Money
+from micro_projects.kernel.refusal import require
+from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import get_actor, get_actor_or_none
+from micro_projects.web.forms import Form
+from micro_projects.web.preview import label_preview
+
+
+@bp.get("/projects/<code>/sources")
+@allow("funds.read")
+def sources(code: str) -> str:
+    project = queries.project(code)
+    balances = funds_queries.balances(project.id)
+    pledges = queries.of_project(project.id)
+    actor = get_actor_or_none()
+    unsigned = balances.get("committed", ZERO) > ZERO and project_queries.contract(project.id) is None
+    parts = execution_hookspecs.render_refund_statuses.emit(project, actor)
+    return render_template(
+        "execution/funds/sources.html",
+        project=project,
+        title=_get_project_title(project),
+        public=Money.sum(balances.values()),
+        contributed=Money.sum(totals.balance for totals in pledges),
+        pledged=pledges,
+        refunds={number: part for statuses in parts for number, part in statuses.items()},
+        unsigned=unsigned,
+        parties=PARTIES,
+        may_agree=unsigned and may(actor, "funds.agree", project.place_id, project.path),
+        may_record=unsigned and may(actor, "funds.contribute", project.place_id, project.path),
+    )
+
+
+def _get_project_title(project: SubjectRow) -> str:
+    return str(inbox_hookspecs.describe_subjects("project", [project.id])[project.id].title)
+
+
+def _handle_pledge_form(
+    code: str, act: str, form: Form, action: Callable[[SubjectRow, datetime], Any], **context: Any
+) -> ResponseReturnValue:
+    """Check the permission `act`, then show or process a pledge form and redirect to the funding sources page."""
+    project = queries.project(code)
+    require(may(get_actor(), act, project.place_id, project.path), NOT_ALLOWED)
+    return handle_funds_form(
+        form,
+        lambda now: action(project, now),
+        url_for("funds.sources", code=code),
+        trail=[
+            (_get_project_title(project), f"/projects/{code}"),
+            (_("资金来源"), url_for("funds.sources", code=code)),
+        ],
+        **context,
+    )
+
+
+@bp.route("/projects/<code>/sources/new", methods=["GET", "POST"])
+@allow("funds.agree")
+def new_pledge(code: str) -> ResponseReturnValue:
+    form = AgreePledge()
+
+    def record_pledge(project: SubjectRow, now: datetime) -> None:
+        values = form.party.data, form.name.data, form.amount.data, form.condition.data, form.document.data
+        party, name, amount, condition, document = values
+        terms = actions.Terms(party, name or "", amount or ZERO, condition or "", document or "")
+        actions.agree(get_actor(), project, terms, now)
+
+    return _handle_pledge_form(
+        code,
+        "funds.agree",
+        form,
+        record_pledge,
+        title=_("登记出资约定"),
+        lede=_("如单位或居民自愿为项目出资，请先登记出资约定，款项到账后再由财务登记到账情况。"),
+        label=label_preview(_("登记约定")),
+    )
+
+
+@bp.route("/projects/<code>/sources/<int:number>/arrived", methods=["GET", "POST"])
+@allow("funds.contribute")
+def contribute(code: str, number: int) -> ResponseReturnValue:
+    form = RecordContribution()
+
+    def record_contribution(project: SubjectRow, now: datetime) -> None:
+        amount = form.amount.data or ZERO
+        reference = form.reference.data or ""
+        actions.contribute(get_actor(), project, number, amount, reference, now)
+
+    return _handle_pledge_form(
+        code,
+        "funds.contribute",
+        form,
+        record_contribution,
+        title=_("登记第%(n)d笔出资到账", n=number),
+        lede=_("请按银行回单登记实际到账金额，分次到账须逐笔登记。签订合同后不得再登记。"),
+        label=_("登记到账"),
+    )
+
+
+@bp.route("/projects/<code>/sources/<int:number>/end", methods=["GET", "POST"])
+@allow("funds.agree")
+def end_pledge(code: str, number: int) -> ResponseReturnValue:
+    form = ReasonForm()
+
+    def cancel_pledge(project: SubjectRow, now: datetime) -> None:
+        actions.end(get_actor(), project, number, form.reason.data or "", now)
+
+    return _handle_pledge_form(
+        code,
+        "funds.agree",
+        form,
+        cancel_pledge,
+        title=_("撤销第%(n)d笔出资约定", n=number),
+        lede=_("出资人不再出资或登记有误时可撤销。已有款项到账的约定不得撤销。"),
+        label=label_preview(_("撤销约定")),
+    )

@@ -1,0 +1,1 @@
+"""The claims against receipts that earlier releases took on screen."""
