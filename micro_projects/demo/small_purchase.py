@@ -10,9 +10,9 @@ from micro_projects.demo import executing
 from micro_projects.demo.invoices import build_invoice_pdf, draw_receipt, make_number
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.visitor import Value
+from micro_projects.execution.facts.queries import load_standing
 from micro_projects.execution.money.invoices.contents import InvoiceContents
 from micro_projects.execution.money.invoices.queries import find_paying_bodies
-from micro_projects.execution.papers.facts import load_standing
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.formatting import ZONE

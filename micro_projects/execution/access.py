@@ -1,6 +1,6 @@
 """Permissions for projects, by role. Supervisors must also have been drawn for the project in question."""
 
-from micro_projects.execution.papers.rules import STAGES
+from micro_projects.execution.facts.balances import STAGES
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import ANYONE, THE_CLOCK, on_roll_or, role
 
@@ -11,6 +11,7 @@ ACTS = {
     "project.read": ANYONE,
     "project.enter_papers": OFFICE_HOLDER,
     "project.confirm_papers": OFFICE_HOLDER,
+    "project.answer_for_papers": OFFICE_HOLDER,
     "project.set_form_template": OFFICE_HOLDER,
     "project.register_contractor": role("contractor"),
     "project.read_speaker": role("officer", "finance", "district", "admin"),
@@ -129,6 +130,7 @@ AUDIT_LABELS = {
     "project.complete_invoice": N_("补填发票"),
     "project.confirm_claim": N_("垫付人确认报销单"),
     "project.confirm_day": N_("确认实际完成日期"),
+    "project.answer_for_papers": N_("说明单据的情况"),
     "project.confirm_papers": N_("核对确认单据"),
     "project.confirm_speaker": N_("确认更换经办人"),
     "project.confirm_write_off": N_("核销欠款"),

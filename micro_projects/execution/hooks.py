@@ -49,7 +49,7 @@ from micro_projects.execution.on_screen.settlement.models import Termination
 from micro_projects.execution.papers.booking import rebalance
 from micro_projects.execution.papers.disputes import may_open_disputed_scan
 from micro_projects.execution.papers.next_steps import list_steps as list_paper_steps
-from micro_projects.execution.papers.publishing import disclose_marks
+from micro_projects.execution.papers.outcome_actions import disclose_outcomes
 from micro_projects.execution.project import (
     actions,
     award_queries,
@@ -163,7 +163,7 @@ def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
         variation_actions.apply_after_notice(project, by, now)
         if project.on_paper:
             rebalance(by, project.id, now)
-            disclose_marks(project, now)
+            disclose_outcomes(project, now)
     elif kind == "E7":
         suspension_actions.impose_after_notice(project, by, now)
     if kind in overdue_actions.BEHIND.values():
@@ -179,7 +179,7 @@ def objection_upheld(subject_id: int, notice: Any, outcome: str, by: Actor, now:
     if opens_finding:
         answer = upheld_answer(notice.id, project.id, outcome) or notice.code
         hookspecs.paper_objection_upheld.emit(project, answer, by, now)
-        disclose_marks(project, now)
+        disclose_outcomes(project, now)
     elif notice.kind == "E1":
         award_actions.award_upheld(by, project, outcome, notice, now)
         is_signed = project.urgent_start and queries.contract(project.id) is not None
@@ -243,7 +243,7 @@ def vary_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None
     project = queries.by_id(subject_id)
     variation_actions.variation_decided(project, choice == "carry", by, now)
     if project.on_paper:
-        disclose_marks(project, now)
+        disclose_outcomes(project, now)
 
 
 TERMINATE = {

@@ -17,7 +17,7 @@ from micro_projects.execution.on_screen.procurement import sealing as procuremen
 from micro_projects.execution.on_screen.procurement.models import Award
 from micro_projects.execution.on_screen.settlement.models import RepairOrder
 from micro_projects.execution.papers import notices as paper_notices
-from micro_projects.execution.papers.jobs import MARKS_JOB
+from micro_projects.execution.papers.jobs import OUTCOMES_JOB
 from micro_projects.execution.papers.leftovers import LEFTOVERS_JOB
 from micro_projects.execution.project import deadline_actions, overdue_actions, queries
 from micro_projects.execution.project.models import Project, ProjectTask
@@ -129,7 +129,7 @@ def destroy_key(due: Due, now: datetime) -> None:
 
 JOBS = (
     RATING_JOB,
-    MARKS_JOB,
+    OUTCOMES_JOB,
     LEFTOVERS_JOB,
     Job("procurement.key", keys_left, destroy_key),
     Job(

@@ -89,6 +89,7 @@ class YearSections:
         """Add the use of money, the projects' progress, exceptions, the compliance check and participation."""
         draft.add_heading(_("%(year)d年资金和项目情况", year=self._scope.year))
         self._add_money(draft)
+        self._add_comparisons(draft)
         if self._report.projects:
             self._add_progress(draft)
         self._add_exception_totals(draft)
@@ -199,6 +200,23 @@ class YearSections:
             totals=(len(rows),),
             note=_("金额单位：元。"),
         )
+
+    def _add_comparisons(self, draft: Draft) -> None:
+        """Add each community's latest comparison with the finance office's list of payments."""
+        for place_id, facts in queries.load_comparisons(self._scope).items():
+            draft.add_text(
+                _(
+                    "%(place)s的付款已与财务部门的清单核对：一致%(agreed)d笔，收款人不同%(other)d笔，"
+                    "仅账簿有%(ledger)d笔、%(ledger_sum)s，仅清单有%(listed)d笔、%(listed_sum)s。",
+                    place=get_place_name(self._scope.areas[place_id]),
+                    agreed=facts["agreed_count"],
+                    other=facts["other_payee_count"],
+                    ledger=facts["only_ledger_count"],
+                    ledger_sum=_format_yuan(Money(facts["only_ledger_fen"])),
+                    listed=facts["only_list_count"],
+                    listed_sum=_format_yuan(Money(facts["only_list_fen"])),
+                )
+            )
 
     def _add_progress(self, draft: Draft) -> None:
         draft.add_heading(_("项目实施情况"), 2)

@@ -47,7 +47,7 @@ def build_ledger(scope: Scope, at: datetime) -> list[Sheet]:
     note = _(
         "截至%(day)s。金额单位：元。累计安排（含追加和社会出资）＝已拨付＋质保金＋已立项待支付＋累计退回；"
         "累计退回＝结余退回＋已追回＋其他退回（签约节余、变更核减、违约金、收回的预付款等）。"
-        "已拨付不含已追回的款项。凭票报销的项目，合同金额是报销上限。",
+        "已拨付不含已追回的款项。合同金额不含提前结束的合同。",
         day=day(at, weekday=False),
     )
     amounts = _load_amounts(scope, booked[True], at)
@@ -100,7 +100,6 @@ def _load_amounts(scope: Scope, projects: Sequence[rules.ProjectRow], at: dateti
     outstanding = sending_queries.load_outstanding(scope.select_subjects("project"), at)
     recoveries = queries.load_recoveries(scope, at)
     remainders = queries.load_remainders(scope, at)
-    variations, ended = queries.load_contract_changes(scope, at)
     amounts: dict[str, Amounts] = {}
     for project in projects:
         assert project.id is not None
@@ -110,16 +109,15 @@ def _load_amounts(scope: Scope, projects: Sequence[rules.ProjectRow], at: dateti
         sending = outstanding[project.id]
         recovered = recoveries.get(project.id, ZERO)
         remainder = remainders.get(project.id, ZERO)
-        variation = variations.get(project.id)
-        if project.changes is not None:
-            variation = project.changes if project.contracted else None
-        varied = project.contracted + (variation or ZERO) if project.contracted else None
+        # A refund on paper stays with its project, and leaves with the remainder.
+        remainder = max(min(remainder, returned - recovered), ZERO)
+        varied = project.contracted + (project.changes or ZERO) if project.contracted else None
         amounts[project.code] = [
             *(project.approved, project.contracted, Money(account.public + account.others)),
             *(paid, Money(account.retention), remainder, Money(account.balance)),
             *(sending.split(paid)[name] for name in ("sent", "unsent", "unrecorded")),
-            *(variation, varied, ended.get(project.id)),
-            *(recovered, returned - remainder - recovered, returned),
+            *(project.changes, varied, project.ended),
+            *(recovered, max(returned - remainder - recovered, ZERO), returned),
         ]
     return amounts
 

@@ -13,15 +13,14 @@ from sqlalchemy.orm import aliased, undefer
 from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles.models import Cycle
-from micro_projects.execution.contractors.models import Contractor
+from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.execution.facts import rules as fact_rules
+from micro_projects.execution.facts.fact import ProjectFact
+from micro_projects.execution.facts.queries import load_facts
 from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.money.funds.models import COUNTED_AT, LedgerAccount, Posting
 from micro_projects.execution.money.funds.statement.calculation import FlowTotal, ProjectTotals, add_up
-from micro_projects.execution.on_screen.acceptance.models import Acceptance
-from micro_projects.execution.on_screen.contracts.models import Contract, Variation
-from micro_projects.execution.on_screen.payments.models import Recovery
-from micro_projects.execution.papers import rules as paper_rules
-from micro_projects.execution.papers.facts import load_facts
+from micro_projects.execution.money.funds.year.account_queries import COMPARED
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.extensions import db
@@ -43,6 +42,7 @@ _MIRRORS = {
     *((act, "committed", "grant") for act in ("overspend", "redate")),
 }
 """The flows that undo an earlier one when papers arrive. They would inflate both gross totals."""
+_REPORTED_KINDS = [code for code, kind in fact_rules.KINDS.items() if not kind.is_filed_only]
 
 
 def get_local_date(at: datetime | None) -> date | None:
@@ -51,13 +51,8 @@ def get_local_date(at: datetime | None) -> date | None:
 
 def list_projects(scope: Scope, at: datetime) -> list[ProjectRow]:
     """Return the year's projects as they stood at the time `at`, imported ones included, by code."""
-    found = db.session.execute(_select_projects(scope, at)).all()
-    on_paper = [row.id for row in found if row.on_paper]
-    facts = load_facts(on_paper) if on_paper else {}
-    rows = [
-        _follow_facts(_build_row(row), facts[row.id], at) if row.on_paper else _build_row(row)
-        for row in found
-    ]
+    facts = load_facts(scope.select_subjects("project"), *_REPORTED_KINDS)
+    rows = [_build_row(row, facts[row.id], at) for row in db.session.execute(_select_projects(scope, at))]
     return sorted([*rows, *list_imported(scope, at)], key=lambda row: row.code)
 
 
@@ -69,42 +64,39 @@ def _select_projects(scope: Scope, at: datetime) -> Select[*tuple[Any, ...]]:
         .order_by(AuditEntry.id)
         .limit(1)
     )
-    accepted = select(func.max(Acceptance.confirmed_at)).where(
-        Acceptance.project_id == Project.id, Acceptance.confirmed_at <= at
-    )
     proposed = select(ProposalVersion.made_at).where(
         ProposalVersion.proposal_id == Project.proposal_id, ProposalVersion.number == 1
     )
     proposed = proposed.where(Proposal.id == ProposalVersion.proposal_id, ~IS_URGENT_ORDER)
-    in_force = and_(Contract.at <= at, or_(Contract.ended_at.is_(None), Contract.ended_at > at))
     evaluated = and_(Evaluation.number == 1, Evaluation.closed_at <= at, Evaluation.satisfaction.is_not(None))
     proposal = aliased(SubjectRow)
     return (
         select(Project.id, Project.title, Project.kind, Project.state, Project.approved, Project.born_at)
         .add_columns(Project.simplified, Project.on_paper, SubjectRow.code, SubjectRow.place_id, Cycle.batch)
-        .add_columns(Contractor.name, Contract.amount, Evaluation.answers, Evaluation.satisfaction)
-        .add_columns(
-            Project.purchase, SubjectRow.is_corrected, proposal.is_corrected.label("is_proposal_corrected")
-        )
+        .add_columns(Evaluation.answers, Evaluation.satisfaction)
+        .add_columns(SubjectRow.is_corrected, proposal.is_corrected.label("is_proposal_corrected"))
         .add_columns(ImportedProject.imported_at, ImportedProject.approved_on)
         .add_columns(
             case((Project.state_since > at, next_transition.scalar_subquery())).label("next_transition"),
-            accepted.label("accepted_at"),
             proposed.label("proposed_at"),
         )
         .join_from(Project, SubjectRow, SubjectRow.id == Project.id)
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)
         .outerjoin(proposal, proposal.id == Project.proposal_id)
-        .outerjoin(Contract, and_(Contract.project_id == Project.id, in_force))
-        .outerjoin(Contractor, Contractor.id == Contract.contractor_id)
         .outerjoin(Evaluation, and_(Evaluation.project_id == Project.id, evaluated))
         .outerjoin(ImportedProject, ImportedProject.project_id == Project.id)
         .where(Project.id.in_(scope.select_subjects("project")), Project.born_at <= at)
     )
 
 
-def _build_row(row: Any) -> ProjectRow:
+def _build_row(row: Any, facts: Sequence[ProjectFact], at: datetime) -> ProjectRow:
+    """A project on paper has the stage in which it really stood, whenever its papers were typed."""
+    standing = fact_rules.add_up(facts, at.astimezone(ZONE).date())
     state = json.loads(row.next_transition)["from"] if row.next_transition else row.state
+    if row.on_paper and (state == "settled" or STAGE_OF_STATE[state] not in ("finished", "terminated")):
+        state = "terminated" if standing.is_stopped else standing.stage
+    in_force = standing.in_force
+    ended = [balance.agreed for balance in standing.contracts if balance.ended_on]
     # An upheld objection can undo an acceptance.
     accepted = state in ("accepted", "settling") or STAGE_OF_STATE[state] == "finished"
     return ProjectRow(
@@ -116,33 +108,21 @@ def _build_row(row: Any) -> ProjectRow:
         state=state,
         approved=row.approved,
         approved_on=row.approved_on if row.imported_at else get_local_date(row.born_at),
-        completed_on=get_local_date(row.accepted_at) if accepted else None,
-        contractor="" if row.purchase else row.name or "",
-        claimant=(row.name or "") if row.purchase else "",
+        completed_on=standing.accepted_on if accepted else None,
+        contractor="、".join(standing.parties if in_force or not ended else ()),  # zh only
+        claimant="、".join(
+            sorted(balance.party for balance in standing.payees if balance.is_claimant)
+        ),  # zh only
         is_corrected=bool(row.is_corrected or row.is_proposal_corrected),
-        contracted=row.amount,
+        contracted=Money.sum(balance.signed for balance in in_force) if in_force else None,
+        changes=Money.sum(balance.changes for balance in in_force) if in_force else None,
+        ended=Money.sum(ended) if ended else None,
         batch=0 if row.imported_at else row.batch,
         simplified=row.simplified,
         proposed_on=get_local_date(row.proposed_at),
         ratings=row.answers or 0,
         rating_sum=row.satisfaction or 0,
     )
-
-
-def _follow_facts(row: ProjectRow, facts: Sequence[paper_rules.ProjectFact], at: datetime) -> ProjectRow:
-    """Set a project on paper to how it really stood, whenever its papers were typed."""
-    last_day = at.astimezone(ZONE).date()
-    standing = paper_rules.add_up(facts, last_day)
-    repaid = (fact.party for fact in facts if fact.kind == "reimbursement" and fact.day <= last_day)
-    has_ended = row.state != "settled" and row.stage in ("finished", "terminated")
-    if not has_ended:
-        row.state = "terminated" if standing.is_stopped else standing.stage
-    row.completed_on = standing.accepted_on
-    row.contractor = "、".join(standing.parties)  # zh only
-    row.claimant = "、".join(sorted(set(repaid)))  # zh only
-    row.contracted = standing.contracted or None
-    row.changes = standing.changes
-    return row
 
 
 def list_imported(scope: Scope, at: datetime) -> list[ProjectRow]:
@@ -197,14 +177,12 @@ def load_project_accounts(scope: Scope, at: datetime) -> dict[str, ProjectTotals
 
 def load_recoveries(scope: Scope, at: datetime) -> dict[int, Money]:
     """Return the money recovered on findings by project id, without what had been reversed by the time `at`."""
-    reversal = aliased(Posting)
-    is_reversed = (
-        select(reversal.id)
-        .where(reversal.act == "strike", reversal.voucher_id == Posting.id, reversal.at <= at)
-        .exists()
-    )
-    query = select(Posting.subject_id, func.sum(Recovery.amount)).join_from(Recovery, Posting)
-    return _sum_by_project(query.where(~is_reversed), scope, at)
+    facts = load_facts(scope.select_subjects("project"), "refund")
+    last_day = at.astimezone(ZONE).date()
+    return {
+        project_id: Money.sum(fact.amount for fact in refunds if fact.finding_id and fact.day <= last_day)
+        for project_id, refunds in facts.items()
+    }
 
 
 def load_remainders(scope: Scope, at: datetime) -> dict[int, Money]:
@@ -223,22 +201,18 @@ def _sum_by_project(query: Select[Any, Money], scope: Scope, at: datetime) -> di
     return {row[0]: row[1] for row in db.session.execute(query.group_by(Posting.subject_id))}
 
 
-def load_contract_changes(scope: Scope, at: datetime) -> tuple[dict[int, Money], dict[int, Money]]:
-    """Return, by project id, the variations of the contract in force and the value of contracts that ended early."""
-    varied = select(func.sum(Variation.amount)).where(
-        Variation.contract_id == Contract.id, Variation.effective_at <= at
+def load_comparisons(scope: Scope) -> dict[int, dict[str, Any]]:
+    """Return the published facts of each community's latest comparison with the finance office's list."""
+    query = (
+        select(SubjectRow.place_id, LogEntry)
+        .join_from(LogEntry, SubjectRow, SubjectRow.id == LogEntry.subject_id)
+        .where(LogEntry.subject_kind == Cycle.KIND, LogEntry.subject_id.in_(scope.select_cycles()))
+        .where(LogEntry.kind == COMPARED)
+        .order_by(LogEntry.issued_at)
     )
-    query = select(Contract.project_id, Contract.amount, Contract.ended_at, varied.scalar_subquery()).where(
-        Contract.project_id.in_(scope.select_subjects("project")), Contract.at <= at
-    )
-    variations: dict[int, Money] = {}
-    ended: dict[int, Money] = {}
-    for project_id, amount, ended_at, change in db.session.execute(query):
-        if ended_at and ended_at <= at:
-            ended[project_id] = ended.get(project_id, ZERO) + amount + (change or ZERO)
-        else:
-            variations[project_id] = change or ZERO
-    return variations, ended
+    return {
+        key: json.loads(entry.shown_facts) for key, entry in db.session.execute(query) if entry.shown_facts
+    }
 
 
 class LateTask(NamedTuple):

@@ -24,7 +24,6 @@ def list_sources(year: Totals) -> list[tuple[str, Money]]:
         (N_("上年结转"), year.brought),
         (N_("随导入项目转入的资金"), year.imported),
         (N_("居民和单位出资"), year.contributed),
-        (N_("超支，尚无资金安排"), year.overspent),
     )
     return [(label, amount) for label, amount in sources if amount]
 
@@ -41,5 +40,6 @@ def list_uses(year: Totals) -> list[tuple[str, Money]]:
         (N_("未使用结余"), year.unspent),
         (N_("退回财政"), year.returned),
         (N_("退回居民和单位"), year.refunded),
+        (N_("超支，尚无资金安排"), -year.shortfall),
     )
     return [(label, amount) for label, amount in uses if amount]

@@ -64,10 +64,12 @@ class ProjectRow:
     reported_paid: Money | None = None
     """What an imported ledger said was paid."""
     claimant: str = ""
-    """The worker who is reimbursed for a small purchase, which has no contractor."""
+    """Those who paid first and were reimbursed."""
     is_corrected: bool = False
     changes: Money | None = None
-    """The net change of the contract, for a project on paper."""
+    """The net change of the contracts in force."""
+    ended: Money | None = None
+    """What had been agreed under contracts that ended early."""
 
     @property
     def stage(self) -> str:

@@ -2685,8 +2685,8 @@ def _sealed_quotations() -> None:
         "SELECT p.id, p.number, s.code FROM procurement p JOIN subject s ON s.id = p.project_id WHERE p.opened_at IS NULL"
     ):
         # keys are files of the installation that is brought up, in the form its present program reads
-        from micro_projects.execution.procurement import sealing as procurement_sealing
-        from micro_projects.execution.procurement.receipt import QuotationContent
+        from micro_projects.execution.on_screen.procurement import sealing as procurement_sealing
+        from micro_projects.execution.on_screen.procurement.receipt import QuotationContent
 
         key = procurement_sealing.pairs().make()
         say("UPDATE procurement SET public_key = :key WHERE id = :id", key=key, id=invitation["id"])

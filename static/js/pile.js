@@ -57,6 +57,7 @@ async function sendPile(files, failures, all = files.length) {
       failures.push(...(await sendBatch(batch)));
       files.splice(0, batch.length);
     }
+    document.querySelector("#awaited")?.remove(); // it still lists the sheets that have just been filed
     show(failures, "error", create("a", { className: "button quiet", href: words.page, textContent: words.show }));
   } catch {
     const retry = create("button", { type: "button", className: "button quiet", textContent: words.retry });

@@ -6,7 +6,8 @@ from itertools import count
 
 from builders.projects import SUPERVISOR
 from micro_projects.community.files.actions import attach_file, prepare
-from micro_projects.execution.papers import actions, confirm_actions, queries
+from micro_projects.execution.facts.outcome_queries import load_outcomes
+from micro_projects.execution.papers import actions, confirm_actions, outcome_actions, queries
 from micro_projects.execution.papers.models import Paper, PaperLine, PaperScan, PaperSigner
 from micro_projects.kernel.money import Money
 from micro_projects.web.transactions import begin_write
@@ -39,6 +40,8 @@ def paper(
         ).id
     if kind in ("comparison", "contract", "payment", "release", "refund"):
         columns.setdefault("party", FIRM)
+    if kind == "reimbursement" and "payee_id" not in columns:
+        columns.setdefault("party", "李明")
     if kind in ("inspection", "acceptance"):
         columns.setdefault("is_passed", True)
     return Paper(
@@ -79,6 +82,18 @@ def withdraw(works, wrong, replacement=None, reason="金额抄错"):
     return confirm(works)
 
 
+def answer(works, about, *codes, is_absent=True, explanation=""):
+    """Say of a paper that what could explain it does not exist."""
+    answers = [outcome_actions.Answer(about, code, is_absent, explanation) for code in codes]
+    with begin_write() as now:
+        outcome_actions.answer_and_disclose(works.as_(CONFIRMER), works.project, answers, now)
+
+
+def load_marks(project_ids):
+    """Return the codes of the published breaches and missing papers, by paper id."""
+    return {key: [outcome.code for outcome in found] for key, found in load_outcomes(project_ids).items()}
+
+
 def ramp(works):
     """Return the unsaved papers of a ¥90,000 project approved at least 70 days ago: ¥91,180 paid, ¥2,820 retained."""
 
@@ -86,6 +101,7 @@ def ramp(works):
         return works.today() - timedelta(days=70 - number)
 
     bids = [line(FIRM, 88_000), line("南山建设", 89_500), line("北岭市政", 91_000)]
+    invoice = line(FIRM, 94_000, day=day(56), invoice_number=f"{day(56):%y}44{next(_pages):016}")
     return [
         paper(works, "comparison", day(1), 88_000, lines=bids),
         paper(works, "award_notice", day(2), until=day(9)),
@@ -94,7 +110,7 @@ def ramp(works):
         paper(works, "change", day(30), 6_000, text="增加排水沟"),
         paper(works, "delivery", day(50)),
         paper(works, "acceptance", day(55)),
-        paper(works, "payment", day(62), 64_780, withheld=2_820, payer="街道财务"),
+        paper(works, "payment", day(62), 64_780, withheld=2_820, payer="街道财务", lines=[invoice]),
         paper(works, "account", day(66), 94_000),
     ]
 

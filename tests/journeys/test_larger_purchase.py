@@ -12,13 +12,13 @@ from journeys.test_small_council_year import BATCH, Year
 from sqlalchemy import select
 
 from builders.ledgers import write_ledger
+from builders.papers import load_marks
 from builders.purchases import make_uploads
 from builders.sole_community import PLACE
 from micro_projects.cycles.models import Phase
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.disclosure.printouts.pdf_generation import make_due
-from micro_projects.execution.papers.facts import load_standing
-from micro_projects.execution.papers.marks import load_marks
+from micro_projects.execution.facts.queries import load_standing
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money

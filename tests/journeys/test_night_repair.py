@@ -5,7 +5,7 @@ from journeys.test_small_council_year import Year
 from neighbourhood.problem_reports.test_urgent_start import BURST, REQUEST, list_bundle_faults
 
 from builders.sole_community import HOLDERS, PLACE
-from micro_projects.execution.papers.facts import load_standing
+from micro_projects.execution.facts.queries import load_standing
 from micro_projects.execution.papers.marks import MARKS
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.kernel.money import ZERO, Money

@@ -10,7 +10,7 @@ from builders.papers import CONFIRMER, FIRM, SIGNERS, TYPIST
 from builders.projects import Works
 from micro_projects.community.places.models import Place
 from micro_projects.disclosure.log.models import LogEntry, Notice
-from micro_projects.execution.papers.facts import load_standing
+from micro_projects.execution.facts.queries import load_standing
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.web.transactions import begin_write

@@ -13,6 +13,7 @@ from datetime import timedelta
 import pytest
 from sqlalchemy import select
 
+from builders.papers import load_marks
 from builders.purchases import make_uploads
 from builders.sole_community import HOLDERS, PLACE, activate, issue_codes, join, run_wizard
 from micro_projects.community.people.models import Person
@@ -22,8 +23,7 @@ from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import PostingReport
 from micro_projects.disclosure.printouts.pdf_generation import make_due
 from micro_projects.disclosure.signing.signer import sign_due
-from micro_projects.execution.papers.facts import load_standing
-from micro_projects.execution.papers.marks import load_marks
+from micro_projects.execution.facts.queries import load_standing
 from micro_projects.execution.papers.printing.rules import FORMS
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db

@@ -30,9 +30,9 @@ from micro_projects.deliberation.viewpoints.sealed_answers import load_sheets
 from micro_projects.demo import snapshot
 from micro_projects.demo.visitor import Page
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
+from micro_projects.execution.facts.queries import load_facts
+from micro_projects.execution.facts.rules import add_up
 from micro_projects.execution.money.funds.queries import balance
-from micro_projects.execution.papers.facts import load_facts
-from micro_projects.execution.papers.rules import add_up
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock

@@ -17,11 +17,11 @@ from micro_projects.api.v1.schemas import (
     build_url,
     describe,
 )
+from micro_projects.execution.facts.outcomes import BREACH_LABELS, MISSING_LABELS
+from micro_projects.execution.facts.rules import LABELS
 from micro_projects.execution.on_screen.sending import queries as sending_queries
 from micro_projects.execution.on_screen.sending import rules as sending_rules
 from micro_projects.execution.pages import project_page
-from micro_projects.execution.papers.marks import MARKS
-from micro_projects.execution.papers.rules import KINDS
 from micro_projects.execution.project import page_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.machine import MILESTONE_STATES, PAYMENT_KINDS, PAYMENT_STATES
@@ -53,12 +53,39 @@ class NextStep(Schema):
     overdue = fields.Boolean(attribute="late")
 
 
+class MissingPaper(Schema):
+    """A paper that could explain another, and is not recorded. It is no breach."""
+
+    rule = Choice(MISSING_LABELS, attribute="code")
+    label = Label(MISSING_LABELS, "code")
+    amount_fen = fields.Integer(attribute="amount.fen")
+    since = fields.Date()
+
+
+class Balance(Schema):
+    """A contract, or a payee without one."""
+
+    party = fields.String()
+    agreed_fen = fields.Integer(attribute="agreed.fen", **describe("As signed, with its changes."))
+    settled_fen = fields.Function(
+        lambda row: None if row.settled is None else row.settled.fen,
+        allow_none=True,
+        metadata={"type": "integer"},
+    )
+    invoiced_fen = fields.Integer(attribute="invoiced.fen")
+    paid_fen = fields.Integer(attribute="paid.fen", **describe("Before refunds."))
+    retained_fen = fields.Integer(attribute="retained.fen")
+    refunded_fen = fields.Integer(attribute="refunded.fen")
+    owed_fen = fields.Integer(attribute="owed.fen", **describe("Still to be paid, apart from the retention."))
+    ended_on = fields.Date(allow_none=True)
+
+
 class Paper(Schema):
     """A confirmed paper or, without a number, a step from before the project moved to paper."""
 
     number = fields.Integer(allow_none=True)
-    kind = Choice(KINDS, attribute="fact.kind")
-    kind_label = Label(KINDS, "fact.kind")
+    kind = Choice(LABELS, attribute="fact.kind")
+    kind_label = Label(LABELS, "fact.kind")
     happened_on = fields.Date(attribute="fact.day")
     entered_on = fields.Date(allow_none=True)
     amount_fen = fields.Integer(attribute="fact.amount.fen")
@@ -66,7 +93,8 @@ class Paper(Schema):
     party = fields.String(**describe("The supplier or payee."))
     passed = fields.Boolean(attribute="fact.is_passed", allow_none=True)
     signers = fields.List(fields.String())
-    marks = fields.List(Choice(MARKS), **describe("The rules that it did not keep."))
+    marks = fields.List(Choice(BREACH_LABELS), **describe("The rules that it did not keep."))
+    missing = fields.List(fields.Nested(MissingPaper), **describe("What it needs that is not recorded yet."))
     withdrawn = fields.Function(lambda entry: entry.withdrawal is not None, metadata={"type": "boolean"})
 
 
@@ -79,6 +107,7 @@ class Progress(Schema):
     next_steps = fields.List(fields.Nested(NextStep))
     milestones = fields.List(fields.Nested(Milestone))
     papers = fields.List(fields.Nested(Paper), **describe("As they happened. Empty unless it is on paper."))
+    balances = fields.List(fields.Nested(Balance), **describe("Empty unless it is on paper."))
     photo_before = PublicPhoto(allow_none=True)
     photo_after = PublicPhoto(allow_none=True)
     news = fields.List(fields.Nested(Event), **describe("The latest disclosures, newest first."))
@@ -125,6 +154,7 @@ def get_project_progress(code: str) -> dict[str, Any]:
             row._asdict() | {"photo": shown["milestone_photos"][row.milestone.id]} for row in rows
         ],
         "papers": shown["register"],
+        "balances": page.standing.payees if page.standing else [],
         "photo_before": page.background.before,
         "photo_after": page.background.after,
         "news": shown["news"],

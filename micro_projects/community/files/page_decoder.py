@@ -23,11 +23,14 @@ from micro_projects.community.files import decoder
 
 PAGE_PIXELS = 2340
 """The long side of a PDF's page: A4 at 200 dpi."""
+_MOST_CODES, _LONGEST_CODE = 10, 200
 
 
 def _decode(stream: IO[bytes], job: dict[str, Any]) -> tuple[dict[str, Any], list[bytes]]:
     if job["format"] != "PDF":
         pictures = iter([decoder.open_upright(stream, job)[0]])
+    elif "search_pages" in job:
+        return _find_first_code(_open_pdf(stream), job), []
     elif "pages" in job:
         document = _open_pdf(stream)
         pictures = (_render(document[number]) for number in job["pages"])
@@ -35,9 +38,10 @@ def _decode(stream: IO[bytes], job: dict[str, Any]) -> tuple[dict[str, Any], lis
         return _survey(_open_pdf(stream), job), []
     headers, files = [], []
     for picture in pictures:
-        codes, turns = _read_codes(picture, job["pattern"])
+        codes, turns, others = _read_codes(picture, job["pattern"])
         header, encoded = decoder.encode_picture(picture.rotate(90 * turns, expand=True), job["widths"], {})
-        headers.append(header | {"code": codes[0] if len(codes) == 1 else "", "has_code": bool(codes)})
+        header |= {"code": codes[0] if len(codes) == 1 else "", "has_code": bool(codes)}
+        headers.append(header | {"other_codes": [text[:_LONGEST_CODE] for text in others[:_MOST_CODES]]})
         files += encoded
     return {"pages": headers}, files
 
@@ -59,6 +63,12 @@ def _survey(document: Any, job: dict[str, Any]) -> dict[str, Any]:
     return {"count": len(document), "is_pile": is_pile}
 
 
+def _find_first_code(document: Any, job: dict[str, Any]) -> dict[str, Any]:
+    pages = (document[number] for number in range(min(len(document), job["search_pages"])))
+    codes = (code for page in pages for code in _read_codes(_render(page), job["pattern"])[0])
+    return {"code": next(codes, "")}
+
+
 def _is_scanned(page: Any) -> bool:
     """Return whether a page shows no text of its own, or is mostly a picture. Fonts cannot be loaded here."""
     from pypdfium2 import raw
@@ -75,14 +85,17 @@ def _render(page: Any) -> Image.Image:
     return picture
 
 
-def _read_codes(picture: Image.Image, pattern: str) -> tuple[list[str], int]:
-    """Return the distinct codes that match, and the quarter turns to the left that put them upright."""
+def _read_codes(picture: Image.Image, pattern: str) -> tuple[list[str], int, list[str]]:
+    """Return the distinct codes that match, the quarter turns to the left that put them upright, and other codes."""
+    others: set[str] = set()
     for view in _iter_views(picture.convert("L")):
         pixels = memoryview(view.tobytes()).cast("B", (view.height, view.width))
         found = zxingcpp.read_barcodes(pixels, formats=zxingcpp.BarcodeFormats(zxingcpp.BarcodeFormat.QRCode))
-        if codes := [code for code in found if re.fullmatch(pattern, code.text)]:
-            return sorted({code.text for code in codes}), round(codes[0].orientation / 90) % 4
-    return [], 0
+        codes = [code for code in found if re.fullmatch(pattern, code.text)]
+        others |= {code.text for code in found} - {code.text for code in codes}
+        if codes:
+            return sorted({code.text for code in codes}), round(codes[0].orientation / 90) % 4, sorted(others)
+    return [], 0, sorted(others)
 
 
 def _iter_views(grey: Image.Image) -> Iterator[Image.Image]:

@@ -37,6 +37,8 @@ class Page(NamedTuple):
     has_code: bool
     code: str
     """Empty if it shows none, or several."""
+    other_codes: Sequence[str] = ()
+    """The texts of its other QR codes, such as an invoice's."""
 
 
 def decode_pile(bodies: Sequence[bytes], pattern: str) -> list[list[Page] | Refused]:
@@ -76,6 +78,19 @@ def decode_pile(bodies: Sequence[bytes], pattern: str) -> list[list[Page] | Refu
     return outcomes
 
 
+def find_code(pdf: bytes, pattern: str) -> str:
+    """Return the first matching code on the first pages of a PDF that is kept whole; empty if none can be read."""
+    try:
+        code = _run(pdf, {"format": "PDF", "pattern": pattern, "search_pages": _PAGES_PER_PROCESS})[0].get(
+            "code"
+        )
+    except Refused as refused:
+        if refused.refusal == BUSY:
+            raise
+        return ""
+    return code if isinstance(code, str) and re.fullmatch(pattern, code) else ""
+
+
 def _plan_jobs(body: bytes, job: dict[str, Any]) -> list[dict[str, Any]]:
     require(body, rules.EMPTY)
     require(len(body) <= rules.MAX_PHOTO_BYTES, rules.TOO_BIG)
@@ -100,9 +115,8 @@ def _decode(body: bytes, job: dict[str, Any]) -> list[Page]:
         for header, _number in zip(answer["pages"], job["pages"], strict=True):
             end = start + sum(header["lengths"])
             code = header["code"] if re.fullmatch(job["pattern"], header["code"]) else ""
-            pages.append(
-                Page(decoder_sandbox.parse_photo(header, files[start:end]), header["has_code"], code)
-            )
+            photo = decoder_sandbox.parse_photo(header, files[start:end])
+            pages.append(Page(photo, header["has_code"], code, list(map(str, header["other_codes"]))))
             start = end
     except (KeyError, TypeError, ValueError) as error:
         raise decoder_sandbox.report_failure(repr(error)) from error

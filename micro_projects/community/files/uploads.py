@@ -40,6 +40,8 @@ class StoredUpload:
     perceptual_hash: str | None = None
     invoice_number: str | None = None
     invoice_reading: str | None = None
+    sheet_code: str = ""
+    """The QR code of the printed form that it shows."""
 
     def known(self) -> dict[str, str | int | None]:
         """Serialise the upload's details for a form to carry to its next submission."""

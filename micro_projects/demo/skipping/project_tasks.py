@@ -18,12 +18,12 @@ from micro_projects.demo.skipping.tasks import LAST_DAYS, Community, Task
 from micro_projects.demo.stories import auditor, worker
 from micro_projects.disclosure.corrections.queries import list_pending
 from micro_projects.execution.activities.queries import list_scheduled
+from micro_projects.execution.facts.balances import STAGES
 from micro_projects.execution.on_screen.milestones.models import Milestone
 from micro_projects.execution.on_screen.payments import conditions as payment_conditions
 from micro_projects.execution.on_screen.procurement import queries as procurement_queries
 from micro_projects.execution.on_screen.procurement.models import Quotation
 from micro_projects.execution.papers import queries as paper_queries
-from micro_projects.execution.papers.rules import STAGES
 from micro_projects.execution.project import award_queries, parties
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.actions import get_ruleset

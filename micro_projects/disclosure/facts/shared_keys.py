@@ -115,7 +115,7 @@ FACTS = {
     "organisation": Fact(N_("单位")),
     "outcome": Fact(N_("结果")),
     "overshoot": Fact(N_("最后一项可超出预算的比例"), "percent"),
-    "owed": Fact(N_("已核实、未申请付款"), "money"),
+    "owed": Fact(N_("尚未支付"), "money"),
     "pack_hash": Fact(N_("实施细则校验值")),
     "paid": Fact(N_("已付"), "money"),
     "paid_to_seller": Fact(N_("直接付给商家")),

@@ -42,7 +42,7 @@ def notice(
     summary, facts = current_text.read_notice(notice_row, posted.entry, page_queries.facts_of(parts))
     proved = correction or posted
     content = _build_notice_content(posted, facts)
-    subject = page_queries.subject_of(posted.entry) if correction else None
+    subject = page_queries.subject_of(posted.entry)
     links = {posted.entry.subject_id or 0: subject} if subject else {}
     title = headings.format_title(notice_row, posted.entry, place, links)
     proof = _build_proof(proved.log.code, proved.entry, head, base_url)

@@ -2,28 +2,32 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import datetime
 
 from micro_projects.community.audit_trail.actions import write_audit_entry
 from micro_projects.community.inbox.actions import send_notification
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.matching import fold_name
-from micro_projects.execution.papers import queries, refusals, signers
-from micro_projects.execution.papers.models import Paper, PaperTypist
+from micro_projects.execution.papers import deals, queries, refusals, signers
+from micro_projects.execution.papers.models import Paper, PaperAnswer, PaperTypist
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import url
 from micro_projects.execution.project.refusals import REASON_NEEDED
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_, require, require_found
+from micro_projects.kernel.refusal import N_, Refusal, Refused, require, require_found
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 _RETURNED = N_("您为项目“%(title)s”录入的单据被退回，请修改后重新提交。理由：%(reason)s")
 _SUPERSEDED = N_("您为项目“%(title)s”第%(number)d号单据提交的更正或撤回已被他人改动，请查看。")
+_HELD = {
+    refusals.EXCESS: N_("退款或质保金超过了该合同已登记的金额，请先录入相应的付款凭证。"),
+    refusals.WHICH_CONTRACT: N_("无法确定属于哪份合同，请点击草稿的“修改”，选择后重新提交。"),
+}
 _COPIED = ("kind", "day", "amount", "withheld", "party", "contractor_id", "payee_id")
 """What a withdrawal repeats of its paper."""
 
@@ -34,26 +38,29 @@ def save_drafts(by: Actor, project: Project, papers: Sequence[Paper], now: datet
     write_audit_entry(by, "project.save_draft_papers", project.ref, now, count=len(papers))
 
 
-def enter(by: Actor, project: Project, papers: Sequence[Paper], now: datetime) -> list[Paper]:
-    """Put papers before a second person. Return the refunds and releases that must wait as drafts."""
+def enter(by: Actor, project: Project, papers: Sequence[Paper], now: datetime) -> dict[Paper, Refusal]:
+    """Put papers before a second person. Return those that must wait as drafts, each with the reason."""
     _store(by, project, papers, now)
     for paper in papers:
         require(require_found(paper.day, refusals.NO_DAY) <= now.astimezone(ZONE).date(), refusals.FUTURE)
         require(paper.scans or paper.withdraws_id, refusals.NO_SCAN)
-    returns = [paper for paper in papers if paper.kind in ("release", "refund") and not paper.withdraws_id]
-    counted = [
-        *queries.list_papers(Paper.project_id == project.id, queries.WAITING),
-        *(paper for paper in papers if paper not in returns),
-    ]
-    held: list[Paper] = []
-    for paper in sorted(returns, key=lambda paper: (paper.kind == "refund", paper.amount)):
-        (held if queries.is_overdrawn(project.id, [*counted, paper]) else counted).append(paper)
-    require(not any(paper.replaces_id for paper in held), refusals.EXCESS)
+    waiting = queries.list_papers(Paper.project_id == project.id, queries.WAITING)
+    held = deals.assign(project.id, papers, waiting)
+    for paper in (paper for paper in held if paper.replaces_id):
+        raise Refused(held[paper])
     for paper in papers:
         if paper not in held:
             paper.entered_by, paper.entered_at, paper.returned_reason = by.id, now, ""
     write_audit_entry(by, "project.enter_papers", project.ref, now, count=len(papers) - len(held))
     return held
+
+
+def describe_held(held: Mapping[Paper, Refusal]) -> Sentence:
+    """Say why papers stayed drafts."""
+    lines = [build_message(_HELD[refusal]) for refusal in dict.fromkeys(held.values())]
+    return build_message(
+        N_("有%(count)d份单据存为了草稿，未提交。%(reasons)s"), count=len(held), reasons=lines
+    )
 
 
 def withdraw(
@@ -75,6 +82,11 @@ def withdraw(
     if replacement:
         replacement.replaces_id = wrong.id
     enter(by, project, [withdrawal, *filter(None, [replacement])], now)
+    if replacement:  # or any correction would turn a breach back into a missing paper
+        columns = ("code", "is_absent", "explanation", "by_id")
+        replacement.answers = [
+            PaperAnswer(**{name: getattr(row, name) for name in columns}) for row in wrong.answers
+        ]
     if first_typist not in (None, by.id):
         message = build_message(_SUPERSEDED, title=project.title, number=wrong.number)
         send_notification([first_typist], message, f"{url(project)}/papers?correct={wrong.number}", now)
@@ -119,32 +131,33 @@ def _store(by: Actor, project: Project, papers: Sequence[Paper], now: datetime) 
     permit(by, "project.enter_papers", project.place_id, project.path)
     require(papers, refusals.NONE_CHOSEN)
     with db.session.no_autoflush:
-        people, contractors = signers.index_people(project, now), signers.index_contractors()
+        people, contractors = signers.index_people(project, papers, now), signers.index_contractors()
         for paper in papers:
             require(paper.project_id in (None, project.id), refusals.NO_PAPER)
             require(paper.confirmed_at is None, refusals.CONFIRMED)
-            paper.project_id, paper.entered_at = project.id, None
+            paper.project_id, paper.entered_at, paper.answers = project.id, None, []
             if all(typist.person_id != by.id for typist in paper.typists):
                 paper.typists.append(PaperTypist(person_id=by.id))
             if not paper.withdraws_id:
                 _link_names(paper, people, contractors)
+        deals.number_new(project.id, papers)
     db.session.add_all(papers)
     db.session.flush()
 
 
-def _link_names(paper: Paper, people: dict[str, int], contractors: dict[str, int]) -> None:
+def _link_names(paper: Paper, people: signers.People, contractors: dict[str, int]) -> None:
     """Recognise typed names, so that nobody goes untold or unbarred by being entered as an outsider."""
     party = fold_name(paper.party or "")
     paper.contractor_id = contractors.get(party, paper.contractor_id)
-    paper.payee_id = paper.payee_id or people.get(party)
+    paper.payee_id = paper.payee_id or people.find(party)
     if paper.payee_id and not party:
         paper.party = people_queries.names([paper.payee_id])[paper.payee_id]
     seen: set[int | str] = set()
     for signer in list(paper.signers):
-        signer.person_id = signer.person_id or people.get(fold_name(signer.name))
+        signer.person_id = signer.person_id or people.find(fold_name(signer.name))
         key = signer.person_id or fold_name(signer.name)
         if key in seen:
             paper.signers.remove(signer)
-        elif signer.person_id:
+        elif signer.person_id in people.in_office.values():  # a resident's public name would be masked
             signer.name = ""
         seen.add(key)

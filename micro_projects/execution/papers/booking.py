@@ -12,6 +12,9 @@ from sqlalchemy import select, update
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.cycles.models import Cycle
+from micro_projects.execution.facts import rules
+from micro_projects.execution.facts.fact import ProjectFact
+from micro_projects.execution.facts.queries import load_project_facts
 from micro_projects.execution.money.bank.models import BankMatch
 from micro_projects.execution.money.funds import queries as funds_queries
 from micro_projects.execution.money.funds.actions import LATE, Move, post
@@ -23,10 +26,9 @@ from micro_projects.execution.money.funds.queries import LedgerLine
 from micro_projects.execution.money.funds.year import queries as year_queries
 from micro_projects.execution.on_screen.contracts.queries import on_notice_elsewhere
 from micro_projects.execution.on_screen.sending.refund_queries import is_on_its_way
-from micro_projects.execution.papers import facts, funding, rules
+from micro_projects.execution.papers import funding
 from micro_projects.execution.papers.funding import Need, Step
 from micro_projects.execution.papers.models import Paper
-from micro_projects.execution.papers.rules import ProjectFact
 from micro_projects.execution.project.disclosure_actions import to_date_argument
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -68,7 +70,7 @@ def book(by: Actor, project: Project, papers: Sequence[Paper], now: datetime) ->
     if withdrawn_ids := [paper.withdraws_id for paper in papers if paper.withdraws_id]:
         _undo_matches(by, withdrawn_ids, now)
     lines = funds_queries.all_of(project.id)
-    known = facts.load_facts([project.id])[project.id]
+    known = load_project_facts(project.id)
     ended_on = _to_day(project.state_since) if project.state == "terminated" else None
     held = _list_held(project, lines)
     needs = funding.list_needs(known, held, _to_day(project.born_at), ended_on)
@@ -113,7 +115,7 @@ def _list_paper_steps(papers: Sequence[Paper]) -> Iterator[Step]:
     for paper in papers:
         assert paper.day is not None
         fact = ProjectFact(paper.kind, paper.day, amount=paper.amount, withheld=paper.withheld)
-        for gives, receives, amount in rules.list_moves(fact):
+        for gives, receives, amount in rules.KINDS[paper.kind].list_moves(fact):
             accounts = (receives, gives) if paper.withdraws_id else (gives, receives)
             if amount:
                 yield Step("paper", *accounts, amount, paper.day, paper.id)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from datetime import datetime
 
 from sqlalchemy import func, select, update
@@ -11,6 +11,8 @@ from micro_projects.community.audit_trail.actions import apply_transition, write
 from micro_projects.community.inbox.actions import send_notification
 from micro_projects.community.people.actions import require_independent_signer
 from micro_projects.execution.activities.project_changes import cancel_coming_activities
+from micro_projects.execution.facts import rules
+from micro_projects.execution.facts.balances import Standing
 from micro_projects.execution.on_screen.contracts import pause_actions, variation_actions
 from micro_projects.execution.on_screen.payments.models import PaymentRequest
 from micro_projects.execution.on_screen.procurement.queries import find_open_withdrawal
@@ -18,19 +20,19 @@ from micro_projects.execution.on_screen.procurement.rules import WITHDRAWAL
 from micro_projects.execution.on_screen.purchases.payee_queries import get_payee
 from micro_projects.execution.papers import (
     booking,
+    deals,
     facts,
     notices,
+    outcome_actions,
     publishing,
     queries,
     refusals,
-    rules,
     sheets,
     signers,
 )
 from micro_projects.execution.papers.actions import require_waiting
 from micro_projects.execution.papers.leftovers import OUTLIVING, draft_claim
 from micro_projects.execution.papers.models import Paper
-from micro_projects.execution.papers.rules import Standing
 from micro_projects.execution.project import award_queries, parties
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.disclosure_actions import disclose
@@ -48,8 +50,13 @@ from micro_projects.web.i18n.messages import build_message
 _MOVED = N_("按已登记的单据，项目%(code)s“%(title)s”的进展为：%(stage)s。")
 
 
-def confirm(by: Actor, project: Project, papers: Sequence[Paper], now: datetime) -> None:
-    """Confirm that waiting papers agree with their scans, and let them count under their own days."""
+def confirm(
+    by: Actor, project: Project, papers: Sequence[Paper], now: datetime, answered: Collection[int] = ()
+) -> None:
+    """Confirm that waiting papers agree with their scans, and let them count under their own days.
+
+    `answered` has the ids of papers whose answers were changed with it.
+    """
     permit(by, "project.confirm_papers", project.place_id, project.path)
     require_waiting(project, papers)
     require(not any(signers.find_barred(papers, [by.id], now).values()), refusals.NOT_INDEPENDENT)
@@ -58,7 +65,12 @@ def confirm(by: Actor, project: Project, papers: Sequence[Paper], now: datetime)
         _require_no_private_number(paper)
     replaced = {paper.replaces_id for paper in papers} - {paper.withdraws_id for paper in papers}
     require(not queries.list_papers(Paper.id.in_(replaced - {None}), facts.STANDS), refusals.STILL_COUNTS)
-    require(not queries.is_overdrawn(project.id, papers), refusals.EXCESS)
+    expected = deals.list_expected(project.id, papers)
+    standing = rules.add_up(expected)
+    may_overdraw = any(paper.withdraws_id or rules.KINDS[paper.kind].gives_back for paper in papers)
+    require(not (may_overdraw and deals.is_overdrawn(standing)), refusals.EXCESS)
+    signed = [fact.deal for fact in expected if fact.kind == "contract" and fact.paper_id]
+    require(len(signed) == len(set(signed)), refusals.SECOND_CONTRACT)
     write_audit_entry(by, "project.confirm_papers", project.ref, now, count=len(papers))
     is_only_filed = all(paper.kind in rules.FILED_ONLY for paper in papers)
     if not project.on_paper and (not is_only_filed or queries.awaits_papers(project)):
@@ -73,17 +85,16 @@ def confirm(by: Actor, project: Project, papers: Sequence[Paper], now: datetime)
     publishing.disclose_papers(project, papers, now)
     if project.on_paper:
         booking.book(by, project, papers, now)
-        standing = facts.load_standing(project.id)
         _follow_papers(by, project, standing, now)
+        outcome_actions.disclose_outcomes(project, now, answered, papers)
         notices.post_notices(by, project, noticed, standing, now)
-        publishing.disclose_marks(project, now)
     publishing.notify_signers(project, papers, now)
 
 
 def _require_no_private_number(paper: Paper) -> None:
     """The form refuses them too, but a paper may be older than that rule, or be drafted from a claim."""
     if number := next((found for text in paper.list_public_texts() for found in pii.numbers(text)), None):
-        words = {"day": paper.day, "kind": rules.KINDS[paper.kind], "number": pii.shorten(number)}
+        words = {"day": paper.day, "kind": rules.LABELS[paper.kind], "number": pii.shorten(number)}
         raise Refused(refusals.HOLDS_PRIVATE_NUMBER, **words)
 
 

@@ -1,7 +1,7 @@
 """The kinds of entry that the register of papers publishes."""
 
-from micro_projects.execution.papers import rules
-from micro_projects.execution.papers.marks import MARKS
+from micro_projects.execution.facts import rules
+from micro_projects.execution.facts.outcomes import BREACH_LABELS, DOUBTS, MISSING_LABELS
 from micro_projects.kernel.disclosure import DisclosureKind, Fact
 from micro_projects.kernel.refusal import N_
 
@@ -23,13 +23,18 @@ KINDS = (
         N_("单据经一人录入、另一人对照原件确认后，公开其日期、金额、签字人和原件的校验值。"),
         facts={
             **_SHARED,
+            "agreed_payee": Fact(N_("约定的其他收款人")),
+            "balance_number": Fact(N_("合同或收款方的序号"), "count"),
             "changes_scope": Fact(N_("实施内容是否改变"), "flag"),
             "counterparty": Fact(N_("承接单位或收款人")),
             "daily_penalty_share": Fact(N_("每日违约金比例"), "percent"),
             "document_number": Fact(N_("单据编号")),
+            "is_bounced": Fact(N_("转账被退回，仍须支付"), "flag"),
             "is_partial": Fact(N_("未全部完成"), "flag"),
             "paid_by": Fact(N_("付款单位")),
-            "paper_lines": Fact(N_("报价或票据"), order=("name", "fen", "issued_on", "receipt_number")),
+            "paper_lines": Fact(
+                N_("报价或票据"), order=("name", "text", "fen", "issued_on", "receipt_number")
+            ),
             "repair_days": Fact(N_("修复时限（天）"), "count"),
             "replaces_number": Fact(N_("更正的单据序号"), "count"),
             "signed_by": Fact(N_("签字人")),
@@ -49,8 +54,22 @@ KINDS = (
     DisclosureKind(
         "project.paper_marks",
         N_("单据的标注"),
-        N_("单据不符合规则之处有增减时，公开该单据现有的全部标注。"),
-        facts={"paper_marks": Fact(N_("不符合规则之处"))},
+        N_("单据不符合规则之处或尚未登记的材料有变化时，公开该单据现有的全部标注和说明。"),
+        facts={
+            "answered_by": Fact(N_("说明人")),
+            "breach": Fact(N_("不符合之处")),
+            "breaches": Fact(
+                N_("涉及金额和说明"), order=("breach", "fen", "since_on", "text", "answered_by")
+            ),
+            "missing_paper": Fact(N_("材料")),
+            "missing_papers": Fact(
+                N_("尚未登记的材料"), order=("missing_paper", "fen", "since_on", "text", "answered_by")
+            ),
+            "paper_marks": Fact(N_("不符合规则之处")),
+            "since_on": Fact(N_("起始日期")),
+            "text": Fact(N_("说明")),
+        },
+        order=("number", "paper_marks", "breaches", "missing_papers"),
     ),
     DisclosureKind(
         "project.paper_examined",
@@ -59,4 +78,10 @@ KINDS = (
         facts={"examined_by": Fact(N_("核查人")), "is_upheld": Fact(N_("记录是否有误"), "flag")},
     ),
 )
-CODES = {"paper_kind": rules.KINDS, "paper_marks": MARKS}
+CODES = {
+    "breach": BREACH_LABELS,
+    "missing_paper": MISSING_LABELS,
+    "paper_kind": rules.LABELS,
+    # Release 2.0.0 published these two doubts.
+    "paper_marks": BREACH_LABELS | {code: DOUBTS[code] for code in ("repeated", "unknown_signers")},
+}

@@ -9,7 +9,7 @@ from typing import Any
 from flask_babel import gettext as _
 
 from micro_projects.community.audit_trail.models import SubjectRow
-from micro_projects.execution.papers.fields import LAYOUTS
+from micro_projects.execution.facts.rules import KINDS
 from micro_projects.execution.papers.forms import PaperForm, list_typed_lines, read_values
 from micro_projects.execution.papers.models import Paper, PaperLine
 from micro_projects.extensions import db
@@ -20,19 +20,21 @@ def describe_values(
     paper: Paper, names: Mapping[int, str], without: Collection[str] = ()
 ) -> Iterator[tuple[str, list[str]]]:
     """Yield the label and lines of each field that is not empty. `names` has the signers' by person id."""
-    layout = LAYOUTS[paper.kind]
+    kind = KINDS[paper.kind]
     values: dict[str, Any] = read_values(paper) | {"amount": paper.amount or None, "is_reduction": None}
     values["lines"] = [_describe_line(line) for line in list_typed_lines(paper)]
     values["is_passed"] = {True: _("合格"), False: _("不合格"), None: None}[paper.is_passed]
-    values["changes_scope"] = _("是") if paper.changes_scope else None
-    values["is_partial"] = _("是") if paper.is_partial else None
+    values |= {
+        name: _("是") for name in ("changes_scope", "is_partial", "is_bounced") if getattr(paper, name)
+    }
+    values["deal"] = None  # it is shown with its balance
     values["finding_id"] = paper.finding_id and db.session.get_one(SubjectRow, paper.finding_id).code
-    for name in ("day", *layout.needed, *layout.usual, *layout.folded):
+    for name in ("day", *kind.fields):
         if (value := values.get(name)) not in (None, []) and name not in without:
-            label = _(layout.labels[name]) if name in layout.labels else _get_label(name)
+            label = _(kind.labels[name]) if name in kind.labels else _get_label(name)
             yield label, value if name == "lines" else [_format(value)]
-    if paper.kind != "award_notice" and "signers" not in without:
-        signed = [names.get(signer.person_id or 0, signer.name) for signer in paper.signers]
+    if kind.has_signers and "signers" not in without:
+        signed = [signer.name or names.get(signer.person_id or 0, "") for signer in paper.signers]
         yield _("签字人"), [_("、").join(signed) or _("无")]
 
 
@@ -48,5 +50,5 @@ def _format(value: object) -> str:
 def _describe_line(line: PaperLine) -> str:
     share = line.share and _("本项目分摊%(amount)s", amount=line.share)
     return " · ".join(
-        map(_format, filter(None, (line.name, line.amount, line.day, line.invoice_number, share)))
+        map(_format, filter(None, (line.name, line.item, line.amount, line.day, line.invoice_number, share)))
     )

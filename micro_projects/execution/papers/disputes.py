@@ -35,7 +35,9 @@ def select_disputed(*conditions: ColumnElement[bool]) -> Select[int]:
     is_named = (Paper.payee_id == versions.c.person_id) | (PaperSigner.person_id == versions.c.person_id)
     earlier = aliased(PaperSigner)
     was_signer = exists().where(earlier.paper_id == versions.c.first_id, earlier.name == PaperSigner.name)
-    has_new_signer = (PaperSigner.name != "") & ~was_signer.correlate_except(earlier)
+    has_new_signer = (
+        (PaperSigner.name != "") & PaperSigner.person_id.is_(None) & ~was_signer.correlate_except(earlier)
+    )
     has_unknown_payee = and_(versions.c.was_payee, Paper.payee_id.is_(None), Paper.contractor_id.is_(None))
     query = select(Paper.id).join(versions, versions.c.paper_id == Paper.id)
     query = query.outerjoin(PaperSigner, PaperSigner.paper_id == Paper.id)

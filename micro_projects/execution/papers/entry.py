@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from datetime import datetime
 from typing import Any
 
@@ -18,10 +18,13 @@ from micro_projects.community.files.actions import attach_file
 from micro_projects.community.files.uploads import prepare_photo
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.rules import ROLES
-from micro_projects.execution.papers import facts, queries, refusals, rules, signers
-from micro_projects.execution.papers.fields import ENCLOSURES
-from micro_projects.execution.papers.forms import MOST_LINES, EntryForm, PaperForm, read_values
+from micro_projects.execution.facts import rules
+from micro_projects.execution.facts.names import is_same_name
+from micro_projects.execution.papers import deals, pile_queries, queries, refusals, signers
+from micro_projects.execution.papers.forms import MOST_LINES, PaperForm, read_values
 from micro_projects.execution.papers.models import Paper, PaperScan
+from micro_projects.execution.papers.page_forms import EntryForm
+from micro_projects.execution.papers.sheet_models import ScannedPage
 from micro_projects.execution.project import parties
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -54,7 +57,7 @@ class Entry:
         is_posted: bool = False,
         prefix: str = "",
     ) -> None:
-        self.project, self._prefix = project, prefix
+        self.project, self.is_posted, self._prefix = project, is_posted, prefix
         self._limit_error: tuple[str, str] | None = None
         if wrong:
             sources = [queries.find_replacement(wrong.id) or wrong]
@@ -69,14 +72,10 @@ class Entry:
             )
             keys = dict.fromkeys(found.groups() for name in names if (found := _KEY.match(name)))
             for kind, number in list(keys)[:_MOST_SECTIONS]:
-                self._add(kind, int(number))
+                self._keep(self._build(kind, int(number)))
         elif sources:
             for paper in sources[:MOST_PAPERS]:
-                values = read_values(paper) | {
-                    "paper_id": str(paper.id),
-                    "shown": queries.compute_version(paper),
-                }
-                self._add(paper.kind, formdata=None, data=values)
+                self._keep(self.show_draft(paper))
         else:
             for kind in rules.KINDS:
                 self.add_empty(kind)
@@ -91,7 +90,7 @@ class Entry:
 
     def _load_choices(self) -> None:
         roles = signers.list_usual_signers(self.project, context.now())
-        earlier = (signer.person_id for paper in self._papers.values() for signer in paper.signers)
+        earlier = (row.person_id for paper in self._papers.values() for row in paper.signers if not row.name)
         ids = list(dict.fromkeys([*roles, *filter(None, earlier)]))
         names = people_queries.names(ids)
         self._signers = {
@@ -104,50 +103,61 @@ class Entry:
         }
         query = select(SubjectRow.id, SubjectRow.code).filter_by(kind="finding")
         self._findings = dict(db.session.execute(query.where(SubjectRow.id.in_(findings - {None}))).all())
-        self.standing = facts.load_standing(self.project.id)
+        waiting = [paper for paper in self._papers.values() if paper.entered_at and not paper.confirmed_at]
+        self._expected = rules.sort_facts(deals.list_expected(self.project.id, waiting))
+        self._standing = rules.add_up(self._expected)
         self._payer = queries.find_latest_payer(self.project.place_id)
 
-    def _add(self, kind: str, number: int = 0, **options: Any) -> PaperForm:
-        number = number or 1 + max(
-            (int(p.key.removeprefix(kind)) for p in self.parts if p.kind == kind), default=0
-        )
-        part = PaperForm(prefix=f"{self._prefix}{kind}{number}", **options)
-        part.adapt(kind, f"{kind}{number}", self._findings, self._signers)
+    def _build(self, kind: str, number: int = 0, **options: Any) -> PaperForm:
+        numbers = (int(part.key.removeprefix(kind)) for part in self.parts if part.kind.code == kind)
+        key = f"{kind}{number or 1 + max(numbers, default=0)}"
+        part = PaperForm(prefix=f"{self._prefix}{key}", **options)
+        part.adapt(rules.KINDS[kind], key, self._standing, self._findings, self._signers)
         source = self._papers.get(part.paper_id.data)
         part.files = file_queries.by_ids(scan.file_id for scan in source.scans) if source else {}
-        self.parts.append(part)
-        self.parts.sort(key=lambda other: list(rules.KINDS).index(other.kind))
         return part
 
-    def add_empty(self, kind: str) -> PaperForm:
-        """Add a paper with what earlier ones already say."""
-        waiting = [paper for paper in self._papers.values() if paper.entered_at and not paper.confirmed_at]
-        deals = [
-            paper for paper in waiting if paper.kind in ("comparison", "contract") and not paper.withdraws_id
-        ]
+    def _keep(self, part: PaperForm) -> PaperForm:
+        self.parts.append(part)
+        self.parts.sort(key=lambda other: rules.POSITIONS[other.kind.code])
+        return part
+
+    def show_draft(self, paper: Paper) -> PaperForm:
+        """Return a stored paper's form, with a row for each invoice that was filed with it since."""
+        values = read_values(paper) | {"paper_id": str(paper.id), "shown": queries.compute_version(paper)}
+        part = self._build(paper.kind, formdata=None, data=values)
+        if part.has_receipts and not paper.confirmed_at:
+            part.fill_from_invoices(file.invoice_reading for file in part.files.values())
+            part.awaits_look = False
+        return part
+
+    def add_empty(self, code: str) -> PaperForm:
+        """Add a paper with what earlier ones already say. An only contract is preselected."""
+        kind, standing = rules.KINDS[code], self._standing
         values: dict[str, Any] = {"payer": self._payer}
-        if kind in ("contract", "payment", "release", "refund"):
-            values["party"] = deals[-1].party if deals else self.standing.party
-        if kind == "contract" and not self.standing.contracted:
-            known = rules.sort_facts(facts.load_facts([self.project.id])[self.project.id])
-            prices = [fact.amount for fact in known if fact.kind == "comparison"]
-            prices += [paper.amount for paper in deals if paper.kind == "comparison"]
-            values["amount"] = prices[-1] if prices else None
-        part = self._add(kind, formdata=None, data=values)
+        if code == "contract":
+            bids = [fact for fact in self._expected if fact.kind == "comparison"]
+            if bids and not any(is_same_name(bids[-1].party, row.party) for row in standing.contracts):
+                values |= {"party": bids[-1].party, "amount": bids[-1].amount}
+            elif not standing.contracts:
+                values["party"] = standing.party
+        elif len(standing.in_force) == 1:
+            values["deal"] = standing.in_force[0].deal
+        part = self._keep(self._build(code, formdata=None, data=values | kind.propose(standing)))
         part.shown.data = part.prefilled
         return part
 
     def keep_for_printing(self, kind: str) -> PaperForm:
-        part = next((part for part in self.parts if part.kind == kind), None) or self.add_empty(kind)
+        part = next((part for part in self.parts if part.kind.code == kind), None) or self.add_empty(kind)
         self.parts[:] = [part]
         part.is_printed, part.scans.flags.required = True, False
-        if kind in ENCLOSURES:
-            part.scans.label.text = _(ENCLOSURES[kind])
-        if kind == "payment":
-            part.amount.label.text = _("本次申请付款的金额")
-        elif kind == "reimbursement":
+        if part.kind.enclosure:
+            part.scans.label.text = _(part.kind.enclosure)
+        if part.kind.is_claim:
             part.amount.description = _("不填的，按票据合计。")
-        elif kind == "acceptance":
+        elif part.has_receipts:
+            part.amount.label.text = _("本次申请付款的金额")
+        elif part.kind.enclosure:
             part.scans.prepares, part.scans.render_kw = prepare_photo, {"accept": "image/*"}
         return part
 
@@ -183,14 +193,14 @@ class Entry:
         for part in self.parts:
             for field, error in iter_errors(part):
                 target = f"{field.id}-0" if field.type == "RadioField" else field.id
-                errors.append((target, f"{_(rules.KINDS[part.kind])} · {field.label.text}{_('：')}{error}"))
+                errors.append((target, f"{_(part.kind.label)} · {field.label.text}{_('：')}{error}"))
         return errors
 
     def build_papers(
         self, by: Actor, now: datetime, corrected: Paper | None, only: Sequence[PaperForm] | None = None
     ) -> list[Paper]:
         """Return the papers as typed, with their scans attached. Call it in the write transaction."""
-        project, papers = self.project, []
+        project, papers = self.project, list[Paper]()
         used = [part for part in self.parts if part.is_used] if only is None else only
         sources = {str(paper.id): paper for paper in queries.list_papers(Paper.project_id == project.id)}
         _require_unchanged(used, sources)
@@ -198,24 +208,44 @@ class Entry:
             source = sources.get(part.paper_id.data)
             require(source is None or source is corrected or not source.confirmed_at, refusals.CONFIRMED)
             file_ids = [key for key in part.files if key in (part.kept_scans.data or ())]
+            codes = [upload.photo.sheet_code for upload in part.scans.uploads if upload.photo.sheet_code]
+            sheets = {sheet.code: sheet for sheet in pile_queries.find_sheets(codes)} if codes else {}
+            taken = {*(other.paper_id.data for other in used), *(str(paper.id) for paper in papers)}
+            printed = (
+                sources.get(str(sheet.paper_id))
+                for sheet in sheets.values()
+                if str(sheet.paper_id) not in taken
+            )
+            draft = None if source else _find_own_draft(part, printed)
+            if draft:
+                source, file_ids = draft, [scan.file_id for scan in draft.scans]
             for upload in part.scans.uploads:
-                alt = (part.is_printed and ENCLOSURES.get(part.kind)) or rules.KINDS[part.kind]
+                alt = (part.is_printed and part.kind.enclosure) or part.kind.label
                 about = (project.ref, project.place_id, project.path, alt)
                 file_ids.append(attach_file(by, upload.photo, *about, now, public=False).id)
-            paper = source if source and not source.confirmed_at else Paper(kind=part.kind)
+                if sheet := sheets.get(upload.photo.sheet_code):
+                    db.session.add(
+                        ScannedPage(place_id=project.place_id, file_id=file_ids[-1], sheet_id=sheet.id)
+                    )
+            paper = source if source and not source.confirmed_at else Paper(kind=part.kind.code)
             if paper is source:
                 paper.signers = []  # or the same signer would be inserted before being deleted
                 db.session.flush()
             elif source:
-                paper.party, paper.payee_id, paper.contractor_id = (
-                    source.party,
-                    source.payee_id,
-                    source.contractor_id,
-                )
+                for name in ("party", "payee_id", "contractor_id", "deal"):
+                    setattr(paper, name, getattr(source, name))
+            receipts = list(paper.lines) if draft and part.has_receipts else []
             part.write(paper)
+            paper.lines = paper.lines or receipts
             paper.scans = [PaperScan(file_id=key) for key in file_ids]
             papers.append(paper)
         return papers
+
+
+def _find_own_draft(part: PaperForm, printed: Iterable[Paper | None]) -> Paper | None:
+    """Return the draft from which a new paper's scan was printed. It is the same paper, and must not stay beside it."""
+    drafts = (paper for paper in printed if paper and not (paper.entered_at or paper.corrects_id))
+    return next((paper for paper in drafts if paper.kind == part.kind.code), None)
 
 
 def _require_unchanged(parts: Sequence[PaperForm], sources: dict[str, Paper]) -> None:
@@ -223,7 +253,7 @@ def _require_unchanged(parts: Sequence[PaperForm], sources: dict[str, Paper]) ->
     is_changed = False
     for part in (part for part in parts if part.paper_id.data):
         source = sources.get(part.paper_id.data)
-        if source is None or source.kind != part.kind or source.withdraws_id:
+        if source is None or source.kind != part.kind.code or source.withdraws_id:
             part.paper_id.data, is_changed = "", True
         elif part.shown.data != (version := queries.compute_version(source)):
             part.shown.data, is_changed = version, True

@@ -6,9 +6,9 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from datetime import date
 from typing import NamedTuple
 
+from micro_projects.execution.facts import rules
+from micro_projects.execution.facts.fact import ProjectFact
 from micro_projects.execution.money.funds.rules import split, take
-from micro_projects.execution.papers import rules
-from micro_projects.execution.papers.rules import ProjectFact
 from micro_projects.kernel.money import ZERO, Money
 
 
@@ -42,13 +42,9 @@ def list_needs(
     needs = []
     for day in sorted({max(day, approved_on) for day in days}):
         standing = rules.add_up(facts, day)
-        spent = standing.paid + standing.retention
-        has_ended = standing.final is not None or (terminated_on is not None and terminated_on <= day)
-        cost = spent if has_ended else standing.cost
-        if standing.final is not None:  # what comes back after the final account is not owed again
-            since = standing.days["account"]
-            later = (fact.amount for fact in facts if fact.kind == "refund" and since < fact.day <= day)
-            cost = max(spent, standing.final - Money.sum(later))
+        is_terminated = terminated_on is not None and terminated_on <= day
+        has_ended = standing.final is not None or is_terminated
+        cost = standing.spent if is_terminated and standing.final is None else standing.cost
         lacking = cost - Money.sum(amount for since, amount in held if since <= day)
         needs.append(Need(day, lacking if has_ended else max(lacking, ZERO)))
     return needs

@@ -7,8 +7,9 @@ from collections.abc import Iterator
 from sqlalchemy import exists, select
 
 from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.execution.facts import rules
+from micro_projects.execution.facts.queries import load_facts
 from micro_projects.execution.money.funds import queries as funds_queries
-from micro_projects.execution.papers import facts, rules
 from micro_projects.execution.papers.models import Paper, PaperScan, PaperTypist
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -21,7 +22,7 @@ _LEDGER = "8 ledger"
 def check_paper_money() -> Iterator[Finding]:
     """Report balances at odds with the facts, and public money neither approved nor shown overspent."""
     on_paper = select(Project.id).where(Project.on_paper)
-    known, overspent = facts.load_facts(on_paper), funds_queries.sum_overspent(on_paper)
+    known, overspent = load_facts(on_paper), funds_queries.sum_overspent(on_paper)
     for project in db.session.scalars(select(Project).where(Project.on_paper)).all():
         standing, balances = rules.add_up(known[project.id]), funds_queries.balances(project.id)
         for kind, amount in (("paid", standing.paid), ("retention", standing.retention)):

@@ -1,4 +1,4 @@
-"""A daily job that logs the marks which other records changed, such as a council vote or another project's invoice."""
+"""A daily job that logs the outcomes which other records changed, such as a council vote or a suspension."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ from sqlalchemy import Exists, exists, select
 
 from micro_projects.community.audit_trail.models import DueWork
 from micro_projects.community.audit_trail.time_placeholders import NOW, Moment
-from micro_projects.execution.papers import marks, publishing
-from micro_projects.execution.papers.models import LoggedMarks, Paper
+from micro_projects.execution.papers import matching, outcome_actions
+from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.project import queries
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -18,7 +18,7 @@ from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.jobs import Due, Job
 from micro_projects.web.formatting import ZONE
 
-_JOB = "project.paper_marks"
+_JOB = "project.paper_outcomes"
 
 
 def _is_due(now: Moment) -> Exists:
@@ -33,19 +33,19 @@ def list_days(now: datetime) -> Iterator[Due]:
 
 
 def find_outdated(due: Due) -> set[int]:
-    """Return the ids of the projects whose marks differ from the log's. It runs before the write lock is taken."""
-    rows = db.session.execute(
-        select(Paper.project_id, Paper.id, LoggedMarks.codes)
-        .outerjoin(LoggedMarks)
-        .where(Paper.confirmed_at.is_not(None))
-    ).all()
-    current = marks.load_marks({row.project_id for row in rows})
-    return {row.project_id for row in rows if sorted(current.get(row.id, ())) != (row.codes or "").split()}
+    """Return the ids of the projects whose outcomes differ from the log's. It runs before the write lock is taken."""
+    rows = db.session.execute(select(Paper.project_id, Paper.id).where(Paper.confirmed_at.is_not(None))).all()
+    current, logged = matching.match_papers({row.project_id for row in rows}), outcome_actions.load_logged()
+    return {
+        row.project_id
+        for row in rows
+        if not outcome_actions.is_logged(current.get(row.id, ()), logged[row.id])
+    }
 
 
 def disclose_outdated(due: Due, now: datetime, project_ids: set[int]) -> None:
     for project_id in sorted(project_ids):
-        publishing.disclose_marks(queries.by_id(project_id), now)
+        outcome_actions.disclose_outcomes(queries.by_id(project_id), now)
 
 
-MARKS_JOB = Job(_JOB, list_days, disclose_outdated, ahead=find_outdated, among=_is_due(NOW))
+OUTCOMES_JOB = Job(_JOB, list_days, disclose_outdated, ahead=find_outdated, among=_is_due(NOW))

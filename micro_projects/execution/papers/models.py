@@ -30,7 +30,7 @@ class Paper(Base):
     number: Mapped[int | None]
     """Its place in the public register, given on confirmation."""
     kind: Mapped[str]
-    """A key of `rules.KINDS`."""
+    """A key of `facts.rules.KINDS`."""
     day: Mapped[date | None]
     """When it really happened. Only a draft may lack it."""
     amount: Mapped[Money] = mapped_column(default=ZERO)
@@ -40,6 +40,10 @@ class Paper(Base):
     penalty: Mapped[Money] = mapped_column(default=ZERO)
     party: Mapped[UserText] = mapped_column(default="")
     """The supplier or payee, as the paper names them."""
+    deal: Mapped[int | None]
+    """The number of its contract or payee within the project: see `facts.fact.ProjectFact`."""
+    agreed_payee: Mapped[UserText] = mapped_column(default="", server_default="")
+    """Somebody else whom a contract or change allows to receive the money."""
     contractor_id: Mapped[int | None] = mapped_column(ForeignKey("contractor.id"), index=True)
     payee_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     """The person who is reimbursed."""
@@ -53,6 +57,8 @@ class Paper(Base):
     changes_scope: Mapped[bool] = mapped_column(default=False)
     is_partial: Mapped[bool] = mapped_column(default=False, server_default=false())
     """Only a part was delivered or, in a final account, the project stopped unfinished."""
+    is_bounced: Mapped[bool] = mapped_column(default=False, server_default=false())
+    """Whether a refund is a failed transfer, so that the money is still owed."""
     until: Mapped[date | None]
     """The last day of a posted notice, or the agreed day of completion."""
     in_use_on: Mapped[date | None]
@@ -79,6 +85,7 @@ class Paper(Base):
     signers: Mapped[list[PaperSigner]] = relationship(cascade="all, delete-orphan", order_by="PaperSigner.id")
     lines: Mapped[list[PaperLine]] = relationship(cascade="all, delete-orphan", order_by="PaperLine.id")
     typists: Mapped[list[PaperTypist]] = relationship(cascade="all, delete-orphan")
+    answers: Mapped[list[PaperAnswer]] = relationship(cascade="all, delete-orphan")
 
     @property
     def corrects_id(self) -> int | None:
@@ -109,7 +116,7 @@ class PaperScan(Base):
 
 
 class PaperSigner(Base):
-    """Somebody who signed a paper: a person of this site, or an outsider by name."""
+    """Somebody who signed a paper. Only an office holder has no `name`, and only an outsider no `person_id`."""
 
     __tablename__ = "paper_signer"
     __table_args__ = (UniqueConstraint("paper_id", "person_id"),)
@@ -121,7 +128,7 @@ class PaperSigner(Base):
 
 
 class PaperLine(Base):
-    """A quotation of a comparison, or an invoice or receipt of a payment."""
+    """A quotation, an invoice or receipt, or one contract's part of a final account."""
 
     __tablename__ = "paper_line"
 
@@ -134,6 +141,10 @@ class PaperLine(Base):
     invoice_number: Mapped[UserText] = mapped_column(default="", index=True)
     share: Mapped[Money | None]
     """The part of a receipt that this project claims, if it is declared as shared."""
+    item: Mapped[UserText] = mapped_column(default="", server_default="")
+    """What was bought."""
+    deal: Mapped[int | None]
+    """The contract that a final account's line settles."""
 
 
 class PaperTypist(Base):
@@ -145,14 +156,30 @@ class PaperTypist(Base):
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), primary_key=True)
 
 
-class LoggedMarks(Base):
-    """A paper's marks as the public log last gave them. Pages compute marks afresh."""
+class PaperAnswer(Base):
+    """What staff say about one rule and one paper. It is published while that rule finds something."""
 
-    __tablename__ = "paper_logged_marks"
+    __tablename__ = "paper_answer"
 
     paper_id: Mapped[int] = mapped_column(ForeignKey("paper.id"), primary_key=True)
-    codes: Mapped[str]
-    """Separated by spaces."""
+    code: Mapped[str] = mapped_column(primary_key=True)
+    """A key of `facts.outcomes.RULES`."""
+    is_absent: Mapped[bool | None]
+    """Whether the paper that could explain it does not exist; None if nobody has said."""
+    explanation: Mapped[UserText] = mapped_column(default="")
+    by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+
+
+class PaperOutcome(Base):
+    """A breach or a missing paper, as the public log last gave it. Doubts are never stored."""
+
+    __tablename__ = "paper_outcome"
+
+    paper_id: Mapped[int] = mapped_column(ForeignKey("paper.id"), primary_key=True)
+    code: Mapped[str] = mapped_column(primary_key=True)
+    is_breach: Mapped[bool]
+    amount: Mapped[Money]
+    since: Mapped[date]
 
 
 # Invariant 9. Without a trigger on insertion, a row could be born confirmed, with no scan.

@@ -1,4 +1,4 @@
-"""The two tasks of a project on paper. Neither has a deadline: nobody is late because nothing has been typed."""
+"""The tasks of a project on paper. None has a deadline: nobody is late because nothing has been typed."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from sqlalchemy import Executable, case, exists, select
+from sqlalchemy import Executable, case, exists, func, select, union
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.audit_trail.models import SubjectRow
@@ -15,10 +15,12 @@ from micro_projects.community.next_steps.scope import Scope
 from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution.access import OFFICE_HOLDER
+from micro_projects.execution.facts.rules import KINDS
 from micro_projects.execution.next_steps.queries import build_record, is_in_scope, select_records
 from micro_projects.execution.papers import queries, signers
+from micro_projects.execution.papers.facts import STANDS
 from micro_projects.execution.papers.leftovers import HAS_PAPER_SUPPLIER, IS_PURCHASE, UNSETTLED
-from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.papers.models import Paper, PaperOutcome
 from micro_projects.execution.papers.private_numbers.next_steps import list_review_steps
 from micro_projects.execution.papers.sheet_models import PrintedSheet
 from micro_projects.execution.project.models import Project, ProjectTask
@@ -29,8 +31,16 @@ from micro_projects.kernel.task_labels import Button, label_task
 
 _TYPISTS = frozenset({"worker"})
 _CONFIRMERS = frozenset({"finance", "officer"})
+_SUPPLY = N_("补录尚未登记的%(count)d项材料，或说明没有")
+_ASSIGN = N_("为%(count)d份单据选择所属的合同")
+UNASSIGNED = (
+    Paper.deal.is_(None) & Paper.kind.in_([code for code, kind in KINDS.items() if kind.has_deal]) & STANDS
+)
+"""The SQL condition that a paper of release 2.0.0 named its contract ambiguously."""
 
 label_task("project.enter_papers", NC_("task", "录入单据"), Button.ENTER, detail="")
+label_task(_SUPPLY, NC_("task", "补录单据"), Button.ENTER)
+label_task(_ASSIGN, NC_("task", "选择单据所属的合同"), Button.EDIT)
 label_task("project.confirm_papers", NC_("task", "核对单据"), Button.CHECK)
 
 
@@ -49,6 +59,11 @@ def list_steps(scope: Scope) -> list[NextStep]:
         record = build_record(row)
         if row.has_waiting:
             steps += _list_confirming_steps(scope, record, waiting[row.id])
+        elif row.missing or row.unassigned:
+            what, count = (_ASSIGN, row.unassigned) if row.unassigned else (_SUPPLY, row.missing)
+            page = Link("projects.papers", {"code": record.code, "_anchor": "open"})
+            step = _build_entry_step(scope, record, page, is_optional=False)
+            steps.append(replace(step, what=what, facts={"count": count}))
         elif row.awaits_papers or row.has_draft:
             page = Link("projects.papers", {"code": record.code})
             if row.pile:  # a printed sheet is out for signing
@@ -104,6 +119,13 @@ def _select_projects(place_ids: Sequence[int], code: str, *, by_code: bool) -> E
         | (IS_PURCHASE & ~Project.on_paper & Project.id.in_(unconfirmed))
     )
     printed = unconfirmed.join(PrintedSheet, PrintedSheet.paper_id == Paper.id)
+    missing = select(Paper.project_id).join(PaperOutcome).where(~PaperOutcome.is_breach)
+    unassigned = select(Paper.project_id).where(UNASSIGNED)
+    counts = (
+        query.with_only_columns(func.count(Paper.id)).where(Paper.project_id == Project.id).label(name)
+        for name, query in (("missing", missing), ("unassigned", unassigned))
+    )
+    has_work = awaits_papers | Project.id.in_(union(unconfirmed, missing, unassigned))
     place = aliased(Place)
     community = select(place.code).where(place.id == SubjectRow.place_id).scalar_subquery()
     return (
@@ -113,7 +135,8 @@ def _select_projects(place_ids: Sequence[int], code: str, *, by_code: bool) -> E
             awaits_papers.label("awaits_papers"),
             Project.id.in_(unconfirmed).label("has_draft"),
             Project.id.in_(unconfirmed.where(queries.WAITING)).label("has_waiting"),
+            *counts,
         )
-        .where(is_in_scope(place_ids, code, by_code), awaits_papers | Project.id.in_(unconfirmed))
+        .where(is_in_scope(place_ids, code, by_code), has_work)
         .order_by(Project.id)
     )

@@ -9,11 +9,15 @@ from micro_projects.disclosure.facts.redactable_parts import mark_person_name, m
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.notices.actions import post_notice, shut_gates
 from micro_projects.disclosure.notices.voiding import mark_void
+from micro_projects.execution.facts import rules
+from micro_projects.execution.facts.balances import Standing
+from micro_projects.execution.facts.outcome_queries import list_published
+from micro_projects.execution.facts.queries import load_project_facts
 from micro_projects.execution.money.funds import queries as funds_queries
-from micro_projects.execution.papers import facts, marks, queries, rules
+from micro_projects.execution.money.funds.pledges.queries import sum_available
+from micro_projects.execution.papers import facts, queries
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.publishing import to_log_facts
-from micro_projects.execution.papers.rules import Standing
 from micro_projects.execution.project.disclosure_actions import to_date_argument
 from micro_projects.execution.project.machine import STATES
 from micro_projects.execution.project.models import Project
@@ -24,8 +28,7 @@ from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import Sentence, build_message
 
-_SOURCES = {"comparison": "E1", "acceptance": "E3", "account": "E4"}
-_MOVES_MONEY = ("payment", "reimbursement", "release", "refund")
+_SOURCES = {code: kind.notice for code, kind in rules.KINDS.items() if kind.notice}
 _TEXTS = {
     "E1": N_("项目%(code)s“%(title)s”于%(day)s经比价选定承接单位，金额%(amount)s。"),
     "E3": N_("项目%(code)s“%(title)s”于%(day)s验收合格。"),
@@ -34,6 +37,7 @@ _TEXTS = {
 _STOPPED = N_("项目%(code)s“%(title)s”已停止，未完成，于%(day)s决算，决算金额%(amount)s。")
 _UNSUPERVISED = N_("%(notice)s验收单没有居民监督员签字。")
 _MARKED = N_("%(notice)s发布时有%(count)d份单据不符合规则，详见项目页。")
+_INCOMPLETE = N_("%(notice)s发布时尚有%(count)d项材料未登记，详见项目页。")
 _PROGRESS = N_(
     "项目%(code)s“%(title)s”：按已登记的单据，截至%(day)s的进展为“%(stage)s”，已付%(paid)s。"
     "最近一次录入单据是在%(entered)s，此后的情况尚未登记。"
@@ -53,7 +57,7 @@ def load_sources(project: Project) -> dict[str, Source]:
     sources = {}
     for paper in queries.list_papers(Paper.project_id == project.id, Paper.kind.in_(_SOURCES), facts.STANDS):
         if paper.kind == "account" and paper.day:
-            known = facts.load_facts([project.id])[project.id]
+            known = load_project_facts(project.id)
             then = rules.add_up(known, paper.day)
             sums = (then.contracted + then.changes, then.paid, then.retention)
             sources["E4"] = Source(paper, sums, tuple(_list_days(rules.add_up(known)).values()))
@@ -97,7 +101,12 @@ def post_notices(
             [project.ref],
             message if kind == "E1" else _add_marks(message, project, sources.get("E3")),
             now,
-            facts=to_log_facts({"paper_number": paper.number, **_list_facts(project, paper, standing)}),
+            facts=to_log_facts(
+                {
+                    "paper_number": paper.number,
+                    **_list_facts(project, paper, standing),
+                }
+            ),
             supersedes=untrue,
             reason_code="fact" if untrue else None,
             simplified=project.simplified and kind != "E4",
@@ -108,17 +117,24 @@ def _void_untrue_progress(project: Project, now: datetime) -> None:
     """Mark each progress notice that counted a payment whose paper has since been withdrawn or replaced."""
     fresh = queries.list_papers(Paper.project_id == project.id, Paper.confirmed_at == now)
     if wrong_ids := [paper.corrects_id for paper in fresh if paper.corrects_id]:
-        for paper in queries.list_papers(Paper.id.in_(wrong_ids), Paper.kind.in_(_MOVES_MONEY)):
+        kept = {(paper.replaces_id, paper.day, paper.amount, paper.withheld) for paper in fresh}
+        for paper in queries.list_papers(Paper.id.in_(wrong_ids), Paper.kind.in_(rules.MOVING_MONEY)):
+            if (paper.id, paper.day, paper.amount, paper.withheld) in kept:
+                continue
             for notice in log_queries.of_subject(project.id):
                 if notice.kind == "E2" and paper.confirmed_at and paper.confirmed_at <= notice.posted_at:
                     mark_void(notice, [notice.code], now)
 
 
 def _add_marks(message: Sentence, project: Project, accepted: Source | None) -> Sentence:
-    marked = marks.load_marks([project.id])
-    if accepted and "no_supervisor" in marked.get(accepted.paper.id, ()):
+    published = list_published([project.id])
+    broken = {(row.paper_id, row.outcome.code) for row in published if row.outcome.is_breach}
+    if accepted and (accepted.paper.id, "no_supervisor") in broken:
         message = build_message(_UNSUPERVISED, notice=message)
-    return build_message(_MARKED, notice=message, count=len(marked)) if marked else message
+    if broken:
+        message = build_message(_MARKED, notice=message, count=len(dict(broken)))
+    missing = len(published) - len(broken)
+    return build_message(_INCOMPLETE, notice=message, count=missing) if missing else message
 
 
 def _is_withdrawn(paper: Paper) -> bool:
@@ -144,10 +160,10 @@ def _list_facts(project: Project, paper: Paper, standing: Standing) -> dict[str,
         **_list_contract_sums(standing),
         "entered_on": entered_on,
         "is_stopped": standing.is_stopped or None,
-        "owed": standing.cost - standing.paid - standing.retention,
+        "owed": standing.owed,
         "paid": standing.paid.fen,
         "penalty": paper.penalty,
-        "remainder": max(project.approved + supplements - standing.cost, ZERO).fen,
+        "remainder": max(sum_available(project.id, project.approved) - standing.cost, ZERO).fen,
         "retention": standing.retention.fen,
         "supplements": supplements,
         "text": mark_user_text(paper.text),
@@ -162,7 +178,7 @@ def _list_days(standing: Standing) -> dict[str, date | None]:
 
 def _list_contract_sums(standing: Standing) -> dict[str, object]:
     signed, changed = (
-        Money.sum(deal.signed for deal in standing.deals),
+        standing.sum("signed"),
         standing.contracted + standing.changes,
     )
     if signed and signed != changed:
@@ -173,7 +189,7 @@ def _list_contract_sums(standing: Standing) -> dict[str, object]:
 def disclose_progress(by: Actor, project: Project, start: datetime, end: datetime, now: datetime) -> None:
     """Post E2 for the month from `start` to `end`. It says how recent the register is, and calls nobody late."""
     permit(by, "project.disclose_progress", project.place_id, project.path)
-    known = facts.load_facts([project.id])[project.id]
+    known = load_project_facts(project.id)
     eve, last_day = (at.astimezone(ZONE).date() - timedelta(days=1) for at in (start, end))
     before, after = rules.add_up(known, eve), rules.add_up(known, last_day)
     confirmed = queries.list_papers(Paper.project_id == project.id, Paper.confirmed_at.is_not(None))

@@ -10,7 +10,8 @@ from micro_projects.community.audit_trail.actions import write_audit_entry
 from micro_projects.community.files.actions import StoredUpload, attach_file
 from micro_projects.community.files.models import File
 from micro_projects.community.places.models import Place
-from micro_projects.execution.papers import actions, pile_queries, rules
+from micro_projects.execution.facts.rules import LABELS
+from micro_projects.execution.papers import actions, pile_queries
 from micro_projects.execution.papers.models import Paper, PaperScan, PaperTypist
 from micro_projects.execution.papers.pile_queries import PilePage
 from micro_projects.execution.papers.sheet_models import PrintedSheet, ScannedPage
@@ -31,13 +32,14 @@ class Arrival(NamedTuple):
 
     upload: StoredUpload
     has_code: bool = False
-    code: str = ""
 
 
 def file_pile(by: Actor, place: Place, arrivals: Sequence[Arrival], now: datetime) -> int:
     """Add each coded page, and the pages that follow it, to its draft. Return how many were uploaded before."""
     permit(by, "project.enter_papers", place.id, place.path)
-    sheets = {sheet.code: sheet for sheet in pile_queries.find_sheets([page.code for page in arrivals])}
+    sheets = {
+        sheet.code: sheet for sheet in pile_queries.find_sheets([page.upload.sheet_code for page in arrivals])
+    }
     drafts = {paper.id: paper for paper in pile_queries.list_open_papers(place.id, pile_queries.IS_DRAFT)}
     digests = File.sha256.in_([page.upload.sha256 for page in arrivals])
     seen = {row.file.sha256 for row in pile_queries.list_pages(place.id, digests)}
@@ -46,7 +48,7 @@ def file_pile(by: Actor, place: Place, arrivals: Sequence[Arrival], now: datetim
     repeated = 0
     for arrival in arrivals:
         if arrival.has_code:
-            sheet = sheets.get(arrival.code)
+            sheet = sheets.get(arrival.upload.sheet_code)
         if arrival.upload.sha256 in seen:
             repeated += 1
             continue
@@ -80,7 +82,7 @@ def add_scans(by: Actor, project: Project, paper: Paper, files: Sequence[File], 
     for file in files:
         file.subject_id = project.id
         if not file.is_withheld:
-            file.alt = rules.KINDS[paper.kind]
+            file.alt = LABELS[paper.kind]
     actions.save_drafts(by, project, [paper], now)
 
 

@@ -12,16 +12,18 @@ from flask_babel import lazy_gettext as _l
 from werkzeug.datastructures import FileStorage
 from wtforms import Field, HiddenField, MultipleFileField, SelectChoice, SelectField
 
-from micro_projects.community.files import pages, uploads
+from micro_projects.community.files import pages
 from micro_projects.community.files.rules import MAX_PHOTO_BYTES
+from micro_projects.execution.facts import rules
 from micro_projects.execution.money.invoices.forms import InvoiceField
 from micro_projects.execution.money.invoices.parser import NOT_AN_INVOICE
 from micro_projects.execution.money.invoices.uploads import prepare_invoice
-from micro_projects.execution.papers import rules, sheets
+from micro_projects.execution.papers import scans
 from micro_projects.execution.papers.entry import Entry
 from micro_projects.execution.papers.forms import PaperForm, read_values
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.pile_actions import Arrival
+from micro_projects.execution.papers.sheet_models import CODE_PATTERN
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.kernel.text import clean_line
@@ -47,16 +49,12 @@ class UploadForm(Form):
         require(files, _NO_FILE)
         bodies = [file.stream.read(MAX_PHOTO_BYTES + 1) for file in files]
         arrivals = []
-        for file, body, found in zip(
-            files, bodies, pages.decode_pile(bodies, sheets.CODE_PATTERN), strict=True
-        ):
+        for file, body, found in zip(files, bodies, pages.decode_pile(bodies, CODE_PATTERN), strict=True):
             try:
                 require(len(body) <= MAX_PHOTO_BYTES, _TOO_BIG)
                 if isinstance(found, Refused):
                     raise found
-                stored = [
-                    Arrival(uploads.store_photo(page.photo), page.has_code, page.code) for page in found
-                ]
+                stored = [Arrival(scans.store_page(page), page.has_code) for page in found]
                 arrivals += stored or [Arrival(prepare_invoice(BytesIO(body)))]
             except Refused as refused:
                 name = clean_line(file.filename or "")[-60:]
@@ -90,7 +88,7 @@ class SortForm(Form):
             ),
         ]
         self.kind.choices = [
-            SelectChoice(key, _(name)) for key, name in {"": N_("请选择"), **rules.KINDS}.items()
+            SelectChoice(key, _(name)) for key, name in {"": N_("请选择"), **rules.LABELS}.items()
         ]
         is_posted = self.button.raw_data is not None
         shown = request.form.getlist("project", type=int) if is_posted else [row.project_id for row in drafts]
@@ -113,20 +111,18 @@ class SortForm(Form):
         """Yield the papers that are entered or were edited. Merely seeing one must not make somebody its typist."""
         for part in entry.parts:
             draft = self.drafts.get(part.paper_id.data)
-            stored = (
-                {name: value for name, value in read_values(draft).items() if name in part} if draft else {}
-            )
-            typed = {
-                name: part[name].data for name in part.data if name not in ("paper_id", "shown", "scans")
-            }
-            if self.is_entering(part) or _drop_blanks(typed) != _drop_blanks(stored):
+            if (
+                self.is_entering(part)
+                or not draft
+                or _read_typed(part) != _read_typed(entry.show_draft(draft))
+            ):
                 yield part
 
     def list_blank(self, part: PaperForm) -> list[str]:
         """Return the required fields that the draft leaves to be written by hand, such as an acceptance's result."""
         draft = self.drafts.get(part.paper_id.data)
         stored = read_values(draft) if draft else {}
-        return [name for name in part.layout.needed if not stored.get(name) or name == "is_passed"]
+        return [name for name in part.kind.needed if not stored.get(name) or name == "is_passed"]
 
     def has_errors(self, part: PaperForm) -> bool:
         return any(iter_errors(part))
@@ -153,7 +149,7 @@ class SortForm(Form):
     def list_cards(self) -> list[tuple[Project, PaperForm]]:
         """Return the drafts by kind, since papers of one kind are often signed together."""
         cards = [(entry.project, part) for entry in self.entries for part in entry.parts]
-        return sorted(cards, key=lambda card: list(rules.KINDS).index(card[1].kind))
+        return sorted(cards, key=lambda card: rules.POSITIONS[card[1].kind.code])
 
     def is_same(self, field: Field) -> bool:
         """Return whether a field was ticked as being the same as on the card above."""
@@ -161,8 +157,14 @@ class SortForm(Form):
 
 
 def name_paper(paper: Paper, projects: Mapping[int, Project]) -> str:
-    words = (projects[paper.project_id].title, _(rules.KINDS[paper.kind]), paper.amount, paper.party)
+    words = (projects[paper.project_id].title, _(rules.LABELS[paper.kind]), paper.amount, paper.party)
     return " · ".join(map(str, filter(None, words)))
+
+
+def _read_typed(part: PaperForm) -> Any:
+    return _drop_blanks(
+        {name: value for name, value in part.data.items() if name not in ("paper_id", "shown", "scans")}
+    )
 
 
 def _drop_blanks(value: Any) -> Any:

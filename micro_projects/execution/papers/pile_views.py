@@ -14,7 +14,8 @@ from micro_projects.community.files.pages import MOST_PAGES
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.papers import actions, pile_actions, pile_queries, queries, rules, sheets
+from micro_projects.execution.facts import rules
+from micro_projects.execution.papers import actions, pile_actions, pile_queries, queries, review, sheets
 from micro_projects.execution.papers.entry import Entry
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.pile_actions import Arrival
@@ -27,6 +28,7 @@ from micro_projects.web.access import allow, permit
 from micro_projects.web.context import get_actor
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
+from micro_projects.web.i18n.messages import translate_message
 from micro_projects.web.idempotency import forget_submissions
 from micro_projects.web.optimistic_lock import CHANGED
 
@@ -93,20 +95,20 @@ def _load_form(community: Place, form: SortForm) -> SortForm:
 
 
 def _save_drafts(form: SortForm, now: datetime) -> list[str]:
-    by, entered, held = get_actor(), 0, 0
+    by, entered, held = get_actor(), 0, dict[Paper, Refusal]()
     for entry in form.entries:
         handled = list(form.iter_handled(entry))
         papers = dict(zip(handled, entry.build_papers(by, now, None, handled), strict=True))
         if kept := [paper for part, paper in papers.items() if not form.is_entering(part)]:
             actions.save_drafts(by, entry.project, kept, now)
         if ready := [paper for paper in papers.values() if paper not in kept]:
-            held += len(actions.enter(by, entry.project, ready, now))
+            held |= actions.enter(by, entry.project, ready, now)
             entered += len(ready)
     messages = []
-    if entered > held:
-        messages.append(_("已提交%(count)d份单据，另一人核对后生效。", count=entered - held))
+    if entered > len(held):
+        messages.append(_("已提交%(count)d份单据，另一人核对后生效。", count=entered - len(held)))
     if held:
-        messages.append(_("有退款或质保金超过了已登记的金额，已存为草稿；请先录入相应的付款凭证。"))
+        messages.append(translate_message(actions.describe_held(held)))
     if form.button.data == "draft":
         messages.append(_("草稿已保存，尚未提交核对。"))
     elif form.button.data == "enter" and entered < sum(len(entry.parts) for entry in form.entries):
@@ -159,8 +161,21 @@ def _explain_loose(pages: Sequence[PilePage], projects: Mapping[int, Project]) -
             why = _("这份单据已提交核对。如归入这一页，须重新提交。")
         else:
             why = _("这一页已从草稿中取下。")
-        notes[key] = f"{projects[sheet.project_id].title} · {_(rules.KINDS[sheet.kind])}{_('：')}{why}"
+        notes[key] = f"{projects[sheet.project_id].title} · {_(rules.LABELS[sheet.kind])}{_('：')}{why}"
     return notes
+
+
+def _list_questioned(community: Place, projects: Mapping[int, Project]) -> list[Project]:
+    """Return the projects in which what the reader last entered would leave a paper missing, or break a rule."""
+    waiting = pile_queries.list_open_papers(community.id, queries.WAITING)
+    own = [paper for paper in waiting if paper.entered_by == get_actor().id]
+    latest = max(filter(None, (paper.entered_at for paper in own)), default=None)
+    keys = dict.fromkeys(paper.project_id for paper in own if paper.entered_at == latest)
+    return [
+        projects[key]
+        for key in keys
+        if review.raises_questions(projects[key], [paper for paper in waiting if paper.project_id == key])
+    ]
 
 
 def _render_page(
@@ -188,6 +203,6 @@ def _render_page(
         changes=sheets.describe_changes(list(form.drafts.values())),
         awaited=pile_queries.list_open_papers(community.id, IS_DRAFT, IS_PRINTED, ~HAS_PAGES),
         name_paper=partial(name_paper, projects=form.projects),
-        KINDS=rules.KINDS,
+        questioned=_list_questioned(community, form.projects),
         MOST_PAGES=MOST_PAGES,
     )

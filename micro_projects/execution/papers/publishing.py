@@ -6,8 +6,6 @@ from collections.abc import Mapping, Sequence
 from datetime import date, datetime
 from typing import Any
 
-from sqlalchemy import select
-
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files import queries as file_queries
 from micro_projects.community.inbox.actions import send_notification
@@ -17,8 +15,8 @@ from micro_projects.community.people.activation.queries import logins
 from micro_projects.community.people.own_records import mark_disputable
 from micro_projects.disclosure.facts.redactable_parts import mark_person_name, mark_user_text
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.papers import marks, queries, rules
-from micro_projects.execution.papers.models import LoggedMarks, Paper
+from micro_projects.execution.facts import rules
+from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.signers import list_involved
 from micro_projects.execution.project.disclosure_actions import disclose, to_date_argument
 from micro_projects.execution.project.models import Project
@@ -27,7 +25,6 @@ from micro_projects.execution.project.parties import pseudonymize_actors
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
-from micro_projects.web import slips
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import Sentence, build_message
 
@@ -35,20 +32,15 @@ _PAPER = N_("%(day)s的%(kind)s")
 _WITH_AMOUNT = N_("%(day)s的%(kind)s（%(amount)s）")
 _RECORDED = N_("项目%(code)s登记第%(number)d号单据：%(paper)s。")
 _WITHDRAWN = N_("项目%(code)s撤回登记有误的第%(number)d号单据：%(paper)s。")
-_MARKED = N_("项目%(code)s的第%(number)d号单据（%(paper)s）有不符合规则之处，已如实登记并标注。")
-_CLEARED = N_("项目%(code)s的第%(number)d号单据（%(paper)s）不再有标注。")
-_WILL_BE_MARKED = N_("%(paper)s将被公开标注：%(mark)s")
 _SIGNED = N_("项目“%(title)s”登记了有您签字的单据：%(paper)s。%(party)s如您没有签过，或内容不符，请反映。")
 _REIMBURSED = N_("项目“%(title)s”登记了付给您的款项：%(paper)s。如您没有收到，或金额不符，请反映。")
-_SUSPECT = N_("项目%(code)s的第%(number)d号单据（%(paper)s）需要核查：%(mark)s。")
-_FOR_AUDITORS = ("repeated", "short_receipts")
 _PARTY = N_("承接单位或收款人：%(name)s。")
 
 
 def describe_paper(paper: Paper) -> Sentence:
     """Return a paper's day, kind and amount. It names nobody, because a summary cannot be redacted in part."""
     assert paper.day is not None
-    words = {"day": to_date_argument(paper.day), "kind": build_message(rules.KINDS[paper.kind])}
+    words = {"day": to_date_argument(paper.day), "kind": build_message(rules.LABELS[paper.kind])}
     if paper.amount:
         return build_message(_WITH_AMOUNT, **words, amount=paper.amount)
     return build_message(_PAPER, **words)
@@ -90,15 +82,19 @@ def _list_contents(paper: Paper, names: Mapping[int, str]) -> dict[str, object]:
     files = file_queries.by_ids(scan.file_id for scan in paper.scans)
     lines = [
         {
+            "balance_number": _to_public_number(line.deal),
             "fen": line.amount.fen,
             "issued_on": line.day,
             "name": mark_person_name(line.name),
             "project_share": line.share,
             "receipt_number": line.invoice_number,
+            "text": mark_user_text(line.item),
         }
         for line in paper.lines
     ]
     return {
+        "agreed_payee": mark_person_name(paper.agreed_payee),
+        "balance_number": _to_public_number(paper.deal),
         "changes_scope": paper.changes_scope or None,
         "counterparty": mark_person_name(paper.party),
         "credit_code": paper.contractor_id
@@ -108,6 +104,7 @@ def _list_contents(paper: Paper, names: Mapping[int, str]) -> dict[str, object]:
         "documents": [files[scan.file_id].sha256.hex() for scan in paper.scans],
         "finding": paper.finding_id and db.session.get_one(SubjectRow, paper.finding_id).code,
         "in_use_on": paper.in_use_on,
+        "is_bounced": paper.is_bounced or None,
         "is_partial": paper.is_partial or None,
         "maintainer": mark_user_text(paper.maintainer),
         "paid_by": mark_user_text(paper.payer),
@@ -118,12 +115,17 @@ def _list_contents(paper: Paper, names: Mapping[int, str]) -> dict[str, object]:
         "replaces_number": paper.replaces_id and _get_number(paper.replaces_id),
         "retention_share": paper.retention_share,
         "signed_by": [
-            mark_person_name(names.get(signer.person_id or 0, signer.name)) for signer in paper.signers
+            mark_person_name(signer.name or names[signer.person_id or 0]) for signer in paper.signers
         ],
         "text": mark_user_text(paper.text),
         "until_on": paper.until,
         "warranty_months": paper.warranty_months,
     }
+
+
+def _to_public_number(deal: int | None) -> int | None:
+    """Contracts from the screen or an import have no number in the register."""
+    return deal if deal and deal > 0 else None
 
 
 def to_log_facts(values: Mapping[str, object]) -> dict[str, Any]:
@@ -138,37 +140,6 @@ def to_log_facts(values: Mapping[str, object]) -> dict[str, Any]:
     }
 
 
-def disclose_marks(project: Project, now: datetime) -> None:
-    """Log each paper whose marks are no longer those that the log last gave. A preview warns of new ones."""
-    current = marks.load_marks([project.id])
-    query = select(LoggedMarks).join(Paper).where(Paper.project_id == project.id)
-    earlier = {row.paper_id: row for row in db.session.scalars(query)}
-    for paper in queries.list_papers(Paper.project_id == project.id, Paper.confirmed_at.is_not(None)):
-        codes = sorted(current.get(paper.id, ()))
-        logged = earlier.get(paper.id) or LoggedMarks(paper_id=paper.id, codes="")
-        if codes == logged.codes.split():
-            continue
-        described = describe_paper(paper)
-        for code in sorted(set(codes) - set(logged.codes.split())):
-            slips.warn(build_message(_WILL_BE_MARKED, paper=described, mark=build_message(marks.MARKS[code])))
-            if code in _FOR_AUDITORS:
-                _tell_auditors(project, paper, code, now)
-        logged.codes = " ".join(codes)
-        db.session.add(logged)
-        text = _MARKED if codes else _CLEARED
-        message = build_message(text, code=project.code, number=paper.number, paper=described)
-        disclose(project, "paper_marks", message, now, {"number": paper.number, "paper_marks": codes})
-
-
-def _tell_auditors(project: Project, paper: Paper, code: str, now: datetime) -> None:
-    """Tell the auditors of a mark or, where there is none, the supervisory committee and the district."""
-    holders = people_queries.holders(project.path, now, ("auditor",))
-    holders = holders or people_queries.holders(project.path, now, ("affairs", "district"))
-    words = {"code": project.code, "number": paper.number, "paper": describe_paper(paper)}
-    message = build_message(_SUSPECT, **words, mark=build_message(marks.MARKS[code]))
-    send_notification({holder.person_id for holder in holders}, message, url(project), now)
-
-
 def notify_signers(project: Project, papers: Sequence[Paper], now: datetime) -> None:
     """Tell those whom a paper names what it says, with the button that disputes it. Each paper has its own message."""
     told: set[int] = set()
@@ -177,7 +148,7 @@ def notify_signers(project: Project, papers: Sequence[Paper], now: datetime) -> 
             continue
         seen_it = {paper.entered_by, paper.confirmed_by}
         signer_ids = {signer.person_id for signer in paper.signers}
-        payee_ids = {paper.payee_id} if paper.kind in (*rules.SPENDING, "release") else set()
+        payee_ids = {paper.payee_id} if paper.kind in rules.PAYING else set()
         words = {"title": project.title, "paper": describe_paper(paper), "paper_id": paper.id}
         words |= {"fen": paper.amount.fen, "involved": " ".join(map(str, sorted(list_involved(paper))))}
         party = build_message(_PARTY, name=paper.party) if paper.party else ""

@@ -1,4 +1,4 @@
-"""Reads for entering and confirming papers. Public pages read `facts` and `marks` instead."""
+"""Reads for entering and confirming papers. Everything else reads `execution/facts`."""
 
 from __future__ import annotations
 
@@ -9,13 +9,13 @@ from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import aliased, selectinload
 
 from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.execution.facts import rules
 from micro_projects.execution.money.funds.models import Posting
-from micro_projects.execution.papers import facts, refusals, rules
+from micro_projects.execution.papers import facts, refusals
 from micro_projects.execution.papers.models import Paper
-from micro_projects.execution.papers.rules import ProjectFact
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.extensions import db
-from micro_projects.kernel.money import ZERO, Money
+from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require_found
 from micro_projects.web.optimistic_lock import hash_version
 
@@ -41,10 +41,14 @@ def list_unconfirmed(project_id: int, condition: ColumnElement[bool]) -> list[Pa
 
 
 def sort_papers(papers: Collection[Paper]) -> list[Paper]:
-    kinds = list(rules.KINDS)
     return sorted(
         papers,
-        key=lambda paper: (paper.day or date.max, kinds.index(paper.kind), not paper.withdraws_id, paper.id),
+        key=lambda paper: (
+            paper.day or date.max,
+            rules.POSITIONS[paper.kind],
+            not paper.withdraws_id,
+            paper.id,
+        ),
     )
 
 
@@ -101,19 +105,6 @@ def list_pending_correction(paper_id: int) -> list[Paper]:
     is_correction = (Paper.withdraws_id == paper_id) | (Paper.replaces_id == paper_id)
     pending = list_papers(is_correction, Paper.confirmed_at.is_(None))
     return sorted(pending, key=lambda paper: not paper.withdraws_id)
-
-
-def is_overdrawn(project_id: int, papers: Sequence[Paper]) -> bool:
-    """Return whether more would come back than was paid or withheld, if these papers counted."""
-    withdrawn = {paper.withdraws_id for paper in papers} - {None}
-    kept = [fact for fact in facts.load_facts([project_id])[project_id] if fact.paper_id not in withdrawn]
-    standing = rules.add_up([*kept, *(_to_fact(paper) for paper in papers if not paper.withdraws_id)])
-    return min(standing.paid, standing.retention) < ZERO
-
-
-def _to_fact(paper: Paper) -> ProjectFact:
-    assert paper.day is not None
-    return ProjectFact(paper.kind, paper.day, amount=paper.amount, withheld=paper.withheld)
 
 
 def list_payments_of(amounts: Collection[Money]) -> Sequence[Paper]:

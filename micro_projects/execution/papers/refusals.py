@@ -1,4 +1,4 @@
-"""Why a paper cannot be entered or confirmed. No rule of the procedure is among them: see `marks`."""
+"""Why a paper cannot be entered or confirmed. No rule of the procedure is among them: see `facts.outcomes`."""
 
 from micro_projects.kernel.refusal import N_, Refusal
 
@@ -10,7 +10,22 @@ NO_SCAN = Refusal("paper_no_scan", N_("请上传单据的照片或扫描件。")
 EXCESS = Refusal(
     "paper_excess",
     N_("退款或退还的质保金超过了已登记的付款或质保金。"),
-    N_("请核对金额，或将相应的付款凭证一并提交、一并确认。"),
+    N_("请核对金额和所属合同，或将相应的付款凭证一并提交、一并确认。"),
+)
+WHICH_CONTRACT = Refusal(
+    "paper_which_contract",
+    N_("无法确定单据属于哪份合同或哪个收款方。"),
+    N_("请打开该单据，选择后重新提交。"),
+    422,
+)
+SECOND_CONTRACT = Refusal(
+    "paper_second_contract", N_("所选的收款方已有一份合同。"), N_("请退回这份合同，由录入人改选后重新提交。")
+)
+UNANSWERED = Refusal(
+    "paper_unanswered",
+    N_("有付款与已登记的合同不符，尚未回答是否另有单据。"),
+    N_("请在该单据下选择“有”或“没有”。"),
+    422,
 )
 NO_PAPER = Refusal("no_paper", N_("该单据不存在，或已被删除。"), N_("请返回单据页。"), 404)
 NO_DRAFT = Refusal("no_draft", N_("该草稿已提交核对，或已被删除。"), N_("请返回单据页。"), 404)

@@ -5,6 +5,9 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.extensions import Base
 
+CODE_PREFIX = "SHEET"
+CODE_PATTERN = CODE_PREFIX + "[A-Z2-7]{16}"
+
 
 class PrintedSheet(Base):
     """One version of a draft, as it was printed. It outlives the draft, so a late scan still finds its project."""

@@ -10,15 +10,14 @@ from collections.abc import Sequence
 from flask_babel import gettext as _
 from sqlalchemy import select, union, update
 
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.execution.facts.rules import KINDS
 from micro_projects.execution.papers.display import describe_values
-from micro_projects.execution.papers.fields import HANDWRITTEN
+from micro_projects.execution.papers.forms import HANDWRITTEN, RECEIPTS
 from micro_projects.execution.papers.models import Paper, PaperScan
-from micro_projects.execution.papers.sheet_models import PrintedSheet, ScannedPage
+from micro_projects.execution.papers.sheet_models import CODE_PREFIX, PrintedSheet, ScannedPage
 from micro_projects.extensions import db
 from micro_projects.web.i18n.locale import force_chinese
-
-_PREFIX = "SHEET"
-CODE_PATTERN = _PREFIX + "[A-Z2-7]{16}"
 
 
 def issue_code(paper: Paper, particulars: str = "{}") -> str:
@@ -29,7 +28,7 @@ def issue_code(paper: Paper, particulars: str = "{}") -> str:
     """
     db.session.flush()
     named = {"paper_id": paper.id, "version": dump_printed_values(paper)}
-    code = _PREFIX + b32encode(secrets.token_bytes(10)).decode()
+    code = CODE_PREFIX + b32encode(secrets.token_bytes(10)).decode()
     sheet = db.session.scalar(select(PrintedSheet).filter_by(**named))
     sheet = sheet or PrintedSheet(code=code, project_id=paper.project_id, kind=paper.kind, **named)
     sheet.particulars = particulars
@@ -57,7 +56,7 @@ def describe_changes(papers: Sequence[Paper]) -> dict[int, list[str]]:
     by_id = {paper.id: paper for paper in papers}
     scanned = (
         select(PaperScan.paper_id, PrintedSheet.version)
-        .join(ScannedPage, ScannedPage.file_id == PaperScan.file_id)
+        .join_from(PaperScan, ScannedPage, ScannedPage.file_id == PaperScan.file_id)
         .join(PrintedSheet, PrintedSheet.id == ScannedPage.sheet_id)
         .where(PaperScan.paper_id.in_(by_id))
     )
@@ -66,9 +65,20 @@ def describe_changes(papers: Sequence[Paper]) -> dict[int, list[str]]:
     versions = select(union(scanned, printed).subquery())
     for key, version in sorted(db.session.execute(versions)) if papers else ():
         typed = json.loads(dump_printed_values(by_id[key]))
+        receipts = KINDS[by_id[key].kind].lines == "receipts" and RECEIPTS
         for label in typed | (was := json.loads(version)) if version else ():
             old, new = (values.get(label, _("无")) for values in (was, typed))
             line = _("%(label)s：曾打印为“%(old)s”，现在填的是“%(new)s”。", label=_(label), old=old, new=new)
-            if old != new and line not in changes[key]:
+            # Receipts that come in after the signing change no sum.
+            is_added = label == receipts and set(was.get(label, "").split()) <= set(new.split())
+            if old != new and not is_added and line not in changes[key]:
                 changes[key].append(line)
+    elsewhere = (
+        scanned.with_only_columns(PaperScan.paper_id, SubjectRow.code)
+        .join(Paper, Paper.id == PaperScan.paper_id)
+        .join(SubjectRow, SubjectRow.id == PrintedSheet.project_id)
+        .where(PrintedSheet.project_id != Paper.project_id)
+    )
+    for key, code in db.session.execute(elsewhere.distinct()) if papers else ():
+        changes[key].append(_("这张表单是为项目%(code)s打印的。", code=code))
     return changes

@@ -5,19 +5,25 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Collection, Sequence
 from datetime import datetime
+from typing import NamedTuple
 
 from sqlalchemy import or_, select, union
 
 from micro_projects.community.people import matching
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.activation.queries import logins
 from micro_projects.community.people.encrypted_field_queries import secrets
 from micro_projects.community.people.household_queries import load_households, with_households
 from micro_projects.community.people.matching import fold_name
+from micro_projects.community.people.models import RollEntry
+from micro_projects.community.people.roll.blind_index import find_entries_by_key
+from micro_projects.community.people.roll.blind_index_rules import plain
 from micro_projects.deliberation.council.recusals.interest_models import Interest
 from micro_projects.execution.contractors.conflict_queries import bidders
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contractors.tie_rules import Overseer, ties
-from micro_projects.execution.on_screen.contracts.models import Contract
+from micro_projects.execution.facts.queries import select_facts
+from micro_projects.execution.facts.rules import KINDS
 from micro_projects.execution.papers.facts import STANDS
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.queries import WAITING
@@ -27,7 +33,9 @@ from micro_projects.extensions import db
 from micro_projects.web.formatting import ZONE
 
 _SIGNING_ROLES = ("worker", "moderator", "officer", "finance", "committee", "affairs")
-_OF_SUPPLIER = ("comparison", "contract", "payment")
+_OF_SUPPLIER = [code for code, kind in KINDS.items() if kind.names_supplier]
+_MOST_NAMESAKES = 200
+"""Bounds the roll entries read for one name, or for the longer ones that begin with it."""
 
 
 def list_usual_signers(project: Project, now: datetime) -> dict[int, str]:
@@ -39,13 +47,35 @@ def list_usual_signers(project: Project, now: datetime) -> dict[int, str]:
     return roles | dict.fromkeys(sorted(parties.supervisors(project)), "supervisor")
 
 
-def index_people(project: Project, now: datetime) -> dict[str, int]:
-    """Return the ids of the project's author and its area's role holders, by folded name. Namesakes are left out."""
+class People(NamedTuple):
+    """Person ids by folded name. Namesakes are left out."""
+
+    in_office: dict[str, int]
+    """The project's author and supervisors, and its area's role holders."""
+    residents: dict[str, int]
+    """Those on the roll who have an account."""
+
+    def find(self, name: str) -> int | None:
+        return self.in_office.get(name) or self.residents.get(name)
+
+
+def index_people(project: Project, papers: Sequence[Paper], now: datetime) -> People:
+    """Return the people whom these papers may name."""
     holders = people_queries.holders(project.path, now)
     ids = {holder.person_id for holder in holders if holder.role != "contractor"}
     ids |= parties.supervisors(project) | set(filter(None, [project.author_id]))
+    typed = {name for paper in papers for name in (paper.party, *(row.name for row in paper.signers)) if name}
+    keys = {f"name:{plain(spelling)}" for name in typed for spelling in (name, fold_name(name))}
+    found = find_entries_by_key(project.place_id, keys, _MOST_NAMESAKES * len(keys)) if keys else {}
+    on_roll = select(RollEntry.person_id).where(RollEntry.id.in_(set().union(*found.values())))
+    residents = _index_names(db.session.scalars(on_roll.where(RollEntry.removed_at.is_(None))).all())
+    with_account = logins(list(residents.values())) if residents else {}
+    return People(_index_names(ids), {name: key for name, key in residents.items() if key in with_account})
+
+
+def _index_names(person_ids: Collection[int]) -> dict[str, int]:
     by_name = defaultdict(list)
-    for person_id, name in secrets(list(ids), "name").items():
+    for person_id, name in secrets(list(person_ids), "name").items() if person_ids else ():
         by_name[fold_name(name)].append(person_id)
     return {name: found[0] for name, found in by_name.items() if len(found) == 1}
 
@@ -71,7 +101,7 @@ def find_barred(papers: Sequence[Paper], person_ids: Collection[int], now: datet
     tied = _load_ties(firm_ids | {paper.contractor_id for paper in papers}, everybody, now)
     barred = {}
     for paper in papers:
-        sellers = [(line.name, None) for line in paper.lines if paper.kind != "comparison"]
+        sellers = [(line.name, None) for line in paper.lines if KINDS[paper.kind].lines == "receipts"]
         payees = [(paper.party, paper.contractor_id), *sellers, *suppliers[paper.project_id]]
         involved = {paper.entered_by, paper.payee_id, *(typist.person_id for typist in paper.typists)}
         for payee, firm_id in payees:
@@ -102,11 +132,9 @@ def _load_suppliers(project_ids: Collection[int]) -> dict[int, list[tuple[str, i
     on_paper = select(Paper.project_id, Paper.party, Paper.contractor_id).where(
         Paper.project_id.in_(project_ids), Paper.kind.in_(_OF_SUPPLIER), STANDS | WAITING
     )
-    on_screen = (
-        select(Contract.project_id, Contractor.name, Contractor.id)
-        .join(Contractor, Contractor.id == Contract.contractor_id)
-        .where(Contract.project_id.in_(project_ids), Contractor.kind != "staff")
-    )
+    signed = select_facts("contract")
+    on_screen = select(signed.c.project_id, signed.c.party, signed.c.contractor_id)
+    on_screen = on_screen.where(signed.c.project_id.in_(project_ids), signed.c.paper_id.is_(None))
     suppliers = defaultdict(list)
     for row in db.session.execute(select(union(on_paper, on_screen).subquery())):
         suppliers[row.project_id].append((row.party, row.contractor_id))

@@ -8,8 +8,8 @@ from flask_babel import gettext as _
 from flask_babel import pgettext
 from sqlalchemy import select
 
+from micro_projects.execution.facts.balances import Balance, Standing
 from micro_projects.execution.on_screen.purchases.rules import METHODS
-from micro_projects.execution.papers.rules import Deal, Standing
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.card_queries import FINISHED
 from micro_projects.execution.project.evaluation_models import Evaluation
@@ -101,7 +101,7 @@ def _describe_papers(standing: Standing) -> str:
         return str(_("验收发现问题，待整改后复验"))
     if standing.is_partly_delivered:
         return str(_("截至%(day)s只交付了一部分", day=days["delivery"]))
-    if standing.deals and all(deal.has_ended for deal in standing.deals):
+    if standing.contracts and not standing.in_force:
         return str(_("合同已提前终止"))
     if "delivery" in days:
         return str(_("最近一次完工或交付是在%(day)s", day=days["delivery"]))
@@ -230,8 +230,8 @@ def describe_excess(page: ProjectPage, overspent: Money) -> str:
 def _describe_cost_on_paper(page: ProjectPage, standing: Standing) -> str:
     if page.project.state == "terminated":
         return str(_("项目已终止，支出%(sum)s。", sum=format_yuan(page.cost)))
-    if standing.deals:
-        return " ".join(map(_describe_deal, standing.deals))
+    if standing.contracts:
+        return " ".join(map(_describe_contract, standing.contracts))
     approved = format_yuan(page.project.approved)
     if standing.paid:
         return str(
@@ -240,12 +240,12 @@ def _describe_cost_on_paper(page: ProjectPage, standing: Standing) -> str:
     return str(_("立项金额%(amount)s。", amount=approved))
 
 
-def _describe_deal(deal: Deal) -> str:
-    amount = _format_contract_amount(deal.signed, deal.changes)
-    if deal.has_ended:
-        words = {"firm": deal.party, "amount": amount, "paid": format_yuan(deal.spent)}
+def _describe_contract(balance: Balance) -> str:
+    amount = _format_contract_amount(balance.signed, balance.changes)
+    if balance.ended_on:
+        words = {"firm": balance.party, "amount": amount, "paid": format_yuan(balance.spent)}
         return str(_("与%(firm)s的合同金额%(amount)s，已提前终止，按已付的%(paid)s计。", **words))
-    return str(_("由%(firm)s承接，合同金额%(amount)s。", firm=deal.party, amount=amount))
+    return str(_("由%(firm)s承接，合同金额%(amount)s。", firm=balance.party, amount=amount))
 
 
 def _format_contract_amount(signed: Money, variations: Money) -> str:

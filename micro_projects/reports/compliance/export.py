@@ -59,6 +59,7 @@ def describe_cell(cell: rules.Cell, translate: Translate = _) -> str:
     ]
     if cell.parts:
         failures += map(translate, cell.marks)
+    failures += (_("尚未登记：%(paper)s", paper=translate(label)) for label in cell.missing)
     if failures:
         return str(_("、").join(failures))
     return translate(rules.PENDING if cell.is_pending else rules.STATUSES["compliant"])

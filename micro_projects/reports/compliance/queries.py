@@ -16,10 +16,9 @@ from micro_projects.community.inbox.disputes.models import IS_OPEN, OF_PAPER_REC
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.disclosure.departures.queries import Departure
 from micro_projects.disclosure.log.models import LogEntry
-from micro_projects.execution.on_screen.contracts.models import Contract, Variation
-from micro_projects.execution.on_screen.payments.models import PaymentRequest
-from micro_projects.execution.papers.mark_rules import MARKS
-from micro_projects.execution.papers.models import LoggedMarks, Paper
+from micro_projects.execution.facts.outcome_queries import list_published
+from micro_projects.execution.facts.outcomes import Outcome
+from micro_projects.execution.on_screen.held_steps import select_first_times
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal, Screening
@@ -30,7 +29,7 @@ from micro_projects.reports.compliance.notice_queries import Disclosures, Notice
 from micro_projects.reports.compliance.rules import Cell, Check, Discussion
 from micro_projects.reports.queries import list_imported
 from micro_projects.reports.scope import Scope
-from micro_projects.supervision.audits.queue.lapse_queries import REQUIRED_IN_STATES
+from micro_projects.supervision.audits.queue.lapse_queries import IS_ACCEPTED, REQUIRED_IN_STATES
 from micro_projects.voting.rounds.models import Round, RoundProject
 
 NOTICES = ("D1", "D2", "D3", "E8")
@@ -77,14 +76,16 @@ def load_report(scope: Scope, now: datetime) -> ComplianceReport:
     shared: dict[tuple[object, ...], Cell] = {}
     shown: set[tuple[str, str]] = set()
     projects = db.session.execute(_select_projects(scope)).all()
-    marks = _load_marks(scope) if any(project.on_paper for project in projects) else {}
+    outcomes = _load_outcomes(scope) if any(project.on_paper for project in projects) else {}
     for project in projects:
         url = f"/projects/{project.code}"
         key = project.proposal_id
         cells = _check_project(project, url, notices, sessions.get(key), rounds.get(key), now, shared)
         delivery = _check_delivery(project, url, notices, now)
-        if labels := marks.get(project.id):
-            delivery = replace(delivery, marks=labels, note="")
+        if found := outcomes.get(project.id):
+            marks = list(dict.fromkeys(outcome.label for outcome in found if outcome.is_breach))
+            missing = list(dict.fromkeys(outcome.label for outcome in found if outcome.is_missing))
+            delivery = replace(delivery, marks=marks, missing=missing, note="")
         failures = [failure for cell in (*cells, delivery) for failure in cell.failures]
         shown.update(failures)
         is_unchecked = any(cell.is_unchecked for cell in (*cells, delivery))
@@ -117,15 +118,11 @@ def load_report(scope: Scope, now: datetime) -> ComplianceReport:
     )
 
 
-def _load_marks(scope: Scope) -> dict[int, list[str]]:
-    """Return the labels of the marks on each project's papers, each once."""
-    query = select(Paper.project_id, LoggedMarks.codes).join_from(Paper, LoggedMarks)
-    found: dict[int, set[str]] = defaultdict(set)
-    for project_id, codes in db.session.execute(
-        query.where(Paper.project_id.in_(scope.select_subjects("project")))
-    ):
-        found[project_id].update(codes.split())
-    return {key: [label for code, label in MARKS.items() if code in codes] for key, codes in found.items()}
+def _load_outcomes(scope: Scope) -> dict[int, list[Outcome]]:
+    outcomes = defaultdict(list)
+    for row in list_published(scope.select_subjects("project")):
+        outcomes[row.project_id].append(row.outcome)
+    return outcomes
 
 
 def _check_delivery(project: Any, url: str, notices: Disclosures, now: datetime) -> Cell:
@@ -138,7 +135,7 @@ def _check_delivery(project: Any, url: str, notices: Disclosures, now: datetime)
         required["E1"] = project.contracted_at
     elif project.contracted_at:  # work that was stopped is paid although the notice never takes effect
         required["E1"] = None if project.stopped_at else project.paid_at
-    if state in REQUIRED_IN_STATES["E3"]:
+    if state in REQUIRED_IN_STATES["E3"] and project.is_accepted:
         required["E3"] = own["E4"][0].published_at if own["E4"] and not project.on_paper else None
     if state in REQUIRED_IN_STATES["E4"]:
         required["E4"] = None
@@ -208,23 +205,13 @@ def _select_projects(scope: Scope) -> Select[*tuple[Any, ...]]:
     """Build the query for the year's projects with their screening, which a late prior review also makes late."""
     late = _select_overdue("proposal", Proposal.id).where(LogEntry.issued_at <= Screening.decided_at)
     late_review = _select_overdue("cycle", SubjectRow.cycle_id).where(LogEntry.kind == "prior_review.overdue")
-    paid_at = select(func.min(PaymentRequest.released_at)).where(PaymentRequest.project_id == Project.id)
-    awarded = select(func.min(Contract.at)).where(
-        Contract.project_id == Project.id, Contract.award_id.is_not(None)
-    )
-    varied = select(func.min(Variation.effective_at)).where(
-        Variation.project_id == Project.id, Variation.council
-    )
     return (
         select(SubjectRow.code, SubjectRow.place_id, Project.title, Project.proposal_id, Project.born_at)
         .add_columns(
             Proposal.state, Screening.decided_at, (late.exists() | late_review.exists()).label("late")
         )
-        .add_columns(Project.urgent_start, paid_at.scalar_subquery().label("paid_at"))
+        .add_columns(Project.urgent_start, IS_ACCEPTED.label("is_accepted"), *select_first_times())
         .add_columns(Project.id, Project.state.label("project_state"), Project.stopped_at, Project.on_paper)
-        .add_columns(
-            awarded.scalar_subquery().label("contracted_at"), varied.scalar_subquery().label("varied_at")
-        )
         .join_from(Project, SubjectRow, SubjectRow.id == Project.id)
         .outerjoin(Proposal, Proposal.id == Project.proposal_id)
         .outerjoin(Screening, Screening.proposal_id == Proposal.id)

@@ -62,7 +62,9 @@ class Cell:
     notices: Sequence[Disclosure] = field(default=(), compare=False)
     """The notices that were checked."""
     marks: Sequence[str] = ()
-    """For the delivery, the label of each mark on its papers."""
+    """For the delivery, the label of each breach by its papers."""
+    missing: Sequence[str] = ()
+    """Likewise of each paper that is not recorded yet. That is no failure, but leaves the cell pending."""
     closes_at: datetime | None = None
     """The end of a residents' vote."""
 
@@ -76,7 +78,9 @@ class Cell:
 
     @property
     def is_pending(self) -> bool:
-        return None in [check.passed for part in self.parts or (self,) for check in part.checks.values()]
+        return bool(self.missing) or None in [
+            check.passed for part in self.parts or (self,) for check in part.checks.values()
+        ]
 
     @property
     def is_unchecked(self) -> bool:

@@ -12,7 +12,7 @@ from flask_babel import gettext as _
 
 from micro_projects.community.files import queries as file_queries
 from micro_projects.community.files.models import File
-from micro_projects.execution.papers.rules import KINDS
+from micro_projects.execution.facts.rules import LABELS
 from micro_projects.execution.project.models import Project
 from micro_projects.reports.dossier import queries, rules
 from micro_projects.reports.dossier.contents import describe_attachments
@@ -26,7 +26,7 @@ def write_archive(output: IO[bytes], project: Project, attachments: Sequence[Fil
     descriptions = describe_attachments(project, attachments)
     days = {file.id: get_local_date(file.uploaded_at) for file in attachments}
     for file_id, (paper, stands) in queries.load_scanned_papers(project).items():
-        words = (_("第%(number)d号单据", number=paper.number), _(KINDS[paper.kind]))
+        words = (_("第%(number)d号单据", number=paper.number), _(LABELS[paper.kind]))
         descriptions[file_id] = " ".join(words if stands else (*words, _("已撤回")))
         days[file_id] = paper.day
     with zipfile.ZipFile(output, "w") as archive:

@@ -12,7 +12,7 @@ from flask_babel import gettext as _
 from micro_projects.community.files.models import File
 from micro_projects.deliberation.council.convening.printing_views import build_minutes
 from micro_projects.disclosure.notices import display
-from micro_projects.execution.papers.fields import ENCLOSURES
+from micro_projects.execution.facts.rules import ENCLOSURES
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.queries import list_papers
 from micro_projects.execution.project.models import Project
@@ -151,7 +151,7 @@ class _Shelf:
 
     def list_papers(self) -> Iterator[Item]:
         papers = {paper.id: paper for paper in list_papers(Paper.project_id == self._project.id)}
-        enclosed = {key for key, file in self._records.files.items() if file.alt in ENCLOSURES.values()}
+        enclosed = {key for key, file in self._records.files.items() if file.alt in ENCLOSURES}
         for entry in self._records.papers:
             words = [_("第%(number)d号单据", number=entry.number), _(entry.label)]
             if entry.fact.kind == "note":

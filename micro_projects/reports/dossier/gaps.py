@@ -7,16 +7,16 @@ from typing import NamedTuple
 
 from flask import url_for
 
+from micro_projects.execution.facts.outcomes import RULES
+from micro_projects.execution.facts.rules import LABELS
 from micro_projects.execution.on_screen.sending.queries import load_statuses
 from micro_projects.execution.on_screen.services_and_goods.queries import list_lines
-from micro_projects.execution.papers.mark_rules import PETTY
 from micro_projects.execution.papers.queries import awaits_papers
-from micro_projects.execution.papers.rules import KINDS
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.execution.project.queries import contract as find_contract
-from micro_projects.execution.project.size_rules import may_purchase
+from micro_projects.execution.project.size_rules import PETTY, is_small
 from micro_projects.kernel.refusal import N_
 from micro_projects.reports.dossier import rules
 from micro_projects.reports.dossier.records import Records
@@ -36,14 +36,14 @@ class Gap(NamedTuple):
 
 
 def list_gaps(records: Records) -> list[Gap]:
-    """Return what a finished folder needs. An other record whose text has a document's name stands for it."""
+    """Return what a finished folder needs. An other record that begins with a document's name stands for it."""
     project, code = records.project, records.project.code
     filed = [entry.text for entry in records.papers if entry.fact.kind == "note"]
     gaps = list(_find_missing_papers(records))
     for name in _name_missing_scans(records):
         with force_chinese():
             words = translate_message(name)
-        if not any(words in text for text in filed):
+        if not any(text.startswith(words) for text in filed):
             gaps.append(Gap(name, url_for("projects.papers", code=code, kind="note", text=words)))
     for notice, postings, _hash in records.notices:
         name = build_message(N_("公示%(code)s的张贴照片"), code=notice.code)
@@ -86,11 +86,18 @@ def _find_missing_papers(records: Records) -> Iterator[Gap]:
     present = {entry.fact.kind for entry in records.entries if not entry.withdrawal}
     if "reimbursement" in present:
         present.add("payment")
-    excused = present.union(_list_optional_kinds(records))
+    missing = [(entry, outcome) for entry in records.papers for outcome in entry.missing]
+    for entry, outcome in missing:
+        words = {"number": entry.number, "paper": build_message(outcome.label)}
+        url = url_for("projects.papers", code=project.code, _anchor="open")
+        yield Gap(build_message(N_("第%(number)d号单据所需的%(paper)s"), **words), url)
+    excused = present.union(
+        _list_optional_kinds(records), (RULES[outcome.code].kind for _entry, outcome in missing)
+    )
     for kind, stage in rules.DUE_FROM.items():
         if kind not in excused:
             url = url_for("projects.papers", code=project.code, kind=kind)
-            yield Gap(build_message(KINDS[kind]), url, rules.has_reached(project.state, stage))
+            yield Gap(build_message(LABELS[kind]), url, rules.has_reached(project.state, stage))
 
 
 def _list_optional_kinds(records: Records) -> Collection[str]:
@@ -100,10 +107,8 @@ def _list_optional_kinds(records: Records) -> Collection[str]:
         return rules.DUE_FROM.keys() - {"application"}
     if project.approved <= PETTY:
         return ("comparison", "contract", "acceptance")
-    is_small = project.purchase or may_purchase(
-        project.paperwork, project.procedure_amount, get_ruleset(project)
-    )
-    return ("comparison", "contract") if is_small else ()
+    is_minor = project.purchase or is_small(project.paperwork, project.procedure_amount, get_ruleset(project))
+    return ("comparison", "contract") if is_minor else ()
 
 
 def _name_missing_scans(records: Records) -> Iterator[Sentence]:

@@ -6,9 +6,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from micro_projects.community.files.models import File
-from micro_projects.execution.papers import facts, public
-from micro_projects.execution.papers.fields import ENCLOSURES
-from micro_projects.execution.papers.rules import Standing, add_up
+from micro_projects.execution.facts.balances import Standing
+from micro_projects.execution.facts.queries import load_project_facts
+from micro_projects.execution.facts.rules import KINDS, add_up
+from micro_projects.execution.papers import public
 from micro_projects.execution.project.models import Project
 from micro_projects.reports.dossier import queries
 from micro_projects.reports.dossier.payment_queries import PaymentRecord, list_payments
@@ -37,7 +38,9 @@ class Records:
     def site_photos(self) -> list[File]:
         """The private photos that were uploaded to be printed on an acceptance."""
         return [
-            file for file in self.files.values() if not file.public and file.alt == ENCLOSURES["acceptance"]
+            file
+            for file in self.files.values()
+            if not file.public and file.alt == KINDS["acceptance"].enclosure
         ]
 
     @property
@@ -48,7 +51,7 @@ class Records:
 
 
 def load_records(project: Project) -> Records:
-    known = facts.load_facts([project.id])[project.id]
+    known = load_project_facts(project.id)
     return Records(
         project,
         public.list_entries(project.id, known),

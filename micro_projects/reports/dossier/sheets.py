@@ -10,7 +10,7 @@ from flask_babel import gettext as _
 from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.disclosure.corrections.links import build_history_url
 from micro_projects.disclosure.corrections.queries import list_notes
-from micro_projects.execution.papers.public import Entry
+from micro_projects.execution.papers.public import Entry, Remark
 from micro_projects.execution.project.description_queries import apply_description
 from micro_projects.execution.project.machine import STATES
 from micro_projects.execution.project.models import Project
@@ -47,10 +47,11 @@ def describe_front(records: Records, scope: Scope, row: ComplianceRow, *, with_s
     ]
     figures = [
         (_("立项金额"), money(project.approved)),
-        (_("合同金额"), money(standing.contracted) if standing.deals else ""),
+        (_("合同金额"), money(standing.contracted) if standing.contracts else ""),
         (_("变更"), money(standing.changes) if standing.changes else ""),
         (_("已拨付"), money(standing.paid)),
         (_("暂扣的质保金"), money(standing.retention) if standing.retention else ""),
+        (_("尚未支付"), money(standing.owed) if standing.owed else ""),
         (_("决算总额"), "" if standing.final is None else money(standing.final)),
     ]
     columns = [(label, "text") for label in (_("环节"), _("日期"), _("方式或公示期"), _("核查结果"))]
@@ -58,9 +59,10 @@ def describe_front(records: Records, scope: Scope, row: ComplianceRow, *, with_s
         [_(step), format_day(cell.at), _describe_form(cell), describe_cell(cell)] for step, cell in row.steps
     ]
     marks = [
-        f"{_name_entry(entry)}：{'、'.join(map(_, entry.mark_labels))}"
+        f"{_name_entry(entry)}：{_describe_breach(remark)}"
         for entry in records.papers
-        if entry.marks
+        for remark in entry.remarks
+        if remark.outcome.is_breach
     ]
     gaps = [translate_message(gap.name) for gap in list_gaps(records) if gap.is_due]
     remarks = [
@@ -85,6 +87,12 @@ def describe_front(records: Records, scope: Scope, row: ComplianceRow, *, with_s
         "remarks": documents.facts(remarks)["lines"],
         "with_scans": with_scans,
     }
+
+
+def _describe_breach(remark: Remark) -> str:
+    outcome = remark.outcome
+    words = (_(outcome.label), money(outcome.amount) if outcome.amount else "", remark.explanation)
+    return " · ".join(filter(None, words))
 
 
 def _describe_form(cell: Cell) -> str:
@@ -125,6 +133,21 @@ def describe_register(records: Records, signers: dict[str, list[Data]], *, with_
         for entry in records.entries
     ]
     pieces = [documents.table("", columns, rows)] if rows else []
+    if payees := records.standing.payees:
+        figures = {
+            "agreed": _("合同金额"),
+            "paid": _("已支付"),
+            "refunded": _("已退回"),
+            "retained": _("质保金"),
+            "owed": _("尚未支付"),
+        }
+        columns = [(_("承接单位或收款人"), "text"), *((label, "money") for label in figures.values())]
+        sums = [
+            [row.party, *(money(getattr(row, name)) for name in figures)]
+            for row in payees
+            if not row.is_claimant
+        ]
+        pieces += [documents.table(_("各方账目"), columns, sums)] if sums else []
     if signed := _join_lines(signers, "procurement", "acceptance"):
         pieces += [documents.heading(_("经办人")), documents.facts(signed)]
     payments = fact_sheets.describe_payments(records.project, records.payments, for_staff=with_scans)

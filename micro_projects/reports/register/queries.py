@@ -14,7 +14,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.types import MoneyType
 from micro_projects.disclosure.redactions import redacted_columns
-from micro_projects.execution.on_screen.payments.recovery_queries import select_for_finding
+from micro_projects.execution.facts.recovery_queries import select_for_finding
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money

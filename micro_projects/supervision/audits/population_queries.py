@@ -8,16 +8,17 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import func, literal, select, union_all
+from sqlalchemy import Subquery, func, literal, select, union_all
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections.models import Objection
-from micro_projects.execution.on_screen.contracts.models import Contract
-from micro_projects.execution.on_screen.payments.models import PaymentRequest
+from micro_projects.execution.facts.queries import is_between, select_facts
+from micro_projects.execution.facts.rules import PAYING
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
+from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting.rounds.models import Round
@@ -32,7 +33,7 @@ class PopulationItem:
 
 @dataclass(frozen=True, slots=True)
 class Population:
-    """`query` selects rows, `when` and `where` are its date and path columns, `thing` converts a row."""
+    """`query` selects rows, `when` is its date or its facts, `where` its path; `thing` converts a row."""
 
     name: str
     query: Any
@@ -43,6 +44,28 @@ class Population:
 
 def _select_with_subject_code(model: Any) -> Any:
     return select(SubjectRow.code, model).join(SubjectRow, SubjectRow.id == model.id)
+
+
+def _build_from_facts(name: str, *kinds: str) -> Population:
+    """What an imported ledger says has no paper or request to inspect."""
+    facts = select_facts(*kinds)
+    query = (
+        select(SubjectRow.code, facts.c.kind, facts.c.paper_id, facts.c.number, facts.c.reference)
+        .add_columns(facts.c.amount, facts.c.withheld)
+        .join_from(facts, SubjectRow, SubjectRow.id == facts.c.project_id)
+        .where(facts.c.number.is_not(None) | facts.c.reference.is_not(None))
+        .order_by(facts.c.deal.desc())
+    )
+    return Population(name, query, facts, SubjectRow.path, _describe_fact)
+
+
+def _describe_fact(row: Any) -> PopulationItem:
+    url, amount = f"/projects/{row.code}", str(row.amount + (row.withheld or ZERO))
+    if row.paper_id:
+        return PopulationItem(f"{row.code}:D{row.number}", amount, f"{url}#paper-{row.number}")
+    if row.number:
+        return PopulationItem(f"{row.code}:{row.number}", amount, f"{url}/payments/{row.number}")
+    return PopulationItem(f"{row.code}:{row.reference}", row.reference, url)
 
 
 POPULATIONS: Mapping[str, Population] = {
@@ -88,26 +111,8 @@ POPULATIONS: Mapping[str, Population] = {
         SubjectRow.path,
         lambda row: PopulationItem(row[0], row[1].title, f"/projects/{row[0]}"),
     ),
-    "contracts": Population(
-        N_("合同或报销单"),
-        select(SubjectRow.code, Contract)
-        .join(SubjectRow, SubjectRow.id == Contract.project_id)
-        .order_by(Contract.id),
-        Contract.at,
-        SubjectRow.path,
-        lambda row: PopulationItem(f"{row[0]}:{row[1].number}", row[1].number, f"/projects/{row[0]}"),
-    ),
-    "payments": Population(
-        N_("付款"),
-        select(SubjectRow.code, PaymentRequest)
-        .join(SubjectRow, SubjectRow.id == PaymentRequest.project_id)
-        .where(PaymentRequest.released_at.is_not(None)),
-        PaymentRequest.released_at,
-        SubjectRow.path,
-        lambda row: PopulationItem(
-            f"{row[0]}:{row[1].number}", str(row[1].amount), f"/projects/{row[0]}/payments/{row[1].number}"
-        ),
-    ),
+    "contracts": _build_from_facts(N_("合同或报销单"), "contract", "reimbursement"),
+    "payments": _build_from_facts(N_("付款"), *PAYING),
 }
 """Sampling populations, by kind."""
 
@@ -125,9 +130,11 @@ def counts(path: str, since: datetime, until: datetime) -> list[tuple[str, int]]
 
 
 def _select_in_scope(population: Population, path: str, since: datetime, until: datetime) -> Any:
-    return population.query.where(
-        population.where.startswith(path, autoescape=True), population.when >= since, population.when < until
+    when = population.when
+    is_dated = (
+        is_between(when, since, until) if isinstance(when, Subquery) else (when >= since) & (when < until)
     )
+    return population.query.where(population.where.startswith(path, autoescape=True), is_dated)
 
 
 def list_items(what: str, path: str, since: datetime, until: datetime) -> list[PopulationItem]:

@@ -8,13 +8,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
-from sqlalchemy import case, func, select
+from sqlalchemy import case, exists, func, select
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.on_screen.contracts.models import Contract
+from micro_projects.execution.facts.queries import select_facts
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -49,10 +49,25 @@ class Rate(NamedTuple):
         return self.solved * 100 // self.asked if self.asked >= RATED_FROM else None
 
 
+_CONTRACTS, _ENDINGS = select_facts("contract"), select_facts("ending")
+_PROVIDERS = (
+    select(_CONTRACTS.c.project_id, func.max(_CONTRACTS.c.contractor_id).label("contractor_id"))
+    .add_columns(func.max(_CONTRACTS.c.party).label("party"))
+    .where(
+        ~exists().where(
+            _ENDINGS.c.project_id == _CONTRACTS.c.project_id, _ENDINGS.c.deal == _CONTRACTS.c.deal
+        )
+    )
+    .group_by(_CONTRACTS.c.project_id)
+    .having(func.count() == 1)
+    .subquery()
+)
+"""Each project's only contract in force. Several suppliers share no verdict."""
+_PROVIDER = func.coalesce(Contractor.name, _PROVIDERS.c.party)
 GROUPS: dict[str, tuple[Any, Any]] = {
     "kind": (Project.kind, Project.kind),
     "place": (Place.code, Place.name),
-    "contractor": (Contractor.credit_code, Contractor.name),
+    "contractor": (func.coalesce(Contractor.credit_code, _PROVIDERS.c.party), _PROVIDER),
     "year": (Cycle.year, Cycle.year),
 }
 
@@ -77,7 +92,9 @@ def rates(by: str, limit: int | None = MOST) -> list[Rate]:
             _count_matching(first & Evaluation.solved.is_(None)),
         )
     )
-    rows = db.session.execute(query.group_by(key, name).order_by(judged_count.desc(), key).limit(limit))
+    rows = db.session.execute(
+        query.where(key.is_not(None)).group_by(key, name).order_by(judged_count.desc(), key).limit(limit)
+    )
     return [Rate(str(row[0]), str(row[1]), *(int(count) for count in row[2:])) for row in rows]
 
 
@@ -92,8 +109,8 @@ def _join_closed_evaluations(query: Any) -> Any:
         .join(SubjectRow, SubjectRow.id == Project.id)
         .join(Place, Place.id == SubjectRow.place_id)
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)
-        .join(Contract, (Contract.project_id == Project.id) & Contract.ended_at.is_(None))
-        .join(Contractor, Contractor.id == Contract.contractor_id)
+        .outerjoin(_PROVIDERS, _PROVIDERS.c.project_id == Project.id)
+        .outerjoin(Contractor, Contractor.id == _PROVIDERS.c.contractor_id)
         .where(Evaluation.closed_at.is_not(None))
     )
 
@@ -119,8 +136,8 @@ def figures() -> Sequence[Figure]:
             Project.kind,
             Place.code,
             Cycle.year,
-            Contractor.name,
-            Contractor.credit_code,
+            func.coalesce(_PROVIDER, ""),
+            func.coalesce(Contractor.credit_code, ""),
             Evaluation,
         )
     )

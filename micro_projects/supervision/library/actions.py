@@ -13,7 +13,7 @@ from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.disclosure.masks import queries as mask_queries
 from micro_projects.disclosure.masks.rules import HIDDEN
 from micro_projects.disclosure.redactions.redacted_columns import or_blank
-from micro_projects.execution.papers.facts import load_standing
+from micro_projects.execution.facts.queries import load_standing
 from micro_projects.execution.papers.queries import find_maintainer
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project

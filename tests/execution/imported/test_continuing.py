@@ -15,12 +15,12 @@ from builders.purchases import ProjectForms
 from micro_projects.community.people.actions import keep_secret
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.execution.contractors.actions import register_contractor
+from micro_projects.execution.facts.queries import load_standing as load_paper_standing
 from micro_projects.execution.imported.queries import get_by_code
 from micro_projects.execution.imported.review_queries import load_standing
 from micro_projects.execution.money.budget_codes import queries as budget_code_queries
 from micro_projects.execution.money.funds import queries as funds_queries
 from micro_projects.execution.on_screen.milestones import actions as milestone_actions
-from micro_projects.execution.papers.facts import load_standing as load_paper_standing
 from micro_projects.execution.project import queries
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money

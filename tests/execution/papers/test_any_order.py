@@ -6,9 +6,8 @@ from random import Random
 import pytest
 
 from builders import papers
+from micro_projects.execution.facts.queries import load_standing
 from micro_projects.execution.money.funds import queries as funds
-from micro_projects.execution.papers import marks
-from micro_projects.execution.papers.facts import load_standing
 from micro_projects.kernel.money import ZERO, Money
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
@@ -55,7 +54,7 @@ def tell(works, approved_on, story, random):
         if any(paper.entered_at for paper in batch):
             papers.confirm(works)
     project = works.project
-    marked, balances = marks.load_marks([project.id]), funds.balances(project.id)
+    marked, balances = papers.load_marks([project.id]), funds.balances(project.id)
     standing = load_standing(project.id)
     assert (balances.get("paid", ZERO), balances.get("retention", ZERO)) == (
         standing.paid,
@@ -63,10 +62,10 @@ def tell(works, approved_on, story, random):
     )
     return {
         "stage": (project.state, project.in_use_on, project.retention_until),
-        "figures": standing,
+        "figures": (standing.stage, standing.cost, standing.owed, standing.contracted, standing.changes),
+        "payees": {row.party: (row.agreed, row.spent, row.settled, row.owed) for row in standing.payees},
         "balances": {kind: amount for kind, amount in balances.items() if amount},
-        # Each telling repeats the payments of the one before.
-        "marks": [sorted(set(marked.get(paper.id, ())) - {"repeated"}) for paper in rows],
+        "marks": [sorted(marked.get(paper.id, ())) for paper in rows],
     }
 
 

@@ -13,6 +13,8 @@ from builders.money_checks import assert_records_are_sound
 from builders.papers import paper, record, withdraw
 from micro_projects.community.audit_trail.actions import apply_transition
 from micro_projects.cycles.rules import MACHINE as CYCLE
+from micro_projects.execution.facts.fact import ProjectFact
+from micro_projects.execution.facts.rules import add_up
 from micro_projects.execution.money.funds import queries
 from micro_projects.execution.money.funds.freezes import actions as freeze_actions
 from micro_projects.execution.money.funds.freezes import queries as freeze_queries
@@ -20,7 +22,6 @@ from micro_projects.execution.money.funds.pledges import actions as pledge_actio
 from micro_projects.execution.money.funds.pledges import queries as pledge_queries
 from micro_projects.execution.money.funds.year.queries import load_year_totals
 from micro_projects.execution.papers import booking
-from micro_projects.execution.papers.rules import ProjectFact, add_up
 from micro_projects.execution.project.termination import termination_actions
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money
@@ -188,6 +189,9 @@ def test_any_papers_and_withdrawals_are_booked_and_leave_nothing_to_rebalance(ap
         kind = chance.choice(["payment", "payment", "contract", "change", "release", "refund", "account"])
         yuan = chance.randint(1, 900) * (1 if kind == "release" else 100)
         new = paper(works, kind, ago(works, chance.randint(0, 80)), yuan, withheld=900 * (kind == "payment"))
+        new.deal = 1 if kind != "account" else None
+        if kind == "contract" and any(row.kind == "contract" for row in standing):
+            continue
         if min(sum_paid_and_retained([*standing, new])) >= 0:
             standing += record(works, new)
     count = len(queries.all_of(works.project.id))

@@ -13,11 +13,11 @@ from micro_projects.community.people.encrypted_field_queries import secrets
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.deliberation.council.recusals.interest_models import Interest
 from micro_projects.disclosure.log.models import LogEntry, Notice
+from micro_projects.execution.facts.queries import load_standing
 from micro_projects.execution.on_screen.contracts import pause_actions
 from micro_projects.execution.papers import actions
-from micro_projects.execution.papers.facts import load_standing
-from micro_projects.execution.papers.jobs import MARKS_JOB
-from micro_projects.execution.papers.models import LoggedMarks
+from micro_projects.execution.papers.jobs import OUTCOMES_JOB
+from micro_projects.execution.papers.models import PaperOutcome
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.termination import replacement_actions, termination_actions
 from micro_projects.extensions import db
@@ -249,7 +249,7 @@ def test_any_running_project_can_be_settled_on_paper(works, pages, situation):
 def test_a_mark_that_another_record_causes_is_logged_within_a_day(approved):
     def list_logged():
         entries = db.session.scalars(select(LogEntry).filter_by(kind="project.paper_marks")).all()
-        return len(entries), db.session.scalars(select(LoggedMarks.codes)).one().split()
+        return len(entries), sorted(db.session.scalars(select(PaperOutcome.code)))
 
     papers.record(approved, paper(approved, "contract", yuan=88_000))
     count, codes = list_logged()
@@ -269,7 +269,7 @@ def test_a_mark_that_another_record_causes_is_logged_within_a_day(approved):
     approved.pass_days(1)
     approved.pass_days(1)
     assert list_logged() == (count + 1, sorted([*codes, "tied_supplier"]))
-    assert MARKS_JOB not in list_candidate_jobs()  # a finished day costs the later passes nothing
+    assert OUTCOMES_JOB not in list_candidate_jobs()  # a finished day costs the later passes nothing
 
 
 def test_sealed_quotations_are_opened_first(works):

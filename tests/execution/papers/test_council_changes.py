@@ -9,8 +9,8 @@ from builders import papers
 from builders.council import Council
 from builders.money_checks import assert_records_are_sound, take_step
 from builders.resolving import carry_first_item
+from micro_projects.execution.facts.queries import load_standing
 from micro_projects.execution.money.funds import queries as funds_queries
-from micro_projects.execution.papers import facts, marks
 from micro_projects.execution.project import evaluation_actions
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money
@@ -24,7 +24,7 @@ def read_money(works):
     """Return the project's cost and overspending, and the batch's variation reserve, in yuan."""
     project_id = works.project.id
     amounts = (
-        facts.load_standing(project_id).cost,
+        load_standing(project_id).cost,
         funds_queries.sum_overspent([project_id]).get(project_id, Money(0)),
         funds_queries.balance(works.cycle_id, "variation_reserve"),
     )
@@ -52,18 +52,18 @@ def test_a_paper_meeting_typed_late_counts_from_its_own_day(approved, pages, tmp
         papers.paper(approved, "change", met_on - timedelta(days=1), changes_scope=True),
         papers.paper(approved, "change", met_on, 20_000),
     )
-    assert marks.load_marks([approved.project.id]) == {
+    assert papers.load_marks([approved.project.id]) == {
         early.id: ["no_vote"],
         timely.id: ["over_money", "no_vote"],
     }
     enter(council)
     confirm(council)
-    assert marks.load_marks([approved.project.id]) == {early.id: ["no_vote"], timely.id: ["over_money"]}
+    assert papers.load_marks([approved.project.id]) == {early.id: ["no_vote"], timely.id: ["over_money"]}
     assert read_money(approved) == (108_000, 9_200, reserve - 8_800)
 
     take_step(approved, "officer", "project.vary_officer")
     approved.pass_days(15)
-    assert marks.load_marks([approved.project.id]) == {early.id: ["no_vote"]}
+    assert papers.load_marks([approved.project.id]) == {early.id: ["no_vote"]}
     assert read_money(approved) == (108_000, 0, reserve - 18_000)
     assert_records_are_sound(approved, tmp_path)
 

@@ -62,7 +62,7 @@ def test_only_the_staffs_version_has_the_scans_that_count(approved):
     cover, contents, summary, *pages = read_pages(response.data)
     assert "内部版本" in cover
     assert "有文件未能全部收入" in contents
-    assert "第3号单据付款凭证：" in summary
+    assert "第3号单据所需的有三人签字的付款审批" in summary
     assert "已撤回：金额抄错" in "".join(pages)
     number = int(re.search(r"付款凭证\d+年\d+月\d+日(\d+)第", contents)[1])
     assert "付款凭证" in pages[number - 4]
@@ -114,7 +114,7 @@ def test_the_page_lists_the_papers_that_a_project_on_paper_lacks(approved):
     papers.record(approved, papers.paper(approved, "contract", yuan=88_000))
     page = unescape(download(approved, who="worker1").text)
     assert re.findall(r"papers\?kind=(\w+)", page) == [
-        *("application", "comparison", "acceptance", "payment", "account", "note")
+        *("application", "acceptance", "payment", "account", "note")
     ]
     assert "papers?kind" not in download(approved).text
 

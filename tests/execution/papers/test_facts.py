@@ -3,8 +3,8 @@
 import pytest
 
 from builders import papers
+from micro_projects.execution.facts.queries import load_standing
 from micro_projects.execution.money.funds import queries as funds_queries
-from micro_projects.execution.papers.facts import load_standing
 from micro_projects.kernel.money import ZERO, Money
 
 pytestmark = pytest.mark.founded

@@ -5,11 +5,10 @@ from datetime import timedelta
 import pytest
 
 from builders import papers
-from builders.papers import FIRM, line, paper, record
+from builders.papers import FIRM, line, load_marks, paper, record
 from builders.projects import Works
 from builders.sheets import draw_sheet, photograph
 from micro_projects.cycles.ruleset.definition import Ruleset
-from micro_projects.execution.papers.marks import load_marks
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits.flags.period import ALL_TIME
 from micro_projects.supervision.audits.queue.leads import load_leads
@@ -42,9 +41,13 @@ def test_activities_a_purchase_and_works_typed_late_by_the_same_people_raise_no_
         sheet = photograph(draw_sheet(width=300), seed=next(seeds))
         return paper(works, kind, works.today() - timedelta(days_ago), yuan, content=sheet, **columns)
 
+    def invoice(seller, yuan):
+        number = f"2644200000{next(seeds) * 7_919_357 + 1_000_000_000}"
+        return line(seller, yuan, day=works.today() - timedelta(32), invoice_number=number)
+
     fees = (
-        [line("南音曲艺社", 3_000), line("亮声音响", 2_000), line("街坊茶点铺", 1_000)],
-        [line("夕阳红艺术团", 3_500), line("彩虹广告", 1_600), line("好邻居水果店", 900)],
+        [invoice("南音曲艺社", 3_000), invoice("亮声音响", 2_000), invoice("街坊茶点铺", 1_000)],
+        [invoice("夕阳红艺术团", 3_500), invoice("彩虹广告", 1_600), invoice("好邻居水果店", 900)],
     )
     for works.code, receipts in zip(codes, fees, strict=False):
         held, *_rest = record(
@@ -54,7 +57,9 @@ def test_activities_a_purchase_and_works_typed_late_by_the_same_people_raise_no_
             signed("reimbursement", 30, 6_000, payee_id=works.as_(papers.TYPIST).id, lines=receipts),
             signed("account", 28, 6_000),
         )
-        papers.withdraw(works, held, signed("delivery", 40, text="活动已举办，76人参加"), "人数抄错")
+        papers.withdraw(
+            works, held, signed("delivery", 40, text=f"活动已举办，{70 + next(seeds)}人参加"), "人数抄错"
+        )
 
     for works.code, firm, price, rivals in (
         (codes[2], "木语户外家具", 26_000, (27_300, 29_900)),
@@ -68,7 +73,7 @@ def test_activities_a_purchase_and_works_typed_late_by_the_same_people_raise_no_
             signed("contract", 58, price, party=firm),
             signed("delivery", 35),
             signed("acceptance", 33),
-            signed("payment", 30, price, party=firm, lines=[line(firm, price)]),
+            signed("payment", 30, price, party=firm, lines=[invoice(firm, price)]),
             signed("account", 28, price),
         )
         page = client.get(f"/projects/{works.code}").text

@@ -13,9 +13,9 @@ from builders.projects import Works
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.demo.visitor import Stuck
 from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.execution.facts.queries import load_facts
 from micro_projects.execution.money.funds.queries import balance
 from micro_projects.execution.on_screen.payments.actions import release_payment
-from micro_projects.execution.papers.facts import load_facts
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.queries import list_papers
 from micro_projects.execution.project import award_queries, queries, task_actions

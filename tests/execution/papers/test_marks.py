@@ -9,7 +9,7 @@ from builders.council import Council
 from builders.resolving import carry_first_item
 from micro_projects.execution.money.funds.queries import sum_overspent
 from micro_projects.execution.on_screen.contracts.variation_actions import confirm_variation
-from micro_projects.execution.papers import marks
+from micro_projects.execution.papers.advice import advise
 from micro_projects.web import formatting
 from micro_projects.web.transactions import begin_write
 
@@ -17,7 +17,7 @@ pytestmark = pytest.mark.founded
 
 
 def list_marks(works, recorded):
-    found = marks.load_marks([works.project.id])
+    found = papers.load_marks([works.project.id])
     return {paper.kind: found[paper.id] for paper in recorded if paper.id in found}
 
 
@@ -28,7 +28,7 @@ def test_an_honest_ramp_typed_late_has_no_mark(approved):
 def test_a_later_paper_clears_the_mark_that_its_absence_caused(approved):
     *earlier, account = papers.ramp(approved)
     papers.record(approved, account)
-    assert list_marks(approved, [account]) == {"account": ["no_acceptance"]}
+    assert list_marks(approved, [account]) == {"account": ["no_acceptance", "unexplained_total"]}
     papers.record(approved, *earlier)
     assert list_marks(approved, [account]) == {}
 
@@ -37,13 +37,13 @@ def test_a_contract_waits_for_the_day_that_the_advice_names(approved, app):
     bids = [papers.line("南山建设", 89_500), papers.line("北岭市政", 91_000)]
     papers.record(approved, papers.paper(approved, "comparison", yuan=88_000, lines=bids))
     with app.test_request_context():
-        advice = "".join(marks.advise(approved.project))
+        advice = "".join(advise(approved.project))
         days = (approved.today() + timedelta(days=days) for days in range(15))
         (first,) = (day for day in days if f"{formatting.day(day)}起才能签订合同" in advice)
     approved.pass_days(15)
     early, timely = (papers.paper(approved, "contract", first - timedelta(days=n), 44_000) for n in (1, 0))
     papers.record(approved, early, timely)
-    assert marks.load_marks([approved.project.id]) == {early.id: ["no_award_notice"]}
+    assert papers.load_marks([approved.project.id]) == {early.id: ["no_award_notice"]}
 
 
 def test_a_short_notice_too_few_bids_and_overspending_are_marked(approved):
@@ -77,4 +77,4 @@ def test_a_change_that_the_council_voted_for_and_funded_has_no_mark(approved, pa
     with begin_write() as now:
         confirm_variation(approved.as_("officer"), approved.project, now)
     approved.pass_days(15)
-    assert marks.load_marks([approved.project.id]) == sum_overspent([approved.project.id]) == {}
+    assert papers.load_marks([approved.project.id]) == sum_overspent([approved.project.id]) == {}

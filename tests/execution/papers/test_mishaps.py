@@ -7,13 +7,13 @@ from sqlalchemy import func, select
 
 from builders import papers
 from builders.paper_pages import PaperPages
-from builders.papers import line, paper, record
+from builders.papers import line, load_marks, paper, record
 from builders.visitors import Visits
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.execution.papers.facts import load_standing
-from micro_projects.execution.papers.marks import advise, load_marks
+from micro_projects.execution.facts.queries import load_standing
+from micro_projects.execution.papers.advice import advise
 from micro_projects.execution.project.card_queries import select_cards
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -43,11 +43,11 @@ def ago(works, days):
 def test_a_contract_that_ended_early_counts_at_what_was_paid(approved):
     record(
         approved,
-        paper(approved, "contract", ago(approved, 50), 18_000, party="宏达建筑公司"),
-        paper(approved, "payment", ago(approved, 45), 5_400, party="宏达"),
-        paper(approved, "ending", ago(approved, 40), party="宏达"),
+        paper(approved, "contract", ago(approved, 50), 18_000, party="宏达建筑有限公司"),
+        paper(approved, "payment", ago(approved, 45), 5_400, party="宏达建筑"),
+        paper(approved, "ending", ago(approved, 40), party="宏达建筑"),
         paper(approved, "contract", ago(approved, 35), 13_500, party="永固"),
-        paper(approved, "change", ago(approved, 30), 1_800),
+        paper(approved, "change", ago(approved, 30), 1_800, party="永固"),
         paper(approved, "acceptance", ago(approved, 20), signers=["worker1"]),
     )
     assert load_standing(approved.project.id).cost == Money.yuan(20_700)
@@ -100,7 +100,7 @@ def test_the_confirmer_is_warned_and_the_auditor_told(approved):
         *(paper(approved, "payment", ago(approved, days), 80_000) for days in (3, 5)),
     )
     page = PaperPages(approved).open(papers.CONFIRMER).html
-    for warning in ("票据合计少于报销金额", "超出已批准的", "收款人和金额相同"):
+    for warning in ("有没有发票或收据？", "超出已批准的", "与对方的合同"):
         assert warning in page
     before = count_messages()
     papers.confirm(approved)

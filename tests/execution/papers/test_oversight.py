@@ -6,7 +6,7 @@ import pytest
 from sqlalchemy import select
 
 from builders import papers
-from builders.papers import FIRM, line, paper, record
+from builders.papers import FIRM, line, load_marks, paper, record
 from builders.visitors import Visits
 from micro_projects.community.files.models import File
 from micro_projects.community.files.queries import openable
@@ -18,10 +18,10 @@ from micro_projects.community.next_steps.scope import Scope
 from micro_projects.community.people.activation.queries import logins
 from micro_projects.community.people.queries import account, holders
 from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.execution.facts.queries import load_standing
+from micro_projects.execution.facts.recovery_queries import sum_for_finding
 from micro_projects.execution.money.funds import queries as funds
-from micro_projects.execution.on_screen.payments.recovery_queries import sum_for_finding
-from micro_projects.execution.papers.marks import load_marks
-from micro_projects.execution.papers.models import LoggedMarks, PaperSigner
+from micro_projects.execution.papers.models import PaperSigner
 from micro_projects.execution.papers.repeats import find_repeats
 from micro_projects.execution.project.hook_queries import list_recused_people
 from micro_projects.execution.project.termination.termination_actions import terminate
@@ -85,12 +85,10 @@ def test_only_claims_that_may_be_one_expense_are_repeats(approved):
     record(approved, numbered, renamed, *copies, *twins, *parts, *again)
     assert list_reasons(approved, numbered, renamed, *copies) == [["amount"], ["amount"], ["scan"], ["scan"]]
     assert list_reasons(approved, *twins, *parts, *again) == [[], [], [], [], ["invoice"], ["invoice"]]
-    assert "repeated" in read_marks(approved, renamed)
-    leads = list_leads(approved)
-    assert (len(leads["marked_papers"]), len(leads["repeated_paper"])) == (1, 6)
-    assert "与另一笔付款" in leads["marked_papers"][0].sentence
+    assert len(list_leads(approved)["repeated_paper"]) == 6
+    assert not read_marks(approved, renamed)
     papers.withdraw(approved, renamed)
-    assert "repeated" not in read_marks(approved, numbered)
+    assert list_reasons(approved, numbered) == [[]]
 
 
 def test_each_of_many_equal_claims_names_a_few_and_none_hides_a_reused_invoice(approved):
@@ -100,13 +98,13 @@ def test_each_of_many_equal_claims_names_a_few_and_none_hides_a_reused_invoice(a
     equal = [paper(approved, "payment", yuan=300, content=papers.scan("voucher")) for _ in range(8)]
     reused = [claim("24681357"), claim("No. 0024681357")]
     record(approved, *equal, *reused)
-    assert list_reasons(approved, *equal) == [["amount"] * 3] * 8
-    assert list_reasons(approved, *reused) == [["amount"] * 3 + ["invoice"]] * 2
+    assert list_reasons(approved, *equal) == [["scan"] * 3] * 8
+    assert list_reasons(approved, *reused) == [["receipt"] * 3 + ["invoice"]] * 2
 
 
 def test_the_confirmer_is_shown_that_a_paper_repeats_a_payment_on_screen(works):
     works.to_execution().paid("advance", 4_000)
-    papers.enter(works, paper(works, "payment", yuan=4_000))
+    papers.enter(works, paper(works, "payment", yuan=4_000, party=load_standing(works.project.id).party))
     page = open_page(works, papers.CONFIRMER, f"/projects/{works.project.code}/papers")
     assert f"日期和金额与项目{works.project.code}的另一笔付款或票据相同" in page
 
@@ -211,7 +209,7 @@ def test_an_examiner_closes_a_dispute_whose_amount_was_corrected(approved):
     with begin_write() as at:
         disputes.answer_dispute(examiner, row, "corrected", "已更正", at)
     assert "disputed" not in read_marks(approved, right)
-    assert "disputed" not in db.session.get_one(LoggedMarks, right.id).codes
+    assert "disputed" not in load_marks([right.project_id]).get(right.id, ())
 
 
 def test_two_members_decide_when_every_examiner_had_a_hand_in_the_paper(approved):

@@ -11,9 +11,9 @@ from builders.pictures import picture
 from builders.second_person import make_administrator
 from micro_projects.community.files import storage
 from micro_projects.community.files.models import File
+from micro_projects.execution.facts.queries import load_standing
 from micro_projects.execution.on_screen.contracts import pause_actions
 from micro_projects.execution.papers import queries
-from micro_projects.execution.papers.facts import load_standing
 from micro_projects.execution.papers.models import Paper
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -66,17 +66,23 @@ def test_later_papers_are_prefilled_and_ignored_if_untouched(approved, staff):
 
 
 def test_an_invoice_fills_in_its_payment(approved, staff):
-    staff.type(
+    page = staff.type(
         staff.open(), payment1={"day": approved.today(), "scans": (BytesIO(invoices.xml()), "发票.xml")}
     )
+    assert (page.form("/papers").values["payment1-lines-0-amount"], stored(approved)) == ("4000.00", [])
+    staff.type(page, payment1={"scans": []})
     (payment,) = stored(approved)
     assert (payment.party, payment.amount) == ("青禾1号工程有限公司", Money.yuan(4_000))
     assert [line.invoice_number for line in payment.lines] == [invoices.NUMBER]
 
 
 def test_a_page_with_thousands_of_fields_is_saved(approved, staff):
-    row = {"seller": "街坊商店", "amount": "10", "day": approved.today(), "invoice_number": "7", "share": "5"}
-    claim = {f"lines-{number}-{name}": value for number in range(40) for name, value in row.items()}
+    row = {"seller": "街坊商店", "amount": "10", "day": approved.today(), "share": "5"}
+    claim = {
+        f"lines-{number}-{name}": value
+        for number in range(40)
+        for name, value in (row | {"invoice_number": f"{700_100 + number}"}).items()
+    }
     claims = {f"reimbursement{number}": claim | {"scans": []} for number in range(1, 16)}
     staff.type(staff.open(), "draft", delivery1={}, **claims)
     assert sum(len(paper.lines) for paper in stored(approved)) == 600

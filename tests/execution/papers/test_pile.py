@@ -19,6 +19,7 @@ from micro_projects.demo.invoices import build_invoice_pdf
 from micro_projects.demo.visitor import Page
 from micro_projects.execution.papers import actions, next_steps, queries, sheets
 from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.papers.sheet_models import CODE_PATTERN
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
@@ -187,7 +188,7 @@ def test_codes_are_read_from_other_formats_but_not_from_two_sheets_at_once():
     both = draw_sheet(CODE)
     both.paste(draw_sheet(CODE.replace("A", "B")), (-500, 600))
     bodies = [shoot(CODE, turn=200, image_format="HEIF"), shoot(CODE, image_format="WEBP"), photograph(both)]
-    found = pages.decode_pile([*bodies, build_invoice_pdf(invoices.make_contents())], sheets.CODE_PATTERN)
+    found = pages.decode_pile([*bodies, build_invoice_pdf(invoices.make_contents())], CODE_PATTERN)
     codes = [[(page.has_code, page.code) for page in file] for file in found]
     assert codes == [[(True, CODE)], [(True, CODE)], [(True, "")], []]
 

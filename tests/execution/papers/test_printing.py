@@ -76,22 +76,26 @@ def test_the_balance_and_the_final_account_follow_from_earlier_papers(approved, 
     assert "|此前已付|26,400.00|付后累计|91,180.00|" in text
 
     text = word.read_text(staff.print("account"))
-    assert f"|2|见申请单|{papers.FIRM}|付款|64,780.00|" in text
-    assert "|付款合计|91,180.00|尚未申请|0.00|质保金|2,820.00|" in text
+    assert "64,780.00" not in text
+    assert "|付款合计|26,400.00|尚未支付|67,600.00|质保金|0.00|" in text
     assert "玖万肆仟元整|¥94,000.00" in text
 
 
 def test_an_uploaded_invoice_fills_in_a_reimbursement(staff):
-    text = word.read_text(
-        staff.print("reimbursement", party="李明", scans=(BytesIO(invoices.xml()), "发票.xml"))
-    )
+    page = staff.prepare("reimbursement", party="李明", scans=(BytesIO(invoices.xml()), "发票.xml"))
+    text = word.read_text(staff.print("reimbursement", page=page))
     assert f"|{invoices.NUMBER}|4,000.00|" in text
     assert "肆仟元整" in text
 
 
-def test_the_amount_is_the_total_of_all_receipts_however_many_rows_were_added(staff):
+def test_the_amount_is_the_total_of_all_receipts_however_many_rows_were_added(approved, staff):
+    def row(number, yuan):
+        cells = {"seller": "街坊商店", "day": approved.today().isoformat(), "amount": yuan}
+        return {f"lines-{number}-{name}": value for name, value in cells.items()}
+
     page = staff.prepare("reimbursement", button="reimbursement1", party="李明", **{"lines-0-amount": "100"})
-    text = word.read_text(staff.print("reimbursement", page=page, **{"lines-1-amount": "20.05"}))
+    assert not page.errors
+    text = word.read_text(staff.print("reimbursement", page=page, **row(0, "100"), **row(1, "20.05")))
     assert "壹佰贰拾元零伍分|¥120.05" in text
 
 
@@ -195,11 +199,12 @@ def test_forms_signed_at_one_sitting_agree_and_ask_for_nothing_twice(approved, s
     )
     for said in ("|84,000.00|", "|2026年5月9日|", "|坡道12米，每米7,000元|", "|已建成|"):
         assert said in text
-    text = word.read_text(staff.print("payment", **{"lines-0-invoice_number": "0012345"}))
-    assert f"|{papers.FIRM}||0012345|84,000.00|" in text
+    invoice = {"lines-0-invoice_number": "0012345", "lines-0-day": "2026-05-10", "lines-0-amount": "84000"}
+    text = word.read_text(staff.print("payment", **invoice))
+    assert f"|{papers.FIRM}|2026-05-10|0012345|84,000.00|" in text
     text = word.read_text(staff.print("account"))
     assert "|验收日期|见验收单|" in text
-    assert "|付款合计|84,000.00|尚未申请|0.00|" in text
+    assert "|付款合计|0.00|尚未支付|84,000.00|" in text
 
 
 def test_an_activity_has_its_own_acceptance(approved, staff):

@@ -44,7 +44,13 @@ def test_every_field_refuses_a_number_and_its_last_digits_pass(approved, staff):
             staff.open(), status=422, payment1={"day": approved.today(), "amount": "13800000051"}
         ).errors
     )
-    page = staff.type(staff.open(), status=422, payment1={"day": approved.today(), "amount": "300", **typed})
+    sound = {
+        "day": approved.today(),
+        "amount": "300",
+        "lines-0-day": approved.today(),
+        "lines-0-amount": "300",
+    }
+    page = staff.type(staff.open(), status=422, payment1=sound | typed)
     assert page.errors.count("付款凭证 · ") == len(typed)
     assert "只填末6位" in page.errors
     assert page.form("/papers").values["payment1-party"] == typed["party"]
@@ -68,7 +74,7 @@ def test_a_paper_links_to_the_entry_where_it_can_be_redacted(approved, staff):
 def test_a_number_read_from_an_invoice_is_refused_and_can_be_removed(approved, staff):
     invoice = invoices.xml().replace("青禾1号工程有限公司".encode(), "王建13800000051".encode())
     typed = {"day": approved.today(), "scans": (BytesIO(invoice), "发票.xml")}
-    page = staff.type(staff.open(), status=422, payment1=typed)
+    page = staff.type(staff.type(staff.open(), payment1=typed), status=422, payment1={"scans": []})
     assert "138…51" in page.errors
     staff.type(page, payment1={"party": "王建", "lines-0-seller": "王建", "scans": []})
     assert [line.name for line in stored(approved)[0].lines] == ["王建"]
@@ -81,7 +87,13 @@ def test_a_reason_for_a_withdrawal_is_refused_too(approved, staff):
 
 
 def test_no_text_that_an_earlier_release_stored_is_published_on_confirmation(approved, staff):
-    paper = papers.paper(approved, "payment", yuan=300, outsiders=["刘工"], lines=[papers.line("商店", 300)])
+    paper = papers.paper(
+        approved,
+        "payment",
+        yuan=300,
+        outsiders=["刘工"],
+        lines=[papers.line("商店", 300, day=approved.today())],
+    )
     papers.enter(approved, paper)
     rows = {Paper: paper, PaperLine: paper.lines[0], PaperSigner: paper.signers[-1]}
     cells = [

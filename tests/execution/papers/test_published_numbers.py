@@ -12,8 +12,9 @@ from builders.money_checks import assert_records_are_sound
 from builders.objections import Objecting
 from builders.papers import FIRM, line, paper
 from micro_projects.disclosure.signing.signer import sign_due
+from micro_projects.execution.facts.queries import load_standing
 from micro_projects.execution.imported.models import ImportedProject
-from micro_projects.execution.papers import actions, booking, facts, marks, notices, publishing, queries
+from micro_projects.execution.papers import actions, booking, notices, outcome_actions, publishing, queries
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.private_numbers.queries import list_redactions
 from micro_projects.extensions import db
@@ -41,8 +42,8 @@ def confirm_unchecked(works):
         db.session.flush()
         publishing.disclose_papers(project, waiting, now)
         booking.book(by, project, waiting, now)
-        notices.post_notices(by, project, noticed, facts.load_standing(project.id), now)
-        publishing.disclose_marks(project, now)
+        notices.post_notices(by, project, noticed, load_standing(project.id), now)
+        outcome_actions.disclose_outcomes(project, now)
         publishing.notify_signers(project, waiting, now)
 
 
@@ -93,19 +94,23 @@ def test_hiding_removes_numbers_from_every_field_and_keeps_the_rest(approved, tm
     typed = {"party": f"{FIRM}{CARD}", "payer": f"财务{CARD}", "text": f"已转入{CARD}", "lines": receipts}
     wrong, *_others = papers.enter(
         works,
-        paper(works, "payment", yuan=8_000, document_number=MOBILE, outsiders=[f"刘工{CARD}"], **typed),
+        paper(
+            works, "payment", yuan=8_000, deal=1, document_number=MOBILE, outsiders=[f"刘工{CARD}"], **typed
+        ),
         paper(works, "acceptance", maintainer=f"物业{CARD}"),
     )
     confirm_unchecked(works)
     receipts = [line(FIRM, 9_000, invoice_number=IDENTITY)]
-    right = paper(works, "payment", yuan=9_000, party=typed["party"], document_number=VOUCHER, lines=receipts)
+    right = paper(
+        works, "payment", yuan=9_000, deal=1, party=typed["party"], document_number=VOUCHER, lines=receipts
+    )
     with begin_write() as now:
         actions.withdraw(works.as_(papers.TYPIST), works.project, wrong, f"应付{CARD}", now, right)
     confirm_unchecked(works)
     ledgers.import_rows(works.as_("officer"), ledgers.FINISHED)
     with begin_write():
         db.session.scalars(select(ImportedProject)).one().contractor = f"王建{CARD}"
-    marked = marks.load_marks([works.project.id])
+    marked = papers.load_marks([works.project.id])
     assert re.search(PRIVATE, read_public(works)[f"/projects/{works.code}"])
 
     upgrade()
@@ -122,7 +127,7 @@ def test_hiding_removes_numbers_from_every_field_and_keeps_the_rest(approved, tm
         words in public[f"/projects/{works.code}"] for words in (f"{FIRM}（已遮盖）", "刘工（已遮盖）")
     )
     assert VOUCHER in public["/open-data/FT-LH/2026/papers.csv"]
-    assert marks.load_marks([works.project.id]) == marked
+    assert papers.load_marks([works.project.id]) == marked
     assert not has_task(works)
     assert_records_are_sound(works, tmp_path)
 

@@ -98,7 +98,9 @@ def test_marks_and_withdrawals_are_public(approved, app):
     day = approved.today() - timedelta(days=40)
     wrong = papers.paper(approved, "contract", day, 8_800)
     papers.record(approved, wrong)
-    papers.withdraw(approved, wrong, papers.paper(approved, "contract", day, 120_000), reason="少抄了两位数")
+    right = papers.paper(approved, "contract", day, 120_000)
+    papers.withdraw(approved, wrong, right, reason="少抄了两位数")
+    papers.answer(approved, right, "no_award_notice", "over_money")
     page = read(app, f"/projects/{approved.code}")
     assert all(
         words in page for words in ("已撤回", "少抄了两位数", "此前没有期满的中选公示", "超支，尚无资金安排")

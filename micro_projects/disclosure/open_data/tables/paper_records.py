@@ -10,6 +10,9 @@ from typing import Any
 from micro_projects.disclosure.open_data.tables.input_types import Disclosure
 from micro_projects.kernel.payee_codes import LOCAL_PREFIX, STAFF_PREFIX
 
+_SPENDING = ("payment", "reimbursement")
+_OF_CONTRACT = (*_SPENDING, "refund", "change")
+
 
 @dataclass(slots=True)
 class PaperRecord:
@@ -36,10 +39,9 @@ class PaperRecord:
     def fen(self) -> int:
         return int(self.facts["fen"])
 
-    def is_with(self, name: str) -> bool:
-        """Return whether its party has this name, or a longer or shorter form of it."""
-        short, long = sorted((name, str(self.facts.get("counterparty") or "")), key=len)
-        return bool(short) and short in long
+    @property
+    def name(self) -> str:
+        return str(self.facts.get("counterparty") or "")
 
 
 @dataclass(slots=True)
@@ -62,20 +64,31 @@ class Register:
     def sum_standing(self, *kinds: str) -> int:
         return sum(paper.fen for paper in self.list_standing(*kinds))
 
+    def find_contract(self, paper: PaperRecord) -> PaperRecord | None:
+        """Return the contract that a paper names. Those of release 2.0.0 have only a party, which may be shortened."""
+        contracts = self.list_standing("contract")
+        if number := paper.facts.get("balance_number"):
+            numbered = [row for row in contracts if row.facts.get("balance_number") == number]
+            contracts = numbered or [row for row in contracts if "balance_number" not in row.facts]
+            return next((row for row in contracts if numbered or row.name == paper.name), None)
+        if not paper.name:
+            return next((row for row in reversed(contracts) if row.day <= paper.day), None)
+        alike = (row for row in contracts if row.name and (row.name in paper.name or paper.name in row.name))
+        return min(alike, key=lambda row: row.name != paper.name, default=None)
+
     def sum_contracts(self) -> tuple[int, int]:
         """Return the amount signed and its changes, in fen. A contract that ended early counts at what was paid."""
         signed, varied = self.sum_standing("contract"), self.sum_standing("change")
-        for ending in self.list_standing("ending"):
-            name = str(ending.facts.get("counterparty") or "")
-            earlier = [paper for paper in self.list_standing("contract") if paper.day <= ending.day]
-            if contract := next((paper for paper in earlier if paper.is_with(name)), None):
-                paid = (paper for paper in self.list_standing("payment") if paper.is_with(name))
-                back = (paper.fen for paper in self.list_standing("refund") if paper.is_with(name))
-                signed += sum(paper.fen + paper.facts.get("withheld_fen", 0) for paper in paid)
-                signed -= contract.fen + sum(back)
-                for change in self.list_standing("change"):
-                    is_its = not change.facts.get("counterparty") and change.day <= ending.day
-                    varied -= change.fen * (change.is_with(name) or (is_its and contract is earlier[-1]))
+        ended = list(map(self.find_contract, self.list_standing("ending")))
+        for contract in (paper for paper in self.list_standing("contract") if paper in ended):
+            own = [
+                paper for paper in self.list_standing(*_OF_CONTRACT) if self.find_contract(paper) is contract
+            ]
+            signed += sum(
+                paper.fen + paper.facts.get("withheld_fen", 0) for paper in own if paper.kind in _SPENDING
+            )
+            signed -= contract.fen + sum(paper.fen for paper in own if paper.kind == "refund")
+            varied -= sum(paper.fen for paper in own if paper.kind == "change")
         return signed, varied
 
     def find_due_day(self) -> str | None:

@@ -246,6 +246,11 @@ KINDS = (
             "batches": Fact(N_("批次")),
             "figure": Fact(N_("款项")),
             "figures": Fact(N_("全年合计"), order=("figure", "fen")),
+            "missing_paper": Fact(N_("材料")),
+            "missing_papers": Fact(
+                N_("尚未登记的材料"), order=("project", "number", "missing_paper", "fen", "since_on")
+            ),
+            "since_on": Fact(N_("起始日期")),
             "open_items": Fact(N_("未结清的款项"), order=("project", "figure", "fen")),
             "payments_compared": Fact(N_("全部付款已与财务部门的清单核对"), "flag"),
         },

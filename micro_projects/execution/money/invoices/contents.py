@@ -84,6 +84,13 @@ def load_contents(stored: str | None) -> InvoiceContents | None:
     return InvoiceContents.from_json(stored) if stored else None
 
 
+def fits_amount(read: InvoiceContents, total: Money) -> bool:
+    """Return whether an invoice can have this total. An older QR code holds only the amount before tax."""
+    if read.total or not read.net:
+        return read.total in (None, total)
+    return read.net <= total <= read.net * (1 + HIGHEST_TAX_RATE) + Money(1)
+
+
 def find_differences(read: InvoiceContents, typed: InvoiceContents) -> dict[str, str]:
     """Return what the invoice says wherever something else was typed, by key of `DIFFERENCES`."""
     differences: dict[str, object] = {}
@@ -97,8 +104,6 @@ def find_differences(read: InvoiceContents, typed: InvoiceContents) -> dict[str,
             differences["seller"] = f"{read.seller} {read.seller_code}"
     elif read.seller and normalize_name(read.seller) != normalize_name(typed.seller):
         differences["seller"] = read.seller
-    if read.net and typed.total and not read.total:
-        highest = read.net * (1 + HIGHEST_TAX_RATE) + Money(1)
-        if not read.net <= typed.total <= highest:
-            differences["net"] = read.net
+    if typed.total and not read.total and not fits_amount(read, typed.total):
+        differences["net"] = read.net
     return {name: str(value) for name, value in differences.items()}

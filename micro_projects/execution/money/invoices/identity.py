@@ -36,6 +36,11 @@ def normalize_name(name: str) -> str:
     return re.sub(r"[\W_]", "", to_simplified(normalize("NFKC", name))).casefold()
 
 
+def strip_legal_form(name: str) -> str:
+    """Return a normalised name without words such as "Co., Ltd."."""
+    return _LEGAL_FORM.sub("", normalize_name(name))
+
+
 def split_number(number: str) -> tuple[str, str]:
     """Return a number's letters and digits, reading O, I and L beside a digit as 0 and 1."""
     plain = re.sub("[^0-9A-Z]", "", normalize("NFKC", number).upper()).removeprefix("NO")
@@ -87,7 +92,7 @@ def is_same_document(one: Identity, other: Identity) -> bool:
 
 def _is_similar_name(one: str, other: str, least_ratio: float) -> bool:
     """Return whether one name abbreviates the other, or they share at least this part of their characters."""
-    short, long = sorted((_LEGAL_FORM.sub("", normalize_name(name)) for name in (one, other)), key=len)
+    short, long = sorted(map(strip_legal_form, (one, other)), key=len)
     if not short:
         return bool(one) and one == other
     return (len(short) > 2 and short in long) or SequenceMatcher(None, short, long).ratio() >= least_ratio

@@ -1,20 +1,14 @@
-"""Queries for money recovered on findings."""
+"""The recoveries that finance books on screen. Their sums are in `facts.recovery_queries`."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 
 from sqlalchemy import (
-    ColumnElement,
-    CompoundSelect,
     Row,
     Select,
-    SQLColumnExpression,
     func,
-    literal_column,
     select,
-    type_coerce,
-    union_all,
 )
 
 from micro_projects.community.audit_trail.models import SubjectRow
@@ -24,8 +18,6 @@ from micro_projects.execution.money.funds.models import LedgerAccount, Posting
 from micro_projects.execution.on_screen.contracts.models import Contract
 from micro_projects.execution.on_screen.payments.advance_actions import unearned
 from micro_projects.execution.on_screen.payments.models import PaymentRequest, Recovery
-from micro_projects.execution.papers.facts import STANDS
-from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
@@ -34,31 +26,6 @@ from micro_projects.kernel.money import ZERO, Money
 def select_recovered() -> Select[Money]:
     """Select the total of the recoveries that were not reversed; NULL if there are none."""
     return select(func.sum(Recovery.amount)).join_from(Recovery, Posting).where(is_not_reversed())
-
-
-def select_for_finding(finding_id: SQLColumnExpression[int]) -> ColumnElement[Money]:
-    """Select the money recovered on a finding, on screen and by refund papers."""
-    booked = select_recovered().where(Recovery.finding_id == finding_id)
-    refunded = select(func.sum(Paper.amount)).where(Paper.finding_id == finding_id, STANDS)
-    on_screen, on_paper = (
-        func.coalesce(query.scalar_subquery(), literal_column("0")) for query in (booked, refunded)
-    )
-    return type_coerce(on_screen + on_paper, Paper.amount.type)
-
-
-def sum_for_finding(finding_id: int) -> Money:
-    return sum_by_finding([finding_id]).get(finding_id, ZERO)
-
-
-def sum_by_finding(finding_ids: Sequence[int]) -> dict[int, Money]:
-    """Return the money recovered on those of the findings that have any."""
-    query = select_recovered().add_columns(Recovery.finding_id).where(Recovery.finding_id.in_(finding_ids))
-    refunds = select(Paper.amount, Paper.finding_id).where(Paper.finding_id.in_(finding_ids), STANDS)
-    sums: dict[int, Money] = {}
-    recovered: CompoundSelect[Money, int] = union_all(query.group_by(Recovery.finding_id), refunds)
-    for amount, finding_id in db.session.execute(recovered):
-        sums[finding_id] = sums.get(finding_id, ZERO) + amount
-    return sums
 
 
 def sum_for_contract(contract_id: int) -> Money:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from dataclasses import replace
 from datetime import date, timedelta
 from typing import Any
 
@@ -16,16 +15,18 @@ from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.ruleset.groups.money import KINDS as CATEGORIES
+from micro_projects.execution.facts.balances import Standing
+from micro_projects.execution.facts.fact import ProjectFact
+from micro_projects.execution.facts.rules import KINDS, add_up, sort_facts
+from micro_projects.execution.money.funds.pledges.queries import sum_available
 from micro_projects.execution.money.funds.queries import total
-from micro_projects.execution.papers import facts
-from micro_projects.execution.papers.fields import ENCLOSURES
+from micro_projects.execution.papers import deals
 from micro_projects.execution.papers.forms import list_typed_lines
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.printing import queries, rules
 from micro_projects.execution.papers.printing.filling import Picture
 from micro_projects.execution.papers.printing.placeholders import PHOTO_MM, spell
 from micro_projects.execution.papers.queries import list_papers
-from micro_projects.execution.papers.rules import ProjectFact, Standing, add_up, sort_facts
 from micro_projects.execution.project import photo_queries
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.money import ZERO, Money
@@ -49,14 +50,13 @@ class Register:
         withdrawn = {row.withdraws_id for row in rows} - {None}
         self.papers = [row for row in rows if not row.withdraws_id and row.id not in withdrawn]
         pending = [row for row in self.papers if not row.confirmed_at]
-        stored = facts.load_facts([project.id])[project.id]
-        self.entered = [fact for fact in stored if fact.paper_id not in withdrawn]
-        self.entered += (facts.to_fact(row) for row in pending if row.entered_at)
-        drafts = [replace(facts.to_fact(row), day=date.max) for row in pending if not row.entered_at]
-        self.planned = [*self.entered, *(fact for fact in drafts if fact.kind in _MOVES)]
-        """With the payments that are still drafts."""
+        self.entered = deals.list_expected(
+            project.id, [row for row in rows if row.entered_at and not row.confirmed_at]
+        )
+        self.drafts = [row for row in pending if not row.entered_at and KINDS[row.kind].pays]
+        """Requests that were printed, but are not known to have been paid."""
         self.project, self.standing = project, add_up(self.entered)
-        self.has_contract = bool(self.standing.deals or self.find_latest("contract", "amount"))
+        self.has_contract = bool(self.standing.contracts or self.find_latest("contract", "amount"))
         self.is_activity = project.kind == "service" and not self.has_contract
         self.is_being_accepted = any(row.kind == "acceptance" and not row.entered_at for row in pending)
         prices = (self.find_latest(kind, "amount") for kind in ("contract", "comparison"))
@@ -89,23 +89,34 @@ class Register:
 
     def propose_values(self, kind: str) -> dict[str, Any]:
         """Return what a new form of this kind starts with."""
+        standing = self.standing
         if kind == "account":
+            only_request = self.drafts[0].amount if len(self.drafts) == 1 else ZERO
             return {
-                "amount": rules.propose_total(self.planned) or self.price,
-                "penalty": rules.sum_penalties(self.planned) or None,
+                "amount": standing.cost or self.price or only_request,
+                "penalty": standing.sum("penalty") or None,
             }
         if kind == "release":
-            return {"amount": add_up(self.planned).retention or None, "text": _MOVES[kind]}
+            held = [balance.retained for balance in standing.payees if balance.retained]
+            return {"amount": held[0] if len(held) == 1 else None, "text": _MOVES[kind]}
         if kind == "acceptance":
             return {} if self.is_activity else {"maintainer": self.find_maintainer()}
-        if kind != "payment":
+        return self._propose_payment() if kind == "payment" else {}
+
+    def _propose_payment(self) -> dict[str, Any]:
+        """Propose the rest of the only unpaid contract once the work is done, or else the chosen quotation."""
+        standing = self.standing
+        if not standing.contracts:
+            party = standing.party or self.find_latest("comparison", "party")
+            price = self.price if standing.final is None else standing.final
+            return {"party": party, "amount": price - standing.spent if price > standing.spent else None}
+        unpaid = [balance for balance in standing.contracts if balance.owed]
+        if len(unpaid) != 1:
             return {}
-        share = self.find_latest("contract", "retention_share") or 0
-        sums = rules.propose_payment(
-            self.planned, self.price, share, is_being_accepted=self.is_being_accepted
-        )
-        party = self.standing.party or self.find_latest("comparison", "party")
-        return {"party": party} | ({"amount": sums[0], "withheld": sums[1] or None} if sums else {})
+        is_due = standing.done_on or standing.account or self.is_being_accepted
+        sums = rules.propose_payment(unpaid[0]) if is_due else None
+        values: dict[str, Any] = {"party": unpaid[0].payees[-1], "deal": unpaid[0].deal}
+        return values | ({"amount": sums[0], "withheld": sums[1] or None} if sums else {})
 
 
 def gather(register: Register, paper: Paper) -> dict[str, Any]:
@@ -114,11 +125,7 @@ def gather(register: Register, paper: Paper) -> dict[str, Any]:
     supplement = total(project.id, "supplement")
     is_account, is_paying = paper.kind == "account", paper.kind in rules.REPEATED
     final = paper.amount if is_account else standing.final
-    retention = (
-        max(add_up(register.planned).retention, standing.retention) if is_account else standing.retention
-    )
     receipts = paper.lines if is_paying else []
-    paid = add_up(register.planned).paid if is_account else standing.paid
     described = _describe_project(project) | _describe_work(register, standing, paper)
     typed = queries.load_particulars(project, paper) | register.load_known(paper.kind)
     return {
@@ -139,15 +146,15 @@ def gather(register: Register, paper: Paper) -> dict[str, Any]:
         "contracted": register.price or None,
         "changes": standing.changes if register.price or standing.changes else None,
         "paid": standing.paid,
-        "paid_after": paid + paper.amount if is_paying else paid,
-        "retention": retention,
-        "owed": None if final is None else final - paid - retention,
-        "remainder": None if final is None else project.approved + supplement - final,
+        "paid_after": standing.paid + paper.amount if is_paying else standing.paid,
+        "retention": standing.retention,
+        "owed": None if final is None else final - standing.spent,
+        "remainder": None if final is None else sum_available(project.id, project.approved) - final,
         "receipt_count": len(receipts) or None,
         "receipt_total": Money.sum(line.share or line.amount for line in receipts) or None,
         "receipts": [
             (
-                line.name,
+                " ".join(filter(None, (line.name, line.item))),
                 n,
                 line.day and line.day.isoformat(),
                 line.invoice_number,
@@ -157,7 +164,7 @@ def gather(register: Register, paper: Paper) -> dict[str, Any]:
             for n, line in enumerate(receipts, 1)
         ],
         "quotations": list(_list_quotations([*register.papers, paper])),
-        "payments": list(_list_payments(register.planned)),
+        "payments": list(_list_payments(register.entered)),
         "photos": list(_load_photos(project, paper)) if paper.kind == "acceptance" else [],
     }
 
@@ -239,13 +246,12 @@ def _list_quotations(papers: Sequence[Paper]) -> Iterator[tuple[object, ...]]:
             yield line.name, number, line.amount, spell(line.amount), "中选" if has_won else ""  # zh only
 
 
-def _list_payments(planned: Sequence[ProjectFact]) -> Iterator[tuple[object, ...]]:
-    for number, fact in enumerate((fact for fact in sort_facts(planned) if fact.kind in _MOVES), 1):
-        day = "见申请单" if fact.day == date.max else fact.day.isoformat()  # zh only
+def _list_payments(entered: Sequence[ProjectFact]) -> Iterator[tuple[object, ...]]:
+    for number, fact in enumerate((fact for fact in sort_facts(entered) if fact.kind in _MOVES), 1):
         yield (
             fact.party,
             number,
-            day,
+            fact.day.isoformat(),
             _MOVES[fact.kind],
             -fact.amount if fact.kind == "refund" else fact.amount,
         )
@@ -255,7 +261,7 @@ def _load_photos(project: Project, paper: Paper) -> Iterator[tuple[Picture, str]
     """Yield the photographs that were uploaded for this form, after the project's own where there is room."""
     before, after, latest = photo_queries.load_photos([project.id])[project.id]
     scanned = File.id.in_([scan.file_id for scan in paper.scans])
-    uploaded = file_queries.list_unrestricted(scanned & (File.alt == ENCLOSURES[paper.kind]))
+    uploaded = file_queries.list_unrestricted(scanned & (File.alt == KINDS[paper.kind].enclosure))
     photos = [(before, "实施前"), (latest, "实施中"), (after, "完成后")]  # zh only
     photos += [(file, file.alt) for file in uploaded[:MOST_PHOTOS]]
     for file, caption in [(file, caption) for file, caption in photos if file][-MOST_PHOTOS:]:

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection
 from datetime import date
 from fractions import Fraction
 from math import ceil
 
-from micro_projects.execution.papers.mark_rules import find_warranty_end
-from micro_projects.execution.papers.rules import SPENDING, ProjectFact, Standing, add_up
+from micro_projects.execution.facts.balances import Balance, Standing
+from micro_projects.execution.facts.case import find_warranty_end
+from micro_projects.execution.facts.rules import PAYING
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_
 
@@ -25,7 +26,7 @@ FORMS = {kind: name for kind, name in TEMPLATES.items() if kind != "activity"} |
     "release": N_("退还质保金申请单")
 }
 """By the kind of paper that it becomes. A release is requested like any payment."""
-REPEATED = (*SPENDING, "release")
+REPEATED = PAYING
 """A project can have several drafts of these. Another form is printed from its one draft again."""
 _LINE_LENGTH = 36
 
@@ -48,18 +49,19 @@ def list_needed(
 ) -> list[str]:
     """Return the forms that come next. `kinds` are those of the papers so far, drafts included."""
     is_open = standing.final is None
-    is_under_way = is_small or bool({"contract", "delivery", *SPENDING} & {*kinds})
-    is_owing = standing.paid + standing.retention < standing.cost
+    is_under_way = is_small or bool({"contract", "delivery", *PAYING} & {*kinds})
     is_being_accepted = "acceptance" in kinds and "acceptance" not in standing.days
     needed = {
         "application": "application" not in kinds,
         "comparison": is_open and not is_under_way and "comparison" not in kinds,
         "acceptance": is_open and is_under_way and not standing.accepted_on,
-        "payment": is_owing or (is_open and is_under_way and not standing.contracted),
+        "payment": bool(standing.owed) or (is_open and is_under_way and not standing.contracted),
         "reimbursement": is_open and (is_small or "reimbursement" in kinds),
         "account": is_open
         and bool(standing.accepted_on or is_being_accepted or (is_petty and standing.done_on)),
-        "release": bool(standing.retention) and (find_warranty_end(standing) or today) <= today,
+        "release": any(
+            row.retained and (find_warranty_end(standing, row) or today) <= today for row in standing.payees
+        ),
     }
     return [kind for kind in FORMS if needed[kind]]
 
@@ -75,28 +77,12 @@ def shorten(text: str, ending: str, lines: int = 24) -> str:
     return "\n".join(kept)
 
 
-def sum_penalties(facts: Sequence[ProjectFact]) -> Money:
-    return Money.sum(fact.penalty for fact in facts if fact.kind in SPENDING)
-
-
-def propose_total(facts: Sequence[ProjectFact]) -> Money:
-    """Return the final total: what was spent or, while money is still owed, what was agreed."""
-    standing = add_up(facts)
-    reimbursed = Money.sum(fact.amount for fact in facts if fact.kind == "reimbursement")
-    refunded = Money.sum(fact.amount for fact in facts if fact.kind == "refund")
-    agreed = standing.contracted + standing.changes - sum_penalties(facts) + reimbursed - refunded
-    return max(agreed if standing.contracted else ZERO, standing.paid + standing.retention)
-
-
-def propose_payment(
-    facts: Sequence[ProjectFact], price: Money, retention_share: int, *, is_being_accepted: bool
-) -> tuple[Money, Money] | None:
-    """Return what is left to pay and to withhold: of the only contract once the work is done, or else of `price`."""
-    standing = add_up(facts)
-    if len(standing.deals) > 1 or (standing.deals and not (standing.done_on or is_being_accepted)):
-        return None
-    agreed = (standing.contracted or price) + standing.changes
-    spent = standing.deals[0].spent if standing.deals else standing.paid + standing.retention
-    left = agreed - sum_penalties(facts) - spent
-    withheld = max(agreed * Fraction(retention_share, 10_000) - standing.retention, ZERO)
-    return (left - withheld, withheld) if left > withheld else None
+def propose_payment(balance: Balance) -> tuple[Money, Money] | None:
+    """Return what is left to pay and to withhold under a contract, at its settled sum if there is one."""
+    share = balance.contract.retention_share if balance.contract else None
+    price = balance.agreed if balance.settled is None else balance.settled
+    withheld = max(
+        price * Fraction(share or 0, 10_000) - Money.sum(payment.withheld for payment in balance.payments),
+        ZERO,
+    )
+    return (balance.owed - withheld, withheld) if balance.owed > withheld else None

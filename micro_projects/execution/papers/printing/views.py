@@ -12,9 +12,9 @@ from micro_projects.community.files.rules import WIDTHS
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.papers import marks, refusals
+from micro_projects.execution.papers import refusals
 from micro_projects.execution.papers.entry import Entry
-from micro_projects.execution.papers.fields import ENCLOSURES, HANDWRITTEN
+from micro_projects.execution.papers.forms import HANDWRITTEN
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.printing import actions, cleaning, contents, placeholders, queries, rules
 from micro_projects.execution.papers.printing.filling import Template
@@ -23,6 +23,7 @@ from micro_projects.execution.papers.queries import list_unconfirmed
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.models import Project
+from micro_projects.execution.project.size_rules import is_small
 from micro_projects.kernel.refusal import N_, Refused, require, require_found
 from micro_projects.web.access import allow, may, permit
 from micro_projects.web.concurrency_limit import acquire_slot
@@ -50,7 +51,8 @@ def prepare_form(code: str, kind: str) -> ResponseReturnValue:
     template_kind = rules.get_template_kind(kind, is_activity=register.is_activity)
     if not (draft or is_posted):
         for name, value in register.propose_values(kind).items():
-            part[name].data = value
+            if name in part:
+                part[name].data = value
     asked = {*rules.PARTICULARS.get(template_kind, ())}
     typed = queries.load_particulars(project, draft) if asked and not is_posted else None
     particulars = entry.form.particulars = ParticularsForm(prefix="sheet", data=typed)
@@ -67,18 +69,23 @@ def prepare_form(code: str, kind: str) -> ResponseReturnValue:
             part=part,
             saved=draft if "ready" in request.args and draft and queries.find_code(draft) else None,
             FORMS=rules.FORMS,
-            ENCLOSURES=ENCLOSURES,
+            drafts=[
+                row
+                for row in register.drafts
+                if str(row.id) != part.paper_id.data and kind in (row.kind, "account")
+            ],
             scan_width=WIDTHS[-1],
             HANDWRITTEN=HANDWRITTEN,
             template_kind=template_kind,
             lacks_contract=kind in ("acceptance", "payment", "account")
             and not register.has_contract
-            and not marks.is_small_project(project, get_ruleset(project)),
+            and not is_small(project.paperwork, project.procedure_amount, get_ruleset(project)),
         )
 
-    if is_posted and entry.form.button.data != "print":
-        entry.form.validate()
-        return render(None, entry.add_fields(part.key))
+    if is_posted and entry.form.is_shown_again():
+        return render(
+            None, entry.add_fields(entry.form.button.data) if entry.form.button.data == part.key else ""
+        )
 
     def save(now: datetime) -> int:
         (paper,) = entry.build_papers(get_actor(), now, None)

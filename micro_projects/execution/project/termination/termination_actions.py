@@ -14,6 +14,7 @@ from micro_projects.deliberation.council.motions.queries import decided_in_offic
 from micro_projects.disclosure.facts.redactable_parts import mark_user_text
 from micro_projects.execution.activities.project_changes import cancel_coming_activities
 from micro_projects.execution.contractors.suspension_actions import suspend
+from micro_projects.execution.facts.queries import load_standing
 from micro_projects.execution.money.funds import project_actions
 from micro_projects.execution.money.funds import queries as funds_queries
 from micro_projects.execution.on_screen.contracts import pause_actions, variation_actions
@@ -26,7 +27,6 @@ from micro_projects.execution.on_screen.settlement import rules as settlement_ru
 from micro_projects.execution.on_screen.settlement.actions import open_claim_tasks, require_paid
 from micro_projects.execution.on_screen.settlement.models import Termination
 from micro_projects.execution.papers import booking
-from micro_projects.execution.papers.facts import load_standing
 from micro_projects.execution.project import (
     award_queries,
     overdue_actions,

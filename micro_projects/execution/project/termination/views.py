@@ -11,6 +11,7 @@ from wtforms.fields import SelectChoice
 
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.facts.queries import load_standing
 from micro_projects.execution.on_screen.debts import queries as debt_queries
 from micro_projects.execution.on_screen.debts.rules import Debt
 from micro_projects.execution.on_screen.payments import advance_actions
@@ -22,7 +23,6 @@ from micro_projects.execution.on_screen.settlement import queries as settlement_
 from micro_projects.execution.on_screen.settlement import rules as settlement_rules
 from micro_projects.execution.on_screen.settlement.models import Termination
 from micro_projects.execution.on_screen.settlement.page import account_of, describe_conditions
-from micro_projects.execution.papers.facts import load_standing
 from micro_projects.execution.project import hook_queries, page_queries, parties, queries
 from micro_projects.execution.project.actions import get_ruleset, get_warranty_months
 from micro_projects.execution.project.form_handling import handle_project_form, with_optimistic_lock

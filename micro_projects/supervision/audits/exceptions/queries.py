@@ -23,9 +23,9 @@ from micro_projects.disclosure.facts.redactable_parts import RedactedText
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.disclosure.masks.rules import REDACTED
 from micro_projects.disclosure.notices.page_queries import facts_of
+from micro_projects.execution.facts.outcomes import BREACH_LABELS
+from micro_projects.execution.facts.rules import LABELS as PAPERS
 from micro_projects.execution.on_screen.contracts.correctable import PENALTY_CHANGES
-from micro_projects.execution.papers.mark_rules import MARKS
-from micro_projects.execution.papers.rules import KINDS as PAPERS
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
@@ -144,7 +144,7 @@ def _build_record(row: Any) -> ExceptionRecord:
             url=f"/projects/{row.code}/payments/{row.number}" if row.number else "",
         )
     if row.kind == "mark":
-        marks = _("；").join(_(label) for code, label in MARKS.items() if code in row.reason.split())
+        marks = _("；").join(_(label) for code, label in BREACH_LABELS.items() if code in row.reason.split())
         return replace(record, reason=_label_reason(_(PAPERS[row.topic]), marks))
     if row.kind == "hiding":
         ground = _(moderation_rules.GROUNDS[row.reason]) if row.reason else ""

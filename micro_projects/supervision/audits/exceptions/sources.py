@@ -35,6 +35,7 @@ from micro_projects.disclosure.departures.rules import ENTRY_KIND
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.facts.outcomes import RULES
 from micro_projects.execution.money.funds.top_ups.models import TopUp
 from micro_projects.execution.on_screen.acceptance.models import Acceptance
 from micro_projects.execution.on_screen.contracts.models import Contract, Variation
@@ -43,7 +44,7 @@ from micro_projects.execution.on_screen.milestones.models import Milestone
 from micro_projects.execution.on_screen.payments.models import PaymentRequest
 from micro_projects.execution.on_screen.procurement.models import Award
 from micro_projects.execution.on_screen.settlement.models import PenaltyWaiver
-from micro_projects.execution.papers.models import LoggedMarks, Paper
+from micro_projects.execution.papers.models import Paper, PaperOutcome
 from micro_projects.execution.project.models import Project
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.supervision.audits.flags.scope import overlapping
@@ -200,15 +201,17 @@ def _select_logged() -> list[_Source]:
 
 
 def _select_marks() -> _Source:
+    breaches = select(PaperOutcome.paper_id).where(PaperOutcome.is_breach, PaperOutcome.code.in_(RULES))
+    codes = breaches.with_only_columns(func.aggregate_strings(PaperOutcome.code, " "))
     return _select_source(
         "mark",
         Paper.confirmed_at,
         subject=Paper.project_id,
         number=Paper.number,
         topic=Paper.kind,
-        reason=LoggedMarks.codes,
+        reason=codes.where(PaperOutcome.paper_id == Paper.id).scalar_subquery(),
         from_on=Paper.day,
-    ).where(LoggedMarks.paper_id == Paper.id, LoggedMarks.codes != "")
+    ).where(Paper.id.in_(breaches))
 
 
 def _select_hidings() -> _Source:

@@ -294,16 +294,13 @@ def evaluate_flags(
     history = load_history() if any(location.is_corrected for location in subjects.values()) else []
     on_paper = load_paper_works(within(SubjectRow.path, paths))
     if any(check in paper_leads.CHECKS for check in checks):
-        rows.update(paper_leads.find_leads(on_paper))
+        rows.update(paper_leads.find_leads(paths, on_paper, now))
     reads_contracts = any(check in contract_catalogue.RULES for check in checks)
     if reads_contracts or any(check in spending_catalogue.RULES for check in checks):
-        spending = load_spending(paths, history)
-        rows.update(
-            spending_catalogue.find_leads(spending, [work.build_claim() for work in on_paper.values()])
-        )
+        spending = load_spending(paths, history, on_paper)
+        rows.update(spending_catalogue.find_leads(spending))
         if reads_contracts:
-            dealings = load_dealings(paths, spending.claims, history)
-            dealings.on_paper = list(filter(None, (work.build_deal() for work in on_paper.values())))
+            dealings = load_dealings(paths, spending.claims, history, on_paper)
             rows.update(contract_catalogue.find_leads(dealings, history))
     if any(check not in RULES and check.code not in rows for check in checks):
         rows.update(_apply_fixed_rules(paths, now, period, history, on_paper))

@@ -5,13 +5,11 @@ from __future__ import annotations
 from datetime import date, datetime
 from typing import NamedTuple
 
-from sqlalchemy import CompoundSelect, exists, select, true, union
+from sqlalchemy import Select, exists, select, true
 
 from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
-from micro_projects.execution.on_screen.payments.models import PaymentRequest
-from micro_projects.execution.on_screen.settlement.models import Settlement
-from micro_projects.execution.papers.facts import STANDS
-from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.facts.queries import is_between, select_facts
+from micro_projects.execution.facts.rules import KINDS
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
 from micro_projects.web.formatting import ZONE
@@ -49,22 +47,15 @@ class SubjectLocation(NamedTuple):
     is_corrected: bool = False
 
 
-def _select_by_real_days(period: Period) -> tuple[CompoundSelect[int], CompoundSelect[int]]:
-    """Select the projects that were settled before the period, and those with a paper or payment in it.
+def _select_by_real_days(period: Period) -> tuple[Select[int], Select[int]]:
+    """Select the projects that were settled before the period, and those in which something happened in it.
 
     An evaluation, a follower or the return of retention does not bring last year's project into an audit.
     """
-    papers = select(Paper.project_id).where(STANDS)
-    paid = select(PaymentRequest.project_id).where(PaymentRequest.kind != "retention")
+    accounts, steps = select_facts("account"), select_facts(*(kind for kind in KINDS if kind != "release"))
     return (
-        union(
-            select(Settlement.project_id).where(Settlement.at < period.starts_at),
-            papers.where(Paper.kind == "account", Paper.day < period.since),
-        ),
-        union(
-            paid.where(PaymentRequest.released_at.between(period.starts_at, period.ends_at)),
-            papers.where(Paper.kind != "release", Paper.day.between(period.since, period.until)),
-        ),
+        select(accounts.c.project_id).where(is_between(accounts, ALL_TIME.starts_at, period.starts_at)),
+        select(steps.c.project_id).where(is_between(steps, period.starts_at, period.ends_at)).distinct(),
     )
 
 

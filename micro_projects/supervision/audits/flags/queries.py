@@ -48,7 +48,12 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.supervision.audits.flags import rows, rules
 from micro_projects.supervision.audits.flags.money_rules import LatePosting as Hung
 from micro_projects.supervision.audits.flags.money_rules import flag_late_posting
-from micro_projects.supervision.audits.flags.paper_queries import PaperWork
+from micro_projects.supervision.audits.flags.paper_queries import (
+    PaperWork,
+    get_opening,
+    get_price,
+    get_supplier_key,
+)
 from micro_projects.supervision.audits.flags.peers.participation_queries import join_pending_actions
 from micro_projects.supervision.audits.flags.scope import is_district, place_name, subjects, within
 from micro_projects.supervision.library.models import PastProject
@@ -95,7 +100,8 @@ def load_projects_and_contracts(
     for row in db.session.execute(*_select_projects(paths, whole=is_district(paths))):
         project = _build_project_row(row, by_cycle)
         if (work := on_paper.get(project.code)) and row.ended_at is None:
-            project = _add_papers(project, work)
+            *minor, project = _add_papers(project, work)
+            signed += minor
         if project.contract is not None:
             signed.append(project)
         if row.ended_at is not None:
@@ -110,19 +116,29 @@ def load_projects_and_contracts(
     return list(current.values()), list(with_earlier_costs.values()), signed
 
 
-def _add_papers(project: rows.Project, work: PaperWork) -> rows.Project:
-    passed = [paper.is_passed for paper in work.list_papers("acceptance")]
-    if project.contract is None and work.order:
-        project = project._replace(
-            firm_id=work.supplier_key, firm=work.order.party, contract=work.amount, signed_on=work.order.day
-        )
-    return project._replace(
-        varied=project.varied + Money(sum(map(abs, work.changes))),
-        variations=project.variations + len(work.changes),
-        compared=project.compared or bool(work.rivals),
+def _add_papers(project: rows.Project, work: PaperWork) -> list[rows.Project]:
+    """Return a row for each supplier on paper, the main one last."""
+    passed = [fact.is_passed for fact in work.list_papers("acceptance")]
+    project = project._replace(
+        compared=project.compared or work.has_rivals,
         failed=project.failed + passed.count(False),
         accepted=project.accepted or any(passed),
     )
+    if project.contract is not None or not work.orders:
+        varied = project.varied + Money(sum(map(abs, work.changes)))
+        return [project._replace(varied=varied, variations=project.variations + len(work.changes))]
+    return [
+        project._replace(
+            firm_id=get_supplier_key(balance),
+            firm=balance.party,
+            contract=get_price(balance),
+            signed_on=get_opening(balance).day,
+            varied=Money(sum(abs(change.amount.fen) for change in balance.amendments)),
+            variations=len(balance.amendments),
+        )
+        for balance in work.orders
+        if balance.contract or balance is work.orders[-1]
+    ]
 
 
 @built_once

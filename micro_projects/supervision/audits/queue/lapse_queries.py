@@ -15,7 +15,8 @@ from micro_projects.deliberation.moderation.models import InterimHiding, Moderat
 from micro_projects.deliberation.moderation.rules import HIDING, MACHINE
 from micro_projects.disclosure.log.models import LogEntry, Notice, NoticeSubject
 from micro_projects.disclosure.objections.models import Objection
-from micro_projects.execution.on_screen.contracts.models import Contract, Variation
+from micro_projects.execution.facts.queries import select_facts
+from micro_projects.execution.on_screen.held_steps import select_first_times
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal, Screening
@@ -26,6 +27,9 @@ _CLOSED = ("closed", "closed_with_reservations")
 _SETTLED = ("settled", "evaluating", *_CLOSED)
 REQUIRED_IN_STATES = {"E3": ("accepted", "settling", *_SETTLED), "E4": _SETTLED, "E5": _CLOSED}
 """The states in which a project must already have each notice."""
+_ACCEPTANCES = select_facts("acceptance")
+IS_ACCEPTED = Project.id.in_(select(_ACCEPTANCES.c.project_id).where(_ACCEPTANCES.c.is_passed))
+"""Small and stopped projects settle without an acceptance, and so without its notice."""
 
 
 def find_lapses(paths: Sequence[str], now: datetime, only: str = "") -> dict[str, list[Lapse]]:
@@ -47,15 +51,15 @@ def _lacks_notice(subject_id: SQLColumnExpression[int | None], kind: str) -> Col
 def _find_missing_notices(paths: Sequence[str]) -> list[Lapse]:
     is_urgent = Proposal.state.in_(("urgent", "ratified", "not_ratified")) | Project.urgent_start
     of_proposal = dict.fromkeys(("D1", "D2", "D3"), ~is_urgent) | {"E8": is_urgent}
+    _paid_at, contracted_at, varied_at = select_first_times()
     of_project: dict[str, ColumnElement[bool]] = {
-        "E1": exists().where(Contract.project_id == Project.id, Contract.award_id.is_not(None)),
         **{kind: Project.state.in_(states) for kind, states in REQUIRED_IN_STATES.items()},
-        "E6": exists().where(
-            Variation.project_id == Project.id, Variation.council, Variation.effective_at.is_not(None)
-        ),
+        "E1": contracted_at.is_not(None),
+        "E3": Project.state.in_(REQUIRED_IN_STATES["E3"]) & IS_ACCEPTED,
+        "E6": varied_at.is_not(None),
     }
     missing = {kind: due & _lacks_notice(Project.proposal_id, kind) for kind, due in of_proposal.items()}
-    missing |= {kind: due & _lacks_notice(Project.id, kind) for kind, due in of_project.items()}
+    missing |= {kind: due & _lacks_notice(Project.id, kind) for kind, due in sorted(of_project.items())}
     query = (
         select(SubjectRow.code, Project.born_at, *missing.values())
         .join_from(Project, SubjectRow, SubjectRow.id == Project.id)

@@ -15,8 +15,8 @@ from micro_projects.community.inbox.actions import send_notification
 from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.log.writer import disclose
 from micro_projects.execution.contractors.providers.actions import enter_statement
+from micro_projects.execution.facts import recovery_queries
 from micro_projects.execution.money.funds.rules import NOTHING_TO_MOVE
-from micro_projects.execution.on_screen.payments import recovery_queries
 from micro_projects.execution.project import page_queries
 from micro_projects.execution.project.hook_queries import list_recused_people
 from micro_projects.execution.project.machine import MACHINE as PROJECT

@@ -15,13 +15,13 @@ from micro_projects.community.inbox.disputes.kinds import PersonalRecord
 from micro_projects.community.inbox.disputes.models import Dispute
 from micro_projects.community.people.queries import names
 from micro_projects.disclosure.facts.redactable_parts import mark_person_name
+from micro_projects.execution.facts.rules import KINDS
 from micro_projects.execution.papers.display import describe_values
 from micro_projects.execution.papers.disputes import list_versions, select_disputed
 from micro_projects.execution.papers.facts import STANDS
 from micro_projects.execution.papers.models import Paper
-from micro_projects.execution.papers.publishing import disclose_marks
+from micro_projects.execution.papers.outcome_actions import disclose_outcomes
 from micro_projects.execution.papers.queries import list_papers
-from micro_projects.execution.papers.rules import KINDS
 from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.queries import by_id
 from micro_projects.extensions import db
@@ -91,7 +91,7 @@ class DisputedPaper(PersonalRecord):
 
     def announce_ending(self, by: Actor, now: datetime) -> None:
         super().announce_ending(by, now)
-        disclose_marks(by_id(self._paper.project_id), now)
+        disclose_outcomes(by_id(self._paper.project_id), now)
 
     def publish_answer(self, by: Actor, now: datetime) -> None:
         """Disclose an upheld dispute, and any that two members decided. Upholding marks the paper and is a finding."""
@@ -109,5 +109,5 @@ class DisputedPaper(PersonalRecord):
         text = _BY_MEMBERS[is_upheld] if by_members else _UPHELD
         disclose(project, "paper_examined", build_message(text, code=project.code, number=number), now, facts)
         if is_upheld:
-            disclose_marks(project, now)
+            disclose_outcomes(project, now)
             raise_finding(by, project.subject, "serious", _FINDING % number, now, acting_for="paper")

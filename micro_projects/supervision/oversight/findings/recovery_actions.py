@@ -9,6 +9,7 @@ from sqlalchemy import select
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.inbox.actions import send_notification
 from micro_projects.execution.contractors.conflict_queries import require_untied
+from micro_projects.execution.facts.recovery_queries import sum_for_finding
 from micro_projects.execution.money.funds import project_actions
 from micro_projects.execution.money.funds import queries as funds_queries
 from micro_projects.execution.money.funds.models import Posting
@@ -74,7 +75,7 @@ def _check_receipt(finding: Finding, contract: Contract, amount: Money, receipt:
     require(receipt, rules.NO_RECEIPT)
     require(not payment_recovery_queries.is_recorded(contract.id, amount, receipt), rules.RECEIPT_RECORDED)
     if finding.amount:
-        outstanding = finding.amount - payment_recovery_queries.sum_for_finding(finding.id)
+        outstanding = finding.amount - sum_for_finding(finding.id)
         require(amount <= outstanding, rules.ABOVE_FINDING, amount=outstanding)
     recoverable = payment_recovery_queries.compute_recoverable(contract)
     require(amount <= recoverable, rules.ABOVE_PAID, amount=recoverable)

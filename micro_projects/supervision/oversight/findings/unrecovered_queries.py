@@ -8,9 +8,9 @@ from sqlalchemy import ColumnElement, ScalarSelect, SQLColumnExpression, func, s
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.facts.recovery_queries import select_for_finding
 from micro_projects.execution.hookspecs import Unrecovered
 from micro_projects.execution.on_screen.contracts.models import Contract
-from micro_projects.execution.on_screen.payments import recovery_queries as payment_recovery_queries
 from micro_projects.execution.on_screen.payments.models import PAYEE_CODE, PaymentRequest, Recovery
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
@@ -20,7 +20,7 @@ _STANDS = (Finding.state != "closed") | (Finding.answers > 0)
 
 
 def _select_rest() -> ColumnElement[Money]:
-    recovered = payment_recovery_queries.select_for_finding(Finding.id)
+    recovered = select_for_finding(Finding.id)
     return type_coerce(Finding.amount - recovered, Finding.amount.type)
 
 

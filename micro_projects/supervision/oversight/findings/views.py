@@ -16,6 +16,7 @@ from micro_projects.community.files.queries import by_ids
 from micro_projects.community.inbox import hookspecs as inbox_hookspecs
 from micro_projects.community.people.queries import names
 from micro_projects.community.places import queries as place_queries
+from micro_projects.execution.facts.recovery_queries import sum_by_finding, sum_for_finding
 from micro_projects.execution.on_screen.payments import recovery_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.parties import CLERKS
@@ -55,7 +56,7 @@ def name_addressees(offices: list[str]) -> str:
 def load_unrecovered(findings: Iterable[Finding]) -> dict[int, Money | None]:
     """Return what is outstanding on the findings that name an amount, by id, in at most one query."""
     by_id = {row.id: row for row in findings if row.amount}
-    recovered = recovery_queries.sum_by_finding(list(by_id)) if by_id else {}
+    recovered = sum_by_finding(list(by_id)) if by_id else {}
     return {key: row.compute_outstanding(recovered.get(key, ZERO)) for key, row in by_id.items()}
 
 
@@ -158,7 +159,7 @@ def _render_finding(finding: Finding, *, form: Any = None, refused: Refused | No
     answers = finding_queries.list_answers(finding.id)
     reviews = finding_queries.list_reviews(finding.id)
     recoveries = recovery_queries.list_recoveries(finding.id)
-    recovered = recovery_queries.sum_for_finding(finding.id)
+    recovered = sum_for_finding(finding.id)
     record_version(finding.rounds)
     review = finding.state != "closed" and actions.may_review(actor, finding, now())
     own = actor is not None and actor.id == finding.raised_by

@@ -37,8 +37,14 @@ def check_year_accounts(case: VerificationRun, ledgers: dict[str, Ledger]) -> It
             return
         totals = compute_totals(add_up(flows))
         stated = dict.fromkeys(IF_ANY, 0) | stated
-        for name in (*LEDGER, *IF_ANY):
-            if stated.get(name) != (fen := getattr(totals, name).fen):
+        right = {name: getattr(totals, name).fen for name in (*LEDGER, *IF_ANY)}
+        if stated.get("total") == (inflated := totals.total + totals.overspent).fen:
+            right |= {
+                "total": inflated.fen,
+                "unspent": totals.set_aside.fen,
+            }  # release 2.0.0 called it income
+        for name, fen in right.items():
+            if stated.get(name) != fen:
                 yield fault(entry.where, "sum_other", what=name, said=str(stated.get(name)), right=fen)
         yield Checked(1)
 

@@ -13,10 +13,10 @@ from micro_projects.community.people.activation.queries import helped_by
 from micro_projects.demo.visitor import Stuck
 from micro_projects.execution.contractors.providers import actions as provider_actions
 from micro_projects.execution.contractors.rules import check_sign
+from micro_projects.execution.facts.queries import load_standing
 from micro_projects.execution.on_screen.external_awards.integrity import check_external_awards
 from micro_projects.execution.on_screen.procurement import award_actions
 from micro_projects.execution.on_screen.procurement.actions import quote
-from micro_projects.execution.papers.facts import load_standing
 from micro_projects.execution.project import award_queries, queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money

@@ -6,8 +6,8 @@ from typing import get_type_hints
 
 import pytest
 
+from micro_projects.execution.facts.outcomes import BREACH_LABELS, DOUBTS, MISSING_LABELS
 from micro_projects.execution.money.invoices.identity import Identity
-from micro_projects.execution.papers.marks import MARKS
 from micro_projects.execution.papers.repeats import REASONS
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits.exceptions.rows import ExceptionRecord
@@ -237,9 +237,15 @@ FIXED_ROWS = {
 
 
 def make_row(check):
-    if check.code == "marked_papers":
-        return paper_leads.MarksLead("X", Observation("A", "", {"marks": [(1, list(MARKS))]}))
-    if check.code == "repeated_paper":
+    sorts = {
+        "marked_papers": ("marks", BREACH_LABELS),
+        "missing_papers": ("missing", MISSING_LABELS),
+        "doubtful_papers": ("doubts", DOUBTS),
+    }
+    if check.code in sorts:
+        sort, labels = sorts[check.code]
+        return paper_leads.OutcomesLead("X", Observation("A", "", {sort: [(1, list(labels))]}))
+    if check.code in ("repeated_paper", "unconfirmed_papers"):
         return SpendingLead("X", Observation("A", REASONS["invoice"], {"code": "B", "number": 1}, ("B",)))
     if check in PEER_RULES:
         figure = "45" if check.code == "photo_origin" else "6/8 (75%)"

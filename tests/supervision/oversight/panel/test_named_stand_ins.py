@@ -6,11 +6,11 @@ from sqlalchemy import select, update
 from builders import papers
 from builders.corrections import CorrectionForms
 from builders.oversight import VOLUNTEERS, SupervisionScenario
+from builders.papers import load_marks
 from micro_projects.community.people.actions import add_role_holding
 from micro_projects.community.people.models import Account
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.disclosure.log.models import LogEntry
-from micro_projects.execution.papers.marks import load_marks
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money

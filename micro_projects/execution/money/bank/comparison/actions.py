@@ -14,7 +14,6 @@ from micro_projects.execution.money.bank.comparison import queries
 from micro_projects.execution.money.bank.statements.rules import StatementLine
 from micro_projects.execution.money.funds.year.account_queries import COMPARED
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
@@ -36,8 +35,8 @@ def record_comparison(
         **{f"{name}_count": count for name, count in counts.items()},
         "compared_by": mark_person_name(names([by.id])[by.id]),
         "documents": [file_hash],
-        "only_ledger_fen": Money.sum(-payment.amount for payment in found.only_ledger).fen,
-        "only_list_fen": Money.sum(-line.amount for line in found.only_list).fen,
+        "only_ledger_fen": sum(abs(payment.amount.fen) for payment in found.only_ledger),
+        "only_list_fen": sum(abs(line.amount.fen) for line in found.only_list),
     }
     write_audit_entry(by, "bank.compare", cycle.ref, now, **counts)
     disclose_about(cycle, COMPARED, build_message(_RESULT, year=cycle.year, **counts), now, facts)

@@ -9,10 +9,10 @@ from sqlalchemy import select
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.db.expressions import starts_with
 from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.facts.rules import LABELS, SPENDING
 from micro_projects.execution.money.bank.vouchers.rules import PostedPayment
 from micro_projects.execution.money.budget_codes import queries as budget_code_queries
 from micro_projects.execution.papers.models import Paper
-from micro_projects.execution.papers.rules import KINDS, SPENDING
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.web.formatting import ZONE
@@ -41,7 +41,7 @@ def list_paper_vouchers(path: str, since: datetime, until: datetime) -> list[Pos
                 code=f"{code}/{paper.number}",
                 url=(code, paper.number),
                 on=paper.day,
-                text=f"{prefix}{KINDS[paper.kind]}：{paper.party}，{title}",  # zh only
+                text=f"{prefix}{LABELS[paper.kind]}：{paper.party}，{title}",  # zh only
                 firm=paper.party,
                 firm_code=credit_code or "",
                 invoice="",

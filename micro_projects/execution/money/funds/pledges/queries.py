@@ -13,9 +13,10 @@ from micro_projects.db.types import to_money
 from micro_projects.execution.money.funds.income_reversals.filter_queries import unstruck
 from micro_projects.execution.money.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.money.funds.pledges.rules import NO_PLEDGE, NO_PROJECT
+from micro_projects.execution.money.funds.queries import total
 from micro_projects.execution.money.funds.rules import bank_reference
 from micro_projects.extensions import db
-from micro_projects.kernel.money import Money
+from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import require_found
 
 STANDS = unstruck(PledgeMove.act, PledgeMove.id)
@@ -56,6 +57,12 @@ def contributed(project_id: Any) -> ScalarSelect[Any]:
     arrived = select(func.sum(PledgeMove.amount)).join(Pledge, Pledge.id == PledgeMove.pledge_id)
     arrived = arrived.where(Pledge.project_id == project_id, PledgeMove.act == "contribute", STANDS)
     return arrived.scalar_subquery()
+
+
+def sum_available(project_id: int, approved: Money) -> Money:
+    """Return all that a project may spend: its approval, supplements and gifts."""
+    gifts = db.session.scalar(select(contributed(project_id))) or ZERO
+    return approved + total(project_id, "supplement") + gifts
 
 
 def by_number(project_id: int, number: int) -> PledgeTotals:

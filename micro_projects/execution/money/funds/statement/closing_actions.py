@@ -59,7 +59,8 @@ def end_year(cycle: Cycle, by: Actor, now: datetime) -> None:
     total = Money.sum(balances.values())
     # The share applies to the year's remainder: rounding it for each batch could lose a fen.
     so_far = year_queries.load_year_totals(cycle.place_id, cycle.year)
-    share = cycle.pack.share(cycle.pack.carry_over, so_far.carried + so_far.unspent + so_far.returned + total)
+    left = so_far.carried + so_far.set_aside + so_far.returned + total - so_far.overspent
+    share = cycle.pack.share(cycle.pack.carry_over, max(left, ZERO))
     carried = max(ZERO, min(total, share - so_far.carried))
     taken = rules.take(carried, balances)
     moves = [Move(kind, "carried", money) for kind, money in taken.items()]

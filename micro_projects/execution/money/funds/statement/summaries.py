@@ -21,7 +21,6 @@ INCOME = {
     "opening": N_("随导入项目转入的资金"),
     "bring": N_("上年结转"),
     "contribute": N_("居民和单位出资"),
-    "overspend": LABELS["overspent"],
 }
 """Labels for the kinds of income."""
 
@@ -49,6 +48,7 @@ def used(made: Statement) -> list[tuple[str, Money]]:
         (translate_figure_label("unspent"), totals.unspent),
         (translate_figure_label("returned"), totals.returned),
         (translate_figure_label("refunded"), totals.refunded),
+        (translate_figure_label("overspent"), -totals.shortfall),
     ]
     return [(label, amount) for label, amount in parts if amount]
 
@@ -71,7 +71,7 @@ def describe_returns(assumed: Money, later: Money) -> str:
 
 def came_in(made: Statement) -> list[tuple[str, Money]]:
     """Return (label, amount) for each kind of income in the statement."""
-    income = [(_(INCOME[act]), Money(fen)) for act, _source, fen in made.came_in() if act != "transfer_in"]
+    income = [(_(INCOME[act]), Money(fen)) for act, _source, fen in made.came_in() if act in INCOME]
     return income + _list_transfers(compute_totals(made))
 
 
@@ -129,5 +129,4 @@ def sources(made: Statement) -> list[tuple[str, Money]]:
         *([(_("随导入项目转入的资金"), totals.imported)] if totals.imported else []),
         (_("居民和单位出资"), totals.contributed),
         *_list_transfers(totals),
-        *([(translate_figure_label("overspent"), totals.overspent)] if totals.overspent else []),
     ]

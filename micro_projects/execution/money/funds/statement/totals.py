@@ -21,7 +21,8 @@ class Totals:
     brought: Money
     contributed: Money
 
-    unallocated: Money
+    free: Money
+    """The shared accounts' balances. Like `set_aside`, it still holds the money that overspending has used."""
     committed: Money
     """Allocated to projects and not yet paid."""
     paid: Money
@@ -39,14 +40,27 @@ class Totals:
     """A source: what imported projects brought with them."""
     cuts: Money = ZERO
     """Taken off the grants."""
-    unspent: Money = ZERO
-    """A use: left at the closing or recovered later, and not yet recorded as returned."""
+    set_aside: Money = ZERO
+    """Left at the closing or recovered later, and not yet recorded as returned."""
     finished: Money = ZERO
     """A use: charged for projects that were already finished when they were imported."""
     assumed_returned: Money = ZERO
     """The part of `returned` that an older release posted without anybody's record."""
     overspent: Money = ZERO
-    """A source: what papers cost beyond any money that the rules give their projects."""
+    """What papers cost beyond any money that the rules give their projects. It comes out of what is left."""
+
+    @property
+    def unspent(self) -> Money:
+        return max(self.set_aside - self.overspent, ZERO)
+
+    @property
+    def unallocated(self) -> Money:
+        return max(self.free + min(self.set_aside - self.overspent, ZERO), ZERO)
+
+    @property
+    def shortfall(self) -> Money:
+        """The overspending for which nothing is left. The uses exceed `total` by it."""
+        return max(self.overspent - self.set_aside - self.free, ZERO)
 
     @property
     def granted(self) -> Money:
@@ -65,8 +79,8 @@ class Totals:
 
     @property
     def total(self) -> Money:
-        """The cycle's total income: public money, contributions and overspending."""
-        return self.public + self.contributed + self.overspent
+        """The cycle's total income: public money and contributions."""
+        return self.public + self.contributed
 
 
 def compute_totals(statement: Statement) -> Totals:
@@ -82,7 +96,7 @@ def compute_totals(statement: Statement) -> Totals:
         cuts=Money(-income["cut"]),
         brought=Money(income["bring"]),
         contributed=Money(income["contribute"]),
-        unallocated=Money(sum(balances[kind] for kind in FREE)),
+        free=Money(sum(balances[kind] for kind in FREE)),
         committed=Money(sum(balances[kind] for kind in BOUND)),
         paid=Money(balances["paid"]),
         retention=Money(balances["retention"]),
@@ -93,7 +107,7 @@ def compute_totals(statement: Statement) -> Totals:
         imported=Money(income["opening"]),
         from_batches=Money(max(0, -passed_on)),
         to_batches=Money(max(0, passed_on)),
-        unspent=Money(balances.get("unspent", 0)),
+        set_aside=Money(balances.get("unspent", 0)),
         finished=Money(balances.get("finished", 0)),
         assumed_returned=Money(statement.sum_act("return")),
     )

@@ -11,6 +11,7 @@ from flask_babel import gettext as _
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.labels import format_period
+from micro_projects.cycles.queries import select_year_ids
 from micro_projects.disclosure.corrections.links import describe_history
 from micro_projects.execution.money.funds import rules
 from micro_projects.execution.money.funds.blueprint import bp
@@ -25,6 +26,7 @@ from micro_projects.execution.money.funds.statement.summaries import (
     received,
     used,
 )
+from micro_projects.execution.money.funds.year.open_items import list_missing_papers
 from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
@@ -47,6 +49,7 @@ def _load_statement_context(place: str, year: Slug) -> dict[str, Any]:
         "unconfirmed": describe_unconfirmed(total_queries.find_unconfirmed_grant(cycle.id))
         if community.uses("bank")
         else "",
+        "missing_papers": list_missing_papers(select_year_ids(cycle.id)),
         **page_queries.load_statement(cycle, now()),
     }
 
@@ -117,6 +120,10 @@ def _build_statement_document(context: dict[str, Any], year: Slug) -> Document:
         [f"{item.title} {item.code}", _(LABELS[item.figure]), item.amount] for item in context["open_items"]
     ]
     open_caption = _("%(day)s未结清的款项", day=day(context["open_at"]))
+    missing_columns = [(_("项目"), "text"), (_("材料"), "text"), (_("金额"), "money")]
+    missing_rows = [
+        [row.project_code, _(row.outcome.label), row.outcome.amount] for row in context["missing_papers"]
+    ]
     pieces = [
         documents.lead(describe_use(figures, year)),
         *([documents.prose(context["unconfirmed"])] if context["unconfirmed"] else []),
@@ -135,6 +142,7 @@ def _build_statement_document(context: dict[str, Any], year: Slug) -> Document:
         documents.table(open_caption, [columns[0], (_("款项"), "text"), sums[1]], open_rows)
         if open_rows
         else documents.prose(_("没有未结清的款项。")),
+        *([documents.table(_("尚未登记的材料"), missing_columns, missing_rows)] if missing_rows else []),
         *([documents.table(_("各项目资金使用情况"), columns, rows)] if rows else []),
         documents.table(_("按事由合计"), [sums[0], (_("转出和转入科目"), "text"), sums[1]], acts),
         documents.signatures([_("财务"), _("区专员"), _("日期")]),

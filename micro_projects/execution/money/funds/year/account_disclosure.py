@@ -52,6 +52,17 @@ def disclose_account(cycle: Cycle, now: datetime) -> None:
             for item in account.open_items
         ],
     }
+    if missing := open_items.list_missing_papers([batch.closing.cycle_id for batch in batches]):
+        facts["missing_papers"] = [
+            {
+                "fen": outcome.amount.fen,
+                "missing_paper": outcome.code,
+                "number": number,
+                "project": code,
+                "since_on": str(outcome.since),
+            }
+            for _id, code, _paper_id, number, outcome in missing
+        ]
     comparison = account_queries.find_comparison(batches[0].closing.cycle_id)
     facts["payments_compared"] = comparison is not None and not comparison.is_outdated
     first = db.session.get_one(Cycle, batches[0].closing.cycle_id)

@@ -6,10 +6,11 @@ from collections.abc import Iterable, Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import func, select
+from sqlalchemy import Select, func, select
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.execution import hookspecs as execution_hookspecs
+from micro_projects.execution.facts.outcome_queries import Published, list_published
 from micro_projects.execution.money.funds import figures
 from micro_projects.execution.money.funds.models import LedgerAccount
 from micro_projects.execution.money.funds.queries import sum_overspent
@@ -107,6 +108,14 @@ def list_open_items(positions: Sequence[ProjectPosition]) -> list[OpenItem]:
         for position in positions
         if position.amounts[name]
     ]
+
+
+def list_missing_papers(cycle_ids: Sequence[int] | Select[int]) -> list[Published]:
+    """Return the papers that these batches' projects need, and that never came."""
+    projects = select(SubjectRow.id).where(
+        SubjectRow.kind == Project.KIND, SubjectRow.cycle_id.in_(cycle_ids)
+    )
+    return [row for row in list_published(projects) if row.outcome.is_missing]
 
 
 def sum_open_items(items: Iterable[OpenItem]) -> dict[str, Money]:

@@ -126,8 +126,20 @@ def is_closed(cycle_id: int) -> bool:
 
 
 def list_unspent(place_ids: Sequence[int]) -> Sequence[tuple[Cycle, Money]]:
-    """Return the communities' closed batches that hold unspent money, with its amount, oldest first."""
-    return db.session.execute(*_select_unspent(place_ids)).all()
+    """Return the communities' closed batches that hold unspent money, with its amount, oldest first.
+
+    What their year overspent is gone, although the ledger leaves it there.
+    """
+    batches, overspent = [], dict[tuple[int, int], Money]()
+    for cycle, balance in db.session.execute(*_select_unspent(place_ids)).all():
+        year = (cycle.place_id, cycle.year)
+        if year not in overspent:
+            projects = select(SubjectRow.id).where(SubjectRow.cycle_id.in_(select_year_ids(cycle.id)))
+            overspent[year] = Money.sum(funds_queries.sum_overspent(projects).values())
+        gone = min(overspent[year], balance)
+        overspent[year] -= gone
+        batches += [(cycle, balance - gone)] if balance > gone else []
+    return batches
 
 
 @built_once

@@ -38,8 +38,11 @@ def _apply_to_each(*rules: Callable[[Deal], Iterable[Observation]]) -> _Rule:
     return lambda dealings: (found for deal in dealings.deals for rule in rules for found in rule(deal))
 
 
-def _apply_to_awards(rule: Callable[[Deal], Iterable[Observation]]) -> _Rule:
-    return lambda dealings: (found for deal in (*dealings.deals, *dealings.on_paper) for found in rule(deal))
+def _apply_to_all(*rules: Callable[[Deal], Iterable[Observation]]) -> _Rule:
+    """Combine rules that need no milestones, and so read contracts on paper too."""
+    return lambda dealings: (
+        found for deal in (*dealings.deals, *dealings.on_paper) for rule in rules for found in rule(deal)
+    )
 
 
 RULES: dict[Check, _Rule] = {
@@ -49,7 +52,7 @@ RULES: dict[Check, _Rule] = {
         N_("各单位报价相同、过于接近或呈规律性差异，报价说明雷同，或落选报价彼此接近且全部超出预算。"),
         COLUMNS,
         section="award",
-    ): _apply_to_awards(award_rules.find_arranged_bids),
+    ): _apply_to_all(award_rules.find_arranged_bids),
     Check(
         "tied_award",
         N_("报价单位存在关联"),
@@ -63,14 +66,14 @@ RULES: dict[Check, _Rule] = {
         N_("中选价比其他报价高一成以上，或虽仅略高，但中选理由不充分。"),
         COLUMNS,
         section="award",
-    ): _apply_to_awards(award_rules.find_dearer_winner),
+    ): _apply_to_all(award_rules.find_dearer_winner),
     Check(
         "weak_competition",
         N_("采购竞争不足"),
         N_("报价单位数量不足、金额接近限额或预算，或采购要求具有排他性。"),
         COLUMNS,
         section="award",
-    ): _apply_to_awards(award_rules.find_weak_competition),
+    ): _apply_to_all(award_rules.find_weak_competition),
     Check(
         "doubtful_winner",
         N_("中选单位需要核实"),
@@ -100,7 +103,7 @@ RULES: dict[Check, _Rule] = {
         ),
         COLUMNS,
         section="contract",
-    ): _apply_to_each(contract_rules.find_doubtful_rises, contract_rules.find_concessions),
+    ): _apply_to_all(contract_rules.find_doubtful_rises, contract_rules.find_concessions),
     Check(
         "doubtful_completion",
         N_("完工情况需要核实"),
@@ -114,7 +117,7 @@ RULES: dict[Check, _Rule] = {
         N_("发票的日期、销售方或内容与合同不一致。"),
         COLUMNS,
         section="payments",
-    ): _apply_to_each(payment_rules.find_doubtful_invoices),
+    ): _apply_to_all(payment_rules.find_doubtful_invoices),
     Check(
         "doubtful_account",
         N_("收款账户需要核实"),

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from datetime import timedelta
 from typing import Any
 
@@ -51,15 +52,27 @@ from micro_projects.supervision.audits.flags.contracts.rows import (
 )
 from micro_projects.supervision.audits.flags.deviation_rules import group_by
 from micro_projects.supervision.audits.flags.earlier_rules import Undone
+from micro_projects.supervision.audits.flags.paper_queries import PaperWork
 from micro_projects.supervision.audits.flags.spending.rows import Claim
 from micro_projects.web.formatting import ZONE
 
 
-def load_dealings(paths: Sequence[str], claims: Sequence[Claim], history: Sequence[Undone]) -> Dealings:
+def load_dealings(
+    paths: Sequence[str],
+    claims: Sequence[Claim],
+    history: Sequence[Undone],
+    on_paper: Mapping[str, PaperWork] = {},
+) -> Dealings:
     """Return the areas' deals and exceptions, with the district's debts and repeated documents."""
     exceptions = [record for record in load_exceptions(paths, with_log=False) if record.project_id]
+    wishes = {claim.code: claim.wish for claim in claims}
     return Dealings(
         deals=load_deals(paths),
+        on_paper=[
+            replace(deal, wish=wishes.get(deal.code, ""))
+            for work in on_paper.values()
+            for deal in work.list_deals()
+        ],
         claims=claims,
         exceptions=exceptions,
         orders=_list_orders([record for record in exceptions if record.kind == "urgent"]),

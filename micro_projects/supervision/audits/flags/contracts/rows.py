@@ -171,7 +171,7 @@ class Dealings:
 
     deals: Sequence[Deal] = ()
     on_paper: Sequence[Deal] = ()
-    """Awards known from papers, which say too little for the rules on performance."""
+    """Awards and contracts known from papers, which say too little for the rules on performance."""
     claims: Sequence[Claim] = ()
     exceptions: Sequence[ExceptionRecord] = ()
     """Only those of projects."""

@@ -59,7 +59,13 @@ from micro_projects.supervision.audits.flags.earlier_rules import (
     Undone,
 )
 from micro_projects.supervision.audits.flags.money_queries import list_bids
-from micro_projects.supervision.audits.flags.paper_queries import PaperWork, load_paper_works
+from micro_projects.supervision.audits.flags.paper_queries import (
+    PaperWork,
+    get_opening,
+    get_price,
+    get_supplier_key,
+    load_paper_works,
+)
 from micro_projects.supervision.audits.flags.peers.earlier_records import add_history
 from micro_projects.supervision.audits.flags.peers.participation_queries import add_activity, add_turnout
 from micro_projects.supervision.audits.flags.peers.rows import (
@@ -234,19 +240,21 @@ def _add_receipts(works: dict[int, Work], *conditions: ColumnElement[bool]) -> N
 def _add_papers(works: dict[int, Work], on_paper: Mapping[str, PaperWork]) -> None:
     """Give each project on paper the supplier, amount and day that it has none of on screen."""
     for papers in on_paper.values():
-        if not (work := works.get(papers.project.project_id)):
+        if not (work := works.get(papers.project.id)):
             continue
         work.varied += sum(fen for fen in papers.changes if fen > 0)
-        if papers.rivals:
+        if papers.has_rivals:
             work.limits = tuple(fen for fen in work.limits if fen != papers.ruleset.quotations_from)
         if work.provider:
             continue
-        if order := papers.order:
+        if papers.orders:
+            order = papers.orders[-1]
+            opening = get_opening(order)
             work.provider = Party(
-                "contractor" if order.contractor_id else "shop", papers.supplier_key, order.party
+                "contractor" if opening.contractor_id else "shop", get_supplier_key(order), order.party
             )
-            work.amount, work.day = papers.amount.fen, order.day
-        elif expenses := papers.build_claim().expenses:
+            work.amount, work.day = get_price(order).fen, opening.day
+        elif expenses := [expense for expense in papers.expenses if expense.seller]:
             largest = max(expenses, key=lambda expense: expense.total)
             work.provider = Party("shop", "".join(largest.seller.split()), largest.seller)
             work.amount, work.reimbursed = sum(expense.charged for expense in expenses), True

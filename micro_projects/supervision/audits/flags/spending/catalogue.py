@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable
 from typing import NamedTuple
 
 from flask_babel import gettext as _
@@ -178,25 +178,15 @@ RULES: dict[Check, Rule] = {
 }
 
 
-_READ_PAPERS = ("barred_item", "consecutive_receipts", "arranged_amounts", "split_purchase")
-"""The checks that need nothing but receipts."""
-
-
-def find_leads(spending: Spending, on_paper: Sequence[Claim] = ()) -> dict[str, list[SpendingLead]]:
+def find_leads(spending: Spending) -> dict[str, list[SpendingLead]]:
     """Return each flag's distinct leads about the claims, the largest claim first, then the corrected ones."""
-    on_paper = [claim for claim in on_paper if claim.expenses]
-    claims = {claim.code: claim for claim in (*on_paper, *spending.claims)}
-    paper_codes = {claim.code for claim in on_paper}
-    receipts_on_paper = (expense for claim in on_paper for expense in claim.expenses)
-    both = Spending([*spending.claims, *on_paper], [*spending.expenses, *receipts_on_paper])
+    claims = {claim.code: claim for claim in spending.claims}
     leads = {}
     for check, rule in RULES.items():
         distinct: dict[tuple[str, str], SpendingLead] = {}
-        for seen in (
-            seen for seen in rule(both if check.code in _READ_PAPERS else spending) if seen.code in claims
-        ):
+        for seen in (seen for seen in rule(spending) if seen.code in claims):
             row = SpendingLead(claims[seen.code].title, seen, amount=seen.amount or claims[seen.code].spent)
-            row = row._replace(page="") if seen.code in paper_codes else row
+            row = row._replace(page="") if claims[seen.code].is_on_paper else row
             # Receipts that read alike share one lead.
             receipts = dict(distinct.get((row.codes, row.key), row).observation.receipts)
             receipts |= {key: max(fen, receipts.get(key, 0)) for key, fen in seen.receipts.items()}

@@ -121,6 +121,7 @@ def _rewind_receipt(receipt: StoredReceipt, undone: Undone, files: _Files) -> Ex
 
 def _rewind_claim(claim: Claim, expenses: list[Expense], rewind: Rewind, files: _Files) -> Claim:
     code = claim.code
+    expenses = [*expenses, *(expense for expense in claim.expenses if expense.is_on_paper)]
     quantities = {name.partition(":")[2]: old for name, old in rewind.read(code, "quantities").items()}
     replaced = (files[old][1] for name, old in rewind.read(code, "photos").items() if ":" in name)
     taken = [row.taken_at.astimezone(ZONE).date() for row in replaced if row and row.taken_at]

@@ -122,8 +122,11 @@ def _look_alike(one: Expense, other: Expense) -> bool:
 
 
 def find_repeated_receipts(spending: Spending) -> Iterator[Observation]:
-    """Yield receipts that may be one expense claimed twice. Openly shared receipts are not."""
-    expenses = sorted(spending.expenses, key=lambda expense: expense.day)
+    """Yield receipts that may be one expense claimed twice. Openly shared receipts are not.
+
+    `papers.repeats` compares receipts on paper, since it knows their files, sheets and refunds.
+    """
+    expenses = sorted((row for row in spending.expenses if not row.is_on_paper), key=lambda row: row.day)
     same_day = group_by(expenses, lambda expense: (expense.total, expense.day))
     same_seller = group_by(expenses, lambda expense: (expense.total, expense.seller_key))
     for one, other in _pair_rows([*same_day.values(), *same_seller.values()]):
@@ -179,7 +182,9 @@ def find_repeated_sessions(spending: Spending) -> Iterator[Observation]:
 
 def find_split_purchases(spending: Spending) -> Iterator[Observation]:
     """Yield a community's purchases from one seller that, as one project, would have needed a contract."""
-    entries = ((claim, expense) for claim in spending.claims for expense in claim.expenses)
+    entries = (
+        (claim, expense) for claim in spending.claims for expense in claim.expenses if expense.seller_key
+    )
     for group in group_by(entries, lambda entry: (entry[0].path, entry[1].seller_key)).values():
         reported: set[str] = set()
         for claim, first in sorted(group, key=lambda entry: entry[1].day):

@@ -31,29 +31,39 @@ from micro_projects.supervision.audits.flags.earlier_queries import load_history
 from micro_projects.supervision.audits.flags.earlier_rules import (
     Undone,
 )
+from micro_projects.supervision.audits.flags.paper_queries import PaperWork
 from micro_projects.supervision.audits.flags.scope import is_district, subjects
 from micro_projects.supervision.audits.flags.spending.earlier_spending import (
     StoredReceipt,
     iter_earlier_spending,
 )
 from micro_projects.supervision.audits.flags.spending.match_rules import HISTORY_DAYS
+from micro_projects.supervision.audits.flags.spending.paper_claims import add_papers
 from micro_projects.supervision.audits.flags.spending.rows import BudgetRow, Claim, Expense, Line, Spending
 from micro_projects.supervision.audits.flags.spending.seller_queries import mark_sellers
 from micro_projects.supervision.audits.flags.spending.text_rules import normalize_name
 from micro_projects.web.formatting import ZONE
 
-HAS_RECORD = (Project.purchase != "") | exists().where(DeliveryLine.project_id == Project.id)
-"""The condition that a project has receipts, sessions or counted goods."""
+HAS_RECORD = (
+    (Project.purchase != "") | Project.on_paper | exists().where(DeliveryLine.project_id == Project.id)
+)
+"""The condition that a project has papers, receipts, sessions or counted goods."""
 
 
-def load_spending(paths: Sequence[str], history: Sequence[Undone] | None = None) -> Spending:
+def load_spending(
+    paths: Sequence[str], history: Sequence[Undone] | None = None, on_paper: Mapping[str, PaperWork] = {}
+) -> Spending:
     """Return the areas' claims, with the district's receipts of their time and their earlier versions."""
     in_area = subjects("project", paths, is_district(paths))
-    claims = {row.code: _build_claim(row) for row in db.session.execute(_select_claims(paths).where(in_area))}
+    has_record = HAS_RECORD | Project.id.in_(
+        [work.project.id for work in on_paper.values() if not work.project.on_paper]
+    )
+    rows = db.session.execute(_select_claims(paths).where(in_area, has_record))
+    claims = {row.code: _build_claim(row) for row in rows}
     if not claims:
         return Spending([], [])
     _add_lines(claims, in_area)
-    _add_budgets(claims, in_area)
+    _add_budgets(claims, in_area & has_record)
     history = load_history() if history is None else history
     since = min(claim.approved_on for claim in claims.values()) - timedelta(HISTORY_DAYS)
     receipts = _list_receipts(since, [row.record_id for row in history if row.kind == "receipt"])
@@ -61,6 +71,9 @@ def load_spending(paths: Sequence[str], history: Sequence[Undone] | None = None)
     for expense in expenses:
         if claim := claims.get(expense.code):
             claim.expenses.append(expense)
+    for code in on_paper.keys() & claims.keys():
+        add_papers(claims[code], on_paper[code])
+    expenses += (expense for work in on_paper.values() for expense in work.expenses)
     earlier = list(iter_earlier_spending(list(claims.values()), receipts, history))
     rewound = [claim for changed, spending in earlier for claim in spending.claims if claim.code in changed]
     if reimbursed := [claim for claim in (*claims.values(), *rewound) if claim.expenses]:
@@ -69,7 +82,7 @@ def load_spending(paths: Sequence[str], history: Sequence[Undone] | None = None)
 
 
 def _select_claims(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
-    """Select the projects that have a record, each with its approved text and newest contract."""
+    """Select projects, each with its approved text and its newest contract on screen."""
     newest = select(func.max(Contract.id)).where(Contract.project_id == Project.id).correlate(Project)
     effective = (Variation.project_id == Project.id) & Variation.effective_at.is_not(None)
     varied = select(func.sum(cast(Variation.amount, BigInteger))).where(
@@ -99,15 +112,14 @@ def _select_claims(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
         .add_columns((unfinished | exists().where(effective, Variation.scope)).label("is_open"))
         .join_from(Project, SubjectRow, SubjectRow.id == Project.id)
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)
-        .join(Contract, Contract.id == newest.scalar_subquery())
-        .join(Contractor, Contractor.id == Contract.contractor_id)
+        .outerjoin(Contract, Contract.id == newest.scalar_subquery())
+        .outerjoin(Contractor, Contractor.id == Contract.contractor_id)
         .outerjoin(Proposal, Proposal.id == Project.proposal_id)
         .outerjoin(
             ProposalVersion,
             (ProposalVersion.proposal_id == Proposal.id) & (ProposalVersion.number == Proposal.version),
         )
         .outerjoin(rolls, rolls.c.place_id == SubjectRow.place_id)
-        .where(HAS_RECORD)
         .order_by(Project.id)
     )
 
@@ -115,7 +127,7 @@ def _select_claims(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
 def _build_claim(row: Any) -> Claim:
     """Convert a row of `_select_claims`. An imported project began, and was partly delivered, elsewhere."""
     ruleset = Ruleset.thawed(row.pack_json.encode())
-    began_here = row.proposal_id is not None
+    began_here, contracted = row.proposal_id is not None, row.amount.fen if row.amount else 0
     return Claim(
         code=row.code,
         title=row.title,
@@ -123,7 +135,7 @@ def _build_claim(row: Any) -> Claim:
         path=row.path,
         approved=row.approved.fen,
         approved_on=row.born_at.astimezone(ZONE).date(),
-        spent=int(row.claimed or 0) if row.purchase else row.amount.fen + int(row.varied or 0),
+        spent=int(row.claimed or 0) if row.purchase else contracted + int(row.varied or 0),
         wish=row.wish or "",
         beneficiaries=row.beneficiaries or "",
         planned_on=row.planned_on if row.purchase else None,
@@ -133,8 +145,9 @@ def _build_claim(row: Any) -> Claim:
         negative_list=ruleset.negative_list,
         roll_size=row.roll_size or 0,
         satisfied=row.satisfied or 0,
-        claimant=row.name,
-        contracted=row.amount.fen,
+        claimant=row.name or "",
+        is_imported=not began_here,
+        contracted=contracted,
         first_photo_on=row.photographed.astimezone(ZONE).date() if row.photographed and began_here else None,
     )
 
@@ -174,7 +187,7 @@ def _add_budgets(claims: Mapping[str, Claim], in_area: ColumnElement[bool]) -> N
         select(SubjectRow.code, OpinionItem.item, OpinionItem.unit, OpinionItem.quantity, OpinionItem.amount)
         .join_from(Project, SubjectRow, SubjectRow.id == Project.id)
         .join(OpinionItem, OpinionItem.opinion_id == latest.correlate(Project).scalar_subquery())
-        .where(in_area, HAS_RECORD)
+        .where(in_area)
         .order_by(OpinionItem.number)
     )
     for code, item, unit, thousandths, amount in db.session.execute(query):

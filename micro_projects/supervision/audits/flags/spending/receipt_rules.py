@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from micro_projects.execution.facts.case import SMALL_FEE
 from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.audits.flags.deviation_rules import group_by
 from micro_projects.supervision.audits.flags.peers.rows import format_fen
@@ -53,6 +54,7 @@ UNDER_LIMIT = N_("%(count)d张票据的金额都略低于%(amount)s。")
 FAR_FROM_DELIVERY = N_("票据“%(title)s”开于%(day)s，与最近一次活动或到货相隔%(days)d天。")
 OTHER_YEAR = N_("号码为%(number)s的发票疑似于%(year)d年开具，但填报日期为%(day)s。")
 EARLIER_COST = N_("“%(title)s”疑似立项前发生的开支。")
+EARLIER_RECEIPT = N_("金额为%(amount)s的票据开于%(day)s，早于立项日期%(approved)s。")
 EARLIER_PHOTO = N_("完成情况照片拍摄于%(day)s，早于立项日期%(approved)s。")
 
 
@@ -141,7 +143,7 @@ def find_doubtful_sellers(claim: Claim) -> Iterator[Observation]:
     """Yield sellers who are insiders or suspended."""
     for expense in claim.expenses:
         facts = {"seller": expense.seller}
-        if text_rules.bears_name(expense.seller, claim.claimant):
+        if text_rules.bears_name(expense.seller, expense.claimant if expense.is_on_paper else claim.claimant):
             yield claim.observe(OWN_RECEIPT, facts, [expense])
         elif expense.seller_key in claim.related_sellers:
             yield claim.observe(RELATED, facts, [expense])
@@ -158,9 +160,15 @@ def _lacks_number(expense: Expense, claim: Claim) -> bool:
     return len(expense.number) < 4 or len(set(expense.number)) == 1
 
 
+def _is_fee(expense: Expense) -> bool:
+    return expense.is_on_paper and not expense.claimant and expense.charged <= SMALL_FEE.fen
+
+
 def find_weak_receipts(claim: Claim) -> Iterator[Observation]:
     """Yield large sums without an invoice or without detail, and entries that contradict their invoice."""
-    receipts = [expense for expense in claim.expenses if _lacks_number(expense, claim)]
+    receipts = [
+        expense for expense in claim.expenses if _lacks_number(expense, claim) and not _is_fee(expense)
+    ]
     unnumbered = sum(expense.charged for expense in receipts)
     if unnumbered > claim.scale(UNNUMBERED_REPAIR if claim.kind == "works" else UNNUMBERED):
         yield claim.observe(NO_INVOICE, {"amount": format_fen(unnumbered)}, receipts)
@@ -207,15 +215,19 @@ def find_mistimed_spending(claim: Claim) -> Iterator[Observation]:
         dates = {"day": claim.first_photo_on, "approved": claim.approved_on}
         yield Observation(claim.code, EARLIER_PHOTO, dates)
     last_year = f"{claim.approved_on.year - 1}年"  # zh only
+    days = [*(line.day for line in claim.lines), *claim.delivery_days]
     for expense in claim.expenses:
+        if expense.day < claim.approved_on and not claim.is_imported:
+            early = {"amount": format_fen(expense.charged), "day": expense.day, "approved": claim.approved_on}
+            yield claim.observe(EARLIER_RECEIPT, early, [expense])
         if find_word("earlier", expense.title) or last_year in expense.title:
             yield claim.observe(EARLIER_COST, {"title": expense.title}, [expense])
         number = _ELECTRONIC_NUMBER.fullmatch(expense.number)
         if number and (year := 2000 + int(number[1])) < expense.day.year:
             facts = {"number": expense.number, "year": year, "day": expense.day}
             yield claim.observe(OTHER_YEAR, facts, [expense])
-        if claim.lines and expense.charged >= claim.scale(MINOR) and not expense.share:
-            gaps = [(expense.day - line.day).days for line in claim.lines]
+        if days and expense.charged >= claim.scale(MINOR) and not expense.share:
+            gaps = [(expense.day - day).days for day in days]
             nearest = min(map(abs, gaps))
             if min(gaps) > LATE_DAYS or (nearest > FRESH_DAYS and find_word("perishable", expense.title)):
                 facts = {"title": expense.title, "day": expense.day, "days": nearest}

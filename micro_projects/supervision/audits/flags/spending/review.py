@@ -33,9 +33,11 @@ from micro_projects.supervision.audits.flags.deviation_rules import group_by
 from micro_projects.supervision.audits.flags.earlier_queries import load_history
 from micro_projects.supervision.audits.flags.money_queries import load_financial_rows
 from micro_projects.supervision.audits.flags.paper_leads import find_repeated_papers
+from micro_projects.supervision.audits.flags.paper_queries import load_paper_works
 from micro_projects.supervision.audits.flags.peers.catalogue import find_leads as find_peer_leads
 from micro_projects.supervision.audits.flags.peers.queries import load_nearby_records
 from micro_projects.supervision.audits.flags.row_keys import list_own_codes
+from micro_projects.supervision.audits.flags.scope import within
 from micro_projects.supervision.audits.flags.shown_leads import ShownLead, word_lead
 from micro_projects.supervision.audits.flags.spending.catalogue import find_leads
 from micro_projects.supervision.audits.flags.spending.queries import load_spending
@@ -43,6 +45,8 @@ from micro_projects.supervision.audits.flags.spending.rows import Expense, Spend
 from micro_projects.web.context import now
 
 REVIEWERS = frozenset({"worker", "officer", "district", "finance", "affairs", "auditor"})
+_CONFIRMERS = frozenset({"moderator", "committee"})
+"""They check no step on screen, but may confirm papers."""
 MATCHES = (
     "reused_photo",
     "related",
@@ -106,7 +110,7 @@ def _has_wrong_buyer(project: Project, expenses: Sequence[Expense]) -> bool:
 
 def _list_reviewed(codes: Collection[str], actor: Actor) -> list[tuple[Project, ProposalVersion | None]]:
     """Return the projects with their approved texts. A payee sees nothing, and so cannot try out the rules."""
-    if not codes or actor.roles.isdisjoint({*REVIEWERS, "supervisor"}):
+    if not codes or actor.roles.isdisjoint({*REVIEWERS, *_CONFIRMERS, "supervisor"}):
         return []
     is_payee = exists().where(
         Contract.project_id == Project.id,
@@ -127,7 +131,11 @@ def _list_reviewed(codes: Collection[str], actor: Actor) -> list[tuple[Project, 
     return [
         (project, version)
         for project, version in db.session.execute(query).all()
-        if actor.holds(REVIEWERS, project.path) or actor.id in parties.supervisors(project)
+        if actor.holds(
+            REVIEWERS | (_CONFIRMERS if project.on_paper or project.state == "funded" else set()),
+            project.path,
+        )
+        or actor.id in parties.supervisors(project)
     ]
 
 
@@ -135,10 +143,13 @@ def _collect_leads(projects: Sequence[Project]) -> tuple[Spending, Dealings, dic
     """Return the records of the projects' areas, and the leads by project code, most serious first."""
     history = load_history()
     paths = sorted({project.path for project in projects})
-    spending = load_spending(paths, history)
-    dealings = load_dealings(paths, spending.claims, history)
+    on_paper = load_paper_works(
+        within(SubjectRow.path, paths), confirming=[project.id for project in projects]
+    )
+    spending = load_spending(paths, history, on_paper)
+    dealings = load_dealings(paths, spending.claims, history, on_paper)
     rulesets, _windows = flag_queries.cycles(paths)
-    _current, with_earlier_costs, signed = flag_queries.load_projects_and_contracts(paths, rulesets)
+    _current, with_earlier_costs, signed = flag_queries.load_projects_and_contracts(paths, rulesets, on_paper)
     money = load_financial_rows(paths, now())
     nearby = replace(load_nearby_records(projects, history), bids=money.bids)
     found: dict[str, Sequence[Any]] = {

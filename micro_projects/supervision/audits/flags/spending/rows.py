@@ -29,6 +29,9 @@ class Expense(NamedTuple):
     picture: str = ""
     """The scan's perceptual hashes."""
     buyer: str = ""
+    claimant: str = ""
+    """Who is reimbursed, if a project has several."""
+    is_on_paper: bool = False
 
     @property
     def charged(self) -> int:
@@ -89,6 +92,10 @@ class Claim:
     """The contract sum without variations, or a reimbursement's ceiling."""
     line_ids: list[int] = field(default_factory=list)
     cap: int = 20_000_00
+    is_imported: bool = False
+    is_on_paper: bool = False
+    delivery_days: list[date] = field(default_factory=list)
+    """Those of deliveries on paper, which need not count anything."""
 
     def scale(self, fen: int) -> int:
         """Lower a threshold in proportion to the community's own limit on receipts."""

@@ -16,6 +16,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import get_alias
 from micro_projects.deliberation.council.recusals.interest_models import Interest
 from micro_projects.execution.contractors.models import Contractor, Suspension
+from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.supervision.audits.flags.scope import is_district, overlapping, subjects
@@ -93,7 +94,9 @@ def _select_insiders(paths: Sequence[str]) -> Executable:
     """
     nearby = overlapping(Place.path, paths)
     projects = select(SubjectRow.code.label("scope")).where(
-        SubjectRow.id == Project.id, Project.purchase != "", subjects("project", paths, is_district(paths))
+        SubjectRow.id == Project.id,
+        (Project.purchase != "") | (Project.id.in_(select(Paper.project_id))),
+        subjects("project", paths, is_district(paths)),
     )
     interests = select(Place.path).where(nearby, Interest.place_id == Place.id)
     involved = union(

@@ -1,0 +1,1 @@
+"""The kinds of paper. A new one is a subclass of `base.Kind`, listed in `facts.rules.KINDS`."""

@@ -1,0 +1,80 @@
+"""Papers that say what was done, and those that are only filed."""
+
+from collections.abc import Iterator
+from datetime import date
+from typing import override
+
+from micro_projects.execution.facts.balances import Standing
+from micro_projects.execution.facts.case import Case, Contents
+from micro_projects.execution.facts.fact import ProjectFact
+from micro_projects.execution.facts.kinds.base import Kind
+from micro_projects.execution.facts.outcomes import Outcome
+from micro_projects.kernel.refusal import N_
+
+
+class Application(Kind):
+    code = "application"
+    label = N_("项目申报表")
+    purpose = N_("签字盖章后存档；不改变金额和进度")
+    usual = ("text",)
+    labels = {"day": N_("申报日期")}
+    is_filed_only = may_precede_approval = True
+
+
+class Delivery(Kind):
+    code = "delivery"
+    label = N_("完工或送货单")
+    purpose = N_("完工、到货，或活动已举办")
+    usual = ("is_partial", "text")
+    labels = {"day": N_("实际完成日期"), "text": N_("完成的内容")}
+    stage = "executing"
+
+    @override
+    def count(self, fact: ProjectFact, standing: Standing) -> None:
+        standing.is_partly_delivered = fact.is_partial
+
+
+class Inspection(Kind):
+    code = "inspection"
+    label = N_("现场查看记录")
+    purpose = N_("到现场检查质量；开工、停工请用“其他记录”")
+    needed = ("is_passed",)
+    usual = ("text",)
+    labels = {"day": N_("查看日期"), "text": N_("查看情况")}
+    stage = "executing"
+
+
+class Acceptance(Kind):
+    code = "acceptance"
+    label = N_("验收单")
+    purpose = N_("合格或不合格，每次一份")
+    needed = ("is_passed",)
+    usual = ("text",)
+    folded = ("in_use_on", "maintainer")
+    labels = {"day": N_("验收日期"), "text": N_("验收意见")}
+    enclosure = N_("现场照片")
+    notice = "E3"
+
+    @override
+    def count(self, fact: ProjectFact, standing: Standing) -> None:
+        standing.acceptances.append(fact)
+        if standing.account is None:
+            standing.stage = "accepted" if fact.is_passed else "rectifying"
+
+    @override
+    def check(self, fact: ProjectFact, contents: Contents, case: Case) -> Iterator[Outcome]:
+        if not contents.has_supervisor:
+            yield Outcome("no_supervisor")
+        firsts = (facts[0].day for kind in ("contract", "delivery") if (facts := case.list_facts(kind)))
+        if fact is case.final.acceptances[-1] and fact.is_passed and fact.day < max(firsts, default=date.min):
+            yield Outcome("early_acceptance")
+
+
+class Note(Kind):
+    code = "note"
+    label = N_("其他记录")
+    purpose = N_("开工、停工、复工、改期、换地点、移交、议事会追认等；不改变金额和进度")
+    needed = ("text",)
+    labels = {"day": N_("发生日期"), "text": N_("发生了什么")}
+    scan_hint = N_("现场照片、聊天截图或事后补写的说明都可以。原件不公开。")
+    is_filed_only = may_precede_approval = True
