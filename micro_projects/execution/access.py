@@ -1,6 +1,6 @@
 """Permissions for projects, by role. Supervisors must also have been drawn for the project in question."""
 
-from micro_projects.execution.facts.balances import STAGES
+from micro_projects.execution.facts.fact import STAGES
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import ANYONE, THE_CLOCK, on_roll_or, role
 

@@ -27,7 +27,7 @@ ALLOWED_PATCHES = {
     # voids the round between two steps of the real function's caller, then calls the real function
     "faults/test_concurrent_imports.py": {"decryption_actions.records"},
     # changes a setting of the running application
-    "execution/bank/test_second_person.py": {"bank.app.extensions.settings"},
+    "execution/money/bank/test_second_person.py": {"bank.app.extensions.settings"},
     # the library's own hasher at its lowest cost
     "support/password_hashing.py": {"people_actions._HASHER", "people_actions._DUMMY_HASH"},
     # the next test's database

@@ -9,7 +9,7 @@ from flask import Flask
 
 from micro_projects import registry
 from micro_projects.db.triggers import MACHINES
-from micro_projects.execution.facts.balances import STAGES
+from micro_projects.execution.facts.fact import STAGES
 from micro_projects.kernel.state_machine import CLOCK, Machine
 from micro_projects.web.access import TABLE
 from support.code import ROOT

@@ -206,7 +206,7 @@ class Year:
 
     def claim(self, code, seller, bought, amount):
         """Record that the work was accepted, and the worker repaid for its receipt."""
-        receipt = {"lines-0-seller": seller, "lines-0-amount": amount}
+        receipt = {"lines-0-seller": seller, "lines-0-day": str(self.today), "lines-0-amount": amount}
         self.enter(
             code,
             acceptance=self.sign(is_passed="yes"),

@@ -55,6 +55,7 @@ RESHAPED = {
     "secret_sealed": "*",
     "stance": "*",
     "record_dispute": "*",
+    "paper_logged_marks": "*",
     "participant": "answers cluster key",
     "statement": "agree disagree passed",
     "evaluation_replaceable": "*",

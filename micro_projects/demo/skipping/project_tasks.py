@@ -18,7 +18,7 @@ from micro_projects.demo.skipping.tasks import LAST_DAYS, Community, Task
 from micro_projects.demo.stories import auditor, worker
 from micro_projects.disclosure.corrections.queries import list_pending
 from micro_projects.execution.activities.queries import list_scheduled
-from micro_projects.execution.facts.balances import STAGES
+from micro_projects.execution.facts.fact import STAGES
 from micro_projects.execution.on_screen.milestones.models import Milestone
 from micro_projects.execution.on_screen.payments import conditions as payment_conditions
 from micro_projects.execution.on_screen.procurement import queries as procurement_queries

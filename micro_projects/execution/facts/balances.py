@@ -8,9 +8,6 @@ from micro_projects.execution.facts.fact import Line, ProjectFact
 from micro_projects.execution.facts.receipts import Receipts
 from micro_projects.kernel.money import ZERO, Money
 
-STAGES = ("funded", "procuring", "contracted", "executing", "rectifying", "accepted", "settled")
-"""The states that facts can show, in the usual order."""
-
 
 @dataclass(slots=True)
 class Balance:

@@ -6,6 +6,8 @@ from typing import NamedTuple
 from micro_projects.kernel.money import ZERO, Money
 
 IMPORTED_DEAL = 0
+STAGES = ("funded", "procuring", "contracted", "executing", "rectifying", "accepted", "settled")
+"""The states that facts can show, in the usual order."""
 
 
 class Line(NamedTuple):

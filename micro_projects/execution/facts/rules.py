@@ -3,9 +3,9 @@
 from collections.abc import Iterable, Mapping
 from datetime import date
 
-from micro_projects.execution.facts.balances import STAGES, Standing
+from micro_projects.execution.facts.balances import Standing
 from micro_projects.execution.facts.case import Case, Contents, Setting
-from micro_projects.execution.facts.fact import ProjectFact
+from micro_projects.execution.facts.fact import STAGES, ProjectFact
 from micro_projects.execution.facts.kinds import account, agreements, payments, work
 from micro_projects.execution.facts.kinds.base import Kind
 from micro_projects.execution.facts.outcomes import Outcome

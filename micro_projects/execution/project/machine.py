@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from micro_projects.execution.facts.balances import STAGES
+from micro_projects.execution.facts.fact import STAGES
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.state_machine import CLOCK, Machine, step
 

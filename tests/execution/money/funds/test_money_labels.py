@@ -38,7 +38,7 @@ EXPECTED = {
 
 
 def test_glossary_defines_each_label_once():
-    glossary = (Path(__file__).parents[3] / "docs/reference/glossary.md").read_text(encoding="utf-8")
+    glossary = (Path(__file__).parents[4] / "docs/reference/glossary.md").read_text(encoding="utf-8")
     assert [label for label in (*LABELS.values(), *EXPECTED) if glossary.count(f"| {label} |") != 1] == []
 
 

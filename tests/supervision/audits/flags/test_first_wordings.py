@@ -21,7 +21,10 @@ def test_spending_leads_keep_the_keys_that_release_1_2_stored() -> None:
         compute_sample_key(message)
         for module in (delivery_rules, match_rules, receipt_rules)
         for name, message in vars(module).items()
-        if name.isupper() and isinstance(message, str) and message.endswith("。")
+        if name.isupper()
+        and isinstance(message, str)
+        and message.endswith("。")
+        and name != "EARLIER_RECEIPT"  # newer
     ]
     keys = sorted([*keys, removed])
     assert (len(keys), sha256("".join(keys).encode()).hexdigest()[:16]) == (47, "b7d313524e40fa96")
