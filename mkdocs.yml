@@ -36,6 +36,7 @@ nav:
           - procedure/voting.md
           - procedure/simplified.md
           - procedure/papers.md
+          - procedure/matching.md
           - procedure/execution.md
           - procedure/kinds.md
           - procedure/activities.md
@@ -70,6 +71,7 @@ nav:
           - procedure/voting.zh-CN.md
           - procedure/simplified.zh-CN.md
           - procedure/papers.zh-CN.md
+          - procedure/matching.zh-CN.md
           - procedure/execution.zh-CN.md
           - procedure/kinds.zh-CN.md
           - procedure/activities.zh-CN.md
