@@ -42,7 +42,11 @@ _MIRRORS = {
     *((act, "committed", "grant") for act in ("overspend", "redate")),
 }
 """The flows that undo an earlier one when papers arrive. They would inflate both gross totals."""
-_REPORTED_KINDS = [code for code, kind in fact_rules.KINDS.items() if not kind.is_filed_only]
+_ROW_KINDS = ("comparison", "contract", "change", "ending", "acceptance", "reimbursement")
+_STAGE_KINDS = [
+    code for code in fact_rules.KINDS if code not in (*fact_rules.FILED_ONLY, "invoice", "release")
+]
+"""Only a project on paper takes its stage from its facts, and so needs more of them than its row shows."""
 
 
 def get_local_date(at: datetime | None) -> date | None:
@@ -51,7 +55,9 @@ def get_local_date(at: datetime | None) -> date | None:
 
 def list_projects(scope: Scope, at: datetime) -> list[ProjectRow]:
     """Return the year's projects as they stood at the time `at`, imported ones included, by code."""
-    facts = load_facts(scope.select_subjects("project"), *_REPORTED_KINDS)
+    projects = select(Project.id).where(Project.id.in_(scope.select_subjects("project")))
+    facts = load_facts(projects.where(Project.on_paper), *_STAGE_KINDS, with_lines=False)
+    facts |= load_facts(projects.where(~Project.on_paper), *_ROW_KINDS, with_lines=False)
     rows = [_build_row(row, facts[row.id], at) for row in db.session.execute(_select_projects(scope, at))]
     return sorted([*rows, *list_imported(scope, at)], key=lambda row: row.code)
 
@@ -91,7 +97,7 @@ def _select_projects(scope: Scope, at: datetime) -> Select[*tuple[Any, ...]]:
 
 def _build_row(row: Any, facts: Sequence[ProjectFact], at: datetime) -> ProjectRow:
     """A project on paper has the stage in which it really stood, whenever its papers were typed."""
-    standing = fact_rules.add_up(facts, at.astimezone(ZONE).date())
+    standing = fact_rules.count_facts(facts, at.astimezone(ZONE).date())
     state = json.loads(row.next_transition)["from"] if row.next_transition else row.state
     if row.on_paper and (state == "settled" or STAGE_OF_STATE[state] not in ("finished", "terminated")):
         state = "terminated" if standing.is_stopped else standing.stage

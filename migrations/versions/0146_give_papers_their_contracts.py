@@ -58,6 +58,13 @@ def upgrade() -> None:
     sa.ForeignKeyConstraint(['paper_id'], ['paper.id'], name=op.f('fk_paper_outcome_paper_id')),
     sa.PrimaryKeyConstraint('paper_id', 'code', name=op.f('pk_paper_outcome'))
     )
+    op.create_table('paper_doubt',
+    sa.Column('paper_id', sa.Integer(), nullable=False),
+    sa.Column('code', sa.Text(), nullable=False),
+    sa.Column('amount', sa.BigInteger(), nullable=False),
+    sa.ForeignKeyConstraint(['paper_id'], ['paper.id'], name=op.f('fk_paper_doubt_paper_id')),
+    sa.PrimaryKeyConstraint('paper_id', 'code', name=op.f('pk_paper_doubt'))
+    )
     _copy_marks()
     op.drop_table('paper_logged_marks')
     op.add_column('paper', sa.Column('deal', sa.Integer(), nullable=True))
@@ -144,6 +151,7 @@ def downgrade() -> None:
     sa.ForeignKeyConstraint(['paper_id'], ['paper.id'], name=op.f('fk_paper_logged_marks_paper_id')),
     sa.PrimaryKeyConstraint('paper_id', name=op.f('pk_paper_logged_marks'))
     )
+    op.drop_table('paper_doubt')
     op.drop_table('paper_outcome')
     op.drop_table('paper_answer')
     triggers.create("before")

@@ -75,7 +75,10 @@ def _invoice(chance, seller, yuan):
 def _award(story, chance):
     """Compare three quotations, post the notice and sign. Return the price and the runner-up's."""
     price = chance.randrange(400, 520) * 100 + chance.randrange(1, 10) * 10
-    bids = [(RIVAL, price + chance.randrange(17, 31) * 100), (THIRD, price + chance.randrange(52, 99) * 100)]
+    bids = [
+        (RIVAL, price + chance.randrange(17, 31) * 100),
+        (THIRD, price + chance.randrange(6_301, 9_900, 2)),
+    ]
     story.add("comparison", 1, price, payee=MAIN, bids=bids)
     story.add("award_notice", 2, columns={"until": 11})
     return price, bids[0][1]
@@ -93,8 +96,9 @@ def _leave_early(story, chance, price):
 
 
 def _pay_fees(story, chance):
+    fee = chance.randrange(10, 50) * 10
     for helper in HELPERS[: chance.choice((0, 2, 3))]:
-        story.add("payment", 36, 300, helper)
+        story.add("payment", 36, fee, helper)
 
 
 def _invent_works(chance):
@@ -111,8 +115,9 @@ def _invent_works(chance):
     if change := chance.choice((0, 1_500, -1_200)):
         story.add("change", 22, change, firm, columns={"text": "调整排水沟"})
     if chance.random() < 0.5:
-        story.add("contract", 20, 4_200, "木语户外家具")
-        story.add("payment", 34, 4_200, "木语户外家具", receipts=_invoice(chance, "木语户外家具", 4_200))
+        shop, minor = "木语户外家具", chance.randrange(2_000, 4_900)
+        story.add("contract", 20, minor, shop)
+        story.add("payment", 34, minor, shop, receipts=_invoice(chance, shop, minor))
     story.add("delivery", 28)
     story.add("acceptance", 30, columns={"is_passed": True})
     settled = price + change - chance.choice((0, 2_150))
@@ -202,6 +207,19 @@ def release_early(story, last):
         return story.add("release", 52, story.retained, story.supplier)
 
 
+def withhold_nothing(story, last):
+    if last.withheld and not story.owed:
+        story.steps = [step for step in story.steps if step.kind != "release"]
+        last.yuan, last.withheld = last.yuan + last.withheld, 0
+        return last
+
+
+def agree_to_pay_a_stranger(story, last):
+    if story.supplier:
+        last.payee = STRANGER
+        return story.add("change", 23, owner=last.owner, columns={"agreed_payee": STRANGER})
+
+
 def inflate_the_account(story, last):
     story.list("account")[0].yuan += 2_500
     return last
@@ -228,7 +246,7 @@ def keep_the_advance(story, last):
 CHEATS = (
     *(overpay, pay_a_stranger_under_the_contract, pay_a_stranger_beside_the_contract, leave_out_the_receipts),
     *(claim_the_receipts_twice, pay_before_the_work, release_early, inflate_the_account, sign_alone),
-    *(skip_the_acceptance, keep_the_advance),
+    *(skip_the_acceptance, keep_the_advance, withhold_nothing, agree_to_pay_a_stranger),
 )
 
 

@@ -185,8 +185,11 @@ class Standing:
 
     @property
     def parties(self) -> list[str]:
-        """Who does the work: the contracts in force, else those that ended, else the chosen or paid supplier."""
-        names = [balance.party for balance in self.in_force or self.contracts]
+        """Who does the work: the contracts in force, else those that ended, else the chosen or paid suppliers."""
+        paid = (
+            () if self.has_provider else (row for row in self.payees if row.payments and not row.is_claimant)
+        )
+        names = [balance.party for balance in self.in_force or self.contracts or paid]
         return list(dict.fromkeys(filter(None, names or [self.party])))
 
     @property

@@ -35,7 +35,7 @@ class Contents:
     has_only_outsiders: bool = False
     has_supervisor: bool = False
     found: frozenset[str] = frozenset()
-    """The breaches that come from other records, such as the supplier's suspension."""
+    """The outcomes that come from other records, such as the supplier's suspension."""
     absent: frozenset[str] = frozenset()
     """The rules for which staff said that no explaining paper exists."""
 

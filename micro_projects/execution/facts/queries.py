@@ -27,13 +27,13 @@ _DEFAULTS = tuple(ProjectFact._field_defaults.get(name) for name in FIELDS)
 _DAY, _WARRANTY = map(ProjectFact._fields.index, ("day", "warranty_months"))
 
 
-def load_facts(project_ids: ProjectIds, *kinds: str) -> dict[int, list[ProjectFact]]:
+def load_facts(project_ids: ProjectIds, *kinds: str, with_lines: bool = True) -> dict[int, list[ProjectFact]]:
     """Return each project's facts, or those of some kinds, in no order; an empty list for one without any."""
     if isinstance(project_ids, Select):
         rows = db.session.execute(_select_wanted(project_ids, _list_queries(kinds))).all()
     else:
         rows = db.session.execute(*_select_listed(list(project_ids), kinds=kinds)).all()
-    has_lines = any(row.paper_id and rules.KINDS[row.kind].lines for row in rows)
+    has_lines = with_lines and any(row.paper_id and rules.KINDS[row.kind].lines for row in rows)
     return _build_facts(rows, papers.load_lines(project_ids, kinds or _ALL_KINDS) if has_lines else {})
 
 

@@ -67,11 +67,17 @@ def _count(fact: ProjectFact, standing: Standing) -> None:
             standing.stage = kind.stage
 
 
-def add_up(facts: Iterable[ProjectFact], until: date = date.max) -> Standing:
-    """Return the stage and balances at the end of the day `until`."""
+def count_facts(facts: Iterable[ProjectFact], until: date = date.max) -> Standing:
+    """Like `add_up`, for a reader that needs neither lines nor each balance's part of the final account."""
     standing = Standing()
     for fact in sort_facts(fact for fact in facts if fact.day <= until):
         _count(fact, standing)
+    return standing
+
+
+def add_up(facts: Iterable[ProjectFact], until: date = date.max) -> Standing:
+    """Return the stage and balances at the end of the day `until`."""
+    standing = count_facts(facts, until)
     if standing.account:
         account.settle(standing)
     return standing

@@ -4,10 +4,11 @@ from collections import defaultdict
 from collections.abc import Collection
 from typing import Any
 
-from sqlalchemy import ScalarSelect, Select, case, select
+from sqlalchemy import ScalarSelect, Select, case, func, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.db.expressions import inline_literal
 from micro_projects.disclosure.redactions.redacted_columns import any_withheld, redact_column, select_by_id
 from micro_projects.execution.facts.fact import Line, ProjectFact
 from micro_projects.execution.facts.rules import KINDS
@@ -17,9 +18,11 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 
 _withdrawal = aliased(Paper)
+IS_NO_WITHDRAWAL = func.coalesce(Paper.withdraws_id, inline_literal(0)) == inline_literal(0)
+"""Given IS NULL, SQLite would read every paper through the column's unique index, expecting one row."""
 STANDS = (
     Paper.confirmed_at.is_not(None)
-    & Paper.withdraws_id.is_(None)
+    & IS_NO_WITHDRAWAL
     & ~select(_withdrawal.id)
     .where(_withdrawal.withdraws_id == Paper.id, _withdrawal.confirmed_at.is_not(None))
     .exists()

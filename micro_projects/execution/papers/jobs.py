@@ -10,7 +10,7 @@ from sqlalchemy import Exists, exists, select
 from micro_projects.community.audit_trail.models import DueWork
 from micro_projects.community.audit_trail.time_placeholders import NOW, Moment
 from micro_projects.execution.papers import matching, outcome_actions
-from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.papers.models import Paper, PaperDoubt
 from micro_projects.execution.project import queries
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -36,10 +36,14 @@ def find_outdated(due: Due) -> set[int]:
     """Return the ids of the projects whose outcomes differ from the log's. It runs before the write lock is taken."""
     rows = db.session.execute(select(Paper.project_id, Paper.id).where(Paper.confirmed_at.is_not(None))).all()
     current, logged = matching.match_papers({row.project_id for row in rows}), outcome_actions.load_logged()
+    stored = db.session.execute(select(PaperDoubt.paper_id, PaperDoubt.code, PaperDoubt.amount))
+    changed = {
+        paper_id for paper_id, *_rest in outcome_actions.list_doubts(current) ^ set(map(tuple, stored))
+    }
     return {
         row.project_id
         for row in rows
-        if not outcome_actions.is_logged(current.get(row.id, ()), logged[row.id])
+        if row.id in changed or not outcome_actions.is_logged(current.get(row.id, ()), logged[row.id])
     }
 
 

@@ -107,9 +107,14 @@ def _load_contents(papers: Sequence[Paper], settings: dict[int, Setting]) -> dic
 def _find_in_other_records(
     papers: Sequence[Paper], settings: dict[int, Setting]
 ) -> Iterator[tuple[int, str]]:
-    """Yield (paper id, code) for each breach that a project's facts alone cannot show."""
+    """Yield (paper id, code) for what a project's facts alone cannot show."""
     yield from ((paper_id, "disputed") for paper_id in list_upheld(list(settings)))
-    if deals := [paper for paper in papers if paper.kind in ("comparison", "contract")]:
+    yield from ((paper.id, "insider_payee") for paper in _list_paid_insiders(papers))
+    signed = {(paper.project_id, paper.deal) for paper in papers if paper.kind == "contract"}
+    suppliers = (paper for paper in papers if rules.KINDS[paper.kind].names_supplier)
+    if deals := [
+        row for row in suppliers if row.kind == "contract" or (row.project_id, row.deal) not in signed
+    ]:
         yield from ((paper.id, "tied_supplier") for paper in _list_tied(deals))
         yield from ((paper.id, "suspended_supplier") for paper in _list_suspended(deals))
     if notices := [paper for paper in papers if paper.kind == "award_notice"]:
@@ -122,6 +127,20 @@ def _find_in_other_records(
                 paper.until or paper.day
             ):
                 yield paper.id, "short_notice"
+
+
+def _list_paid_insiders(papers: Sequence[Paper]) -> list[Paper]:
+    """Return the fees of those who typed a paper or signed another. Signing for one's own fee is only a receipt."""
+    involved = {
+        (paper.project_id, person_id)
+        for paper in papers
+        for person_id in (
+            paper.entered_by,
+            *(row.person_id for row in paper.signers if row.person_id != paper.payee_id),
+        )
+    }
+    fees = (paper for paper in papers if paper.kind == "payment" and paper.payee_id)
+    return [paper for paper in fees if (paper.project_id, paper.payee_id) in involved]
 
 
 def _list_suspended(deals: Sequence[Paper]) -> list[Paper]:

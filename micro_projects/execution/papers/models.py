@@ -171,7 +171,7 @@ class PaperAnswer(Base):
 
 
 class PaperOutcome(Base):
-    """A breach or a missing paper, as the public log last gave it. Doubts are never stored."""
+    """A breach or a missing paper, as the public log last gave it."""
 
     __tablename__ = "paper_outcome"
 
@@ -180,6 +180,16 @@ class PaperOutcome(Base):
     is_breach: Mapped[bool]
     amount: Mapped[Money]
     since: Mapped[date]
+
+
+class PaperDoubt(Base):
+    """A doubt, kept apart from what is public. It spares the auditors' search the matching of every project."""
+
+    __tablename__ = "paper_doubt"
+
+    paper_id: Mapped[int] = mapped_column(ForeignKey("paper.id"), primary_key=True)
+    code: Mapped[str] = mapped_column(primary_key=True)
+    amount: Mapped[Money]
 
 
 # Invariant 9. Without a trigger on insertion, a row could be born confirmed, with no scan.

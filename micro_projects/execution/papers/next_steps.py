@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from sqlalchemy import Executable, case, exists, func, select, union
+from sqlalchemy import Executable, case, exists, func, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.audit_trail.models import SubjectRow
@@ -119,13 +119,12 @@ def _select_projects(place_ids: Sequence[int], code: str, *, by_code: bool) -> E
         | (IS_PURCHASE & ~Project.on_paper & Project.id.in_(unconfirmed))
     )
     printed = unconfirmed.join(PrintedSheet, PrintedSheet.paper_id == Paper.id)
-    missing = select(Paper.project_id).join(PaperOutcome).where(~PaperOutcome.is_breach)
-    unassigned = select(Paper.project_id).where(UNASSIGNED)
-    counts = (
-        query.with_only_columns(func.count(Paper.id)).where(Paper.project_id == Project.id).label(name)
-        for name, query in (("missing", missing), ("unassigned", unassigned))
+    counts = select(Paper.project_id, func.count().label("papers")).group_by(Paper.project_id)
+    missing = counts.join(PaperOutcome).where(~PaperOutcome.is_breach).subquery()
+    unassigned = counts.where(UNASSIGNED).subquery()
+    has_work = (
+        awaits_papers | Project.id.in_(unconfirmed) | (missing.c.papers > 0) | (unassigned.c.papers > 0)
     )
-    has_work = awaits_papers | Project.id.in_(union(unconfirmed, missing, unassigned))
     place = aliased(Place)
     community = select(place.code).where(place.id == SubjectRow.place_id).scalar_subquery()
     return (
@@ -135,8 +134,11 @@ def _select_projects(place_ids: Sequence[int], code: str, *, by_code: bool) -> E
             awaits_papers.label("awaits_papers"),
             Project.id.in_(unconfirmed).label("has_draft"),
             Project.id.in_(unconfirmed.where(queries.WAITING)).label("has_waiting"),
-            *counts,
+            missing.c.papers.label("missing"),
+            unassigned.c.papers.label("unassigned"),
         )
+        .outerjoin(missing, missing.c.project_id == Project.id)
+        .outerjoin(unassigned, unassigned.c.project_id == Project.id)
         .where(is_in_scope(place_ids, code, by_code), has_work)
         .order_by(Project.id)
     )

@@ -5,7 +5,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import date, datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import select
+from sqlalchemy import delete, select
 
 from micro_projects.community.audit_trail.actions import write_audit_entry
 from micro_projects.community.inbox.actions import send_notification
@@ -14,7 +14,7 @@ from micro_projects.disclosure.facts.redactable_parts import mark_person_name, m
 from micro_projects.execution.facts.outcomes import DOUBTS, Outcome
 from micro_projects.execution.papers import queries, refusals
 from micro_projects.execution.papers.matching import match_papers
-from micro_projects.execution.papers.models import Paper, PaperAnswer, PaperOutcome
+from micro_projects.execution.papers.models import Paper, PaperAnswer, PaperDoubt, PaperOutcome
 from micro_projects.execution.papers.publishing import describe_paper, to_log_facts
 from micro_projects.execution.papers.repeats import find_repeats
 from micro_projects.execution.project.disclosure_actions import disclose
@@ -22,6 +22,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import url
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web import slips
 from micro_projects.web.access import permit
@@ -97,6 +98,7 @@ def disclose_outcomes(
 ) -> None:
     """Log each paper whose outcomes or answers changed. Tell the auditors what is new, and of `confirmed` repeats."""
     current, logged = match_papers([project.id]), load_logged(Paper.project_id == project.id)
+    _store_doubts(project, current)
     moved = _find_moved(current, logged)
     news: dict[Paper, list[Outcome]] = defaultdict(list)
     for paper in queries.list_papers(Paper.project_id == project.id, Paper.confirmed_at.is_not(None)):
@@ -118,6 +120,17 @@ def disclose_outcomes(
             news[paper].append(Outcome("repeated", paper.amount))
     if news:
         _tell_auditors(project, news, now)
+
+
+def list_doubts(outcomes: Mapping[int, Sequence[Outcome]]) -> set[tuple[int, str, Money]]:
+    return {(key, row.code, row.amount) for key, found in outcomes.items() for row in found if row.is_doubt}
+
+
+def _store_doubts(project: Project, outcomes: Mapping[int, Sequence[Outcome]]) -> None:
+    own = select(Paper.id).filter_by(project_id=project.id)
+    db.session.execute(delete(PaperDoubt).where(PaperDoubt.paper_id.in_(own)))
+    for paper_id, code, amount in list_doubts(outcomes):
+        db.session.add(PaperDoubt(paper_id=paper_id, code=code, amount=amount))
 
 
 def _find_moved(

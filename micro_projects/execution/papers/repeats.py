@@ -18,6 +18,7 @@ from sqlalchemy import (
     Integer,
     Select,
     String,
+    and_,
     case,
     cast,
     exists,
@@ -43,7 +44,7 @@ from micro_projects.execution.money.invoices.identity import (
 from micro_projects.execution.money.invoices.models import Invoice
 from micro_projects.execution.on_screen.payments.models import PaymentRequest
 from micro_projects.execution.on_screen.purchases.models import PurchaseReceipt
-from micro_projects.execution.papers.facts import STANDS
+from micro_projects.execution.papers.facts import IS_NO_WITHDRAWAL, STANDS
 from micro_projects.execution.papers.models import Paper, PaperLine, PaperScan
 from micro_projects.execution.papers.sheet_models import PrintedSheet, ScannedPage
 from micro_projects.execution.project.queries import VOID_PAYMENTS
@@ -234,6 +235,8 @@ def _pair_documents(claim: _Claim, other: _Claim) -> Iterator[tuple[_Document, _
 
 def _relate(mine: Identity, theirs: Identity, claim: _Claim, other: _Claim) -> str | None:
     """Return why two documents may be one. A name is easily varied, and a day mistyped, but an odd sum remains."""
+    if not (claim.documents or other.documents):  # two bare payments are compared by their payees
+        return None
     if is_same_document(mine, theirs):
         return "invoice" if claim.documents and other.documents else "amount"
     if not mine.total or mine.total != theirs.total:
@@ -313,15 +316,9 @@ def _select_part(part: Any, claim: Any, project: Any, **values: Any) -> Select[*
 def _select_parts(counts: ColumnElement[bool]) -> list[Select[*tuple[Any, ...]]]:
     line, request, receipt = PaperLine, PaymentRequest, PurchaseReceipt
     paper = (Paper.id, Paper.project_id)
-    refunds = (
-        select(Paper.project_id, Paper.deal, Paper.amount)
-        .where(Paper.kind == "refund", counts)
-        .correlate(None)
-    )
-    refund = refunds.where(Paper.withdraws_id.is_(None)).subquery()
-    bounces = select(func.count()).where(
-        refund.c.project_id == Paper.project_id, refund.c.deal == Paper.deal, refund.c.amount == Paper.amount
-    )
+    alike = (Paper.project_id, Paper.deal, Paper.amount)
+    refunds = select(*alike, func.count().label("bounces")).group_by(*alike)
+    refund = refunds.where(Paper.kind == "refund", IS_NO_WITHDRAWAL, counts).subquery()
     # All printings of one draft are one sheet. A deleted draft's go by their own ids.
     sheet = func.coalesce(PrintedSheet.paper_id, -PrintedSheet.id)
     on_paper = (
@@ -333,9 +330,9 @@ def _select_parts(counts: ColumnElement[bool]) -> list[Select[*tuple[Any, ...]]]
             name=Paper.party,
             replaces=Paper.replaces_id,
             deal=Paper.deal,
-            bounces=bounces.scalar_subquery(),
+            bounces=refund.c.bounces,
             sheet=case((exists().where(PrintedSheet.paper_id == Paper.id), Paper.id)),
-        ),
+        ).outerjoin_from(Paper, refund, and_(*(refund.c[column.key] == column for column in alike))),
         _select_part(
             "document",
             *paper,
@@ -385,7 +382,7 @@ def _select_parts(counts: ColumnElement[bool]) -> list[Select[*tuple[Any, ...]]]
         .outerjoin(File, File.id == request.file_id)
         .where(~request.used_before, ~select(receipt.id).filter_by(payment_id=request.id).exists()),
     )
-    pays = Paper.kind.in_((*PAYING, "invoice", "delivery")) & Paper.withdraws_id.is_(None)
+    pays = Paper.kind.in_((*PAYING, "invoice", "delivery")) & IS_NO_WITHDRAWAL
     return [
         *(query.where(pays, counts) for query in on_paper),
         *(query.where(request.state.not_in(VOID_PAYMENTS)) for query in on_screen),
@@ -398,7 +395,7 @@ def _select_alike(project_ids: Collection[int] | Select[int], counts: ColumnElem
     length = func.length(found.c.number)
     tail = func.nullif(func.substr(found.c.number, case((length > 6, length - 5), else_=1)), "")
     is_own = found.c.project.in_(project_ids)
-    parts = select(found, tail.label("tail"), is_own.label("is_own")).cte()
+    parts = select(found, tail.label("tail"), is_own.label("is_own")).cte().prefix_with("MATERIALIZED")
     own, alike = parts.alias(), parts.alias()
     is_alike = or_(
         *(alike.c[name].in_(select(own.c[name]).where(own.c.is_own)) for name in ("digest", "tail", "sheet")),

@@ -61,7 +61,7 @@ def _build_ending(page: ProjectPage, proposal: Proposal) -> Ending:
     standing = page.standing
     is_settled = standing.final is not None if standing else page.settlement is not None
     finished = _FINISHED_SENTENCES[project.kind]
-    if standing and not standing.accepted_on:
+    if standing and not standing.done_on:
         finished = N_("已决算，没有验收合格的记录")
     concern = describe_concern(project) or _("项目已办结，但仍有保留意见。")
     photos = page.background

@@ -147,7 +147,7 @@ def _describe_finished(page: ProjectPage) -> str:
                 satisfied=page.acceptance.participants_satisfied,
             )
         )
-    if page.standing and not page.standing.accepted_on:
+    if page.standing and not page.standing.done_on:
         return str(_("已决算，没有验收合格的记录"))
     if page.standing and page.standing.is_partly_delivered:
         return str(_("验收合格，但记录中只交付了一部分"))

@@ -27,6 +27,7 @@ from micro_projects.reports import ledger
 from micro_projects.reports.compliance.queries import load_report
 from micro_projects.reports.scope import load_scope
 from micro_projects.supervision.audits.flags.check import HIGH
+from micro_projects.supervision.audits.flags.descriptions import get_seriousness
 from micro_projects.supervision.audits.flags.period import ALL_TIME
 from micro_projects.supervision.audits.queue.leads import load_leads
 from micro_projects.web.context import now
@@ -135,14 +136,17 @@ def test_every_reader_agrees_with_honest_projects_and_the_year_closes(works, cli
         assert papers.load_marks([works.project.id]) == {}
         assert not story.cost or f"¥{story.cost:,}" in client.get(f"/projects/{works.code}").text
         dossier = PdfReader(BytesIO(client.get(f"/projects/{works.code}/dossier.pdf").data))
-        assert all(
-            f"¥{yuan:,}.00" in dossier.pages[2].extract_text() for yuan in (story.cost, story.sum_paid())
-        )
-    works.pass_days(40)
-    leads = list_leads(works)
-    assert [lead.check.code for lead in leads if lead.seriousness == HIGH or "paper" in lead.check.code] == []
+        summary = "".join(page.extract_text() for page in dossier.pages[:4])
+        assert all(f"¥{yuan:,}.00" in summary for yuan in (story.cost, story.sum_paid()))
     scope = load_scope("FT-LH", approved_on.year)
     assert [row.delivery.failures for row in load_report(scope, now()).rows] == [[]] * len(told)
+    works.pass_days(40)
+    leads = list_leads(works)
+    assert [
+        lead.sentence
+        for lead in leads
+        if get_seriousness(lead.check, lead.entry.row) == HIGH or "paper" in lead.check.code
+    ] == []
     assert not funds.is_unfinished(works.cycle_id)
     with begin_write() as at:
         apply_transition(works.cycle, CYCLE, "end", by=CLOCK_ACTOR, at=at)

@@ -1,7 +1,7 @@
 """Papers that choose a supplier and agree what it is paid."""
 
 from collections.abc import Iterator
-from datetime import date
+from datetime import date, timedelta
 from typing import Any, override
 
 from micro_projects.execution.facts.balances import Standing
@@ -15,6 +15,7 @@ from micro_projects.execution.project.size_rules import PETTY
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_
 
+_TOGETHER = timedelta(days=30)
 _ORAL = N_("口头商定的，聊天截图或事后补写的说明也可以。原件不公开。")
 
 
@@ -103,14 +104,18 @@ class Contract(Kind):
 
     @override
     def check(self, fact: ProjectFact, contents: Contents, case: Case) -> Iterator[Outcome]:
-        yield from self._check_comparison(fact, case)
+        same = [row for row in case.so_far.in_force if is_same_name(row.party, fact.party)]
+        total = fact._replace(
+            amount=max(Money.sum(row.signed for row in same), fact.amount)
+        )  # or splitting would pay
+        yield from self._check_comparison(fact, total.amount, case)
         if not case.setting.is_urgent:
-            yield from check_award_notice(fact, case)
-        others = (row for row in case.so_far.in_force if row.deal != fact.deal)
-        if any(row.signed == fact.amount and is_same_name(row.party, fact.party) for row in others):
+            yield from check_award_notice(total, case)
+        earlier = (row.contract for row in same if row.contract and row.deal != fact.deal)
+        if any(other.amount == fact.amount or fact.day - other.day <= _TOGETHER for other in earlier):
             yield Outcome("repeated_contract", fact.amount)
 
-    def _check_comparison(self, fact: ProjectFact, case: Case) -> Iterator[Outcome]:
+    def _check_comparison(self, fact: ProjectFact, total: Money, case: Case) -> Iterator[Outcome]:
         """A loser may take over from a winner who left, so only that supplier's own quotation is asked for."""
         comparisons = case.list_facts("comparison")
         bids = [
@@ -122,8 +127,8 @@ class Contract(Kind):
             ]
             if may_be_same_name(name, fact.party)
         ]
-        if case.setting.quotations > 1 and fact.amount > PETTY:
-            is_main = case.setting.count_quotations(fact.amount) > 1
+        if case.setting.quotations > 1 and total > PETTY:
+            is_main = case.setting.count_quotations(total) > 1
             days = (
                 [comparison.day for comparison, *_ in bids] if is_main else [row.day for row in comparisons]
             )

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 from datetime import date
+from fractions import Fraction
 from typing import Any, override
 
 from micro_projects.execution.facts.balances import Balance, Standing
@@ -80,6 +81,8 @@ class _Paying(Kind):
         if balance.contract and not any(is_same_name(fact.party, name) for name in balance.payees):
             is_similar = any(may_be_same_name(fact.party, name) for name in balance.payees)
             yield Outcome("similar_payee" if is_similar else "other_payee", fact.amount)
+        elif balance.contract and not may_be_same_name(fact.party, balance.party):
+            yield Outcome("third_payee", fact.amount)
 
 
 class _Spending(_Paying):
@@ -140,6 +143,22 @@ class Payment(_Spending):
             yield from _check_sellers(fact, balance)
             yield from self._check_contract(fact, balance, case)
             yield from self._check_work(fact, balance, case)
+            yield from self._check_retention(fact, balance, case)
+
+    def _check_retention(self, fact: ProjectFact, balance: Balance, case: Case) -> Iterator[Outcome]:
+        """Never withholding must not look cleaner than releasing early."""
+        share = balance.contract.retention_share if balance.contract and balance.is_in_force else None
+        if (
+            not share
+            or fact is not balance.payments[-1]
+            or fact.day >= (find_warranty_end(case.final, balance) or date.max)
+        ):
+            return
+        price = balance.payable if balance.settled is None else balance.settled
+        withheld = Money.sum(payment.withheld for payment in balance.payments)
+        lacking = price * Fraction(share, 10_000) - withheld - balance.owed
+        if lacking * 10 > withheld:  # offices round, or leave out a change
+            yield Outcome("no_retention", lacking)
 
     def _check_contract(self, fact: ProjectFact, balance: Balance, case: Case) -> Iterator[Outcome]:
         is_needed = not case.setting.is_small and case.so_far.balances[fact.deal].spent > PETTY
@@ -188,6 +207,8 @@ class Reimbursement(_Spending):
         largest = max((line.charged for line in fact.lines), default=fact.amount)
         if not case.setting.is_small and largest > PETTY:
             yield Outcome("large_claim", largest)
+        if late := [line for line in fact.lines if line.day and line.day > fact.day]:
+            yield Outcome("late_receipt", Money.sum(line.charged for line in late))
 
 
 class Release(_Paying):

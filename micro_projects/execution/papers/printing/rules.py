@@ -9,7 +9,9 @@ from math import ceil
 
 from micro_projects.execution.facts.balances import Balance, Standing
 from micro_projects.execution.facts.case import find_warranty_end
-from micro_projects.execution.facts.rules import PAYING
+from micro_projects.execution.facts.deal_rules import find_candidates
+from micro_projects.execution.facts.fact import ProjectFact
+from micro_projects.execution.facts.rules import PAYING, SPENDING
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_
 
@@ -86,3 +88,17 @@ def propose_payment(balance: Balance) -> tuple[Money, Money] | None:
         ZERO,
     )
     return (balance.owed - withheld, withheld) if balance.owed > withheld else None
+
+
+def find_exceeded(standing: Standing, request: ProjectFact) -> Money | None:
+    """Return what the contract or the final account leaves to pay, if a request is for more."""
+    candidates, is_sure = find_candidates(request, standing)
+    balance = (
+        standing.balances.get(request.deal)
+        if request.deal is not None
+        else candidates[0]
+        if is_sure
+        else None
+    )
+    owed = balance.owed if balance and balance.contract else standing.owed if standing.account else None
+    return owed if owed is not None and request.kind in SPENDING and request.gross > owed else None

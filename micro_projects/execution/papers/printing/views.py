@@ -14,6 +14,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.papers import refusals
 from micro_projects.execution.papers.entry import Entry
+from micro_projects.execution.papers.facts import to_fact
 from micro_projects.execution.papers.forms import HANDWRITTEN
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.printing import actions, cleaning, contents, placeholders, queries, rules
@@ -68,6 +69,7 @@ def prepare_form(code: str, kind: str) -> ResponseReturnValue:
             kind=kind,
             part=part,
             saved=draft if "ready" in request.args and draft and queries.find_code(draft) else None,
+            exceeded=rules.find_exceeded(register.standing, to_fact(draft)) if draft else None,
             FORMS=rules.FORMS,
             drafts=[
                 row

@@ -46,6 +46,7 @@ from micro_projects.execution.on_screen.procurement.models import Award
 from micro_projects.execution.on_screen.settlement.models import PenaltyWaiver
 from micro_projects.execution.papers.models import Paper, PaperOutcome
 from micro_projects.execution.project.models import Project
+from micro_projects.kernel.money import ZERO
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.supervision.audits.flags.scope import overlapping
 
@@ -203,6 +204,7 @@ def _select_logged() -> list[_Source]:
 def _select_marks() -> _Source:
     breaches = select(PaperOutcome.paper_id).where(PaperOutcome.is_breach, PaperOutcome.code.in_(RULES))
     codes = breaches.with_only_columns(func.aggregate_strings(PaperOutcome.code, " "))
+    amounts = breaches.with_only_columns(func.max(PaperOutcome.amount))
     return _select_source(
         "mark",
         Paper.confirmed_at,
@@ -211,6 +213,7 @@ def _select_marks() -> _Source:
         topic=Paper.kind,
         reason=codes.where(PaperOutcome.paper_id == Paper.id).scalar_subquery(),
         from_on=Paper.day,
+        fen=amounts.where(PaperOutcome.paper_id == Paper.id, PaperOutcome.amount > ZERO).scalar_subquery(),
     ).where(Paper.id.in_(breaches))
 
 

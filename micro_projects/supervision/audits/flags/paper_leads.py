@@ -10,8 +10,8 @@ from sqlalchemy import func, select
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.execution.facts.outcome_queries import list_published
 from micro_projects.execution.facts.outcomes import BREACH_LABELS, DOUBTS, MISSING_LABELS, PATIENCE, Outcome
-from micro_projects.execution.papers import matching, repeats
-from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.papers import repeats
+from micro_projects.execution.papers.models import Paper, PaperDoubt
 from micro_projects.execution.papers.queries import WAITING
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -95,11 +95,11 @@ def find_leads(
     """Return the rows of `CHECKS`, the largest first."""
     ids = [work.project.id for work in works.values()]
     published = [(row.project_code, row.number, row.outcome) for row in list_published(ids)] if ids else []
-    matched = matching.match_papers(ids) if ids else {}
     papers = {fact.paper_id: (code, fact.number or 0) for code, work in works.items() for fact in work.facts}
-    doubts = (
-        (*papers[key], row) for key in matched.keys() & papers.keys() for row in matched[key] if row.is_doubt
+    stored = (
+        db.session.execute(select(PaperDoubt.paper_id, PaperDoubt.code, PaperDoubt.amount)) if ids else ()
     )
+    doubts = ((*papers[key], Outcome(code, amount)) for key, code, amount in stored if key in papers)
     last_day = now.astimezone(ZONE).date() - PATIENCE
     found = (
         _gather("marks", works, (row for row in published if row[2].is_breach)),

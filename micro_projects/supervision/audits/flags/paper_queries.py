@@ -123,6 +123,14 @@ class PaperWork:
             expenses += (self._build_expense(*receipt)._replace(claimant=claimant) for receipt in receipts)
         return expenses
 
+    @property
+    def bills(self) -> list[Expense]:
+        """The invoices under its contracts that say what they are for."""
+        receipts = (
+            row for balance in self.standing.contracts for row in (*balance.invoices, *balance.payments)
+        )
+        return [self._build_expense(fact, line) for fact in receipts for line in fact.lines if line.item]
+
     def _build_expense(self, fact: ProjectFact, line: Line) -> Expense:
         day: date = line.day or fact.day
         expense = Expense(

@@ -93,7 +93,7 @@ def find_short_delivery(claim: Claim) -> Iterator[Observation]:
 
 def find_overbilling(claim: Claim) -> Iterator[Observation]:
     """Yield receipts for more sessions, portions or items than were recorded."""
-    for expense in claim.expenses if claim.lines else ():
+    for expense in (*claim.expenses, *claim.bills) if claim.lines else ():
         if expense.share:
             continue
         pieces = quantity_rules.count_pieces(expense.title)

@@ -12,6 +12,7 @@ def add_papers(claim: Claim, work: PaperWork) -> None:
     standing, deliveries = work.standing, work.list_papers("delivery")
     claim.is_on_paper, claim.spent = True, standing.cost.fen
     claim.expenses += work.expenses
+    claim.bills = work.bills
     claim.delivery_days = [fact.day for fact in deliveries]
     if not deliveries:
         return

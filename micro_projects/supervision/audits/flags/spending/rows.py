@@ -96,6 +96,8 @@ class Claim:
     is_on_paper: bool = False
     delivery_days: list[date] = field(default_factory=list)
     """Those of deliveries on paper, which need not count anything."""
+    bills: list[Expense] = field(default_factory=list)
+    """The invoices under its contracts on paper."""
 
     def scale(self, fen: int) -> int:
         """Lower a threshold in proportion to the community's own limit on receipts."""
