@@ -11,11 +11,12 @@ from micro_projects.demo.simulation.pages import Page
 from micro_projects.demo.simulation.player import Player, Task, require_form
 from micro_projects.demo.simulation.scenario import LARGE_IDEAS
 from micro_projects.demo.simulation.world import Papers, World
+from micro_projects.execution.facts.rules import SPENDING
 from micro_projects.kernel.money import Money
 
 STEP = "project.enter_papers"
 LAG = timedelta(days=7)
-_SUPPLIER = "何记工程队"
+_SUPPLIER, _SHOP = "何记工程队", "街坊商店"
 _WARRANTY_OVER = timedelta(days=200)
 
 
@@ -31,7 +32,7 @@ def plan_papers(world: World, task: Task) -> Papers:
             "acceptance": {"day": world.format_day(done + 2), "is_passed": "yes"},
             "payment": {
                 "day": world.format_day(done + 5),
-                "party": _SUPPLIER if is_large else "街坊商店",
+                "party": _SUPPLIER if is_large else _SHOP,
                 "amount": (price - retention).plain(),
                 "withheld": retention.plain() if retention else "",
             },
@@ -63,6 +64,8 @@ def enter_papers(world: World, player: Player, task: Task, answers: Answers) -> 
     """Wait for the papers, type a random half, and type the rest with the final account a week later."""
     papers = plan_papers(world, task)
     page = player.open(task.url)
+    if not papers:
+        return _deny_missing(player, page)
     if (days := count_days_to_typing(world, papers)) > 0:
         world.delays[task.step, task.code] = world.now + timedelta(days=days)
         return page
@@ -77,9 +80,24 @@ def enter_papers(world: World, player: Player, task: Task, answers: Answers) -> 
     return page
 
 
+def _deny_missing(player: Player, page: Page) -> Page:
+    """Say that the papers which a mishap left missing do not exist."""
+    form = require_form(page, "/papers/answers")
+    return player.send(form, {name: "no" for name in form.fields if name.endswith("-exists")})
+
+
+def _add_invoice(paper: dict[str, str]) -> dict[str, str]:
+    total = Money.parse(paper["amount"]) + Money.parse(paper.get("withheld") or "0")
+    number = f"2644{paper['day'].replace('-', '')}{total.fen:08}"
+    row = {"day": paper["day"], "amount": total.plain(), "invoice_number": number}
+    seller = _SUPPLIER if paper["party"] == _SUPPLIER else _SHOP
+    return paper | {f"lines-0-{name}": value for name, value in (row | {"seller": seller}).items()}
+
+
 def type_papers(player: Player, page: Page, papers: Papers, reason: str = "") -> Page:
     """Enter one paper of each of these kinds, with a new scan and every signer whom the page offers."""
     form = require_form(page, "/papers")
+    papers = {kind: _add_invoice(paper) if kind in SPENDING else paper for kind, paper in papers.items()}
     answers: dict[str, str | list[str]] = {"button": "enter", "reason": reason}
     for name, field in list(form.fields.items()):
         kind, is_of_paper, short_name = name.partition("1-")

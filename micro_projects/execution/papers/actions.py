@@ -26,7 +26,7 @@ _RETURNED = N_("您为项目“%(title)s”录入的单据被退回，请修改�
 _SUPERSEDED = N_("您为项目“%(title)s”第%(number)d号单据提交的更正或撤回已被他人改动，请查看。")
 _HELD = {
     refusals.EXCESS: N_("退款或质保金超过了该合同已登记的金额，请先录入相应的付款凭证。"),
-    refusals.WHICH_CONTRACT: N_("无法确定属于哪份合同，请点击草稿的“修改”，选择后重新提交。"),
+    refusals.WHICH_CONTRACT: N_("无法确定属于哪份合同或哪个收款方，请点击草稿的“修改”，选择后重新提交。"),
 }
 _COPIED = ("kind", "day", "amount", "withheld", "party", "contractor_id", "payee_id")
 """What a withdrawal repeats of its paper."""

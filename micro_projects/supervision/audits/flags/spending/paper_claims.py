@@ -8,7 +8,7 @@ from micro_projects.supervision.audits.flags.spending.rows import Claim, Line
 
 
 def add_papers(claim: Claim, work: PaperWork) -> None:
-    """Deliveries are in prose, so they are measured only once the project is settled, and if each gives a count."""
+    """Deliveries are in prose, so they are measured only once accepted or settled, and if each gives a count."""
     standing, deliveries = work.standing, work.list_papers("delivery")
     claim.is_on_paper, claim.spent = True, standing.cost.fen
     claim.expenses += work.expenses
@@ -19,7 +19,9 @@ def add_papers(claim: Claim, work: PaperWork) -> None:
     counted = [_count(claim, fact) for fact in deliveries]
     is_rescoped = any(fact.changes_scope for fact in work.facts)
     claim.is_complete = (
-        standing.final is not None and all(counted) and not (is_rescoped or claim.is_imported or claim.lines)
+        bool(standing.account or standing.accepted_on)
+        and all(counted)
+        and not (is_rescoped or claim.is_imported or claim.lines)
     )
     if claim.is_complete:
         claim.lines = [line for lines in counted for line in lines]
