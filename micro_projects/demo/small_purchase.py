@@ -38,12 +38,13 @@ def settle(stage: Stage, code: str) -> executing.Work:
     worker_id = _get_person_id(stage, "worker1")
     with stage.app.app_context():
         worker = people_queries.names([worker_id])[worker_id]
+    total = Money.sum(amount for _seller, _title, amount in expenses).plain()
     papers: Papers = {
         "application": {},
         "delivery": {"text": "在党群服务中心办了一场，志愿者接送行动不便的老人。"},
         "acceptance": {"is_passed": "yes"},
-        "reimbursement": {"party": worker},
-        "account": {"amount": Money.sum(amount for _seller, _title, amount in expenses).plain()},
+        "reimbursement": {"party": worker, "amount": total},
+        "account": {"amount": total},
     }
     _record(stage, work, day, papers, {"reimbursement": build_invoices(stage, code, day, expenses)})
     return work
@@ -72,7 +73,9 @@ def finish(stage: Stage, work: executing.Work) -> None:
     if (owed := total - standing.paid - standing.retention) > ZERO:
         seller = standing.party or (_HANDYMAN if work.kind == "works" else "青禾百货商店")
         papers["payment"] = {"party": seller, "amount": owed.plain()}
-        if seller != _HANDYMAN:
+        if seller == _HANDYMAN:  # who writes a receipt by hand
+            papers["payment"] |= {"lines-0-day": today.isoformat(), "lines-0-amount": owed.plain()}
+        else:
             bought = "所需物料" if work.kind == "service" else work.title
             invoices["payment"] = build_invoices(stage, work.code, today, [(seller, bought, owed)])
     _record(stage, work, today, papers, invoices)
