@@ -38,11 +38,12 @@ SUBMISSIONS = {"to approval": 14, "to award": 4, "to settlement": 2}
 class PaperYear(Year):
     def finish(self, code, party, amount, total=None, **papers):
         """Type and confirm the last papers, which are a week old or more."""
+        invoice = {"lines-0-day": str(self.today - timedelta(days=8)), "lines-0-amount": amount}
         self.enter(
             code,
             delivery=self.sign(9),
             acceptance=self.sign(8, is_passed="yes"),
-            payment=self.sign(7, party=party, amount=amount),
+            payment=self.sign(7, party=party, amount=amount, **invoice),
             account=self.sign(7, amount=total or amount),
             **papers,
         )

@@ -5,8 +5,8 @@ from journeys.test_small_council_year import Year
 from neighbourhood.problem_reports.test_urgent_start import BURST, REQUEST, list_bundle_faults
 
 from builders.sole_community import HOLDERS, PLACE
+from micro_projects.execution.facts.outcomes import BREACH_LABELS
 from micro_projects.execution.facts.queries import load_standing
-from micro_projects.execution.papers.marks import MARKS
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.kernel.money import ZERO, Money
 from support.integrity_checks import findings
@@ -41,7 +41,7 @@ def test_six_people_repay_their_treasurer_for_a_repair_before_its_order(app, clo
     year.confirm(CODE, "officer")
     year.wait(minutes=5)
 
-    assert MARKS["before_approval"] in year.residents[0].get(PROJECT).text
+    assert BREACH_LABELS["before_approval"] in year.residents[0].get(PROJECT).text
     with app.app_context():
         standing = load_standing(project_queries.project(CODE).id)
         assert (standing.paid, str(standing.days["delivery"])) == (Money.yuan(3_300), repaired["day"])

@@ -76,7 +76,7 @@ def test_the_ramp_takes_at_most_eight_submissions_by_two_people(works):
 
 def test_an_activity_takes_at_most_four_submissions(works):
     staff, on = start(works, 3_000, "service")
-    receipts = {"lines-0-seller": "好邻居水果店", "lines-0-amount": "2856.35"}
+    receipts = {"lines-0-seller": "好邻居水果店", "lines-0-amount": "2856.35", "lines-0-day": on(19)["day"]}
     staff.type(
         staff.open(),
         delivery1=on(20, text="邻里节，76人参加"),

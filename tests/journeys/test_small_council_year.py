@@ -44,9 +44,9 @@ EFFORT = {
     "open the year": (8, 4),
     "batch to approval": (14, 9),
     "shared by the projects": (2, 0),
-    "tea party": (4, 12),
-    "step repair": (2, 8),
-    "benches": (2, 8),
+    "tea party": (4, 13),
+    "step repair": (2, 9),
+    "benches": (2, 9),
     "evaluation": (0, 0),
     "unspent money": (1, 2),
 }
