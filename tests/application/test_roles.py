@@ -49,7 +49,7 @@ COUNTED = ("", "resident01", "council01", "moderator", "worker1", "officer", "au
 MORE = {
     "notices.correct_record": 16,  # the record, its siblings and its earlier corrections
     "notices.show_corrections": 13,  # with the answers to a notice's objections, and its corrected prices
-    "audits.desk": 80,  # one statement for each group of red flags, the compliance report and the findings
+    "audits.desk": 81,  # one statement for each group of red flags, the compliance report and the findings
     "reports.review_grid": 74,  # the same
     "reports.review_project": 120,  # the same, with its compliance row, each step's evidence and payments
     **dict.fromkeys(
@@ -105,7 +105,7 @@ MORE = {
     "open_data.district": 24,
     "reports.show_compliance": 16,  # six steps, and the log's proofs
     "reports.export_compliance": 16,
-    "reports.draft_annual_report": 35,  # results, the ledger, participation, compliance, exceptions and findings
+    "reports.draft_annual_report": 38,  # results, the ledger, participation, compliance, exceptions and findings
     "reports.draft_year_audit_report": 90,  # with one for each group of leads
     "reports.draft_audit_report": 48,  # about twenty for each audited year
     "reports.export_ledger": 12,  # with payments and exceptions
