@@ -374,6 +374,7 @@ SPOIL = tuple(ACTS)[tuple(ACTS).index("project.propose_reversal") :]
 WORDS = {
     "project.say_impression",
     "project.answer_impression",
+    "project.answer_for_papers",
     "project.read_speaker",
     "project.answer_hearing",
     "project.decide_hearing",
