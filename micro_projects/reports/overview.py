@@ -88,7 +88,7 @@ class Overview:
 def load_overview(scope: Scope, now: datetime) -> Overview:
     ids = [community.id for community in scope.communities]
     totals = load_totals_by_year(ids)
-    projects = queries.list_projects(scope, now)
+    projects = queries.list_outlines(scope, now)
     late = queries.list_late_tasks(SubjectRow.cycle_id.in_(scope.select_cycles()), now)
     turnout = queries.load_turnout(scope)
     by_place = rules.group_rows(projects, lambda row: row.place_id)

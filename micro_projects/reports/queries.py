@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import date, datetime
 from typing import Any, NamedTuple
 
@@ -15,6 +15,7 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution.facts import rules as fact_rules
+from micro_projects.execution.facts.balances import Standing
 from micro_projects.execution.facts.fact import ProjectFact
 from micro_projects.execution.facts.queries import load_facts
 from micro_projects.execution.imported.models import ImportedProject
@@ -42,6 +43,7 @@ _MIRRORS = {
     *((act, "committed", "grant") for act in ("overspend", "redate")),
 }
 """The flows that undo an earlier one when papers arrive. They would inflate both gross totals."""
+_NO_DEALS: dict[str, Any] = {"contractor": "", "contracted": None}
 _ROW_KINDS = ("comparison", "contract", "change", "ending", "acceptance", "reimbursement")
 _STAGE_KINDS = [
     code for code in fact_rules.KINDS if code not in (*fact_rules.FILED_ONLY, "invoice", "release")
@@ -58,7 +60,27 @@ def list_projects(scope: Scope, at: datetime) -> list[ProjectRow]:
     projects = select(Project.id).where(Project.id.in_(scope.select_subjects("project")))
     facts = load_facts(projects.where(Project.on_paper), *_STAGE_KINDS, with_lines=False)
     facts |= load_facts(projects.where(~Project.on_paper), *_ROW_KINDS, with_lines=False)
-    rows = [_build_row(row, facts[row.id], at) for row in db.session.execute(_select_projects(scope, at))]
+    return _build_rows(scope, at, facts, is_current=False)
+
+
+def list_outlines(scope: Scope, now: datetime) -> list[ProjectRow]:
+    """Return the year's projects as they stand, without their suppliers and contracts, which cost most to load."""
+    facts = load_facts(scope.select_subjects("project"), "acceptance", "account", with_lines=False)
+    return _build_rows(scope, now, facts, is_current=True)
+
+
+def _build_rows(
+    scope: Scope, at: datetime, facts: Mapping[int, Sequence[ProjectFact]], *, is_current: bool
+) -> list[ProjectRow]:
+    day = at.astimezone(ZONE).date()
+    rows = []
+    for row in db.session.execute(_select_projects(scope, at)):
+        standing = fact_rules.count_facts(facts[row.id], day)
+        state = json.loads(row.next_transition)["from"] if row.next_transition else row.state
+        # A project on paper has the stage in which it really stood, whenever its papers were typed.
+        if row.on_paper and (state == "settled" or STAGE_OF_STATE[state] not in ("finished", "terminated")):
+            state = "terminated" if standing.is_stopped else state if is_current else standing.stage
+        rows.append(_build_row(row, state, standing))
     return sorted([*rows, *list_imported(scope, at)], key=lambda row: row.code)
 
 
@@ -95,14 +117,7 @@ def _select_projects(scope: Scope, at: datetime) -> Select[*tuple[Any, ...]]:
     )
 
 
-def _build_row(row: Any, facts: Sequence[ProjectFact], at: datetime) -> ProjectRow:
-    """A project on paper has the stage in which it really stood, whenever its papers were typed."""
-    standing = fact_rules.count_facts(facts, at.astimezone(ZONE).date())
-    state = json.loads(row.next_transition)["from"] if row.next_transition else row.state
-    if row.on_paper and (state == "settled" or STAGE_OF_STATE[state] not in ("finished", "terminated")):
-        state = "terminated" if standing.is_stopped else standing.stage
-    in_force = standing.in_force
-    ended = [balance.agreed for balance in standing.contracts if balance.ended_on]
+def _build_row(row: Any, state: str, standing: Standing) -> ProjectRow:
     # An upheld objection can undo an acceptance.
     accepted = state in ("accepted", "settling") or STAGE_OF_STATE[state] == "finished"
     return ProjectRow(
@@ -115,20 +130,27 @@ def _build_row(row: Any, facts: Sequence[ProjectFact], at: datetime) -> ProjectR
         approved=row.approved,
         approved_on=row.approved_on if row.imported_at else get_local_date(row.born_at),
         completed_on=standing.accepted_on if accepted else None,
-        contractor="、".join(standing.parties if in_force or not ended else ()),  # zh only
-        claimant="、".join(
-            sorted(balance.party for balance in standing.payees if balance.is_claimant)
-        ),  # zh only
         is_corrected=bool(row.is_corrected or row.is_proposal_corrected),
-        contracted=Money.sum(balance.signed for balance in in_force) if in_force else None,
-        changes=Money.sum(balance.changes for balance in in_force) if in_force else None,
-        ended=Money.sum(ended) if ended else None,
         batch=0 if row.imported_at else row.batch,
         simplified=row.simplified,
         proposed_on=get_local_date(row.proposed_at),
         ratings=row.answers or 0,
         rating_sum=row.satisfaction or 0,
+        **(_describe_deals(standing) if standing.balances or standing.party else _NO_DEALS),
     )
+
+
+def _describe_deals(standing: Standing) -> dict[str, Any]:
+    in_force = standing.in_force
+    ended = [balance.agreed for balance in standing.contracts if balance.ended_on]
+    claimants = (balance.party for balance in standing.balances.values() if balance.is_claimant)
+    return {
+        "contractor": "、".join(standing.parties if in_force or not ended else ()),  # zh only
+        "claimant": "、".join(sorted(claimants)),  # zh only
+        "contracted": Money.sum(balance.signed for balance in in_force) if in_force else None,
+        "changes": Money.sum(balance.changes for balance in in_force) if in_force else None,
+        "ended": Money.sum(ended) if ended else None,
+    }
 
 
 def list_imported(scope: Scope, at: datetime) -> list[ProjectRow]:
