@@ -1,4 +1,4 @@
-"""The auditor's pages, in a district of 100 communities and 2,000 projects.
+"""The auditor's pages and the year's reports, in a district of 100 communities and 2,000 projects.
 
 Half are accepted contracts with two payments, and half are reimbursements with three receipts.
 Target: 100 times the home page's CPU. Each page is measured after the scheduler's search, and when it must search.
@@ -31,6 +31,7 @@ from support.statements import record_statements
 
 WORKS = "加装扶手 更换路灯 修补路面 疏通排水 粉刷楼道 翻新凉亭 增设车棚 补种绿化 铺设地垫 改造坡道".split()
 SERVICES = "茶话会 手机课堂 暑期托管 义诊 书法班 亲子阅读 消防演练 邻里节 露天电影 太极拳".split()
+REPORTS = ("", "/disclosures", "/ledger.xlsx", "/annual.docx")
 RUNS = 3
 
 
@@ -93,7 +94,7 @@ def measure_pages(app: Flask, code: str) -> str:
         f"/audit/projects/{code}": auditor,
         "/audit/referred": signed_in(app, "district"),
         f"/projects/{code}/papers": signed_in(app, "finance"),
-    }
+    } | {f"/reports/QH/{START.year}{suffix}": auditor for suffix in REPORTS}
 
     def measure(url: str, is_stored: bool) -> tuple[int, float]:
         times = []
