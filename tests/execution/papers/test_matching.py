@@ -245,3 +245,20 @@ def test_a_mark_of_an_earlier_release_that_no_longer_applies_is_publicly_lifted(
     approved.pass_days(1)
     (entry,) = db.session.scalars(select(LogEntry).filter_by(kind="project.paper_marks"))
     assert "不再有标注" in PaperPages(approved).visits.sees("", f"/disclosures/QH/{entry.index}")
+
+
+def test_a_paper_without_its_contract_is_a_task_until_a_correction_chooses_one(approved, staff):
+    contracts = [
+        paper(approved, "contract", ago(approved, 9), 3_000, party=name) for name in ("王建", "王建国")
+    ]
+    record(approved, *contracts)
+    (payment,) = papers.enter(approved, paper(approved, "payment", yuan=400, party="王建"))
+    with begin_write():
+        payment.party, payment.deal = "王", None  # as the upgrade leaves it
+    papers.confirm(approved)
+    assert "选择单据所属的合同" in staff.visits.sees(papers.TYPIST, "/desk")
+    typed = {"deal": str(contracts[1].deal), "party": "王建国", "scans": []}
+    staff.type(staff.open(query=f"?correct={payment.number}"), reason="选择合同", payment1=typed)
+    papers.confirm(approved)
+    assert [row.paid for row in load_standing(approved.project.id).payees] == [Money(0), Money.yuan(400)]
+    assert "选择单据所属的合同" not in staff.visits.sees(papers.TYPIST, "/desk")

@@ -215,3 +215,16 @@ def test_a_day_and_signers_are_typed_once_and_a_change_by_hand_is_shown(approved
 def test_a_word_file_is_not_taken_for_an_invoice(approved):
     page = Desk(approved).upload(word_files.build(word_files.paragraph("申报表")), status=422)
     assert "请先打印、签字" in page.errors
+
+
+def test_a_paid_invoice_that_follows_a_signed_sheet_is_put_before_the_confirmer(approved):
+    invoice = invoices.make_contents()
+    paid = papers.line(invoice.seller, 1_200, day=invoice.issued_on, invoice_number=invoices.NUMBER)
+    papers.record(approved, papers.paper(approved, "reimbursement", yuan=1_200, party="何丽", lines=[paid]))
+    typed = papers.line("好味茶点", 1_203, day=approved.today())
+    claim, code = print_draft(approved, "reimbursement", 1_203, party="周强", lines=[typed])
+    desk = Desk(approved)
+    page = desk.upload(shoot(code), invoices.photograph(build_invoice_pdf(invoice)))
+    desk.press(page, "enter", {claim: {"day": approved.today().isoformat(), "lines-1-seller": "文具店"}})
+    page = Objecting(approved).opens(papers.CONFIRMER, f"/projects/{approved.code}/papers")
+    assert f"票据与项目{approved.code}的另一笔付款相同" in page.text
