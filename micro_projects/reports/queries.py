@@ -44,11 +44,7 @@ _MIRRORS = {
 }
 """The flows that undo an earlier one when papers arrive. They would inflate both gross totals."""
 _NO_DEALS: dict[str, Any] = {"contractor": "", "contracted": None}
-_ROW_KINDS = ("comparison", "contract", "change", "ending", "acceptance", "reimbursement")
-_STAGE_KINDS = [
-    code for code in fact_rules.KINDS if code not in (*fact_rules.FILED_ONLY, "invoice", "release")
-]
-"""Only a project on paper takes its stage from its facts, and so needs more of them than its row shows."""
+_ROW_KINDS = [code for code in fact_rules.KINDS if code not in (*fact_rules.FILED_ONLY, "invoice", "release")]
 
 
 def get_local_date(at: datetime | None) -> date | None:
@@ -57,9 +53,7 @@ def get_local_date(at: datetime | None) -> date | None:
 
 def list_projects(scope: Scope, at: datetime) -> list[ProjectRow]:
     """Return the year's projects as they stood at the time `at`, imported ones included, by code."""
-    projects = select(Project.id).where(Project.id.in_(scope.select_subjects("project")))
-    facts = load_facts(projects.where(Project.on_paper), *_STAGE_KINDS, with_lines=False)
-    facts |= load_facts(projects.where(~Project.on_paper), *_ROW_KINDS, with_lines=False)
+    facts = load_facts(scope.select_subjects("project"), *_ROW_KINDS, with_lines=False)
     return _build_rows(scope, at, facts, is_current=False)
 
 
