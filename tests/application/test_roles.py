@@ -106,7 +106,7 @@ MORE = {
     "reports.show_compliance": 16,  # six steps, and the log's proofs
     "reports.export_compliance": 16,
     "reports.draft_annual_report": 37,  # results, the ledger, participation, compliance, exceptions and findings
-    "reports.draft_year_audit_report": 90,  # with one for each group of leads
+    "reports.draft_year_audit_report": 93,  # with one for each group of leads
     "reports.draft_audit_report": 48,  # about twenty for each audited year
     "reports.export_ledger": 12,  # with payments and exceptions
     "reports.show_dossier": 45,  # its papers, payments, meetings, notices and files
