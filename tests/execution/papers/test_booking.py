@@ -20,7 +20,7 @@ from micro_projects.execution.money.funds.freezes import actions as freeze_actio
 from micro_projects.execution.money.funds.freezes import queries as freeze_queries
 from micro_projects.execution.money.funds.pledges import actions as pledge_actions
 from micro_projects.execution.money.funds.pledges import queries as pledge_queries
-from micro_projects.execution.money.funds.year.queries import load_year_totals
+from micro_projects.execution.money.funds.year.queries import list_unspent, load_year_totals
 from micro_projects.execution.papers import booking
 from micro_projects.execution.project.termination import termination_actions
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -173,6 +173,19 @@ def test_money_owed_lets_the_year_close_and_later_papers_use_only_what_was_retur
     assert not queries.sum_overspent([works.project.id])
     assert not queries.balance(works.cycle_id, "pool")
     assert_records_are_sound(works, tmp_path)
+
+
+def test_a_closed_year_has_only_its_real_money_left_after_overspending(approved):
+    works, place_id = approved, approved.project.place_id
+    grant = load_year_totals(place_id, works.cycle.year).total
+    record(works, paper(works, "payment", ago(works, 9), 130_000), paper(works, "account", yuan=130_000))
+    with begin_write() as now:
+        apply_transition(works.cycle, CYCLE, "end", by=CLOCK_ACTOR, at=now)
+    close_year(works)
+    totals = load_year_totals(place_id, works.cycle.year)
+    assert totals.overspent > Money.yuan(30_000)
+    assert (totals.total, totals.unspent + totals.carried) == (grant, grant - Money.yuan(130_000))
+    assert [amount for _cycle, amount in list_unspent([place_id])] == [totals.unspent]
 
 
 @pytest.mark.parametrize("seed", range(2))

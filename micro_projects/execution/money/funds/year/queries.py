@@ -130,16 +130,27 @@ def list_unspent(place_ids: Sequence[int]) -> Sequence[tuple[Cycle, Money]]:
 
     What their year overspent is gone, although the ledger leaves it there.
     """
-    batches, overspent = [], dict[tuple[int, int], Money]()
-    for cycle, balance in db.session.execute(*_select_unspent(place_ids)).all():
+    unspent = db.session.execute(*_select_unspent(place_ids)).all()
+    batches, overspent = [], _sum_overspent_by_year(place_ids) if unspent else {}
+    for cycle, balance in unspent:
         year = (cycle.place_id, cycle.year)
-        if year not in overspent:
-            projects = select(SubjectRow.id).where(SubjectRow.cycle_id.in_(select_year_ids(cycle.id)))
-            overspent[year] = Money.sum(funds_queries.sum_overspent(projects).values())
         gone = min(overspent[year], balance)
         overspent[year] -= gone
         batches += [(cycle, balance - gone)] if balance > gone else []
     return batches
+
+
+def _sum_overspent_by_year(place_ids: Sequence[int]) -> dict[tuple[int, int], Money]:
+    """Return it by community and year; zero for the others."""
+    subjects = select(SubjectRow.id).where(SubjectRow.place_id.in_(place_ids))
+    by_year: dict[tuple[int, int], Money] = defaultdict(lambda: ZERO)
+    if by_project := funds_queries.sum_overspent(subjects):
+        years = select(SubjectRow.id, SubjectRow.place_id, Cycle.year).join(
+            Cycle, Cycle.id == SubjectRow.cycle_id
+        )
+        for project_id, place_id, year in db.session.execute(years.where(SubjectRow.id.in_(by_project))):
+            by_year[place_id, year] += by_project[project_id]
+    return by_year
 
 
 @built_once
