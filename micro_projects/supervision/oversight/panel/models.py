@@ -2,7 +2,7 @@
 
 from datetime import datetime
 
-from sqlalchemy import ForeignKey
+from sqlalchemy import ForeignKey, Integer
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.triggers import never_deleted
@@ -14,7 +14,8 @@ class SupervisorPanel(Base):
 
     __tablename__ = "supervisor_panel"
 
-    cycle_id: Mapped[int] = mapped_column(ForeignKey("cycle.id"), primary_key=True)
+    # Without its own type, the columns that refer to it would have none if they are imported before `cycle`.
+    cycle_id: Mapped[int] = mapped_column(Integer, ForeignKey("cycle.id"), primary_key=True)
     call_until: Mapped[datetime]
     """Everybody who volunteers before this has the same chance of a seat."""
     seats: Mapped[int]
