@@ -105,7 +105,7 @@ MORE = {
     "open_data.district": 24,
     "reports.show_compliance": 16,  # six steps, and the log's proofs
     "reports.export_compliance": 16,
-    "reports.show_overview": 10,  # one reads the facts, and one the reader
+    "reports.show_overview": 12,  # a visitor needs nine, with the facts
     "reports.draft_annual_report": 37,  # results, the ledger, participation, compliance, exceptions and findings
     "reports.draft_year_audit_report": 93,  # with one for each group of leads
     "reports.draft_audit_report": 48,  # about twenty for each audited year

@@ -141,7 +141,7 @@ def list_unspent(place_ids: Sequence[int]) -> Sequence[tuple[Cycle, Money]]:
 
 
 def _sum_overspent_by_year(place_ids: Sequence[int]) -> dict[tuple[int, int], Money]:
-    """Return it by community and year; zero for the others."""
+    """Return the overspending by (community id, year). A year without any gives zero."""
     subjects = select(SubjectRow.id).where(SubjectRow.place_id.in_(place_ids))
     by_year: dict[tuple[int, int], Money] = defaultdict(lambda: ZERO)
     if by_project := funds_queries.sum_overspent(subjects):
