@@ -17,10 +17,19 @@ from flask import g
 from flask_babel import lazy_gettext as _l
 from flask_wtf import FlaskForm
 from werkzeug.datastructures import FileStorage
-from wtforms import Field, FieldList, FormField, PasswordField, StringField, TelField, TextAreaField
+from wtforms import (
+    DateField,
+    Field,
+    FieldList,
+    FormField,
+    PasswordField,
+    StringField,
+    TelField,
+    TextAreaField,
+)
 from wtforms.fields.core import UnboundField
 from wtforms.i18n import messages_path
-from wtforms.validators import DataRequired, InputRequired, Length, StopValidation, ValidationError
+from wtforms.validators import DataRequired, InputRequired, Length, Optional, StopValidation, ValidationError
 from wtforms.widgets import TextInput
 
 from micro_projects.kernel import pii, text
@@ -230,6 +239,19 @@ def between(field: Field, first: datetime, last: datetime, if_earlier: str = "")
             raise ValidationError(f"{message} {if_earlier}" if if_earlier and typed.data < since else message)
 
     field.validators = [*field.validators, check_date_range]
+
+
+class RealDayField(DateField):  # type: ignore[misc]  # the library has no types
+    """The day on which something happened away from the site. The action checks it with `check_real_day`."""
+
+    def __init__(self, label: Any = None, **options: Any) -> None:
+        options.setdefault("description", _l("补录的，请改为实际日期。录入日期会一并公开。"))
+        super().__init__(
+            label or _l("实际日期"),
+            [Optional()],
+            default=lambda: now().astimezone(formatting.ZONE).date(),
+            **options,
+        )
 
 
 class MoneyField(Field):  # type: ignore[misc]  # the library has no types

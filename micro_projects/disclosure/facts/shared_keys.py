@@ -84,6 +84,7 @@ FACTS = {
     "held_by": Fact(N_("办理方")),
     "merged_into": Fact(N_("并入的提案")),
     "void": Fact(N_("依据已失效")),
+    "happened_on": Fact(N_("实际日期")),
     "held_on": Fact(N_("举行日期")),
     "holders": Fact(N_("任职名单"), order=("name", "role", "place", "from_on", "until_on")),
     "item": Fact(N_("议题")),
