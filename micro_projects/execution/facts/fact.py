@@ -11,7 +11,7 @@ STAGES = ("funded", "procuring", "contracted", "executing", "rectifying", "accep
 
 
 class Line(NamedTuple):
-    """A quotation, an invoice or receipt, or one contract's part of a final account. See `PaperLine`."""
+    """A quotation, an invoice or receipt, an asset, or one contract's part of a final account. See `PaperLine`."""
 
     name: str
     amount: Money
@@ -20,6 +20,7 @@ class Line(NamedTuple):
     share: Money | None = None
     item: str = ""
     deal: int | None = None
+    quantity: str = ""
 
     @property
     def charged(self) -> Money:

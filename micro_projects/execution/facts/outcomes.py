@@ -50,6 +50,9 @@ RULES = {
     "open_defect": Rule(N_("当时尚有问题未整改")),
     "no_acceptance": Rule(N_("此前没有验收合格的记录"), N_("此前验收合格的验收单"), "acceptance"),
     "totals_disagree": Rule(N_("决算总额与合同、付款记录不符"), N_("付款多于决算的部分的退款凭证"), "refund"),
+    "above_review": Rule(
+        N_("决算或付款高于审定金额"), N_("按审定金额重做的决算表，或多付部分的退款凭证"), "account"
+    ),
     "unexplained_total": Rule(
         N_("决算总额中有一部分没有依据"), N_("决算总额中其余部分的发票或付款凭证"), "payment"
     ),

@@ -6,14 +6,15 @@ from datetime import date
 from micro_projects.execution.facts.balances import Standing
 from micro_projects.execution.facts.case import Case, Contents, Setting
 from micro_projects.execution.facts.fact import STAGES, ProjectFact
-from micro_projects.execution.facts.kinds import account, agreements, payments, work
+from micro_projects.execution.facts.kinds import account, agreements, filed, payments, work
 from micro_projects.execution.facts.kinds.base import Kind
 from micro_projects.execution.facts.outcomes import Outcome
 
 KINDS: dict[str, Kind] = {
     kind.code: kind()
     for kind in (
-        work.Application,
+        filed.Application,
+        filed.Reply,
         agreements.Comparison,
         agreements.AwardNotice,
         agreements.Contract,
@@ -22,13 +23,16 @@ KINDS: dict[str, Kind] = {
         work.Delivery,
         work.Inspection,
         work.Acceptance,
+        filed.Handover,
+        filed.Review,
         payments.Payment,
         payments.Reimbursement,
         payments.Invoice,
         payments.Release,
         payments.Refund,
         account.Account,
-        work.Note,
+        filed.Assessment,
+        filed.Note,
     )
 }
 """Facts of one day count in this order."""

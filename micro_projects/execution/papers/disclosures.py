@@ -24,6 +24,7 @@ KINDS = (
         facts={
             **_SHARED,
             "agreed_payee": Fact(N_("约定的其他收款人")),
+            "asset_quantity": Fact(N_("数量和单位")),
             "balance_number": Fact(N_("合同或收款方的序号"), "count"),
             "changes_scope": Fact(N_("实施内容是否改变"), "flag"),
             "counterparty": Fact(N_("承接单位或收款人")),
@@ -33,7 +34,8 @@ KINDS = (
             "is_partial": Fact(N_("未全部完成"), "flag"),
             "paid_by": Fact(N_("付款单位")),
             "paper_lines": Fact(
-                N_("报价或票据"), order=("name", "text", "fen", "issued_on", "receipt_number")
+                N_("报价、票据或资产"),
+                order=("name", "asset_quantity", "text", "fen", "issued_on", "receipt_number"),
             ),
             "repair_days": Fact(N_("修复时限（天）"), "count"),
             "replaces_number": Fact(N_("更正的单据序号"), "count"),

@@ -49,6 +49,5 @@ def _format(value: object) -> str:
 
 def _describe_line(line: PaperLine) -> str:
     share = line.share and _("本项目分摊%(amount)s", amount=line.share)
-    return " · ".join(
-        map(_format, filter(None, (line.name, line.item, line.amount, line.day, line.invoice_number, share)))
-    )
+    values = (line.name, line.quantity, line.item, line.amount, line.day, line.invoice_number, share)
+    return " · ".join(map(_format, filter(None, values)))

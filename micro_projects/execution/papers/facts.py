@@ -59,9 +59,8 @@ def load_lines(
 
 
 def to_line(line: PaperLine) -> Line:
-    return Line(
-        line.name, line.amount, line.day, line.invoice_number or "", line.share, line.item or "", line.deal
-    )
+    texts = {name: getattr(line, name) or "" for name in ("invoice_number", "item", "quantity")}
+    return Line(line.name, line.amount, line.day, share=line.share, deal=line.deal, **texts)
 
 
 def to_fact(paper: Paper, *, with_lines: bool = True) -> ProjectFact:

@@ -69,6 +69,7 @@ _COLUMNS = (
     *("agreed_payee", "is_bounced"),
 )
 """The fields that are stored as they are."""
+_NEEDED_IN_ROW = {"quotations": ("seller", "amount"), "assets": ("seller",)}
 _NAME_SEPARATOR = re.compile(r"[、,，;；/]|(?<=[^\x00-\xff]{2})\s+")  # zh only
 """Punctuation, or a space that is not inside a name such as "Li Ming"."""
 
@@ -295,7 +296,7 @@ class PaperForm(Part):
             rows = rows or [self.lines[0].form]
         is_claim = self.kind.is_claim or (self.chosen is not None and self.chosen.is_claimant)
         for row in rows:
-            require_filled(row.amount, *([row.seller] if self.kind.lines == "quotations" else []))
+            require_filled(*(row[name] for name in _NEEDED_IN_ROW.get(self.kind.lines, ("amount",))))
             if is_final and self.has_receipts:
                 require_filled(row.day, *([row.seller] if is_claim else []))
         if self.has_receipts:
@@ -346,7 +347,10 @@ class PaperForm(Part):
         winner = [Line(paper.party, paper.amount)] if self.kind.lines == "quotations" else []
         return [
             *winner,
-            *(row.to_line("" if self.kind.is_claim else paper.party)._replace(deal=None) for row in rows),
+            *(
+                row.to_line("" if self.kind.is_claim else paper.party or "")._replace(deal=None)
+                for row in rows
+            ),
         ]
 
 
@@ -380,6 +384,7 @@ def read_values(paper: Paper) -> dict[str, Any]:
             {
                 "seller": line.name if line.deal is None else "",
                 **{key: getattr(line, key) for key in Line._fields[1:]},
+                "amount": line.amount or (None if KINDS[paper.kind].lines == "assets" else ZERO),
             }
             for line in list_typed_lines(paper)
         ],

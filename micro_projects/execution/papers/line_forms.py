@@ -1,4 +1,4 @@
-"""The rows of a paper's form: quotations, receipts, and the contracts of a final account."""
+"""The rows of a paper's form: quotations, receipts, assets, and the contracts of a final account."""
 
 from collections.abc import Sequence
 
@@ -21,13 +21,17 @@ from micro_projects.kernel.money import ZERO
 
 
 class LineForm(Part):
-    """A receipt. A losing quotation has only its seller and amount, and a contract's settlement its deal and amount."""
+    """A receipt. A losing quotation has only its seller and amount, and a contract's settlement its deal and amount.
+
+    An asset has its name in `seller`.
+    """
 
     seller = build_text_field(_l("名称"))
     amount = build_money_field(_l("金额"))
     day = DateField(_l("开票日期"), [Optional()])
     invoice_number = build_text_field(_l("票据号码"), 40)
     item = build_text_field(_l("买了什么"))
+    quantity = build_text_field(_l("数量和单位"), 20)
     share = build_money_field(_l("本项目分摊"), description=_l("与其他项目合用一张票据时才填。"))
     deal = IntegerField(validators=[Optional()], widget=HiddenInput())
 
@@ -46,6 +50,7 @@ class LineForm(Part):
             self.share.data,
             self.item.data or "",
             self.deal.data,
+            self.quantity.data or "",
         )
         return Line(self.seller.data or seller, self.amount.data or ZERO, *values)
 

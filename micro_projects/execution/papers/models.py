@@ -86,6 +86,7 @@ class Paper(Base):
     lines: Mapped[list[PaperLine]] = relationship(cascade="all, delete-orphan", order_by="PaperLine.id")
     typists: Mapped[list[PaperTypist]] = relationship(cascade="all, delete-orphan")
     answers: Mapped[list[PaperAnswer]] = relationship(cascade="all, delete-orphan")
+    claim: Mapped[PaperClaim | None] = relationship(cascade="all, delete-orphan")
 
     @property
     def corrects_id(self) -> int | None:
@@ -128,21 +129,23 @@ class PaperSigner(Base):
 
 
 class PaperLine(Base):
-    """A quotation, an invoice or receipt, or one contract's part of a final account."""
+    """A quotation, an invoice or receipt, an asset, or one contract's part of a final account."""
 
     __tablename__ = "paper_line"
 
     id: Mapped[int] = mapped_column(primary_key=True)
     paper_id: Mapped[int] = mapped_column(ForeignKey("paper.id"), index=True)
     name: Mapped[UserText]
-    """The bidder or seller."""
+    """The bidder, seller or asset."""
     amount: Mapped[Money]
     day: Mapped[date | None]
     invoice_number: Mapped[UserText] = mapped_column(default="", index=True)
     share: Mapped[Money | None]
     """The part of a receipt that this project claims, if it is declared as shared."""
     item: Mapped[UserText] = mapped_column(default="", server_default="")
-    """What was bought."""
+    """What was bought, or an asset's model and place."""
+    quantity: Mapped[UserText] = mapped_column(default="", server_default="")
+    """Of an asset, with its unit."""
     deal: Mapped[int | None]
     """The contract that a final account's line settles."""
 
@@ -154,6 +157,22 @@ class PaperTypist(Base):
 
     paper_id: Mapped[int] = mapped_column(ForeignKey("paper.id"), primary_key=True)
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), primary_key=True)
+
+
+class PaperClaim(Base):
+    """Where a payment's draft is on its way to being paid. It is never published."""
+
+    __tablename__ = "paper_claim"
+    __table_args__ = (CheckConstraint("step IN ('drafted', 'handed_in', 'returned')", name="step"),)
+
+    paper_id: Mapped[int] = mapped_column(ForeignKey("paper.id"), primary_key=True)
+    drafted_on: Mapped[date]
+    step: Mapped[str] = mapped_column(default="drafted")
+    step_on: Mapped[date]
+    """The real day of the latest step."""
+    typed_on: Mapped[date]
+    remark: Mapped[str] = mapped_column(default="")
+    """Such as why the paying office returned it."""
 
 
 class PaperAnswer(Base):
@@ -200,7 +219,8 @@ add_check_trigger(
     when="UPDATE",
     columns="confirmed_at",
     sqlite_if=(
-        "NEW.confirmed_at IS NOT NULL AND ((NEW.kind NOT IN ('application', 'note') "
+        "NEW.confirmed_at IS NOT NULL AND ((NEW.kind NOT IN ('application', 'reply', 'handover', 'review', "
+        "'assessment', 'note') "
         "AND NOT (SELECT on_paper FROM project WHERE id = NEW.project_id)) "
         "OR EXISTS (SELECT 1 FROM paper_typist t WHERE t.paper_id = NEW.id AND t.person_id = NEW.confirmed_by) "
         "OR (NEW.withdraws_id IS NULL AND NOT EXISTS (SELECT 1 FROM paper_scan s WHERE s.paper_id = NEW.id)))"

@@ -57,6 +57,7 @@ class Entry:
     payer: str = ""
     text: str = ""
     maintainer: str = ""
+    document_number: str = ""
     signers: Sequence[str] = ()
     entered_by: str = ""
     confirmed_by: str = ""
@@ -154,7 +155,7 @@ def _show(text: str | None) -> str:
 
 
 def _name_line(line: Mapping[str, Any]) -> str:
-    return " ".join(filter(None, (_show(line.get("name")), _show(line.get("text")))))
+    return " ".join(filter(None, (_show(line.get(key)) for key in ("name", "asset_quantity", "text"))))
 
 
 def _build_entry(
@@ -170,6 +171,7 @@ def _build_entry(
         payer=_show(logged.get("paid_by")),
         text=_show(logged.get("text")),
         maintainer=_show(logged.get("maintainer")),
+        document_number=_show(logged.get("document_number")),
         signers=[_show(name) for name in logged.get("signed_by", ())],
         entered_by=_show(logged.get("clerk")),
         confirmed_by=_show(logged.get("confirmed_by")),

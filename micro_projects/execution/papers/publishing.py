@@ -80,12 +80,14 @@ def _get_number(paper_id: int) -> int | None:
 
 def _list_contents(paper: Paper, names: Mapping[int, str]) -> dict[str, object]:
     files = file_queries.by_ids(scan.file_id for scan in paper.scans)
+    mark_name = mark_user_text if rules.KINDS[paper.kind].lines == "assets" else mark_person_name
     lines = [
         {
+            "asset_quantity": mark_user_text(line.quantity),
             "balance_number": _to_public_number(line.deal),
             "fen": line.amount.fen,
             "issued_on": line.day,
-            "name": mark_person_name(line.name),
+            "name": mark_name(line.name),
             "project_share": line.share,
             "receipt_number": line.invoice_number,
             "text": mark_user_text(line.item),

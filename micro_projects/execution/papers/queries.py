@@ -81,9 +81,11 @@ def find_replacement(paper_id: int) -> Paper | None:
 
 
 def find_maintainer(project_id: int) -> str:
-    """Return who looks after the result, as the latest acceptance on paper says."""
-    query = select(Paper.maintainer).filter_by(project_id=project_id, kind="acceptance").where(facts.STANDS)
-    return db.session.scalar(query.order_by(Paper.day.desc()).limit(1)) or ""
+    """Return who looks after the result, as the latest acceptance or handover that names anybody says."""
+    query = select(Paper.maintainer).where(
+        Paper.project_id == project_id, Paper.maintainer != "", facts.STANDS
+    )
+    return db.session.scalar(query.order_by(Paper.day.desc(), Paper.kind.desc()).limit(1)) or ""
 
 
 def find_latest_payer(place_id: int) -> str:

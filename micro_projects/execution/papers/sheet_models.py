@@ -17,7 +17,9 @@ class PrintedSheet(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     code: Mapped[str] = mapped_column(unique=True)
     paper_id: Mapped[int | None] = mapped_column(ForeignKey("paper.id", ondelete="SET NULL"), index=True)
-    project_id: Mapped[int] = mapped_column(ForeignKey("project.id"))
+    project_id: Mapped[int | None] = mapped_column(ForeignKey("project.id"))
+    proposal_id: Mapped[int | None] = mapped_column(ForeignKey("proposal.id"), index=True)
+    """For an application that was printed before approval. It gets its project and draft then."""
     kind: Mapped[str]
     version: Mapped[str]
     """See `sheets.dump_printed_values`. Emptied once the paper is confirmed, since hiding would not reach it."""

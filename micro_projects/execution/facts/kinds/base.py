@@ -31,7 +31,7 @@ class Kind:
     scan_hint = N_("可选多张照片或 PDF，原件不公开。")
     enclosure = ""
     """What is uploaded before its form is printed. Such a file has this description, and is not the signed paper."""
-    lines: Literal["", "quotations", "receipts", "settlements"] = ""
+    lines: Literal["", "quotations", "receipts", "settlements", "assets"] = ""
     rows = 0
     """How many empty lines it offers."""
     has_signers = True

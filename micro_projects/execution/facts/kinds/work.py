@@ -1,4 +1,4 @@
-"""Papers that say what was done, and those that are only filed."""
+"""Papers that say what was done."""
 
 from collections.abc import Iterator
 from datetime import date
@@ -10,15 +10,6 @@ from micro_projects.execution.facts.fact import ProjectFact
 from micro_projects.execution.facts.kinds.base import Kind
 from micro_projects.execution.facts.outcomes import Outcome
 from micro_projects.kernel.refusal import N_
-
-
-class Application(Kind):
-    code = "application"
-    label = N_("项目申报表")
-    purpose = N_("签字盖章后存档；不改变金额和进度")
-    usual = ("text",)
-    labels = {"day": N_("申报日期")}
-    is_filed_only = may_precede_approval = True
 
 
 class Delivery(Kind):
@@ -37,7 +28,7 @@ class Delivery(Kind):
 class Inspection(Kind):
     code = "inspection"
     label = N_("现场查看记录")
-    purpose = N_("到现场检查质量；开工、停工请用“其他记录”")
+    purpose = N_("本单位到现场检查质量")
     needed = ("is_passed",)
     usual = ("text",)
     labels = {"day": N_("查看日期"), "text": N_("查看情况")}
@@ -68,13 +59,3 @@ class Acceptance(Kind):
         firsts = (facts[0].day for kind in ("contract", "delivery") if (facts := case.list_facts(kind)))
         if fact is case.final.acceptances[-1] and fact.is_passed and fact.day < max(firsts, default=date.min):
             yield Outcome("early_acceptance")
-
-
-class Note(Kind):
-    code = "note"
-    label = N_("其他记录")
-    purpose = N_("开工、停工、复工、改期、换地点、移交、议事会追认等；不改变金额和进度")
-    needed = ("text",)
-    labels = {"day": N_("发生日期"), "text": N_("发生了什么")}
-    scan_hint = N_("现场照片、聊天截图或事后补写的说明都可以。原件不公开。")
-    is_filed_only = may_precede_approval = True
