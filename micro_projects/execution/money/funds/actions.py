@@ -74,8 +74,8 @@ def post(
     """Write the postings of one ledger transaction of kind `act` and publish them in one log entry.
 
     Returns the entry, or None if all amounts are zero. Raises `Refused` if a source account is frozen or has too
-    little money, even with what the year's other batches can spare. Only papers give `happened_at`; a freeze does not
-    stop them, because they record what has already happened.
+    little money, even with what the year's other batches can spare. Only papers and `DATED_ACTS` give
+    `happened_at`. A freeze does not stop papers, because they record what has already been spent.
     """
     assert subject.cycle_id is not None
     nonzero_moves = [Move(*move) for move in moves if move[2]]
@@ -85,7 +85,8 @@ def post(
         for kind in rules.SHARED:
             if needed := Money.sum(move.amount for move in nonzero_moves if move.gives == kind):
                 _draw_shortfall(by, subject.cycle_id, kind, needed, now)
-    freezes = () if happened_at else freeze_queries.list_in_force(subject.id, subject.cycle_id)
+    follows_papers = happened_at and act not in rules.DATED_ACTS
+    freezes = () if follows_papers else freeze_queries.list_in_force(subject.id, subject.cycle_id)
     postings = [
         _write_posting(act, subject, move, now, voucher_id, freezes, happened_at) for move in nonzero_moves
     ]

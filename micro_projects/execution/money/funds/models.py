@@ -8,8 +8,16 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, func, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import add_check_trigger, add_trigger, append_only, never_deleted
-from micro_projects.execution.money.funds.rules import ACCOUNTS, FLOWS, OF_PROJECT, PAPER_ACTS, SOURCES
+from micro_projects.db.triggers import add_check_trigger, add_trigger, never_deleted
+from micro_projects.disclosure.corrections.models import correct_only
+from micro_projects.execution.money.funds.rules import (
+    ACCOUNTS,
+    DATED_ACTS,
+    FLOWS,
+    OF_PROJECT,
+    PAPER_ACTS,
+    SOURCES,
+)
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
@@ -86,13 +94,19 @@ class Posting(Base):
     at: Mapped[datetime]
     """When it was booked. Closings and signed statements go by this."""
     happened_at: Mapped[datetime | None] = mapped_column(default=None)
-    """The real day of the paper behind it, but no earlier than the project's approval."""
+    """The real day of one of `DATED_ACTS`, or of the paper behind it but no earlier than the project's approval."""
 
 
 COUNTED_AT = func.coalesce(Posting.happened_at, Posting.at)
 """The time under which a posting counts."""
+DATED_SQL = _format_sql_list(DATED_ACTS)
 
-append_only("posting")
+# Only a mistyped real day can be corrected. The record is the first posting of its transaction.
+_FIRST_DATED = (
+    "(SELECT MIN(p.id) FROM posting p WHERE p.subject_id = OLD.subject_id AND p.act = OLD.act "  # noqa: S608  # nosec B608 - ours
+    f"AND p.at = OLD.at AND COALESCE(p.voucher_id, p.id) = COALESCE(OLD.voucher_id, OLD.id) AND p.act IN ({DATED_SQL}))"
+)
+correct_only("posting", {"money_day": _FIRST_DATED}, "", "happened_at")
 never_deleted("ledger_account")
 
 _KIND = "(SELECT kind FROM ledger_account WHERE id = NEW.{side}_id)"
@@ -151,13 +165,14 @@ add_check_trigger(
         "FROM round r JOIN subject s ON s.id = r.id WHERE s.cycle_id = NEW.cycle_id AND r.state = 'adopted'), 0)"
     ),
 )
-# Invariants 8 and 9: only a project on paper posts under an earlier day, and its payments need a confirmed paper.
+# Invariants 8 and 9: only a project on paper spends under an earlier day, and its payments need a confirmed paper.
 add_check_trigger(
     "posting_on_paper",
     "posting",
     when="INSERT",
     sqlite_if=(
-        f"(NEW.act IN ({_format_sql_list(PAPER_ACTS)}) OR NEW.happened_at IS NOT NULL) "  # noqa: S608  # nosec B608 - ours
+        f"NEW.act NOT IN ({DATED_SQL}) "  # noqa: S608  # nosec B608 - ours
+        f"AND (NEW.act IN ({_format_sql_list(PAPER_ACTS)}) OR NEW.happened_at IS NOT NULL) "
         f"AND (NEW.happened_at IS NULL OR NEW.act NOT IN ({_format_sql_list((*PAPER_ACTS, 'settle', 'unspent'))}) "
         "OR (NEW.subject_id <> NEW.cycle_id "
         "AND NOT EXISTS (SELECT 1 FROM project j WHERE j.id = NEW.subject_id AND j.on_paper)))"

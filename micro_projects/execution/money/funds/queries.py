@@ -31,7 +31,7 @@ from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.execution.money.funds.freezes.queries import in_force as frozen
 from micro_projects.execution.money.funds.models import COUNTED_AT, LedgerAccount, Posting
-from micro_projects.execution.money.funds.rules import SOURCES
+from micro_projects.execution.money.funds.rules import DATED_ACTS, SOURCES
 from micro_projects.execution.project.machine import FOLLOWS_PAPERS
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -123,8 +123,12 @@ class LedgerLine(NamedTuple):
 
     @property
     def counted_at(self) -> datetime:
-        """The real day if a paper gives it, else the time of booking."""
+        """The real day if it is known, else the time of booking."""
         return self.happened_at or self.at
+
+    @property
+    def follows_papers(self) -> bool:
+        return self.happened_at is not None and self.act not in DATED_ACTS
 
 
 @cache

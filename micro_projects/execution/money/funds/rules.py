@@ -43,6 +43,8 @@ SHARED = ("pool", "variation_reserve", "urgent_reserve")
 _ON_PAPER = ("committed", "paid", "retention")
 PAPER_ACTS = ("paper", "cover", "overspend", "redate")
 """The transaction kinds that only a project on paper causes."""
+DATED_ACTS = ("top_up", "cut", "contribute", "remit")
+"""The transaction kinds that staff record under their real day, without a project's paper."""
 
 FLOWS: tuple[tuple[str, str, str], ...] = (
     # (transaction kind, source/credit account, destination/debit account)

@@ -1,6 +1,6 @@
 """The freeze model, and the trigger that stops money from leaving frozen accounts."""
 
-from datetime import datetime
+from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column
@@ -8,6 +8,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 from micro_projects.community.audit_trail.models import HasState
 from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
 from micro_projects.execution.money.funds.freezes.rules import MACHINE
+from micro_projects.execution.money.funds.models import DATED_SQL
 from micro_projects.extensions import Base
 
 
@@ -56,6 +57,9 @@ class MoneyFreeze(HasState, Base):
     """The reference number of the document lifting the freeze; empty until that is requested."""
     thaw_asked_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     thawed_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    ordered_on: Mapped[date | None] = mapped_column(default=None)
+    """The day of the order. Money is stopped from `confirmed_at`, since nobody here could obey it sooner."""
+    thaw_ordered_on: Mapped[date | None] = mapped_column(default=None)
 
 
 enforce_transitions("money_freeze", MACHINE)
@@ -76,7 +80,7 @@ add_check_trigger(
     "posting",
     when="INSERT",
     sqlite_if=(
-        "NEW.happened_at IS NULL "
+        f"(NEW.happened_at IS NULL OR NEW.act IN ({DATED_SQL})) "  # noqa: S608  # nosec B608 - ours
         "AND EXISTS (SELECT 1 FROM ledger_account a JOIN money_freeze f ON f.owner_id IN (a.owner_id, a.cycle_id) "
         "WHERE a.id = NEW.credit_id AND f.state IN ('frozen','thaw_asked') "
         "AND a.kind NOT IN ('brought','contributed','grant'))"

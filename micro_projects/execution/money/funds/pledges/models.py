@@ -1,6 +1,6 @@
 """Models for pledges to projects and the receipts and refunds under them."""
 
-from datetime import datetime
+from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, column_property, mapped_column
@@ -39,6 +39,8 @@ class Pledge(Base):
     """The agreement's reference number."""
     agreed_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     agreed_at: Mapped[datetime] = mapped_column()
+    agreed_on: Mapped[date | None] = mapped_column(default=None)
+    """The real day of the agreement."""
     ended_at: Mapped[datetime | None]
     ended_reason: Mapped[str | None]
     name_told: Mapped[str] = column_property(
@@ -121,13 +123,14 @@ add_check_trigger(
         "AND p.project_id = NEW.subject_id)"
     ),
 )
-# Contributions are accepted only before the contract, while the project's `committed` account has money.
+# On screen, contributions are accepted only before the contract, while the `committed` account has money.
 add_check_trigger(
     "posting_before_contract",
     "posting",
     when="INSERT",
     sqlite_if=(
         "NEW.act = 'contribute' AND NOT EXISTS (SELECT 1 FROM ledger_account a "
-        "WHERE a.owner_id = NEW.subject_id AND a.kind = 'committed' AND a.balance > 0)"
+        "WHERE a.owner_id = NEW.subject_id AND a.kind = 'committed' AND a.balance > 0) "
+        "AND NOT EXISTS (SELECT 1 FROM project j WHERE j.id = NEW.subject_id AND j.on_paper)"
     ),
 )

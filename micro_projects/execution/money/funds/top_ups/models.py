@@ -1,6 +1,6 @@
 """The model and triggers for top-ups. Only a confirmed top-up is posted."""
 
-from datetime import datetime
+from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, case, false, text, true
 from sqlalchemy.orm import Mapped, column_property, declared_attr, mapped_column
@@ -51,6 +51,8 @@ class TopUp(HasState, Base):
     decided_office: Mapped[str | None]
     decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     is_cut: Mapped[bool] = mapped_column(default=False, server_default=false())
+    happened_on: Mapped[date | None] = mapped_column(default=None)
+    """The real day as it was typed. Once posted, the posting has it, and any correction of it."""
 
     @declared_attr
     def reason_told(cls) -> Mapped[str]:
@@ -76,7 +78,7 @@ add_check_trigger(
     sqlite_if=(
         "OLD.state <> 'recorded' OR NEW.cycle_id <> OLD.cycle_id OR NEW.amount <> OLD.amount "
         "OR NEW.document <> OLD.document OR NEW.reason <> OLD.reason OR NEW.office <> OLD.office "
-        "OR NEW.recorded_by <> OLD.recorded_by OR NEW.is_cut <> OLD.is_cut"
+        "OR NEW.recorded_by <> OLD.recorded_by OR NEW.is_cut <> OLD.is_cut OR NEW.happened_on <> OLD.happened_on"
     ),
 )
 # The posting needs a confirmed top-up or cut of exactly that amount. A cut may first empty reserves into the pool.
