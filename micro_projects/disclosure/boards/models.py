@@ -1,11 +1,11 @@
-"""The table of reports about missing or damaged printed notices."""
+"""The tables of reports about missing or damaged printed notices."""
 
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import add_check_trigger, never_deleted
+from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
 from micro_projects.disclosure.boards.rules import WHAT
 from micro_projects.extensions import Base
 
@@ -62,3 +62,16 @@ add_check_trigger(
         "OR NEW.told_by <> OLD.told_by OR NEW.told_at <> OLD.told_at"
     ),
 )
+
+
+class AbsenceReport(Base):
+    """A report that a notice was on no board while no posting was registered. No earlier posting is then believed."""
+
+    __tablename__ = "sheet_absent"
+
+    notice_id: Mapped[int] = mapped_column(ForeignKey("notice.id"), primary_key=True)
+    told_by: Mapped[int] = mapped_column(ForeignKey("person.id"), primary_key=True)
+    told_at: Mapped[datetime]
+
+
+append_only("sheet_absent")

@@ -1,6 +1,6 @@
 """Tables and triggers for the public log, notices, notice holds and random draws."""
 
-from datetime import datetime
+from datetime import date, datetime
 
 from sqlalchemy import (
     CheckConstraint,
@@ -19,7 +19,7 @@ from sqlalchemy import (
 from sqlalchemy.ext.hybrid import hybrid_property
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.db.indexes import index_not_null, limit_column_statistics
+from micro_projects.db.indexes import index_not_null, index_where, limit_column_statistics
 from micro_projects.db.triggers import (
     add_check_trigger,
     add_trigger,
@@ -215,6 +215,8 @@ class Notice(Base):
     calendar_version: Mapped[str]
     letter_box_at: Mapped[datetime | None]
     """When a worker confirmed emptying the letter box after the period ended."""
+    letter_box_done_at: Mapped[datetime | None] = mapped_column(default=None)
+    """When the box counts as emptied, if that was on an earlier day."""
     corrected_at: Mapped[datetime | None] = mapped_column(default=None)
     """When its text was last corrected; see `notices.current_text`."""
     void_codes: Mapped[str] = mapped_column(default="", server_default="")
@@ -258,6 +260,11 @@ class PostingReport(Base):
     """A worker's report that a printed notice was posted on a board, with time and photo."""
 
     __tablename__ = "posting_report"
+    __table_args__ = (
+        index_where(
+            "ix_posting_report_unproven", "proof_due_at IS NOT NULL AND proven_at IS NULL", "notice_id"
+        ),
+    )
 
     id: Mapped[int] = mapped_column(primary_key=True)
     notice_id: Mapped[int] = mapped_column(ForeignKey("notice.id"), index=True)
@@ -266,6 +273,26 @@ class PostingReport(Base):
     board: Mapped[str]
     is_corrected: Mapped[bool | None] = mapped_column(default=None)
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
+    happened_on: Mapped[date | None] = mapped_column(default=None)
+    """The day of posting; None in reports of releases that did not ask for it."""
+    proof_due_at: Mapped[datetime | None] = mapped_column(default=None)
+    """Set if that day counts only once a second person confirms it. The period waits at least until then."""
+    confirmed_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"), default=None)
+    confirmed_at: Mapped[datetime | None] = mapped_column(default=None)
+    proven_at: Mapped[datetime | None] = mapped_column(default=None)
+    """The last second of the confirmed day."""
+    defers_period: Mapped[bool] = mapped_column(default=False, server_default=false())
+    """Whether it is still open from which day the period counts. The notice releases nothing meanwhile."""
+
+    @hybrid_property
+    def on_board_at(self) -> datetime:
+        """Since when the sheet counts as posted. Every judgement of punctuality reads this."""
+        return self.proven_at or self.at
+
+    @on_board_at.inplace.expression
+    @classmethod
+    def _select_on_board_at(cls) -> ColumnElement[datetime]:
+        return func.coalesce(cls.proven_at, cls.at)
 
 
 class RandomDraw(Base):
@@ -364,6 +391,14 @@ add_check_trigger(
     when="UPDATE",
     sqlite_if="NEW.notice_id <> OLD.notice_id OR NEW.by_id <> OLD.by_id OR NEW.at <> OLD.at OR "
     + build_uncorrected_sql("posting", "OLD.id", clerical=True),
+    columns="notice_id, by_id, at, board, file_id, happened_on, is_corrected",
+)
+add_check_trigger(
+    "posting_report_proven",
+    "posting_report",
+    when="UPDATE",
+    sqlite_if="NEW.confirmed_by = NEW.by_id OR NEW.proven_at < OLD.proven_at "
+    "OR (NEW.proven_at IS NOT NULL AND (NEW.confirmed_by IS NULL OR NEW.file_id IS NULL))",
 )
 # Invariant 10: the log grows one entry at a time, and each entry is inserted at the end.
 add_check_trigger(

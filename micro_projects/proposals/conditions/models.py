@@ -29,6 +29,8 @@ class RiskAssessment(Base):
     version: Mapped[int]
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
+    assessed_on: Mapped[date | None] = mapped_column(default=None)
+    """The day of the assessment, if it was entered later."""
     who: Mapped[str]
     """The public name of the assessing organisation."""
     confirms_id: Mapped[int | None] = mapped_column(ForeignKey("risk_assessment.id"))
@@ -110,6 +112,8 @@ class WrittenPromise(Base):
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime] = mapped_column()
     withdrawn_at: Mapped[datetime | None] = mapped_column()
+    withdrawn_on: Mapped[date | None] = mapped_column(default=None)
+    """The day on which its signer took it back, if that was entered later."""
     withdrawn_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     withdrawn_reason: Mapped[str] = mapped_column()
     who_told: Mapped[str] = column_property(
@@ -127,7 +131,7 @@ class WrittenPromise(Base):
     )
 
 
-correct_only("risk_assessment", {"risk": "OLD.id"}, "who")
+correct_only("risk_assessment", {"risk": "OLD.id"}, "who", "assessed_on")
 correct_only("risk_aspect", {"risk": "OLD.assessment_id"}, "affected harm measure", "likelihood severity")
 never_deleted("written_promise")
 _CAN_RECORD = "p.state IN ('screened_in','deliberating','deferred','advanced')"

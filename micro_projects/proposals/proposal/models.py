@@ -71,6 +71,8 @@ class Proposal(IsSubject, HasState, Base):
     screened_price: Mapped[Money | None] = mapped_column(default=None)
     """The price by which screening chose the procedure; None for older proposals."""
     submitted_at: Mapped[datetime | None]
+    handed_in_on: Mapped[date | None] = mapped_column(default=None)
+    """The day on which a worker received it, if they entered it later."""
     organisation: Mapped[UserText]
     """The organisation that proposes a service, if one does."""
     survey_answers: Mapped[int | None]
@@ -219,6 +221,8 @@ class Screening(Base):
     prepared_note: Mapped[str | None]
     decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     decided_at: Mapped[datetime | None] = mapped_column()
+    decided_on: Mapped[date | None] = mapped_column(default=None)
+    """The day of the decision, if it was entered later."""
     passed: Mapped[bool | None]
     ground: Mapped[str | None]
     """A code of the negative list, when not passed."""
@@ -261,7 +265,7 @@ class Decision(Base):
     approved: Mapped[bool]
     meeting_number: Mapped[str]
     meeting_on: Mapped[date]
-    """The date of the sub-district's meeting."""
+    """The real day of the decision: that of the meeting, if there was one."""
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
     """The attached decision."""
     ground: Mapped[str | None]
@@ -300,7 +304,7 @@ add_check_trigger(
     "screening",
     when="UPDATE",
     sqlite_if="OLD.decided_at IS NOT NULL AND "
-    + build_fixed_sql("screening", {"screening": "OLD.proposal_id"}, "reason"),
+    + build_fixed_sql("screening", {"screening": "OLD.proposal_id"}, "reason", "decided_on"),
 )
 add_check_trigger(
     "screening_appeal_decided_once",
