@@ -46,6 +46,8 @@ class Activity(Base):
     """Whether the resident who proposed the project may see the list and take attendance."""
     revision: Mapped[int] = mapped_column(default=0)
     moved_from: Mapped[datetime | None]
+    backdated_at: Mapped[datetime | None] = mapped_column(default=None)
+    """When its time was entered, if it had already begun by then."""
     cancelled_at: Mapped[datetime | None]
     cause: Mapped[str] = mapped_column(default="")
     """A key of `rules.CAUSES` if it was cancelled with the project's other activities."""

@@ -67,7 +67,7 @@ REQUESTED = N_("项目%(code)s“%(title)s”申请验收。")
 SEE_DECISION = N_("见异议的处理决定。")
 _NOT_REPEATED = (
     "number because requested_at failed_at cosigned_by cosigned_at confirmed_by confirmed_at "
-    "maintainer signed_by signed_on in_use_on"
+    "maintainer signed_by signed_on in_use_on accepted_on"
 ).split()
 """A repeated acceptance keeps the contractor's request, but is inspected and handed over afresh."""
 

@@ -58,6 +58,8 @@ class Acceptance(Base):
     """The person who signed the handover for the maintainer."""
     signed_on: Mapped[date | None]
     in_use_on: Mapped[date | None]
+    accepted_on: Mapped[date | None] = mapped_column(default=None)
+    """The real day of the confirmed acceptance, if one was typed."""
     participants_asked: Mapped[int | None] = mapped_column(default=None)
     """For a service: how many participants gave feedback."""
     participants_satisfied: Mapped[int | None] = mapped_column(default=None)
@@ -103,6 +105,8 @@ class CheckItemEvent(Base):
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime] = mapped_column()
+    checked_on: Mapped[date | None] = mapped_column(default=None)
+    """The real day of an inspection, if one was typed."""
     text_told: Mapped[str] = column_property(
         redacted_columns.redact_column(
             text,
@@ -166,7 +170,7 @@ correct_only("check_turn", {"fault": "OLD.id"}, "text")
 enforce_transitions("check_item", ITEM)
 _SIGNED = (
     "project_id number because text requested_by requested_at failed_at cosigned_by cosigned_at confirmed_by "
-    "confirmed_at maintainer signed_by signed_on in_use_on participants_asked participants_satisfied"
+    "confirmed_at maintainer signed_by signed_on in_use_on accepted_on participants_asked participants_satisfied"
 ).split()
 # Once confirmed, only its photos change, and only by a correction.
 add_check_trigger(

@@ -39,6 +39,9 @@ class Pause(Base):
     resumed_reason: Mapped[str | None] = mapped_column()
     days: Mapped[int | None]
     """The number of days by which unfinished deadlines were extended."""
+    paused_on: Mapped[date | None] = mapped_column(default=None)
+    resumed_on: Mapped[date | None] = mapped_column(default=None)
+    """The real days; None in older rows, which count from their entry."""
     reason_told: Mapped[str] = column_property(
         redacted_columns.redact_column(reason, "project", project_id, "project.suspend", "facts", at=at)
     )
@@ -60,7 +63,8 @@ add_check_trigger(
     when="UPDATE",
     sqlite_if=(
         "OLD.resumed_at IS NOT NULL OR NEW.project_id <> OLD.project_id OR NEW.reason <> OLD.reason "
-        "OR NEW.at <> OLD.at OR NEW.until_on <> OLD.until_on"
+        "OR NEW.at <> OLD.at OR NEW.until_on <> OLD.until_on OR NEW.paused_on <> OLD.paused_on "
+        "OR (NEW.paused_on IS NULL) <> (OLD.paused_on IS NULL)"
     ),
 )
 # X5: a project can be suspended only with an open pause row, and resumed only after that row is closed.

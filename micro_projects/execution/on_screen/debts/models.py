@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime
+from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
@@ -22,6 +22,8 @@ class Repayment(Base):
     """The first of its postings; contributors' shares follow."""
     contract_id: Mapped[int] = mapped_column(ForeignKey("contract.id"), index=True)
     amount: Mapped[Money]
+    received_on: Mapped[date | None] = mapped_column(default=None)
+    """The real day, if one was typed."""
 
 
 class WriteOff(Base):

@@ -118,6 +118,8 @@ class MilestoneCheck(Base):
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
+    checked_on: Mapped[date | None] = mapped_column(default=None)
+    """The real day, if one was typed."""
 
 
 _OWN_PROJECT = "(SELECT m.project_id FROM milestone m WHERE m.id = OLD.milestone_id)"

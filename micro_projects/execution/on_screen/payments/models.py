@@ -1,6 +1,6 @@
 """Models for payment requests and their reversals."""
 
-from datetime import datetime
+from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, false, func, text
 from sqlalchemy.orm import Mapped, column_property, mapped_column
@@ -128,6 +128,8 @@ class Reversal(Base):
     confirmed: Mapped[bool | None]
     """None until decided; False leaves the payment valid."""
     decided_reason: Mapped[str | None]
+    returned_on: Mapped[date | None] = mapped_column(default=None)
+    """The real day on which the money came back, if any did."""
     reason_told: Mapped[str] = column_property(
         redacted_columns.redact_column_among(reason, "money.reverse", LogEntry.issued_at == decided_at)
     )
@@ -222,7 +224,8 @@ add_check_trigger(
     when="UPDATE",
     sqlite_if=(
         "OLD.decided_at IS NOT NULL OR NEW.request_id <> OLD.request_id OR NEW.cause <> OLD.cause "
-        "OR NEW.reason <> OLD.reason OR NEW.proposed_by <> OLD.proposed_by"
+        "OR NEW.reason <> OLD.reason OR NEW.proposed_by <> OLD.proposed_by OR NEW.returned_on <> OLD.returned_on "
+        "OR (NEW.returned_on IS NULL) <> (OLD.returned_on IS NULL)"
     ),
 )
 # X7: a milestone must be verified before it is paid.

@@ -7,12 +7,13 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, append_only
 from micro_projects.db.user_text import UserText
+from micro_projects.disclosure.corrections.models import correct_only
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 
 
 class Inspection(Base):
-    """A supervisor's site visit (查看), or one photo and one line from a supervisor or the staff."""
+    """A supervisor's site visit (查看), or an update: one sentence, perhaps with a photo."""
 
     __tablename__ = "inspection"
     __table_args__ = (UniqueConstraint("project_id", "number"),)
@@ -26,8 +27,15 @@ class Inspection(Base):
     at: Mapped[datetime]
     visited_on: Mapped[date]
     shows: Mapped[str] = mapped_column(server_default="")
-    """A key of `rules.STAGES` for a posted photo, which checks nothing; empty for a visit with a checklist."""
+    """A key of `rules.STAGES` for an update, which checks nothing; empty for a visit with a checklist."""
     by_staff: Mapped[bool] = mapped_column(server_default=false())
+    status: Mapped[str] = mapped_column(server_default="")
+    """Whether an update says that work `started`, `paused`, `resumed` or `finished`; otherwise empty."""
+    resumes_on: Mapped[date | None] = mapped_column(default=None)
+    finishes_on: Mapped[date | None] = mapped_column(default=None)
+    """Estimates, which bind nobody."""
+    fault_id: Mapped[int | None] = mapped_column(ForeignKey("subject.id"), index=True, default=None)
+    """The reported fault whose repair it confirms."""
     text: Mapped[UserText] = mapped_column()
     told: Mapped[str] = column_property(
         redacted_columns.redact_column(text, "project", project_id, "inspection", "visit"), deferred=True
@@ -52,9 +60,10 @@ class InspectionPhoto(Base):
     file_id: Mapped[int] = mapped_column(ForeignKey("file.id"), primary_key=True)
 
 
-for table in ("inspection", "inspection_item", "inspection_photo"):
+for table in ("inspection_item", "inspection_photo"):
     append_only(table)
-# Only the project's serving supervisors can record a visit; the staff only post photos.
+correct_only("inspection", {"update": "OLD.id"}, "text", "visited_on status resumes_on finishes_on")
+# Only the project's serving supervisors can record a visit; the staff only post updates.
 add_check_trigger(
     "inspection_by_supervisor",
     "inspection",
