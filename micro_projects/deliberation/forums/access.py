@@ -30,6 +30,7 @@ AUDIT_LABELS = {
     "forum.hold": N_("协商会结束"),
     "forum.lapse": N_("协商会未如期举行"),
     "forum.note": N_("记录协商会意见"),
+    "forum.resume": N_("因补录恢复协商会"),
     "forum.open": N_("协商会开始"),
     "forum.overdue": N_("协商会反馈逾期"),
     "forum.prepare_draw": N_("准备协商会抽签"),

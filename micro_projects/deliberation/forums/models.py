@@ -47,6 +47,8 @@ class Forum(IsSubject, HasState, Base):
     lot_id: Mapped[int | None] = mapped_column(ForeignKey("lot.id"))
     drawn_at: Mapped[datetime | None]
     held_at: Mapped[datetime | None]
+    stated_attendance: Mapped[int | None]
+    """How many came, if it was recorded afterwards and nobody was checked in."""
     feedback_due_at: Mapped[datetime | None]
     overdue_at: Mapped[datetime | None]
     answered_at: Mapped[datetime | None]

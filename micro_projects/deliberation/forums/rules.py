@@ -16,6 +16,8 @@ FORUM = Machine(
         step("called", "prepare_draw", "drawing", RUN, "item 5"),
         step("called", "open", "open", RUN, "item 5"),
         step("drawing", "open", "open", RUN, "item 5"),
+        # It lapsed here, but was held and is recorded afterwards.
+        step("cancelled", "resume", "open", RUN, "item 5"),
         step("open", "hold", "held", f"{RUN} {CLOCK}", "item 5"),
         step("held", "answer", "answered", "committee officer worker", "item 5"),
         step("called", "cancel", "cancelled", RUN, "item 5"),

@@ -103,6 +103,8 @@ class ByElection(HasState, Base):
     vacancy_id: Mapped[int] = mapped_column(ForeignKey("seat_vacancy.id"))
     how: Mapped[str]
     held_on: Mapped[date]
+    happened_on: Mapped[date | None]
+    """The day on which it was really held, as stated with its count."""
     venue: Mapped[str]
     until_on: Mapped[date]
     """End of the new member's term, which completes the previous member's."""

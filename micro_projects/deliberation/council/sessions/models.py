@@ -1,6 +1,6 @@
 """Tables for sessions, agenda items, attendance and quorum checks. Also imports the council's other models."""
 
-from datetime import datetime
+from datetime import date, datetime
 from fractions import Fraction
 
 from sqlalchemy import (
@@ -101,6 +101,11 @@ class CouncilSession(IsSubject, HasState, Base):
     """Number of observer (旁听) seats, copied from the cycle rules."""
     convened_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     convened_at: Mapped[datetime]
+    announced_on: Mapped[date | None]
+    """The day of its paper notice, if it was held without being announced here. `convened_at` is then its typing."""
+    notice_days: Mapped[int | None]
+    """The days of notice that the rules asked of that paper."""
+    notice_scan_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
     chair_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     """The moderator who opened the session."""
     opened_at: Mapped[datetime | None]

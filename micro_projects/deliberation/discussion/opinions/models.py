@@ -1,6 +1,6 @@
 """Tables for professional opinions (专业意见) on legality, feasibility and price, each tied to a proposal version."""
 
-from datetime import datetime
+from datetime import date, datetime
 
 from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index
 from sqlalchemy.orm import Mapped, column_property, mapped_column
@@ -40,6 +40,8 @@ class Opinion(Base):
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     """The officer or counsel who recorded it, or the moderator for a commissioned quotation."""
     at: Mapped[datetime] = mapped_column()
+    happened_on: Mapped[date | None]
+    """The day on which it was given, if that was before it was typed."""
     favourable: Mapped[bool]
     """Whether the proposal is lawful or feasible; always true for a price."""
     capacity: Mapped[str]
@@ -88,7 +90,7 @@ class OpinionFile(Base):
     file_id: Mapped[int] = mapped_column(ForeignKey("file.id"), primary_key=True)
 
 
-correct_only("opinion", {"opinion": "OLD.id", "screening": "OLD.proposal_id"}, "given_by explanation")
+correct_only("opinion", {"opinion": "OLD.id", "screening": "OLD.proposal_id"}, "given_by explanation", "happened_on")
 correct_only("opinion_item", {"opinion": "OLD.opinion_id"}, "item unit")
 append_only("opinion_file")
 add_check_trigger(

@@ -1,6 +1,6 @@
 """Tables for site visits (现场踏勘): plans, sign-ups, reports and cancellations."""
 
-from datetime import datetime
+from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
@@ -12,12 +12,12 @@ from micro_projects.extensions import Base
 
 
 class SiteVisit(Base):
-    """A site visit as announced. Its outcome is in `VisitReport` or `VisitCancelled`."""
+    """A site visit as announced, or as recorded afterwards. Its outcome is in `VisitReport` or `VisitCancelled`."""
 
     __tablename__ = "site_visit"
     __table_args__ = (
         Index("ix_site_visit_proposal_id_id", "proposal_id", "id"),
-        CheckConstraint("starts_at > at AND report_due_at > starts_at", name="times"),
+        CheckConstraint("report_due_at > starts_at", name="times"),
         CheckConstraint("meeting <> '' AND leader <> ''", name="said"),
     )
 
@@ -69,6 +69,8 @@ class VisitReport(Base):
     visit_id: Mapped[int] = mapped_column(ForeignKey("site_visit.id"), primary_key=True)
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
+    happened_on: Mapped[date | None]
+    """The day of the visit; None in reports that took it to be the announced one."""
     found: Mapped[UserText]
     count: Mapped[int]
     """Number of participants, whether signed up or not."""
@@ -106,7 +108,7 @@ class VisitCancelled(Base):
 
 
 correct_only("site_visit", {"visit": "OLD.id"}, "meeting leader look_at")
-correct_only("site_visit_report", {"visit": "OLD.visit_id"}, "found", "count")
+correct_only("site_visit_report", {"visit": "OLD.visit_id"}, "found", "count happened_on")
 for table in (
     "site_visit_present",
     "site_visit_photo",
