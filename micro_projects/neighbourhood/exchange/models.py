@@ -108,6 +108,8 @@ class NeedTurn(Base):
     at: Mapped[datetime]
     by_staff: Mapped[bool] = mapped_column(default=False, server_default=false())
     """Whether a worker took it in the resident's name."""
+    happened_on: Mapped[date | None]
+    """The day on which the help was given, if it was entered later."""
 
 
 enforce_transitions("partner", PARTNER)

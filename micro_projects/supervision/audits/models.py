@@ -163,6 +163,8 @@ class FollowUp(Base):
     text: Mapped[str | None]
     done_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     done_at: Mapped[datetime | None]
+    checked_on: Mapped[date | None]
+    """The day of the check itself. Earlier releases did not ask for it."""
 
 
 enforce_transitions("audit", AUDIT)

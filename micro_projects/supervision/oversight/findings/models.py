@@ -3,7 +3,7 @@
 from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, false
-from sqlalchemy.orm import Mapped, column_property, mapped_column
+from sqlalchemy.orm import Mapped, column_property, mapped_column, relationship
 
 from micro_projects.community.audit_trail.models import HasState, IsSubject
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
@@ -14,19 +14,20 @@ from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.oversight.findings.rules import ANY_HANDLER
 from micro_projects.supervision.oversight.machine import FINDING
+from micro_projects.supervision.oversight.outside.models import OutsideInspection
 from micro_projects.supervision.oversight.rules import HOLDS_EACH
 
 
 class Finding(IsSubject, HasState, Base):
-    """An issue (发现事项) raised by a supervisor, auditor or supervisory committee, which needs a written answer."""
+    """An issue (发现事项) that needs a written answer, raised on the site or in an outside notice to rectify."""
 
     __tablename__ = "finding"
     __table_args__ = (
         CheckConstraint("severity IN ('note','defect','serious','question')", name="severity"),
         CheckConstraint(
-            "raised_as IN ('supervisor','auditor','affairs','objection','paper')", name="raised_as"
+            "raised_as IN ('supervisor','auditor','affairs','objection','paper','outside')", name="raised_as"
         ),
-        CheckConstraint("state <> 'answered' OR due_at IS NOT NULL", name="due"),
+        CheckConstraint("state <> 'answered' OR due_at IS NOT NULL OR raised_as = 'outside'", name="due"),
         Index("ix_finding_about_id_state", "about_id", "state"),
         Index("ix_finding_state_due_at", "state", "due_at"),
     )
@@ -36,6 +37,9 @@ class Finding(IsSubject, HasState, Base):
     about_kind: Mapped[str] = mapped_column()
     about_code: Mapped[str]
     inspection_id: Mapped[int | None] = mapped_column(ForeignKey("inspection.id"))
+    outside_id: Mapped[int | None] = mapped_column(ForeignKey("outside_inspection.id"), index=True)
+    outside: Mapped[OutsideInspection | None] = relationship(lazy="selectin")
+    """The inspection whose notice to rectify it is. `raised_by` then only confirmed the copy."""
     payment: Mapped[int | None]
     """The number of the payment concerned, if any. Finance is then asked to answer too."""
     severity: Mapped[str]
@@ -51,7 +55,9 @@ class Finding(IsSubject, HasState, Base):
     answers: Mapped[int]
     """The number of written answers."""
     due_at: Mapped[datetime | None]
-    """The deadline for the pending answer or review; None once closed."""
+    """The deadline for the pending answer or review; None once closed, or if an outside office set none."""
+    grace_until: Mapped[datetime | None]
+    """Until when an answer that was given to an outside office may be typed, before it is shown as overdue."""
     overdue_at: Mapped[datetime | None]
     """When it was published as overdue."""
     escalate_at: Mapped[datetime | None]
@@ -64,6 +70,18 @@ class Finding(IsSubject, HasState, Base):
     """The offices that each answer, separated by spaces."""
     awaiting: Mapped[str] = mapped_column(server_default=ANY_HANDLER)
     """Those of them that have not answered in this round; all of them between rounds."""
+
+    @property
+    def raiser_id(self) -> int | None:
+        """The person whose finding it is, and who therefore cannot answer it."""
+        return None if self.outside_id else self.raised_by
+
+    @property
+    def late_from(self) -> datetime | None:
+        return self.due_at and (self.grace_until or self.due_at)
+
+    def is_late(self, now: datetime) -> bool:
+        return self.late_from is not None and self.late_from <= now
 
     @property
     def offices(self) -> list[str]:
@@ -142,6 +160,8 @@ class FindingReview(Base):
     at: Mapped[datetime]
     settled: Mapped[bool]
     text: Mapped[UserText]
+    given_on: Mapped[date | None]
+    """The day of the review, if it was entered later."""
 
 
 class PaymentHold(Base):
@@ -161,12 +181,13 @@ for table in ("finding", "payment_hold"):
     never_deleted(table)
 for table in ("finding_answer", "finding_review", "finding_attachment"):
     append_only(table)
+_CORRECTIONS = {"finding": "OLD.id", "outside_inspection": "OLD.outside_id"}
 add_check_trigger(
     "finding_fixed",
     "finding",
     when="UPDATE",
     sqlite_if=(
-        f"(NEW.text <> OLD.text AND {build_fixed_sql('finding', {'finding': 'OLD.id'}, 'text')}) "
+        f"(NEW.text <> OLD.text AND {build_fixed_sql('finding', _CORRECTIONS, 'text')}) "
         "OR NEW.severity <> OLD.severity OR NEW.about_id <> OLD.about_id "
         "OR NEW.raised_by <> OLD.raised_by OR NEW.raised_at <> OLD.raised_at OR NEW.answers < OLD.answers"
     ),
@@ -177,7 +198,10 @@ add_check_trigger(
     when="UPDATE",
     sqlite_if=(
         "COALESCE(NEW.amount, 0) <> COALESCE(OLD.amount, 0) OR NEW.addressees <> OLD.addressees "
-        "OR COALESCE(NEW.deadline_at, NEW.raised_at) <> COALESCE(OLD.deadline_at, OLD.raised_at)"
+        "OR COALESCE(NEW.outside_id, 0) <> COALESCE(OLD.outside_id, 0) "
+        "OR (COALESCE(NEW.deadline_at, NEW.raised_at) <> COALESCE(OLD.deadline_at, OLD.raised_at) "
+        "AND NOT EXISTS (SELECT 1 FROM correction k WHERE k.accepted AND k.decided_at IS NULL "
+        "AND k.kind = 'outside_inspection' AND k.record_id = OLD.outside_id))"
     ),
 )
 # The person who raised a finding cannot answer it.
@@ -185,7 +209,10 @@ add_check_trigger(
     "finding_answer_other",
     "finding_answer",
     when="INSERT",
-    sqlite_if="EXISTS (SELECT 1 FROM finding f WHERE f.id = NEW.finding_id AND f.raised_by = NEW.by_id)",
+    sqlite_if=(
+        "EXISTS (SELECT 1 FROM finding f WHERE f.id = NEW.finding_id AND f.raised_by = NEW.by_id "
+        "AND f.outside_id IS NULL)"
+    ),
 )
 add_check_trigger(
     "finding_answered",
