@@ -10,7 +10,7 @@ from flask_babel import gettext as _
 from sqlalchemy import select
 
 from micro_projects.bulk_work.table import BulkTable, Row, RowForm
-from micro_projects.disclosure.boards.queries import boards
+from micro_projects.disclosure.boards.queries import boards, is_never_posted
 from micro_projects.disclosure.extensions.queries import load_last_extension_times
 from micro_projects.disclosure.forms import ReportPosted
 from micro_projects.disclosure.log.models import Notice
@@ -46,15 +46,19 @@ class PostingTable(BulkTable[Notice]):
         self.to_post = {
             task.notice.id for task in list_board_tasks(self.by, self.now) if task.what in ("post", "new")
         }
-        query = select(Notice).where(Notice.cycle_id == self.cycle.id, Notice.ends_at.is_not(None))
+        query = select(Notice, is_never_posted()).where(
+            Notice.cycle_id == self.cycle.id, Notice.ends_at.is_not(None)
+        )
         query = query.order_by(Notice.id.not_in(self.to_post), Notice.id)
-        notices = db.session.scalars(query).all()
+        rows = db.session.execute(query).all()
+        notices = [notice for notice, _is_unregistered in rows]
+        self.unregistered = {notice.id for notice, is_unregistered in rows if is_unregistered}
         self.extended_at = load_last_extension_times([notice.id for notice in notices])
         return {notice.code: notice for notice in notices}
 
     def is_waiting(self, record: Notice) -> bool:
-        """Return whether the notice is running. One that is already posted may go on a second board."""
-        return record.ends_at is not None and record.ends_at > self.now
+        """Return whether the notice is running or was never registered. A posted one may go on a second board."""
+        return record.id in self.unregistered or (record.ends_at is not None and record.ends_at > self.now)
 
     def get_version(self, record: Notice) -> str:
         """Return the end of the period, which is printed on the sheet."""
@@ -74,9 +78,16 @@ class PostingTable(BulkTable[Notice]):
                 keep=last_minute(keep_until),
             ),
             RowForm(prefix=record.code),
-            "" if record.id in self.to_post else _("该公示已登记张贴。如有新增张贴地点，请勾选。"),
+            self._get_warning(record),
         )
+
+    def _get_warning(self, notice: Notice) -> str:
+        if notice.id in self.to_post:
+            return ""
+        if notice.id in self.unregistered:
+            return str(_("该公示已期满，尚未登记张贴。如当时已张贴，请勾选，并填写实际日期。"))
+        return str(_("该公示已登记张贴。如有新增张贴地点，请勾选。"))
 
     def save_row(self, record: Notice, form: RowForm, now: datetime) -> None:
         photo_id = self.attach(self.shared.photo, self.shared.photo_alt.data, now, public=True)
-        report_posted(self.by, record, self.shared.board.data, photo_id, now)
+        report_posted(self.by, record, self.shared.board.data, photo_id, now, self.shared.posted_on.data)

@@ -6,6 +6,7 @@ from micro_projects.web.access import ANYONE, SIGNED_IN, THE_CLOCK, role
 ACTS = {
     "notice.read": ANYONE,
     "notice.report_posted": role("worker"),
+    "notice.confirm_posting": role("worker", "officer", "finance", "moderator", "committee", "affairs"),
     "notice.tell_down": SIGNED_IN,
     "notice.look_down": role("worker"),
     "notice.confirm_letter_box": role("worker"),
@@ -61,6 +62,7 @@ AUDIT_LABELS = {
     "log.witness": N_("指定日志见证人"),
     "lot.enter_number": N_("录入抽签号码"),
     "lot.prepare": N_("完成抽签准备"),
+    "notice.confirm_posting": N_("证明公示已按时张贴"),
     "notice.extend": N_("延长公示期"),
     "notice.letter_box": N_("核对意见箱"),
     "notice.look_down": N_("核对公示是否脱落"),

@@ -26,6 +26,11 @@ KINDS = (
         facts={"photo": Fact(N_("照片校验值")), "sheet": Fact(N_("公示单校验值"))},
     ),
     DisclosureKind(
+        "notice.posting_confirmed",
+        N_("张贴日期已证明"),
+        N_("按时张贴而事后登记的，经第二人对照照片确认后，公开实际张贴日期和确认人。"),
+    ),
+    DisclosureKind(
         "notice.down",
         N_("张贴的公示缺失"),
         N_("社区工作者确认张贴的公示缺失或字迹不清时，公开地点和起算时间。"),

@@ -25,6 +25,7 @@ from wtforms.widgets import CheckboxInput, ListWidget
 from micro_projects.community.files.forms import AltField, PhotoField
 from micro_projects.web.forms import (
     Form,
+    RealDayField,
     at_most,
     reject_personal_numbers,
     require_choice,
@@ -135,6 +136,7 @@ class ReportPosted(Form):
         description=_l("可选择以往的张贴地点，也可自行填写。"),
         render_kw={"list": "boards", "autocomplete": "off"},
     )
+    posted_on = RealDayField(_l("张贴日期"))
     together = SelectMultipleField(
         _l("同时张贴的公示"),
         choices=[],
@@ -145,6 +147,10 @@ class ReportPosted(Form):
     photo = PhotoField(_l("张贴后的照片"))
     photo_alt = AltField(of="photo")
     submit = SubmitField(_l("登记已张贴并公开"))
+
+
+class LetterBoxForm(Form):
+    checked_on = RealDayField(_l("核对日期"))
 
 
 class DamageReportForm(Form):

@@ -11,12 +11,14 @@ from flask import current_app
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.audit_trail.queries import newest_act
 from micro_projects.community.audit_trail.time_placeholders import NOW, any_of
+from micro_projects.disclosure.boards import proof_actions
+from micro_projects.disclosure.boards import queries as board_queries
 from micro_projects.disclosure.corrections import jobs as correction_jobs
 from micro_projects.disclosure.extensions import actions as extension_actions
 from micro_projects.disclosure.extensions import queries as extension_queries
 from micro_projects.disclosure.extensions.uptime_models import Outage
 from micro_projects.disclosure.log import draw_completion, queries
-from micro_projects.disclosure.log.models import Notice
+from micro_projects.disclosure.log.models import Notice, PostingReport
 from micro_projects.disclosure.notices import actions, reminder_jobs
 from micro_projects.disclosure.objections import conflict_queries, handler_assignment
 from micro_projects.disclosure.objections import decision_actions as objection_decision_actions
@@ -164,6 +166,15 @@ def extend_unposted(due: Due, now: datetime) -> None:
     extension_actions.never_posted(CLOCK_ACTOR, db.session.get_one(Notice, int(due.key)), now)
 
 
+def find_lapsed_proofs(now: datetime) -> Iterator[Due]:
+    for report, ends_at in db.session.execute(board_queries.select_lapsed_proofs(now)).all():
+        yield Due(str(report.id), max(filter(None, (report.proof_due_at, ends_at))))
+
+
+def lapse_proof(due: Due, now: datetime) -> None:
+    proof_actions.lapse_proof(CLOCK_ACTOR, db.session.get_one(PostingReport, int(due.key)), now)
+
+
 JOBS = (
     Job("notice.after_outage", outages, after_outage, among=Outage.seconds.is_not(None)),
     Job(
@@ -177,6 +188,12 @@ JOBS = (
         never_posted,
         extend_unposted,
         among=any_of(extension_queries.select_never_posted(NOW)),
+    ),
+    Job(
+        "notice.unproven",
+        find_lapsed_proofs,
+        lapse_proof,
+        among=any_of(board_queries.select_lapsed_proofs(NOW)),
     ),
     Job("objection.lapse", unappealed, lapse, among=Objection.state == "rejected"),
     Job(

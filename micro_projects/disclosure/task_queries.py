@@ -61,11 +61,14 @@ def select_board_chore(now: datetime) -> ColumnElement[str | None]:
 
 def _is_printout_outdated() -> ColumnElement[bool]:
     """Return the SQL condition that a `Notice` was extended, corrected, voided or postponed after its last posting."""
-    last_posted_at = select(func.max(PostingReport.at)).where(PostingReport.notice_id == Notice.id)
-    posted_at = last_posted_at.correlate(Notice).scalar_subquery()
-    is_extended = exists().where(NoticeExtension.notice_id == Notice.id, NoticeExtension.at >= posted_at)
+    registered_at, hung_at = (
+        select(func.max(at)).where(PostingReport.notice_id == Notice.id).correlate(Notice).scalar_subquery()
+        for at in (PostingReport.at, PostingReport.on_board_at)
+    )
+    # An extension for want of a registration is no reason to replace a sheet that proves to have hung.
+    is_extended = exists().where(NoticeExtension.notice_id == Notice.id, NoticeExtension.at >= registered_at)
     changes = (Notice.corrected_at, Notice.void_changed_at, Notice.postponed_at)
-    return or_(is_extended, *(changed_at > posted_at for changed_at in changes))
+    return or_(is_extended, *(changed_at > hung_at for changed_at in changes))
 
 
 def is_draw_needed() -> ColumnElement[bool]:

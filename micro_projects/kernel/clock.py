@@ -7,10 +7,9 @@ allowed in production.
 from __future__ import annotations
 
 import re
-from datetime import UTC, date, datetime, time, timedelta
+from datetime import UTC, date, datetime, time, timedelta, tzinfo
 from pathlib import Path
 from typing import Protocol
-from zoneinfo import ZoneInfo
 
 from micro_projects.kernel import atomic_file
 
@@ -145,9 +144,14 @@ def _to_utc(at: datetime) -> datetime:
     return at.astimezone(UTC)
 
 
-def midnight(day: date, zone: ZoneInfo, later: int = 0) -> datetime:
+def midnight(day: date, zone: tzinfo, later: int = 0) -> datetime:
     """Return local midnight at the start of `day` plus `later` days; ``later=1`` gives the end of `day`."""
     return datetime.combine(day + timedelta(days=later), time.min, zone)
+
+
+def end_of_day(day: date, zone: tzinfo) -> datetime:
+    """Return the last second of `day`, by which anything known only by its day had happened."""
+    return midnight(day, zone, 1) - timedelta(seconds=1)
 
 
 def rounded_up(at: datetime, minutes: int = 1) -> datetime:

@@ -18,7 +18,6 @@ from micro_projects.disclosure.log.writer import disclose
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
-from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import may, permit
 from micro_projects.web.i18n.messages import build_message
 
@@ -47,7 +46,9 @@ def report_damage(by: Actor, notice: Notice, hung: PostedCopy, what: str, now: d
         return
     require(all(report.told_by != by.id for report in pending_reports), rules.TOLD_ALREADY)
     db.session.add(DamageReport(report_id=hung.report.id, what=what, told_by=by.id, told_at=now))
-    audit_trail.write_audit_entry(by, "notice.tell_down", _get_notice_owner(notice), now, notice=notice.code)
+    audit_trail.write_audit_entry(
+        by, "notice.tell_down", log_queries.owner_of(notice), now, notice=notice.code
+    )
     workers = {holder.person_id for holder in holders(notice.path, now, ("worker",))}
     send_urgent_throttled(
         workers,
@@ -74,7 +75,7 @@ def record_inspection(by: Actor, notice: Notice, hung: PostedCopy, down: bool, n
         report.seen_at = now
         report.found = False
     audit_trail.write_audit_entry(
-        by, "notice.look_down", _get_notice_owner(notice), now, notice=notice.code, down=False
+        by, "notice.look_down", log_queries.owner_of(notice), now, notice=notice.code, down=False
     )
 
 
@@ -96,7 +97,7 @@ def _confirm_damage(
         place_id=notice.place_id,
         path=notice.path,
         at=now,
-        ref=_get_notice_owner(notice),
+        ref=log_queries.owner_of(notice),
         code=notice.code,
         facts={
             "board": board,
@@ -106,10 +107,5 @@ def _confirm_damage(
         },
     )
     audit_trail.write_audit_entry(
-        by, "notice.look_down", _get_notice_owner(notice), now, notice=notice.code, down=True
+        by, "notice.look_down", log_queries.owner_of(notice), now, notice=notice.code, down=True
     )
-
-
-def _get_notice_owner(notice: Notice) -> Subject:
-    entry = log_queries.entry_of(notice)
-    return Subject(entry.subject_kind or "", entry.subject_id or 0)

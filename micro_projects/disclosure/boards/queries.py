@@ -8,8 +8,9 @@ from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, ScalarSelect, Select, Subquery, and_, exists, func, select
 
-from micro_projects.db.query_cache import built_once
-from micro_projects.disclosure.boards.models import DamageReport
+from micro_projects.community.audit_trail.time_placeholders import Moment
+from micro_projects.db.query_cache import built_once, get_alias
+from micro_projects.disclosure.boards.models import AbsenceReport, DamageReport
 from micro_projects.disclosure.log.models import Notice, PostingReport
 from micro_projects.extensions import db
 
@@ -19,6 +20,10 @@ KNOWN = 12
 
 def is_posted() -> ColumnElement[bool]:
     return exists().where(PostingReport.notice_id == Notice.id, ~_is_confirmed_down())
+
+
+def is_never_posted() -> ColumnElement[bool]:
+    return ~exists().where(PostingReport.notice_id == Notice.id)
 
 
 def has_pending_report() -> ColumnElement[bool]:
@@ -31,6 +36,52 @@ def has_pending_report() -> ColumnElement[bool]:
 
 def _is_confirmed_down() -> ColumnElement[bool]:
     return exists().where(DamageReport.report_id == PostingReport.id, DamageReport.found.is_(True))
+
+
+def is_reported_missing() -> ColumnElement[bool]:
+    """Match a `Notice` of which somebody missed a sheet. Whoever posted that sheet cannot dismiss this alone."""
+    copy = get_alias(PostingReport, "missed")
+    is_gone = exists().where(
+        copy.notice_id == Notice.id,
+        DamageReport.report_id == copy.id,
+        DamageReport.what == "gone",
+        DamageReport.found.is_not(False) | (DamageReport.seen_by == copy.by_id),
+    )
+    return is_gone.correlate(Notice) | exists().where(AbsenceReport.notice_id == Notice.id)
+
+
+def was_reported_missing(notice_id: int) -> bool:
+    return bool(db.session.scalar(select(is_reported_missing()).select_from(Notice).filter_by(id=notice_id)))
+
+
+def find_first_posting_time(notice_id: int) -> datetime | None:
+    return db.session.scalar(select(func.min(PostingReport.on_board_at)).filter_by(notice_id=notice_id))
+
+
+def list_deferring(notice_id: int) -> Sequence[PostingReport]:
+    return db.session.scalars(select(PostingReport).filter_by(notice_id=notice_id, defers_period=True)).all()
+
+
+def list_provable_with(report: PostingReport) -> Sequence[PostingReport]:
+    """Return a report and the others with its photo and day that can still be confirmed."""
+    query = (
+        select(PostingReport)
+        .join(Notice, Notice.id == PostingReport.notice_id)
+        .where(PostingReport.awaits_proof, PostingReport.file_id == report.file_id)
+        .where(PostingReport.happened_on == report.happened_on)
+        .where((PostingReport.id == report.id) | ~is_reported_missing())
+    )
+    return db.session.scalars(query.order_by(PostingReport.id)).all()
+
+
+def select_lapsed_proofs(now: Moment) -> Select[PostingReport, datetime | None]:
+    """Select (report, end of its notice) where the period ended and nobody confirmed the day in time."""
+    return (
+        select(PostingReport, Notice.ends_at)
+        .join(Notice, Notice.id == PostingReport.notice_id)
+        .where(PostingReport.awaits_proof, PostingReport.defers_period)
+        .where(PostingReport.proof_due_at <= now, Notice.ends_at <= now)
+    )
 
 
 def select_last_down_times() -> Subquery:

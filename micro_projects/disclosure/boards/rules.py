@@ -1,4 +1,4 @@
-"""Pure rules for when a missing printed notice extends its period. The threshold is this project's default."""
+"""Pure rules for when a missing printed notice extends its period. The thresholds are this project's defaults."""
 
 from __future__ import annotations
 
@@ -12,6 +12,38 @@ WHAT = {"gone": N_("已缺失"), "damaged": N_("破损或字迹不清")}
 KEEP_POSTED = timedelta(days=15)
 """The minimum under article 34 of the Residents' Committee Law. No step waits for it."""
 
+PROOF_DAYS = 3
+"""The working days in which a second person can confirm a posting's day before the period may start again."""
+LONGEST_AHEAD = timedelta(days=60)
+"""How long before the site's notice a council's own paper may have gone up."""
+
+NOTHING_TO_PROVE = Refusal(
+    "posting_not_waiting", N_("该张贴记录无须证明，或已有人证明。"), N_("请回到公示页，查看最新的张贴情况。")
+)
+OWN_POSTING = Refusal(
+    "own_posting", N_("本人登记的张贴，须由另一人证明。"), N_("请由见过这张公示的同事确认。"), 403
+)
+REPORTED_MISSING = Refusal(
+    "sheet_reported_missing",
+    N_("有人反映过公告栏上没有公示%(notice)s，不能按较早的日期认定。"),
+    N_("无需再办理，公示期将按登记的日期计算。"),
+)
+PROVEN_DAY = Refusal(
+    "posting_day_proven",
+    N_("这个日期关系到是否按时张贴，更正后仍须在张贴期限之内。"),
+    N_("如实际未按时张贴，请勿确认，并对该公示的办理程序提出异议。"),
+    422,
+)
+NOT_OVERDUE = Refusal(
+    "posting_not_overdue",
+    N_("该公示未到张贴期限，或已登记张贴。"),
+    N_("请回到公示页，查看最新的张贴情况。"),
+)
+AWAITS_PROOF = Refusal(
+    "notice_running",
+    N_("公示的张贴日期尚待另一位工作人员证明，不能进入下一步。"),
+    N_("请同事在公示页确认。如无人确认，公示期将重新计算。"),
+)
 NOT_HANGING = Refusal(
     "sheet_not_hanging",
     N_("该公示没有张贴记录，或已登记为缺失。"),
@@ -44,3 +76,8 @@ def whole_day(since: datetime, until: datetime, calendar: Calendar) -> bool:
 def compute_keep_until(issued_at: datetime, objections_end: datetime, calendar: Calendar) -> datetime:
     """A sheet is printed before it is posted, so the days count from the deadline for posting it."""
     return max(objections_end, add_working_days(issued_at, 1, calendar) + KEEP_POSTED)
+
+
+def find_restart(typed_at: datetime, proof_due_at: datetime, ends_at: datetime) -> datetime:
+    """Return from when an unconfirmed posting counts. Days on which no objection was taken must not count."""
+    return typed_at if proof_due_at <= ends_at else proof_due_at - timedelta(seconds=1)

@@ -4,18 +4,18 @@ from __future__ import annotations
 
 from typing import Any
 
-from flask import redirect, render_template, url_for
+from flask import flash, redirect, render_template, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from wtforms import SelectChoice
 
 from micro_projects.disclosure.blueprint import bp
-from micro_projects.disclosure.boards import actions, rules
+from micro_projects.disclosure.boards import actions, proof_actions, rules
 from micro_projects.disclosure.boards import queries as board_queries
 from micro_projects.disclosure.boards.queries import PostedCopy
 from micro_projects.disclosure.forms import DamageReportForm
 from micro_projects.disclosure.log import queries
-from micro_projects.disclosure.log.models import Notice
+from micro_projects.disclosure.log.models import Notice, PostingReport
 from micro_projects.disclosure.notices import display
 from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.web.access import allow, may
@@ -24,6 +24,7 @@ from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import hash_version, require_unchanged
 from micro_projects.web.preview import publish
+from micro_projects.web.transactions import begin_write
 
 
 @bp.get("/notices/<code>/down")
@@ -62,6 +63,36 @@ def look_down(code: str, nth: int, word: str) -> ResponseReturnValue:
             require_unchanged(_serialise_pending_report_ids(posted_copy.report.id))
         actions.record_inspection(get_actor(), notice, posted_copy, word == "down", at)
     return redirect(url_for("notices.notice", code=code), 303)
+
+
+@bp.post("/notices/<code>/postings/<int:nth>/confirm")
+@allow("notice.confirm_posting")
+def confirm_posting(code: str, nth: int) -> ResponseReturnValue:
+    """Confirm the day of the `nth` posted copy, and of the other notices on its photo."""
+    with publish() as at:
+        report = _get_posted_copy(queries.notice(code), nth).report
+        require_unchanged(_serialise_claim(report))
+        proof_actions.confirm_postings(get_actor(), board_queries.list_provable_with(report), at)
+    return redirect(url_for("notices.notice", code=code), 303)
+
+
+@bp.post("/notices/<code>/absent")
+@allow("notice.tell_down")
+def tell_absent(code: str) -> ResponseReturnValue:
+    with begin_write() as at:
+        proof_actions.report_absence(get_actor(), queries.notice(code), at)
+    flash(_("已通知社区工作者张贴。您的身份不会公开。"), "postings")
+    return redirect(url_for("notices.notice", code=code), 303)
+
+
+@bp.app_template_global()
+def claim_shown(report: PostingReport) -> str:
+    """Hash what a second person confirms, so that a photo or day changed meanwhile is noticed."""
+    return hash_version(_serialise_claim(report))
+
+
+def _serialise_claim(report: PostingReport) -> str:
+    return f"{report.file_id} {report.happened_on} {report.board}"
 
 
 @bp.app_template_global()

@@ -22,7 +22,6 @@ from micro_projects.disclosure.log.writer import disclose
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
-from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
@@ -76,19 +75,23 @@ def never_posted(by: Actor, notice: Notice, now: datetime) -> None:
     _extend_period(by, notice, "unposted", rules.by_days(notice.ends_at, days, calendar), now)
 
 
-def posted(by: Actor, notice: Notice, now: datetime) -> None:
-    """Handle a notice's first board posting: if it came after the first working day, restart the period from now."""
+def posted(by: Actor, notice: Notice, now: datetime, *, since: datetime | None = None) -> None:
+    """Handle a notice's first posting, which counts from `since` or now: if that is late, restart the period."""
+    if new_period := compute_restart(notice, since or now):
+        _extend_period(by, notice, "posted_late", new_period, now, since=since)
+
+
+def compute_restart(notice: Notice, on_board_at: datetime) -> ExtendedPeriod | None:
+    """Return the longer period that a first posting at this time calls for, if any."""
     calendar, days = _get_calendar_and_days(notice)
-    late = now >= rules.posting_deadline(notice.posted_at, calendar)
     if (
         notice.ends_at is None
-        or not late
+        or on_board_at < rules.posting_deadline(notice.posted_at, calendar)
         or all(subject.released_at for subject in log_queries.subjects(notice.id))
     ):
-        return
-    new_period = rules.from_posting(now, days, calendar)
-    if new_period.ends > notice.ends_at:
-        _extend_period(by, notice, "posted_late", new_period, now)
+        return None
+    new_period = rules.from_posting(on_board_at, days, calendar)
+    return new_period if new_period.ends > notice.ends_at else None
 
 
 def posted_again(by: Actor, notice: Notice, since: datetime, now: datetime) -> None:
@@ -141,6 +144,8 @@ def _extend_period(
     new_period: ExtendedPeriod,
     now: datetime,
     outage: Outage | None = None,
+    *,
+    since: datetime | None = None,
 ) -> None:
     """Extend the notice to a longer period, then publish that and notify."""
     old_end = notice.ends_at
@@ -162,10 +167,9 @@ def _extend_period(
     notice.gate_confirmed_at = rules.no_sooner(new_period.gate_confirmed, notice.gate_confirmed_at)
     notice.gate_unconfirmed_at = rules.no_sooner(latest_gate, notice.gate_unconfirmed_at)
     notice.provisional = notice.provisional or new_period.provisional
-    notice.letter_box_at = None  # the box must be checked again after the new last day
+    notice.letter_box_at = notice.letter_box_done_at = None  # check the box again after the new last day
     db.session.flush()
-    entry = log_queries.entry_of(notice)
-    ref = Subject(entry.subject_kind or "", entry.subject_id or 0)
+    ref = log_queries.owner_of(notice)
     disclose(
         "notice.extended",
         build_message(WHY[reason], notice=notice.code, before=old_end, ends=new_period.ends),
@@ -182,6 +186,7 @@ def _extend_period(
             "extended_for": reason,
             "notice": notice.code,
             "outage": _build_outage_facts(outage),
+            **({"since": since.isoformat()} if since else {}),
         },
     )
     audit_trail.write_audit_entry(by, "notice.extend", ref, now, notice=notice.code, reason=reason)

@@ -183,6 +183,10 @@ def lengthened(notice_id: int, reason: str) -> bool:
     return db.session.scalar(query.limit(1)) is not None
 
 
+def get_posting_deadline(notice: Notice) -> datetime:
+    return rules.posting_deadline(notice.posted_at, place_queries.edition(notice.calendar_version))
+
+
 def reported(notice_id: int) -> bool:
     return db.session.scalar(select(PostingReport.id).where(PostingReport.notice_id == notice_id)) is not None
 

@@ -255,6 +255,16 @@ class Notice(Base):
         """Whether an objection box must be checked. Under `no_objection_box`, both release times are the early one."""
         return self.gate_confirmed_at != self.gate_unconfirmed_at
 
+    @hybrid_property
+    def box_checked_at(self) -> datetime | None:
+        """When the box was really emptied. Every judgement of punctuality reads this."""
+        return self.letter_box_done_at or self.letter_box_at
+
+    @box_checked_at.inplace.expression
+    @classmethod
+    def _select_box_checked_at(cls) -> ColumnElement[datetime | None]:
+        return func.coalesce(cls.letter_box_done_at, cls.letter_box_at)
+
 
 class PostingReport(Base):
     """A worker's report that a printed notice was posted on a board, with time and photo."""
@@ -283,6 +293,15 @@ class PostingReport(Base):
     """The last second of the confirmed day."""
     defers_period: Mapped[bool] = mapped_column(default=False, server_default=false())
     """Whether it is still open from which day the period counts. The notice releases nothing meanwhile."""
+
+    @hybrid_property
+    def awaits_proof(self) -> bool:
+        return self.proof_due_at is not None and self.proven_at is None
+
+    @awaits_proof.inplace.expression
+    @classmethod
+    def _select_awaits_proof(cls) -> ColumnElement[bool]:
+        return cls.proof_due_at.is_not(None) & cls.proven_at.is_(None)
 
     @hybrid_property
     def on_board_at(self) -> datetime:

@@ -21,6 +21,7 @@ from micro_projects.disclosure.log.models import (
     LogEntry,
     Notice,
     NoticeSubject,
+    PostingReport,
     RandomDraw,
 )
 from micro_projects.disclosure.log.rules import NO_NOTICE_FOUND, ONLY_OVER
@@ -149,6 +150,7 @@ def select_releasable(now: Moment) -> Select[int, int, datetime]:
         select(NoticeSubject.notice_id, NoticeSubject.subject_id, gate)
         .join(Notice, Notice.id == NoticeSubject.notice_id)
         .where(NoticeSubject.waits(), gate <= now, ~held, ~Notice.awaits_vote, ~_is_notice_replaced())
+        .where(~exists().where(PostingReport.notice_id == Notice.id, PostingReport.defers_period))
         .order_by(gate, NoticeSubject.notice_id, NoticeSubject.subject_id)
     )
 
@@ -328,6 +330,13 @@ def _select_last_entry_position(now: datetime) -> Select[int, int]:
 def entry(log_code: str, index: int) -> LogEntry | None:
     query = select(LogEntry).join(Log, Log.id == LogEntry.log_id)
     return db.session.scalar(query.where(Log.code == log_code, LogEntry.index == index))
+
+
+def owner_of(notice: Notice) -> Subject:
+    """Return the batch or project that a notice is filed under."""
+    entry = entry_of(notice)
+    assert entry.subject_kind is not None and entry.subject_id is not None
+    return Subject(entry.subject_kind, entry.subject_id)
 
 
 def entry_of(notice: Notice) -> LogEntry:

@@ -69,6 +69,12 @@ NO_PROOF = Refusal(
 NOT_OVER_YET = Refusal(
     "not_over_yet", N_("公示期尚未结束，暂不能对意见箱作最终核对。"), N_("请在%(ends)s之后再核对。")
 )
+BOX_TOO_EARLY = Refusal(
+    "box_checked_early",
+    N_("意见箱须在公示期满后核对，日期不能早于%(earliest)s。"),
+    N_("如此后没有核对过，请现在核对，并填写今天的日期。"),
+    422,
+)
 NO_BOX = Refusal(
     "no_objection_box", N_("本批次不设意见箱，无须核对。"), N_("收到书面异议的，请在公示页代为登记。")
 )

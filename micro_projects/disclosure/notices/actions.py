@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
-from datetime import datetime
+from datetime import date, datetime
 from hashlib import sha256
 from typing import Any
 
@@ -22,6 +22,7 @@ from micro_projects.cycles import queries as cycle_queries
 from micro_projects.db import bulk
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.boards import queries as board_queries
+from micro_projects.disclosure.boards import rules as board_rules
 from micro_projects.disclosure.extensions import actions as extension_actions
 from micro_projects.disclosure.extensions import queries as extension_queries
 from micro_projects.disclosure.extensions import rules as extension_rules
@@ -36,10 +37,14 @@ from micro_projects.disclosure.printouts.pdf_generation import is_outdated, type
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.clock import end_of_day
+from micro_projects.kernel.real_day import check_real_day
 from micro_projects.kernel.refusal import N_, Refused, require, require_found
 from micro_projects.kernel.subject import Subject
+from micro_projects.web import slips
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import Sentence
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 
 def post_notice(
@@ -176,49 +181,85 @@ def _build_period_facts(
     }
 
 
-def report_posted(by: Actor, notice: Notice, board: str, file_id: int | None, now: datetime) -> None:
-    """Record that a worker posted the printed notice on a board, and publish the hashes of the PDF and photo.
+def report_posted(
+    by: Actor, notice: Notice, board: str, file_id: int | None, now: datetime, day: date | None = None
+) -> None:
+    """Record that a worker posted the printed notice on a board on `day`, and publish the hashes of the PDF and photo.
 
-    A late or repeated posting may extend the period. Raises `Refused` if the PDF is missing.
+    A late or repeated posting may extend the period. One that is only registered late, with a photo, first waits for
+    a second person (`boards.proof_actions`). Raises `Refused` if the PDF is missing.
     """
     permit(by, "notice.report_posted", notice.place_id, notice.path)
-    sheet_hash = printout_queries.hash_of(notice.id)
-    require(sheet_hash is not None, printout_rules.NO_SHEET_YET)
-    assert sheet_hash is not None
-    if is_outdated(notice):
-        sheet_hash = sha256(typeset_current(notice, "a4")).digest()
-    photo_hash = printout_queries.photo_hash(file_id)
-    photo = {"photo": photo_hash.hex()} if photo_hash else {}
+    today = now.astimezone(ZONE).date()
+    day = check_real_day(day, today, get_earliest_posting_day(notice))
+    hashes = {"photo": printout_queries.photo_hash(file_id), "sheet": _hash_sheet(notice, day)}
     is_first = not extension_queries.reported(notice.id)
     down_since = board_queries.down_since(notice)
-    db.session.add(PostingReport(notice_id=notice.id, by_id=by.id, at=now, board=board, file_id=file_id))
-    _disclose_and_audit(
-        by, notice, "notice.posted", POSTED, now, board=board, **photo, sheet=sheet_hash.hex()
+    restarts = is_first and extension_actions.compute_restart(notice, now) is not None
+    report = PostingReport(
+        notice_id=notice.id, by_id=by.id, at=now, board=board, file_id=file_id, happened_on=day
     )
-    if is_first:
+    if file_id and _can_prove_punctual(notice, day, now):
+        report.proof_due_at = place_queries.due_after(now, board_rules.PROOF_DAYS)
+        report.defers_period = restarts
+    elif restarts and day < today:
+        slips.warn(build_message(_RESTARTS, notice=notice.code))
+    db.session.add(report)
+    facts = {name: digest.hex() for name, digest in hashes.items() if digest}
+    _disclose_and_audit(
+        by, notice, "notice.posted", POSTED, now, board=board, happened_on=day.isoformat(), **facts
+    )
+    if restarts and not report.defers_period:
         extension_actions.posted(by, notice, now)
     elif down_since:
         extension_actions.posted_again(by, notice, down_since, now)
 
 
-def confirm_letter_box(by: Actor, notice: Notice, now: datetime) -> None:
-    """Record and publish that a worker checked the letter box for objections after the period ended.
+def get_earliest_posting_day(notice: Notice) -> date:
+    """A council may have hung its own paper before it typed the event. The period still runs from publication."""
+    return (notice.posted_at - board_rules.LONGEST_AHEAD).astimezone(ZONE).date()
+
+
+def _can_prove_punctual(notice: Notice, day: date, now: datetime) -> bool:
+    """Return whether a posting on `day` was punctual, and nothing yet shows or contradicts that."""
+    deadline = extension_queries.get_posting_deadline(notice)
+    return (
+        notice.ends_at is not None
+        and end_of_day(day, ZONE) < deadline <= (board_queries.find_first_posting_time(notice.id) or now)
+        and not board_queries.was_reported_missing(notice.id)
+    )
+
+
+def _hash_sheet(notice: Notice, day: date) -> bytes | None:
+    """Return the hash of today's sheet, or None if it did not exist on `day`, so that another must have hung."""
+    stored = require_found(printout_queries.hash_of(notice.id), printout_rules.NO_SHEET_YET)
+    issued = (notice.posted_at, notice.corrected_at, notice.void_changed_at, notice.postponed_at)
+    if day < max(filter(None, issued)).astimezone(ZONE).date():
+        return None
+    return sha256(typeset_current(notice, "a4")).digest() if is_outdated(notice) else stored
+
+
+def confirm_letter_box(by: Actor, notice: Notice, now: datetime, day: date | None = None) -> None:
+    """Record and publish that a worker checked the letter box for objections on `day`, after the period ended.
 
     Raises `Refused` if the period is still running or due an extension, or the box was already checked.
     """
     permit(by, "notice.confirm_letter_box", notice.place_id, notice.path)
-    record_box_check(by, notice, now)
+    record_box_check(by, notice, now, day)
 
 
-def record_box_check(by: Actor, notice: Notice, now: datetime) -> None:
+def record_box_check(by: Actor, notice: Notice, now: datetime, day: date | None = None) -> None:
     """Record and publish a check of the letter box. The caller must check the permission."""
     ends = require_found(notice.ends_at, NO_PERIOD)
     require(notice.has_box, rules.NO_BOX)
     require(now >= ends, rules.NOT_OVER_YET, ends=ends)
     require(notice.letter_box_at is None, rules.ALREADY_CONFIRMED)
     require(not extension_queries.gains_days(notice, now), extension_rules.DAYS_OWED)
+    today = now.astimezone(ZONE).date()
+    day = check_real_day(day, today, ends.astimezone(ZONE).date(), rules.BOX_TOO_EARLY)
     notice.letter_box_at = now
-    _disclose_and_audit(by, notice, "notice.letter_box", LETTER_BOX, now)
+    notice.letter_box_done_at = end_of_day(day, ZONE) if day < today else None
+    _disclose_and_audit(by, notice, "notice.letter_box", LETTER_BOX, now, happened_on=day.isoformat())
 
 
 def release(by: Actor, notice: Notice, subject: Subject, now: datetime) -> None:
@@ -231,9 +272,10 @@ def release(by: Actor, notice: Notice, subject: Subject, now: datetime) -> None:
     require_over(notice, subject, now)
     require(not extension_queries.has_uncompensated_outage(notice, now), extension_rules.NOT_ALONE)
     require(not extension_queries.runs_again(notice, now), extension_rules.NOT_HUNG)
+    require(not board_queries.list_deferring(notice.id), board_rules.AWAITS_PROOF)
     is_unchecked = notice.has_box and notice.letter_box_at is None
     if is_unchecked and not queries.was_disclosed(notice, "notice.unconfirmed"):
-        _disclose_about_notice(
+        disclose_about_notice(
             notice, "notice.unconfirmed", UNCONFIRMED_URGENT if notice.kind in AT_ONCE else UNCONFIRMED, now
         )
     db.session.execute(
@@ -333,6 +375,8 @@ def _explain_wait(notice: Notice, now: datetime) -> Refused:
         return Refused(rules.NOTICE_RUNNING, ends=notice.ends_at)
     if extension_queries.gains_days(notice, now) or extension_queries.runs_again(notice, now):
         return Refused(rules.AWAITS_EXTENSION)
+    if board_queries.list_deferring(notice.id):
+        return Refused(board_rules.AWAITS_PROOF)
     if gate <= now:
         return Refused(rules.RELEASE_DUE)
     if checked or not notice.has_box:
@@ -340,14 +384,14 @@ def _explain_wait(notice: Notice, now: datetime) -> Refused:
     return Refused(rules.AWAITS_LETTER_BOX, earliest=notice.gate_confirmed_at, gate=gate)
 
 
-def _disclose_about_notice(notice: Notice, kind: str, msgid: str, now: datetime, **facts: Any) -> None:
+def disclose_about_notice(notice: Notice, kind: str, msgid: str, now: datetime, **facts: Any) -> None:
     disclose(
         kind,
         Sentence(msgid, {"notice": notice.code, **facts}),
         place_id=notice.place_id,
         path=notice.path,
         at=now,
-        ref=_get_notice_owner(notice),
+        ref=queries.owner_of(notice),
         code=notice.code,
         facts={"notice": notice.code, **facts},
     )
@@ -356,17 +400,15 @@ def _disclose_about_notice(notice: Notice, kind: str, msgid: str, now: datetime,
 def _disclose_and_audit(
     by: Actor, notice: Notice, kind: str, msgid: str, now: datetime, **facts: Any
 ) -> None:
-    _disclose_about_notice(notice, kind, msgid, now, **facts)
-    audit_trail.write_audit_entry(by, kind, _get_notice_owner(notice), now, notice=notice.code)
-
-
-def _get_notice_owner(notice: Notice) -> Subject:
-    entry = queries.entry_of(notice)
-    assert entry.subject_kind is not None and entry.subject_id is not None
-    return Subject(entry.subject_kind, entry.subject_id)
+    disclose_about_notice(notice, kind, msgid, now, **facts)
+    audit_trail.write_audit_entry(by, kind, queries.owner_of(notice), now, notice=notice.code)
 
 
 POSTED = N_("公示%(notice)s已张贴在%(board)s。")
+_RESTARTS = N_(
+    "公示%(notice)s的公示期将从今天重新计算。"
+    "只有按时张贴、附有照片、无人反映缺失，并经另一位工作人员证明的，才不重新计算。"
+)
 UNCONFIRMED = N_(
     "公示%(notice)s期满后三个工作日内没有核对意见箱的记录，按规则进入下一步；之后找到的按期来信仍然作数。"
 )

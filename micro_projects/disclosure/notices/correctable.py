@@ -14,6 +14,7 @@ from sqlalchemy import ColumnElement, select
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.actions import replace_file
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
+from micro_projects.disclosure.boards.rules import PROVEN_DAY
 from micro_projects.disclosure.corrections import clerical_rules
 from micro_projects.disclosure.corrections.records import Assessment, Correctable, Difference, Edit, Field
 from micro_projects.disclosure.corrections.rules import (
@@ -23,17 +24,22 @@ from micro_projects.disclosure.corrections.rules import (
     patch_facts,
 )
 from micro_projects.disclosure.extensions import actions as extension_actions
+from micro_projects.disclosure.extensions.queries import get_posting_deadline
 from micro_projects.disclosure.facts.values import DATE, get_format
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import LogEntry, Notice, NoticeSubject, PostingReport
 from micro_projects.disclosure.masks.rules import has_placeholder
 from micro_projects.disclosure.notices import correction_rules, current_text, page_queries, voiding
+from micro_projects.disclosure.notices.actions import get_earliest_posting_day
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.clock import end_of_day
 from micro_projects.kernel.disclosure import disclosure_facts
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.next_steps import Link
+from micro_projects.kernel.real_day import check_real_day
 from micro_projects.kernel.refusal import N_, Refusal, require
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message, format_message
 
 MAX_TEXT = 5000
@@ -196,24 +202,39 @@ class NoticeText(Correctable):
 
 @dataclass
 class Posting(Correctable):
-    """Where a notice was posted, and the photo of it."""
+    """Where and on which day a notice was posted, and the photo of it."""
 
     kind = "posting"
     roles = frozenset({"worker", "officer"})
-    hint = N_("更换照片后，原照片不再公开，留存供审计查阅。张贴时间不变。")
+    hint = N_(
+        "更换照片后，原照片不再公开，留存供审计查阅。更正日期不改变公示期；如需证明按时张贴，请重新登记。"
+    )
 
     report: PostingReport
 
     def list_fields(self) -> Sequence[Field]:
+        day = self.report.happened_on
         return [
             Field("board", N_("张贴地点"), "line", self.report.board, max_length=80),
+            *([Field("happened_on", N_("张贴日期"), "date", day)] if day else []),
             Field("photo", N_("张贴后的照片"), "photo", self.report.file_id),
         ]
 
+    def assess(self, edit: Edit, now: datetime) -> Assessment:
+        """A day that is offered as proof of punctuality must remain so."""
+        if day := edit.values.get("happened_on"):
+            report = self.report
+            notice = db.session.get_one(Notice, report.notice_id)
+            check_real_day(day, report.at.astimezone(ZONE).date(), get_earliest_posting_day(notice))
+            is_punctual = end_of_day(day, ZONE) < get_posting_deadline(notice)
+            require(is_punctual or report.proof_due_at is None, PROVEN_DAY)
+        return Assessment()
+
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
-        """Rename the board, and publish the new photo in place of the old one."""
+        """Change the board and the day, and publish the new photo in place of the old one."""
         self.report.is_corrected = True
         self.report.board = edit.values.get("board", self.report.board)
+        self.report.happened_on = edit.values.get("happened_on", self.report.happened_on)
         if "photo" in edit.values:
             old_id = self.report.file_id
             self.report.file_id = edit.values["photo"]

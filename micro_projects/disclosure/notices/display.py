@@ -22,12 +22,13 @@ from micro_projects.disclosure.facts import layout as fact_layout
 from micro_projects.disclosure.facts.layout import FactBlock
 from micro_projects.disclosure.facts.values import FactContext
 from micro_projects.disclosure.log import rules
-from micro_projects.disclosure.log.models import LogEntry, Notice
+from micro_projects.disclosure.log.models import LogEntry, Notice, PostingReport
 from micro_projects.disclosure.log.notice_kinds import KINDS
 from micro_projects.disclosure.log.queries import ListedSubject
 from micro_projects.kernel.batch import parse_slug
 from micro_projects.kernel.disclosure import disclosure_kinds
 from micro_projects.kernel.payee_codes import is_reimbursement
+from micro_projects.web.formatting import ZONE, day, moment
 from micro_projects.web.i18n.locale import language, translate_signed
 from micro_projects.web.i18n.messages import format_message
 
@@ -100,6 +101,15 @@ def get_keep_until(notice: Notice, extended_at: datetime | None) -> datetime | N
         return None
     calendar = place_queries.edition(notice.calendar_version)
     return compute_keep_until(extended_at or notice.posted_at, notice.ends_at, calendar)
+
+
+def describe_posting(report: PostingReport) -> str:
+    """Return where and when a sheet was posted, for printed records."""
+    at = moment(report.at)
+    if report.happened_on in (None, report.at.astimezone(ZONE).date()):
+        return str(_("%(at)s登记张贴于%(board)s。", at=at, board=report.board))
+    posted = _("%(day)s张贴于%(board)s，%(at)s登记。", day=day(report.happened_on), board=report.board, at=at)
+    return str(_("%(posted)s张贴日期已经第二人证明。", posted=posted) if report.proven_at else posted)
 
 
 def content(kind: str, facts: Mapping[str, Any]) -> FactBlock:

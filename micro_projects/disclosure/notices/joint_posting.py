@@ -7,6 +7,7 @@ from datetime import datetime
 
 from sqlalchemy import exists, select
 
+from micro_projects.disclosure.boards.queries import is_never_posted
 from micro_projects.disclosure.log.models import LogEntry, Notice
 from micro_projects.disclosure.notices import headings, page_queries
 from micro_projects.disclosure.printouts.models import NoticeSheet
@@ -27,15 +28,17 @@ def load_companions(
 ) -> dict[Notice, str]:
     """Return the area's other printable notices that wait to be posted, of any batch or project, with their titles.
 
-    Those whose codes are `ticked` stay listed even if a colleague has posted them meanwhile.
+    That includes ended ones that ran alongside it and were never registered. Those whose codes are `ticked` stay
+    listed even if a colleague has posted them meanwhile.
     """
+    is_unregistered = (Notice.ends_at > page.notice.posted_at) & is_never_posted()
     query = (
         select(Notice, LogEntry)
         .join(LogEntry, (LogEntry.log_id == Notice.log_id) & (LogEntry.index == Notice.log_index))
         .where(
             Notice.place_id == page.notice.place_id,
             Notice.id != page.notice.id,
-            select_board_chore(now).in_(("post", "new")) | Notice.code.in_(ticked),
+            select_board_chore(now).in_(("post", "new")) | is_unregistered | Notice.code.in_(ticked),
             exists().where(NoticeSheet.notice_id == Notice.id, NoticeSheet.form == "a4"),
         )
         .order_by(Notice.id)

@@ -8,18 +8,16 @@ from datetime import datetime
 from functools import partial
 from typing import Any
 
-from sqlalchemy import Row, Select, exists, select, union
+from sqlalchemy import Row, Select, exists, func, select, union
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.next_steps.scope import Scope, get_roles
-from micro_projects.community.places import queries as place_queries
 from micro_projects.db.expressions import few_after
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure import task_queries
 from micro_projects.disclosure.extensions import queries as extension_queries
-from micro_projects.disclosure.extensions import rules as extension_rules
 from micro_projects.disclosure.log import queries as log_queries
-from micro_projects.disclosure.log.models import Notice, NoticeSubject
+from micro_projects.disclosure.log.models import Notice, NoticeSubject, PostingReport
 from micro_projects.disclosure.log.rules import gate_at
 from micro_projects.disclosure.notices import display, page_queries
 from micro_projects.extensions import db
@@ -63,7 +61,7 @@ def list_notice_steps(scope: Scope) -> list[NextStep]:
         if rows[0].had_outage and extension_queries.awaits_extension(notice, scope.now):
             steps.append(NextStep("notice.run", record, RUNS, not_before=scope.now))
         else:
-            steps += _list_steps_of(notice, record, rows[0].chore, scope)
+            steps += _list_steps_of(notice, record, rows[0].chore, rows[0].proof_due_at, scope)
     return steps
 
 
@@ -83,15 +81,15 @@ def _build_record(
     )
 
 
-def _list_steps_of(notice: Notice, record: OpenRecord, chore: str | None, scope: Scope) -> Iterator[NextStep]:
+def _list_steps_of(
+    notice: Notice, record: OpenRecord, chore: str | None, proof_due_at: datetime | None, scope: Scope
+) -> Iterator[NextStep]:
     roles = get_roles("notice.report_posted")
     facts = {"code": notice.code}
     build_step = partial(NextStep, facts=facts, roles=roles, people=scope.find_people(roles, notice.place_id))
     posting_form = Link("notices.report_form", facts)
     if chore == "post":
-        due = extension_rules.posting_deadline(
-            notice.posted_at, place_queries.edition(notice.calendar_version)
-        )
+        due = extension_queries.get_posting_deadline(notice)
         yield build_step("notice.post", record, POST, posting_form, due=due)
     elif chore == "new":
         yield build_step("notice.replace", record, REPLACE, posting_form)
@@ -103,7 +101,8 @@ def _list_steps_of(notice: Notice, record: OpenRecord, chore: str | None, scope:
         yield NextStep("notice.run", record, RUNS, not_before=notice.ends_at)
     elif not notice.awaits_vote:  # otherwise the council's new vote is the next step
         gate = gate_at(notice.gate_confirmed_at, notice.gate_unconfirmed_at, notice.letter_box_at is not None)
-        yield NextStep("notice.take_effect", record, TAKES_EFFECT, not_before=gate)
+        not_before = max(gate, proof_due_at) if gate and proof_due_at else gate
+        yield NextStep("notice.take_effect", record, TAKES_EFFECT, not_before=not_before)
 
 
 @built_once
@@ -113,9 +112,13 @@ def _select_open_notices(place_ids: Sequence[int], now: datetime) -> Select[*tup
         select(Notice.id).where(few_after(Notice.ends_at, now)).correlate(None),
         select(NoticeSubject.notice_id).where(NoticeSubject.waits()).correlate(None),
     )
+    proof_due_at = select(func.max(PostingReport.proof_due_at)).where(
+        PostingReport.notice_id == Notice.id, PostingReport.defers_period
+    )
     return (
         select(
             Notice,
+            proof_due_at.correlate(Notice).scalar_subquery().label("proof_due_at"),
             task_queries.select_board_chore(now).label("chore"),
             exists().where(extension_queries.unaccounted()).correlate(Notice).label("had_outage"),
             log_queries.is_release_pending().label("is_held"),

@@ -130,6 +130,9 @@ class Report(NamedTuple):
     by: str
     down: DamageReport | None
     hints: int
+    confirmer: str | None
+    is_missed: bool
+    """Whether somebody missed a sheet of its notice."""
 
 
 def reports(notice_id: int) -> Sequence[Report]:
@@ -138,11 +141,15 @@ def reports(notice_id: int) -> Sequence[Report]:
 
 @built_once
 def _select_posting_reports(notice_id: int) -> Executable:
+    confirmer = get_alias(Person, "confirmer")
     query = (
         select(
             PostingReport, File, Person.public_name, DamageReport, board_queries.select_pending_report_count()
         )
+        .add_columns(confirmer.public_name, board_queries.is_reported_missing())
         .join(Person, Person.id == PostingReport.by_id)
+        .join(Notice, Notice.id == PostingReport.notice_id)
+        .outerjoin(confirmer, confirmer.id == PostingReport.confirmed_by)
         .outerjoin(File, File.id == PostingReport.file_id)
         .outerjoin(DamageReport, (DamageReport.report_id == PostingReport.id) & DamageReport.found.is_(True))
         .where(PostingReport.notice_id == notice_id)

@@ -68,7 +68,8 @@ def recompute_extension(
     reason = strict_json.text(facts, "extended_for")
     try:
         if reason in ("posted_late", "taken_down", "corrected"):
-            return from_posting(entry.issued_at, before.days, calendar)
+            since = _parse_optional_instant(strict_json.mapping(facts), "since")
+            return from_posting(since or entry.issued_at, before.days, calendar)
         if reason == "unposted":
             return by_days(before.ends, before.days, calendar)
         if reason == "calendar":

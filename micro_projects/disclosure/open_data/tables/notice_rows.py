@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from datetime import date, datetime
 from typing import Any
 
 from micro_projects.disclosure.log.notice_kinds import KINDS
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.input_types import Disclosure
-from micro_projects.disclosure.open_data.tables.value_formats import instant
+from micro_projects.disclosure.open_data.tables.value_formats import ZONE, instant
+from micro_projects.kernel.clock import end_of_day
 
 Row = dict[str, Any]
 
@@ -47,7 +49,7 @@ def notices(data: Dataset) -> Iterator[Row]:
             "working_days": period.get("days"),
             "ends_at": instant(ends_at(data, entry)),
             "provisional": period.get("provisional"),
-            "board_posted_at": instant(boards[0].at) if boards else None,
+            "board_posted_at": instant(_find_posting_time(data, entry, boards[0])) if boards else None,
             "boards": "；".join(dict.fromkeys(event.facts.get("board", "") for event in boards)),
             "letter_box_at": instant(box.at) if box else None,
             "extended": sum(event.kind == "notice.extended" for event in events),
@@ -60,6 +62,13 @@ def notices(data: Dataset) -> Iterator[Row]:
             "disclosure": entry.id,
             "url": f"{data.where.base}/notices/{code}",
         }
+
+
+def _find_posting_time(data: Dataset, notice: Disclosure, first_report: Disclosure) -> datetime:
+    """Return the end of the earliest day that a second person confirmed, or else the time of the first report."""
+    confirmations = data.of_notice(notice.facts["notice"], "notice.posting_confirmed")
+    days = [date.fromisoformat(entry.facts["happened_on"]) for entry in confirmations]
+    return max(end_of_day(min(days), ZONE), notice.at) if days else first_report.at
 
 
 def _find_letter_box_check(data: Dataset, code: str) -> Disclosure | None:
