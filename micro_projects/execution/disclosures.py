@@ -14,6 +14,7 @@ from micro_projects.execution.papers import disclosures as paper_disclosures
 from micro_projects.execution.project.machine import MILESTONE_STATES, PAYMENT_KINDS, STATES, VARIATION_STATES
 from micro_projects.execution.project.rules import HOLDERS, WAITS
 from micro_projects.execution.project.termination import disclosures as termination_disclosures
+from micro_projects.execution.project.updates.rules import STATUS_CHOICES
 from micro_projects.kernel.disclosure import DisclosureKind, Fact
 from micro_projects.kernel.refusal import N_
 
@@ -57,6 +58,11 @@ KINDS = (
             "month": Fact(N_("月份")),
             "paid": Fact(N_("拨付和暂扣合计")),
             "paid_this_month": Fact(N_("本月已付"), "money"),
+            "updates": Fact(
+                N_("项目进展"),
+                labels={"text": N_("一句话说明"), "visit": N_("编号")},
+                order=("happened_on", "work_status", "text", "resume_on", "finish_on", "entered_on"),
+            ),
         },
         order=("month", "percent", "paid_this_month", "paid", "as_of"),
     ),
@@ -180,7 +186,6 @@ KINDS = (
         "project.suspend",
         N_("项目暂停"),
         N_("街道暂停实施时公开理由和预计恢复的日期。"),
-        facts={"resume_on": Fact(N_("预计恢复日期"))},
         is_news=True,
     ),
     DisclosureKind(
@@ -350,6 +355,7 @@ CODES = termination_disclosures.CODES | {
     "project.was": STATES,
     "project.what": WAITS | NAMELESS,
     "project.why": WHYS | VOID,
+    "work_status": STATUS_CHOICES,
     "role": {"author": OVERSEERS["author"]},
 }
 """Labels for the codes in log facts, by fact key (see `kernel.disclosure.Codes`)."""
@@ -361,6 +367,9 @@ FACTS = {
     "is_stopped": Fact(N_("已停止，未完成"), "flag"),
     "contracted": Fact(N_("合同金额"), "money"),
     "entered_on": Fact(N_("录入日期")),
+    "finish_on": Fact(N_("预计完成日期")),
+    "resume_on": Fact(N_("预计恢复日期")),
+    "work_status": Fact(N_("项目现在的情况")),
     "holder": Fact(N_("办理方")),
     "imported": Fact(N_("导入的项目")),
     "independent": Fact(N_("相互独立的报价单位数")),

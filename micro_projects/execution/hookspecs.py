@@ -81,6 +81,11 @@ def select_posted_photo(project_id: SQLColumnExpression[int], shows: str | None,
 
 
 @Hook
+def select_updates() -> Select[*tuple[Any, ...]]:
+    """Select all posted updates: `project_id`, and the fields of `project.updates.rules.Update` but `is_void`."""
+
+
+@Hook
 def count_contractor_defects(contractor_id: int, /) -> tuple[int, int, int]:
     """Return the counts of warranty defects for a contractor's record: reported, repaired in time, late."""
 

@@ -8,7 +8,9 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column
 from micro_projects.db.triggers import add_check_trigger, append_only
 from micro_projects.db.user_text import UserText
 from micro_projects.disclosure.corrections.models import correct_only
+from micro_projects.disclosure.masks.rules import PLACEHOLDERS
 from micro_projects.disclosure.redactions import redacted_columns
+from micro_projects.execution.project.updates.rules import STATUSES
 from micro_projects.extensions import Base
 
 
@@ -24,7 +26,7 @@ class Inspection(Base):
     project_id: Mapped[int] = mapped_column(ForeignKey("project.id"))
     number: Mapped[int]
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    at: Mapped[datetime]
+    at: Mapped[datetime] = mapped_column()
     visited_on: Mapped[date]
     shows: Mapped[str] = mapped_column(server_default="")
     """A key of `rules.STAGES` for an update, which checks nothing; empty for a visit with a checklist."""
@@ -38,9 +40,18 @@ class Inspection(Base):
     """The reported fault whose repair it confirms."""
     text: Mapped[UserText] = mapped_column()
     told: Mapped[str] = column_property(
-        redacted_columns.redact_column(text, "project", project_id, "inspection", "visit"), deferred=True
+        redacted_columns.redact_column(text, "project", project_id, "inspection", "visit", at=at),
+        deferred=True,
     )
     """The text for display, with redaction applied."""
+
+    @property
+    def is_hidden(self) -> bool:
+        return self.told in PLACEHOLDERS
+
+    @property
+    def status_label(self) -> str:
+        return STATUSES.get(self.status, "")
 
 
 class InspectionItem(Base):

@@ -1,0 +1,1 @@
+"""What the people on site say is happening. It stands beside the records and changes none of them."""
