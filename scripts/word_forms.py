@@ -80,6 +80,10 @@ def listing(
     return headings + row(*cells, mm=mm)
 
 
+def grid(spans: tuple[int, ...], *texts: str, style: str = "Item") -> str:
+    return row(*(cell(span, text, style) for span, text in zip(spans, texts, strict=True)), mm=10)
+
+
 def signatures(*roles: str, mm: int = 20) -> str:
     span = COLUMNS // len(roles)
     cells = (cell(span, f"{role}（签字）：\n\n", ending=paragraph(DAY, "Right")) for role in roles)
@@ -123,6 +127,8 @@ RECEIPTS = listing(
     (7, "票据号码", "号码"),
     (3, "金额", "金额"),
 ) + facts("附票据（张）", "{{票据张数}}", "票据合计", "{{票据合计}}", keep=True)
+FUNDS, MARKS = (4, 4, 4, 4, 2, 3, 3), (2, 2, 3, 5, 5, 2, 2, 3)
+"""The spans of a self-assessment's columns."""
 VERDICT = (
     facts("完成情况", "{{完成情况}}", mm=14)
     + facts("验收意见", "{{说明}}", mm=20, keep=True)
@@ -167,6 +173,102 @@ FORMS = {  # title, rows, closing note
         signatures("经办人", "居民监督员"),
         seals("申报单位意见"),
         "附：各单位的报价单。与报价单位有利害关系的人员应当回避。",
+    ),
+    "change": (
+        "项目变更审批表",
+        NAME,
+        facts("承接单位", "{{承接单位}}", "立项金额", "{{立项金额}}"),
+        facts("合同金额", "{{合同金额}}", "此前变更", "{{变更金额}}"),
+        facts("变更内容\n和理由", "{{说明}}", mm=36, may_split=True),
+        facts("是否改变\n议定内容", "{{是否改变内容}}", "变更后金额", "{{变更后金额}}"),
+        facts("原定完成日期", "{{约定完成日期}}", "新的完成日期", "{{变更后完成日期}}"),
+        money("本次增减", "金额", keep=True).replace("¥", ""),
+        signatures("经办人", "居民监督员", "承接单位"),
+        SEALS,
+        "减少的金额为负数。改变议定内容，或增减超过规定比例的，须先经议事会表决。",
+    ),
+    "handover": (
+        "资产移交单",
+        NAME,
+        facts("实施地点", "{{实施地点}}"),
+        facts("移交单位", "{{社区名称}}", "接收和\n管养单位", "{{管养单位}}"),
+        facts("承接单位", "{{承接单位}}", "验收日期", "{{验收日期}}"),
+        facts("质保期", "{{质保期}}", "移交日期", "　　　　" + DAY),
+        listing(
+            "资产",
+            *((2, "序号", "序号"), (7, "名称", "名称"), (3, "数量", "数量")),
+            *((8, "规格和位置", "规格和位置"), (4, "价值", "金额")),
+            mm=9,
+        ),
+        facts("管养约定", "{{说明}}", mm=24, keep=True),
+        signatures("移交人", "接收人", "居民监督员"),
+        seals("移交单位", "接收单位"),
+        "",
+    ),
+    "cover": (
+        "付款申请汇总表",
+        facts("申报社区", "{{街道名称}}{{社区名称}}", "付款单位", "{{付款单位}}"),
+        listing(
+            "申请",
+            *((2, "序号", "序号"), (6, "项目名称", "项目名称"), (4, "项目编号", "项目编号")),
+            *((6, "收款方", "收款方"), (2, "类别", "类别"), (4, "金额", "金额")),
+            mm=9,
+        ),
+        facts("申请份数", "{{申请份数}}", "附票据（张）", "{{票据张数}}", keep=True),
+        money("合计", "金额", keep=True),
+        signatures("经办人", "财务审核", "收件人"),
+        SEALS,
+        "附：各份付款申请单、报销单及票据。",
+    ),
+    "assessment": (
+        "项目支出绩效自评表",
+        NAME,
+        facts("主管部门", "{{街道名称}}", "实施单位", "{{社区名称}}"),
+        grid(
+            FUNDS,
+            "项目资金\n（万元）",
+            "年初预算数",
+            "全年预算数",
+            "全年执行数",
+            "分值",
+            "执行率",
+            "得分",
+            style="Label",
+        ),
+        grid(
+            FUNDS,
+            "资金总额",
+            "{{年初预算万元}}",
+            "{{全年预算万元}}",
+            "{{全年执行万元}}",
+            "10",
+            "{{执行率}}",
+            "{{执行率得分}}",
+        ),
+        grid((4, 10, 10), "", "预期目标", "实际完成情况", style="Label"),
+        grid((4, 10, 10), "年度总体目标", "{{项目概要}}", "{{项目状态}}\n{{完成情况}}"),
+        grid(
+            MARKS,
+            "一级\n指标",
+            "二级\n指标",
+            "三级指标",
+            "年度指标值",
+            "实际完成值",
+            "分值",
+            "得分",
+            "偏差原因分析及改进措施",
+            style="Label",
+        ),
+        grid(MARKS, "产出", "数量", "完成的内容", "{{项目概要}}", "{{完成情况}}", "15", "", ""),
+        grid(MARKS, "产出", "质量", "验收结果", "验收合格", "{{项目状态}}", "15", "", ""),
+        grid(MARKS, "产出", "时效", "完成日期", "{{约定完成日期}}", "{{完成日期}}", "10", "", ""),
+        grid(MARKS, "产出", "成本", "总成本（元）", "≤{{可用资金}}", "{{实际成本}}", "10", "", ""),
+        grid(MARKS, "效益", "社会效益", "问题得到解决", "{{受益人群}}", "{{问题解决情况}}", "30", "", ""),
+        grid(MARKS, "满意度", "服务对象", "居民评分", "", "{{满意度}}", "10", "", ""),
+        grid((17, 2, 2, 3), "总分", "100", "", "", style="Label"),
+        facts("偏差原因和\n改进措施", "{{说明}}", mm=14, keep=True),
+        signatures("填表人", "单位负责人", mm=16),
+        "分值可按本地要求修改；除执行率外，得分由填表人评定。",
     ),
     "acceptance": (
         "项目验收单",
@@ -257,12 +359,11 @@ PHOTO_PAGE = (
 
 def build_parts(kind: str) -> dict[str, str]:
     title, *rows, note = FORMS[kind]
+    code = "" if kind == "cover" else "项目编号：{{项目编号}}　　　　"
     body = (
         paragraph("{{社区名称}}{{年度}}年度{{专项名称}}", "Subtitle")
         + paragraph(title, "Title", 100)
-        + paragraph(
-            f"项目编号：{{{{项目编号}}}}　　　　填表日期：　　　{DAY}　　　金额单位：元", "Centred", 40
-        )
+        + paragraph(f"{code}填表日期：　　　{DAY}　　　金额单位：元", "Centred", 40)
         + table(*rows)
         + paragraph(note, "Note")
         + (PHOTO_PAGE if VERDICT in rows else "")

@@ -13,6 +13,8 @@ ACTS = {
     "project.confirm_papers": OFFICE_HOLDER,
     "project.answer_for_papers": OFFICE_HOLDER,
     "project.set_form_template": OFFICE_HOLDER,
+    "project.mark_claim": OFFICE_HOLDER,
+    "project.read_payables": role(*OFFICE_HOLDER.roles, "auditor"),
     "project.register_contractor": role("contractor"),
     "project.read_speaker": role("officer", "finance", "district", "admin"),
     # Not those who verify or release its payments: whoever holds the code could also request them.
@@ -157,6 +159,8 @@ AUDIT_LABELS = {
     "project.leave_activity": N_("取消活动报名"),
     "project.lift_payment_hold": N_("已解除暂缓付款"),
     "project.limit_anew": N_("重新计算期限（因暂缓或冻结解除、分歧解决或放假安排调整）"),
+    "project.mark_claim": N_("标记付款申请的进展"),
+    "project.print_application": N_("在立项前打印申报表"),
     "project.open_hearing": N_("请承接单位说明情况"),
     "project.open_quotations": N_("开启报价"),
     "project.order_mending": N_("安排其他单位代修"),

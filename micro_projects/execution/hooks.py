@@ -18,7 +18,6 @@ from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.cycles import hookspecs as cycle_hookspecs
 from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council import hookspecs as council_hookspecs
-from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.deliberation.moderation import hookspecs as moderation_hookspecs
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.notices.actions import shut_gates
@@ -50,6 +49,8 @@ from micro_projects.execution.papers.booking import rebalance
 from micro_projects.execution.papers.disputes import may_open_disputed_scan
 from micro_projects.execution.papers.next_steps import list_steps as list_paper_steps
 from micro_projects.execution.papers.outcome_actions import disclose_outcomes
+from micro_projects.execution.papers.printing.actions import adopt_early_sheet
+from micro_projects.execution.papers.printing.application_views import render_application_link
 from micro_projects.execution.project import (
     actions,
     award_queries,
@@ -114,11 +115,7 @@ def vary_amounts(ids: Sequence[int]) -> dict[int, Money]:
 
 
 def proposal_approved(proposal: Proposal, by: Actor, now: datetime) -> None:
-    cost = hook_queries.resolved_cost(proposal.id)
-    if cost is None:
-        cost = opinion_queries.price(proposal.id)
-    if cost is None:
-        cost = proposal.estimate
+    cost = hook_queries.find_cost(proposal)
     location = hook_queries.location(proposal.id, proposal.version)
     actions.create_project(proposal, cost, location, by, now, asked=hook_queries.find_asked_cost(proposal.id))
 
@@ -363,6 +360,8 @@ BINDINGS = (
     inbox_hookspecs.describe_subjects.bind("import", describe_subjects),
     audit_trail_hookspecs.find_interested_people.bind("import", find_interested_people),
     disclosure_hookspecs.apply_upheld_objection.bind("import", apply_upheld_objection),
+    hookspecs.project_funded.bind(adopt_early_sheet),
+    proposal_hookspecs.render_proposal_sections.bind(render_application_link),
     hookspecs.find_tied_people.bind(tied_to_winner),
     hookspecs.collect_payment_holds.bind(list_payment_obstacles),
     hookspecs.collect_payment_holds.bind(list_payment_holds),

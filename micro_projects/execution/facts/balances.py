@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from datetime import date
+from fractions import Fraction
 
 from micro_projects.execution.facts.fact import Line, ProjectFact
 from micro_projects.execution.facts.receipts import Receipts
@@ -95,6 +96,14 @@ class Balance:
         else:
             due = ZERO if self.ended_on else self.invoiced - self.penalty
         return max(due - self.spent - self.recovered, ZERO)
+
+    @property
+    def to_withhold(self) -> Money:
+        """The retention that its contract provides, at the settled sum if there is one, and that is not yet withheld."""
+        share = self.contract.retention_share if self.contract else None
+        price = self.agreed if self.settled is None else self.settled
+        withheld = Money.sum(payment.withheld for payment in self.payments)
+        return max(price * Fraction(share or 0, 10_000) - withheld, ZERO)
 
 
 @dataclass(slots=True)

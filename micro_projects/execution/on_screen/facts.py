@@ -22,6 +22,13 @@ from micro_projects.execution.on_screen.sending.models import Sending
 from micro_projects.execution.on_screen.settlement.models import Settlement
 from micro_projects.execution.project.models import Project
 
+PAYMENT_KIND = case(
+    (PaymentRequest.kind.in_(("retention", "mending")), inline_literal("release")),
+    (Contractor.kind == "staff", inline_literal("reimbursement")),
+    else_=inline_literal("payment"),
+)
+"""The kind of fact that a payment request becomes, given its payee's row."""
+
 
 def list_sources() -> list[Source]:
     return [*_list_agreements(), *_list_work(), *_list_money()]
@@ -120,15 +127,10 @@ def _list_work() -> list[Source]:
 
 def _list_money() -> list[Source]:
     request = PaymentRequest
-    kind = case(
-        (request.kind.in_(("retention", "mending")), inline_literal("release")),
-        (Contractor.kind == "staff", inline_literal("reimbursement")),
-        else_=inline_literal("payment"),
-    )
     payment = (
         select_row(
             request.project_id,
-            kind,
+            PAYMENT_KIND,
             day=Sending.sent_on,
             at=case((Sending.sent_on.is_(None), request.released_at)),
             amount=to_money(request.amount - request.withheld),

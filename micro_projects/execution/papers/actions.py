@@ -9,8 +9,9 @@ from micro_projects.community.audit_trail.actions import write_audit_entry
 from micro_projects.community.inbox.actions import send_notification
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.matching import fold_name
+from micro_projects.execution.facts.rules import KINDS
 from micro_projects.execution.papers import deals, queries, refusals, signers
-from micro_projects.execution.papers.models import Paper, PaperAnswer, PaperTypist
+from micro_projects.execution.papers.models import Paper, PaperAnswer, PaperClaim, PaperTypist
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import url
 from micro_projects.execution.project.refusals import REASON_NEEDED
@@ -35,6 +36,9 @@ _COPIED = ("kind", "day", "amount", "withheld", "party", "contractor_id", "payee
 def save_drafts(by: Actor, project: Project, papers: Sequence[Paper], now: datetime) -> None:
     """Keep new or edited papers, however incomplete."""
     _store(by, project, papers, now)
+    today = now.astimezone(ZONE).date()
+    for paper in (paper for paper in papers if KINDS[paper.kind].pays and not paper.claim):
+        paper.claim = PaperClaim(drafted_on=today, step_on=today, typed_on=today)
     write_audit_entry(by, "project.save_draft_papers", project.ref, now, count=len(papers))
 
 

@@ -29,6 +29,7 @@ from micro_projects.execution.project import parties
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web import context
 from micro_projects.web.forms import iter_errors
@@ -104,15 +105,15 @@ class Entry:
         query = select(SubjectRow.id, SubjectRow.code).filter_by(kind="finding")
         self._findings = dict(db.session.execute(query.where(SubjectRow.id.in_(findings - {None}))).all())
         waiting = [paper for paper in self._papers.values() if paper.entered_at and not paper.confirmed_at]
-        self._expected = rules.sort_facts(deals.list_expected(self.project.id, waiting))
-        self._standing = rules.add_up(self._expected)
+        self.expected = rules.sort_facts(deals.list_expected(self.project.id, waiting))
+        self.standing = rules.add_up(self.expected)
         self._payer = queries.find_latest_payer(self.project.place_id)
 
     def _build(self, kind: str, number: int = 0, **options: Any) -> PaperForm:
         numbers = (int(part.key.removeprefix(kind)) for part in self.parts if part.kind.code == kind)
         key = f"{kind}{number or 1 + max(numbers, default=0)}"
         part = PaperForm(prefix=f"{self._prefix}{key}", **options)
-        part.adapt(rules.KINDS[kind], key, self._standing, self._findings, self._signers)
+        part.adapt(rules.KINDS[kind], key, self.standing, self._findings, self._signers)
         source = self._papers.get(part.paper_id.data)
         part.files = file_queries.by_ids(scan.file_id for scan in source.scans) if source else {}
         return part
@@ -133,14 +134,16 @@ class Entry:
 
     def add_empty(self, code: str) -> PaperForm:
         """Add a paper with what earlier ones already say. An only contract is preselected."""
-        kind, standing = rules.KINDS[code], self._standing
+        kind, standing = rules.KINDS[code], self.standing
         values: dict[str, Any] = {"payer": self._payer}
         if code == "contract":
-            bids = [fact for fact in self._expected if fact.kind == "comparison"]
+            bids = [fact for fact in self.expected if fact.kind == "comparison"]
             if bids and not any(is_same_name(bids[-1].party, row.party) for row in standing.contracts):
                 values |= {"party": bids[-1].party, "amount": bids[-1].amount}
             elif not standing.contracts:
                 values["party"] = standing.party
+        elif code == "handover":
+            values["maintainer"] = queries.find_maintainer(self.project.id)
         elif len(standing.in_force) == 1:
             values["deal"] = standing.in_force[0].deal
         part = self._keep(self._build(code, formdata=None, data=values | kind.propose(standing)))
@@ -168,6 +171,7 @@ class Entry:
         for part in (part for part in self.parts if part.key == wanted and "lines" in part):
             if len(part.lines) < MOST_LINES:
                 part.lines.append_entry()
+                part.label_rows()
             else:
                 message = _("一份单据最多填写%(most)d行。其余的请合并填写，或另录一份单据。", most=MOST_LINES)
                 self._limit_error = part.key, message
@@ -216,7 +220,8 @@ class Entry:
                 for sheet in sheets.values()
                 if str(sheet.paper_id) not in taken
             )
-            draft = None if source else _find_own_draft(part, printed)
+            others = (paper for key, paper in sources.items() if key not in taken)
+            draft = None if source else _find_own_draft(part, printed) or _find_claim(part, others)
             if draft:
                 source, file_ids = draft, [scan.file_id for scan in draft.scans]
             for upload in part.scans.uploads:
@@ -235,7 +240,10 @@ class Entry:
                 for name in ("party", "payee_id", "contractor_id", "deal"):
                     setattr(paper, name, getattr(source, name))
             receipts = list(paper.lines) if draft and part.has_receipts else []
+            withheld = paper.withheld if draft else ZERO
             part.write(paper)
+            if withheld and part.withheld.data is None:  # a bank's voucher does not show it
+                paper.withheld = withheld
             paper.lines = paper.lines or receipts
             paper.scans = [PaperScan(file_id=key) for key in file_ids]
             papers.append(paper)
@@ -246,6 +254,22 @@ def _find_own_draft(part: PaperForm, printed: Iterable[Paper | None]) -> Paper |
     """Return the draft from which a new paper's scan was printed. It is the same paper, and must not stay beside it."""
     drafts = (paper for paper in printed if paper and not (paper.entered_at or paper.corrects_id))
     return next((paper for paper in drafts if paper.kind == part.kind.code), None)
+
+
+def _find_claim(part: PaperForm, papers: Iterable[Paper]) -> Paper | None:
+    """Return the request that a voucher pays: one of its payee and amount, drafted by the day of payment."""
+    if not (part.kind.pays and part.day.data):
+        return None
+    claims = (
+        paper
+        for paper in papers
+        if (paper.kind, paper.amount) == (part.kind.code, part.amount.data)
+        and not (paper.entered_at or paper.corrects_id or paper.day)
+        and is_same_name(paper.party, part.party.data)
+        and paper.claim
+        and paper.claim.drafted_on <= part.day.data
+    )
+    return next(claims, None)
 
 
 def _require_unchanged(parts: Sequence[PaperForm], sources: dict[str, Paper]) -> None:

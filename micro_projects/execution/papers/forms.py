@@ -62,7 +62,7 @@ HANDWRITTEN = ("day", "is_passed", "in_use_on", "signers", "outsiders")
 """What a printed form leaves blank."""
 RECEIPTS = N_("发票或收据")
 _SHARES = ("retention_share", "daily_penalty_share")
-_PREFILLED = ("party", "payer", "amount", "deal")
+_PREFILLED = ("party", "payer", "amount", "deal", "maintainer")
 _COLUMNS = (
     *("day", "party", "amount", "withheld", "penalty", "payer", "document_number", "text", "changes_scope"),
     *("until", "in_use_on", "maintainer", "warranty_months", "repair_days", "finding_id", "is_partial"),
@@ -161,6 +161,11 @@ class PaperForm(Part):
         }
         while "lines" in self and len(self.lines) < kind.rows:
             self.lines.append_entry()
+        self.label_rows()
+
+    def label_rows(self) -> None:
+        for row in self.lines if self.kind.lines == "assets" else ():
+            row.form.item.label.text, row.form.amount.label.text = _("规格和位置"), _("价值")
 
     def _offer_deals(self) -> None:
         self.deal.choices = [

@@ -18,11 +18,13 @@ from micro_projects.execution.access import OFFICE_HOLDER
 from micro_projects.execution.facts.rules import KINDS
 from micro_projects.execution.next_steps.queries import build_record, is_in_scope, select_records
 from micro_projects.execution.papers import queries, signers
+from micro_projects.execution.papers.agenda import CLAIM_TASKS, ENTERING, Agenda
 from micro_projects.execution.papers.facts import STANDS
 from micro_projects.execution.papers.leftovers import HAS_PAPER_SUPPLIER, IS_PURCHASE, UNSETTLED
-from micro_projects.execution.papers.models import Paper, PaperOutcome
+from micro_projects.execution.papers.models import Paper, PaperClaim, PaperOutcome
 from micro_projects.execution.papers.private_numbers.next_steps import list_review_steps
 from micro_projects.execution.papers.sheet_models import PrintedSheet
+from micro_projects.execution.payables.queries import HOLDS_MONEY, IS_CLAIM
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
@@ -38,7 +40,6 @@ UNASSIGNED = (
 )
 """The SQL condition that a paper of release 2.0.0 named its contract ambiguously."""
 
-label_task("project.enter_papers", NC_("task", "录入单据"), Button.ENTER, detail="")
 label_task(_SUPPLY, NC_("task", "补录单据"), Button.ENTER)
 label_task(_ASSIGN, NC_("task", "选择单据所属的合同"), Button.EDIT)
 label_task("project.confirm_papers", NC_("task", "核对单据"), Button.CHECK)
@@ -54,7 +55,7 @@ def list_steps(scope: Scope) -> list[NextStep]:
     waiting = defaultdict(list)
     for paper in papers:
         waiting[paper.project_id].append(barred[paper.id])
-    steps = list_review_steps(scope)
+    steps, agenda = list_review_steps(scope), Agenda(rows, scope.now)
     for row in rows:
         record = build_record(row)
         if row.has_waiting:
@@ -62,27 +63,16 @@ def list_steps(scope: Scope) -> list[NextStep]:
         elif row.missing or row.unassigned:
             what, count = (_ASSIGN, row.unassigned) if row.unassigned else (_SUPPLY, row.missing)
             page = Link("projects.papers", {"code": record.code, "_anchor": "open"})
-            step = _build_entry_step(scope, record, page, is_optional=False)
-            steps.append(replace(step, what=what, facts={"count": count}))
-        elif row.awaits_papers or row.has_draft:
-            page = Link("projects.papers", {"code": record.code})
-            if row.pile:  # a printed sheet is out for signing
-                page = Link("projects.show_pile", {"place": row.pile})
-            steps.append(_build_entry_step(scope, record, page, is_optional=not row.awaits_papers))
+            steps.append(_assign_to_typists(scope, NextStep(ENTERING, record, what, page, {"count": count})))
+        if not row.has_waiting:
+            steps += (_assign_to_typists(scope, step) for step in agenda.list_steps(row, record))
     return steps
 
 
-def _build_entry_step(scope: Scope, record: OpenRecord, page: Link, *, is_optional: bool) -> NextStep:
-    roles = _TYPISTS if scope.find_people(_TYPISTS, record.place_id) else OFFICE_HOLDER.roles
-    return NextStep(
-        "project.enter_papers",
-        record,
-        N_("录入单据"),
-        page,
-        roles=roles,
-        people=scope.find_people(roles, record.place_id),
-        optional=is_optional,
-    )
+def _assign_to_typists(scope: Scope, step: NextStep) -> NextStep:
+    place_id = step.record.place_id
+    roles = _TYPISTS if scope.find_people(_TYPISTS, place_id) else OFFICE_HOLDER.roles
+    return replace(step, roles=roles, people=scope.find_people(roles, place_id))
 
 
 def _list_confirming_steps(scope: Scope, record: OpenRecord, barred: list[set[int]]) -> Iterator[NextStep]:
@@ -119,18 +109,28 @@ def _select_projects(place_ids: Sequence[int], code: str, *, by_code: bool) -> E
         | (IS_PURCHASE & ~Project.on_paper & Project.id.in_(unconfirmed))
     )
     printed = unconfirmed.join(PrintedSheet, PrintedSheet.paper_id == Paper.id)
+    claims = select(Paper.project_id).join(PaperClaim).where(IS_CLAIM, Paper.day.is_(None))
     counts = select(Paper.project_id, func.count().label("papers")).group_by(Paper.project_id)
     missing = counts.join(PaperOutcome).where(~PaperOutcome.is_breach).subquery()
     unassigned = counts.where(UNASSIGNED).subquery()
     has_work = (
-        awaits_papers | Project.id.in_(unconfirmed) | (missing.c.papers > 0) | (unassigned.c.papers > 0)
+        awaits_papers
+        | (Project.on_paper & HOLDS_MONEY)
+        | Project.id.in_(unconfirmed)
+        | (missing.c.papers > 0)
+        | (unassigned.c.papers > 0)
     )
     place = aliased(Place)
     community = select(place.code).where(place.id == SubjectRow.place_id).scalar_subquery()
     return (
         select_records()
         .add_columns(
-            case((Project.id.in_(printed), community)).label("pile"),
+            *(Project.on_paper, Project.kind, Project.by_kind, Project.approved, Project.asked),
+            community.label("community"),
+            Project.id.in_(printed).label("has_printed"),
+            case(
+                *((Project.id.in_(claims.where(PaperClaim.step == step)), step) for step in CLAIM_TASKS)
+            ).label("claim_step"),
             awaits_papers.label("awaits_papers"),
             Project.id.in_(unconfirmed).label("has_draft"),
             Project.id.in_(unconfirmed.where(queries.WAITING)).label("has_waiting"),

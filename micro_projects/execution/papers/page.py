@@ -1,7 +1,7 @@
 """The papers page: what it shows to one reader, and what it asks them."""
 
 from collections.abc import Collection, Sequence
-from datetime import datetime
+from datetime import date
 from functools import cached_property
 
 from flask import render_template
@@ -15,20 +15,23 @@ from micro_projects.execution.facts import rules
 from micro_projects.execution.facts.balances import Standing
 from micro_projects.execution.facts.outcome_queries import load_outcomes
 from micro_projects.execution.facts.outcomes import RULES
-from micro_projects.execution.facts.queries import load_standing
+from micro_projects.execution.facts.queries import load_project_facts
 from micro_projects.execution.on_screen.procurement import rescope_actions
 from micro_projects.execution.papers import advice, queries, review, sheets, signers
 from micro_projects.execution.papers.display import describe_values
 from micro_projects.execution.papers.entry import Entry
 from micro_projects.execution.papers.forms import name_balance
+from micro_projects.execution.papers.likely import list_likely
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.page_forms import AnswersForm, QuestionForm
 from micro_projects.execution.papers.printing import rules as printing_rules
+from micro_projects.execution.payables.rules import list_payables
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.machine import STATES
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.size_rules import PETTY, is_small
+from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web import context
 from micro_projects.web.access import may
@@ -106,7 +109,9 @@ class PapersPage:
         replaced = queries.list_papers(Paper.id.in_({row.replaces_id for row in nearby})) if nearby else []
         people = {key for paper in (*rows, *nearby) for key in (paper.entered_by, paper.confirmed_by)}
         people |= {signer.person_id for paper in (*rows, *nearby) for signer in paper.signers}
-        standing = load_standing(project.id)
+        known, today = load_project_facts(project.id), context.now().astimezone(ZONE).date()
+        standing = rules.add_up(known)
+        payables = list_payables(standing, today, is_terminated=project.state == "terminated")
         defaults = {"is_editing": False, "opened": "", "review_errors": None, "answer_errors": None}
         return render_template(
             "execution/papers/page.html",
@@ -131,7 +136,9 @@ class PapersPage:
             FILED_ONLY=rules.FILED_ONLY,
             RULES=RULES,
             FORMS=printing_rules.FORMS,
-            needed_forms=self._list_needed_forms(standing, context.now()),
+            needed_forms=self._list_needed_forms(standing, today),
+            likely=[] if values.get("is_editing") else self._list_likely(entry, today),
+            total_due=Money.sum(payable.amount for payable in payables if payable.is_due(today)),
             describe_values=describe_values,
             name_balance=name_balance,
             scan_width=WIDTHS[-1],
@@ -154,16 +161,32 @@ class PapersPage:
             and not project_queries.open_variation(project.id)
         )
 
-    def _list_needed_forms(self, standing: Standing, now: datetime) -> list[str]:
-        project, rows = self.project, self.papers.values()
+    @cached_property
+    def _size(self) -> dict[str, bool]:
+        project = self.project
+        return {
+            "is_small": is_small(project.paperwork, project.procedure_amount, get_ruleset(project)),
+            "is_petty": project.approved <= PETTY,
+        }
+
+    def _list_likely(self, entry: Entry, today: date) -> list[str]:
+        """Count the papers that wait for confirmation, or their kinds would be offered again."""
+        is_terminated = self.project.state == "terminated"
+        payables = list_payables(entry.standing, today, is_terminated=is_terminated)
+        due = list(dict.fromkeys(payable.kind for payable in payables if payable.is_due(today)))
+        if is_terminated:
+            return [*due, "refund"]
+        return list_likely(entry.standing, {fact.kind for fact in entry.expected}, due, **self._size)
+
+    def _list_needed_forms(self, standing: Standing, today: date) -> list[str]:
+        rows = self.papers.values()
         withdrawn = {paper.withdraws_id for paper in rows if paper.confirmed_at}
         kept = [paper for paper in rows if not paper.withdraws_id and paper.id not in withdrawn]
         needed = printing_rules.list_needed(
             standing,
             {*standing.days, *(paper.kind for paper in kept)},
-            now.astimezone(ZONE).date(),
-            is_small=is_small(project.paperwork, project.procedure_amount, get_ruleset(project)),
-            is_petty=project.approved <= PETTY,
+            today,
+            **self._size,
         )
         begun = {paper.kind for paper in kept if not paper.confirmed_at}
         return [kind for kind in needed if kind not in begun]

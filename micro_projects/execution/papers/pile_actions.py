@@ -76,6 +76,11 @@ def _find_last_sheet(by: Actor, place: Place, now: datetime) -> PrintedSheet | N
 def add_scans(by: Actor, project: Project, paper: Paper, files: Sequence[File], now: datetime) -> None:
     """Add loose pages to a new or unconfirmed paper, which is then a draft."""
     permit(by, "project.enter_papers", project.place_id, project.path)
+    attach_pages(project, paper, files)
+    actions.save_drafts(by, project, [paper], now)
+
+
+def attach_pages(project: Project, paper: Paper, files: Sequence[File]) -> None:
     typists = {typist.person_id for typist in paper.typists}
     paper.typists += [PaperTypist(person_id=key) for key in {file.by_id for file in files} - typists]
     paper.scans += [PaperScan(file_id=file.id) for file in files]
@@ -83,7 +88,6 @@ def add_scans(by: Actor, project: Project, paper: Paper, files: Sequence[File], 
         file.subject_id = project.id
         if not file.is_withheld:
             file.alt = LABELS[paper.kind]
-    actions.save_drafts(by, project, [paper], now)
 
 
 def discard_pages(by: Actor, place: Place, pages: Sequence[PilePage], now: datetime) -> None:

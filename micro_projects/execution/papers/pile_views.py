@@ -150,6 +150,9 @@ def _explain_loose(pages: Sequence[PilePage], projects: Mapping[int, Project]) -
     papers = {paper.id: paper for paper in queries.list_papers(named)} if sheets_by_page else {}
     notes = {}
     for key, sheet in sheets_by_page.items():
+        if sheet.project_id is None:
+            notes[key] = _("这是立项前打印的申报表。留在这里即可，立项后会自动归入该项目。")
+            continue
         if sheet.project_id not in projects:
             notes[key] = _("这是其他社区的单据，请交给该社区上传。")
             continue

@@ -73,3 +73,6 @@ REVERSING = Refusal(
 ON_PAPER = Refusal(
     "project_on_paper", N_("本项目按单据登记，不再逐步在线办理。"), N_("请在项目页点击“录入单据”。")
 )
+NOT_APPLYING = Refusal(
+    "not_applying", N_("只有通过初审、尚待立项的提案才能打印申报表。"), N_("请返回提案页查看进展。")
+)

@@ -28,12 +28,15 @@ def issue_code(paper: Paper, particulars: str = "{}") -> str:
     """
     db.session.flush()
     named = {"paper_id": paper.id, "version": dump_printed_values(paper)}
-    code = CODE_PREFIX + b32encode(secrets.token_bytes(10)).decode()
     sheet = db.session.scalar(select(PrintedSheet).filter_by(**named))
-    sheet = sheet or PrintedSheet(code=code, project_id=paper.project_id, kind=paper.kind, **named)
+    sheet = sheet or PrintedSheet(code=draw_code(), project_id=paper.project_id, kind=paper.kind, **named)
     sheet.particulars = particulars
     db.session.add(sheet)
     return sheet.code
+
+
+def draw_code() -> str:
+    return CODE_PREFIX + b32encode(secrets.token_bytes(10)).decode()
 
 
 def dump_printed_values(paper: Paper) -> str:

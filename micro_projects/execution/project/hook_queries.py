@@ -22,6 +22,7 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.models import File
 from micro_projects.community.people.models import Person
 from micro_projects.db.query_cache import built_once, get_alias
+from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.on_screen.contracts.models import Contract, Variation
 from micro_projects.execution.on_screen.milestones.models import EvidenceFile, Milestone
@@ -39,7 +40,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal.author_queries import select_households, select_written
-from micro_projects.proposals.proposal.models import ProposalVersion
+from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.voting.rounds.models import FINAL_COST, RoundProject
 
 
@@ -158,6 +159,14 @@ def resolved_cost(proposal_id: int) -> Money | None:
     )
     cost: Money | None = db.session.scalar(query.limit(1))
     return cost
+
+
+def find_cost(proposal: Proposal) -> Money:
+    """Return what a proposal would be approved at: as voted on, or else as priced, or else as estimated."""
+    cost = resolved_cost(proposal.id)
+    if cost is None:
+        cost = opinion_queries.price(proposal.id)
+    return proposal.estimate if cost is None else cost
 
 
 def find_asked_cost(proposal_id: int) -> Money | None:

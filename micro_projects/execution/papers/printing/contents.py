@@ -4,26 +4,23 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from datetime import date, timedelta
+from datetime import date
 from typing import Any
 
 from micro_projects.community.files import queries as file_queries
 from micro_projects.community.files import storage
 from micro_projects.community.files.models import File
 from micro_projects.community.files.rules import WIDTHS
-from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places import queries as place_queries
-from micro_projects.cycles import queries as cycle_queries
-from micro_projects.cycles.ruleset.groups.money import KINDS as CATEGORIES
 from micro_projects.execution.facts.balances import Standing
-from micro_projects.execution.facts.fact import ProjectFact
+from micro_projects.execution.facts.fact import Line, ProjectFact
 from micro_projects.execution.facts.rules import KINDS, add_up, sort_facts
 from micro_projects.execution.money.funds.pledges.queries import sum_available
 from micro_projects.execution.money.funds.queries import total
 from micro_projects.execution.papers import deals
 from micro_projects.execution.papers.forms import list_typed_lines
 from micro_projects.execution.papers.models import Paper
-from micro_projects.execution.papers.printing import queries, rules
+from micro_projects.execution.papers.printing import assessment, descriptions, queries, rules
 from micro_projects.execution.papers.printing.filling import Picture
 from micro_projects.execution.papers.printing.placeholders import PHOTO_MM, spell
 from micro_projects.execution.papers.queries import list_papers
@@ -33,12 +30,10 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.redacted_text import redact_version
-from micro_projects.web import context, formatting, site_identity
+from micro_projects.web import context
 
 MOST_PHOTOS = 4
-_MOVES = {"payment": "付款", "reimbursement": "报销", "release": "退还质保金", "refund": "退款"}  # zh only
 _PURPOSES = {"payment": "支付本项目款项。", "reimbursement": "垫付本项目费用，凭票报销。"}  # zh only
-_NOTICES = {"D1": "提议公开", "D2": "商议公开", "D3": "决议公开"}  # zh only
 
 
 class Register:
@@ -56,6 +51,8 @@ class Register:
         self.drafts = [row for row in pending if not row.entered_at and KINDS[row.kind].pays]
         """Requests that were printed, but are not known to have been paid."""
         self.project, self.standing = project, add_up(self.entered)
+        reviews = [fact for fact in sort_facts(self.entered) if fact.kind == "review"]
+        self.review = reviews[-1] if reviews else None
         self.has_contract = bool(self.standing.contracts or self.find_latest("contract", "amount"))
         self.is_activity = project.kind == "service" and not self.has_contract
         self.is_being_accepted = any(row.kind == "acceptance" and not row.entered_at for row in pending)
@@ -63,8 +60,9 @@ class Register:
         self.price = self.standing.contracted or next(filter(None, prices), ZERO)
 
     def find_maintainer(self) -> str:
-        """Return who was last named for the upkeep, at an acceptance or else at screening."""
-        named, proposal_id = self.find_latest("acceptance", "maintainer"), self.project.proposal_id
+        """Return who was last named for the upkeep, at a handover, an acceptance or else at screening."""
+        named = self.find_latest("handover", "maintainer") or self.find_latest("acceptance", "maintainer")
+        proposal_id = self.project.proposal_id
         return named or (condition_queries.maintainer(proposal_id) if proposal_id else "")
 
     def load_known(self, kind: str) -> dict[str, Any]:
@@ -87,48 +85,76 @@ class Register:
         values = [getattr(paper, column) for paper in self.papers if paper.kind == kind]
         return next(filter(None, reversed(values)), None)
 
-    def propose_values(self, kind: str) -> dict[str, Any]:
-        """Return what a new form of this kind starts with."""
+    def propose_values(self, kind: str, deal: int | None = None) -> dict[str, Any]:
+        """Return what a new form of this kind starts with. `deal` chooses among several payees."""
         standing = self.standing
         if kind == "account":
             only_request = self.drafts[0].amount if len(self.drafts) == 1 else ZERO
             return {
-                "amount": standing.cost or self.price or only_request,
+                "amount": self._settle_as_reviewed().cost or self.price or only_request,
                 "penalty": standing.sum("penalty") or None,
             }
         if kind == "release":
-            held = [balance.retained for balance in standing.payees if balance.retained]
-            return {"amount": held[0] if len(held) == 1 else None, "text": _MOVES[kind]}
-        if kind == "acceptance":
+            held = [
+                balance for balance in standing.payees if balance.retained and deal in (None, balance.deal)
+            ]
+            sole = (
+                {"amount": held[0].retained, "party": held[0].payees[-1], "deal": held[0].deal}
+                if len(held) == 1
+                else {}
+            )
+            return sole | {"text": rules.MOVES[kind]}
+        if kind in ("acceptance", "handover"):
             return {} if self.is_activity else {"maintainer": self.find_maintainer()}
-        return self._propose_payment() if kind == "payment" else {}
+        return self._propose_payment(deal) if kind == "payment" else {}
 
-    def _propose_payment(self) -> dict[str, Any]:
+    def _settle_as_reviewed(self) -> Standing:
+        """Return the standing as if a final account already followed the review of the largest contract."""
+        standing, review = self.standing, self.review
+        if review is None or (standing.account and standing.account.day >= review.day):
+            return standing
+        main = max(standing.contracts, key=lambda balance: balance.agreed, default=None)
+        others = (
+            Money.sum(row.spent + row.owed for row in standing.payees if row is not main) if main else ZERO
+        )
+        lines = (Line(main.party, review.amount, deal=main.deal),) if main else ()
+        account = ProjectFact("account", date.max, review.amount + others, lines=lines)
+        return add_up([*self.entered, account])
+
+    def _propose_payment(self, deal: int | None) -> dict[str, Any]:
         """Propose the rest of the only unpaid contract once the work is done, or else the chosen quotation."""
-        standing = self.standing
-        if not standing.contracts:
+        standing = self._settle_as_reviewed()
+        if not standing.contracts and deal not in standing.balances.keys() - {None}:
             party = standing.party or self.find_latest("comparison", "party")
             price = self.price if standing.final is None else standing.final
             return {"party": party, "amount": price - standing.spent if price > standing.spent else None}
-        unpaid = [balance for balance in standing.contracts if balance.owed]
+        payees = standing.contracts if deal is None else [row for row in standing.payees if row.deal == deal]
+        unpaid = [balance for balance in payees if balance.owed]
         if len(unpaid) != 1:
             return {}
-        is_due = standing.done_on or standing.account or self.is_being_accepted
-        sums = rules.propose_payment(unpaid[0]) if is_due else None
-        values: dict[str, Any] = {"party": unpaid[0].payees[-1], "deal": unpaid[0].deal}
-        return values | ({"amount": sums[0], "withheld": sums[1] or None} if sums else {})
+        (balance,) = unpaid
+        values: dict[str, Any] = {"party": balance.payees[-1], "deal": balance.deal}
+        is_due = standing.done_on or standing.account or self.is_being_accepted or not balance.contract
+        if is_due and balance.owed > balance.to_withhold:
+            values |= {"amount": balance.owed - balance.to_withhold, "withheld": balance.to_withhold or None}
+        return values
 
 
 def gather(register: Register, paper: Paper) -> dict[str, Any]:
-    """Return a value for each key of `placeholders.toml`."""
+    """Return the values of `placeholders.toml` that a project's form can have."""
     project, standing = register.project, register.standing
     supplement = total(project.id, "supplement")
-    is_account, is_paying = paper.kind == "account", paper.kind in rules.REPEATED
+    is_account, is_paying = paper.kind == "account", KINDS[paper.kind].pays
     final = paper.amount if is_account else standing.final
     receipts = paper.lines if is_paying else []
-    described = _describe_project(project) | _describe_work(register, standing, paper)
-    typed = queries.load_particulars(project, paper) | register.load_known(paper.kind)
+    described = descriptions.describe_project(project) | assessment.describe(project, standing)
+    described |= _describe_work(register, standing, paper) | _describe_terms(standing, paper)
+    typed = queries.load_particulars(project.place_id, project.id, paper=paper) | register.load_known(
+        paper.kind
+    )
     return {
+        "contracted": register.price or None,
+        "changes": standing.changes if register.price or standing.changes else None,
         **described,
         **{
             name: described.get(name) or typed.get(name)
@@ -139,12 +165,10 @@ def gather(register: Register, paper: Paper) -> dict[str, Any]:
         "payer": paper.payer,
         "number": paper.document_number,
         "text": paper.text or _explain(paper),
-        "amount": paper.amount if paper.amount or is_account else None,
+        "amount": paper.amount if paper.amount or paper.kind in ("account", "change") else None,
         "withheld": paper.withheld,
         "penalty": paper.penalty,
         "supplement": supplement,
-        "contracted": register.price or None,
-        "changes": standing.changes if register.price or standing.changes else None,
         "paid": standing.paid,
         "paid_after": standing.paid + paper.amount if is_paying else standing.paid,
         "retention": standing.retention,
@@ -163,6 +187,10 @@ def gather(register: Register, paper: Paper) -> dict[str, Any]:
             )
             for n, line in enumerate(receipts, 1)
         ],
+        "assets": [
+            (line.name, number, line.quantity, line.item, line.amount or None)
+            for number, line in enumerate(paper.lines if KINDS[paper.kind].lines == "assets" else (), 1)
+        ],
         "quotations": list(_list_quotations([*register.papers, paper])),
         "payments": list(_list_payments(register.entered)),
         "photos": list(_load_photos(project, paper)) if paper.kind == "acceptance" else [],
@@ -175,52 +203,6 @@ def _explain(paper: Paper) -> str:
     if paper.kind == "comparison" and others and paper.amount < min(others):
         return f"共{len(others) + 1}家报价，该单位报价最低。"  # zh only
     return _PURPOSES.get(paper.kind, "")
-
-
-def _describe_project(project: Project) -> dict[str, Any]:
-    place = place_queries.by_id(project.place_id)
-    described = dict.fromkeys(("author", "beneficiaries", "problem", "wish", "outline", "procedure"), "")
-    for version in proposal_queries.versions(list(filter(None, [project.proposal_id]))).values():
-        assert project.author_id is not None
-        text, ending = redact_version(version), f"……（全文见提案{project.code}）"  # zh only
-        described = {
-            "author": people_queries.names([project.author_id])[project.author_id],
-            "beneficiaries": text.beneficiaries,
-            "problem": rules.shorten(text.problem, ending),
-            "wish": rules.shorten(text.wish, ending),
-            "outline": rules.shorten(text.wish, ending, 3),
-            "procedure": "\n".join(line for _at, line in sorted(_list_steps(version.proposal_id))),
-        }
-    assert project.subject.cycle_id is not None
-    return described | {
-        "programme": site_identity.rename("民生微实事"),  # zh only
-        "title": project.title,
-        "code": project.code,
-        "year": cycle_queries.by_id(project.subject.cycle_id).year,
-        "community": place.name,
-        "subdistrict": place.parent_id and place_queries.by_id(place.parent_id).name,
-        "phone": place.phone,
-        "category": f"{CATEGORIES[project.kind]}类",  # zh only
-        "location": project.location,
-        "approved_on": None if project.is_imported else project.born_at,
-        "estimate": project.procedure_amount,
-        "approved": project.approved,
-    }
-
-
-def _list_steps(proposal_id: int) -> Iterator[tuple[date, str]]:
-    def day(at: date) -> str:
-        return formatting.day(at, lang="zh", weekday=False)
-
-    for at, purpose, motion in queries.list_votes(proposal_id):
-        step = "决议" if purpose == "proposal.resolve" else "商议"  # zh only
-        votes = f"赞成{motion.ayes}票，反对{motion.noes}票，弃权{motion.abstentions}票"  # zh only
-        yield at, f"{day(at)}议事会{step}通过：{votes}。"  # zh only
-    for at, ends_at, count in queries.list_polls(proposal_id):
-        yield at, f"{day(at)}至{day(ends_at - timedelta(seconds=1))}居民表决，得{count}票，入选。"  # zh only
-    for kind, notice in queries.load_notices(proposal_id).items():
-        until = f"至{day(notice.ends_at - timedelta(seconds=1))}" if notice.ends_at else ""  # zh only
-        yield notice.posted_at, f"{day(notice.posted_at)}{until}{_NOTICES.get(kind, '公示')}。"  # zh only
 
 
 def _describe_work(register: Register, standing: Standing, paper: Paper) -> dict[str, Any]:
@@ -239,6 +221,34 @@ def _describe_work(register: Register, standing: Standing, paper: Paper) -> dict
     }
 
 
+def _describe_terms(standing: Standing, paper: Paper) -> dict[str, Any]:
+    """Return what a contract or a change agrees. Its own terms replace those recorded so far."""
+
+    def percent(share: int | None) -> str:
+        return "" if share is None else f"{share / 100:g}%"
+
+    if paper.kind == "contract":
+        return {
+            "supplier": paper.party,
+            "contract_number": paper.document_number,
+            "signed_on": None,
+            "due_on": paper.until,
+            "contracted": paper.amount,
+            "warranty": f"{paper.warranty_months}个月" if paper.warranty_months else "",  # zh only
+            "retention_share": percent(paper.retention_share),
+            "penalty_share": percent(paper.daily_penalty_share),
+        }
+    if paper.kind != "change":
+        return {}
+    sole = standing.in_force[0] if len(standing.in_force) == 1 else None
+    balance = standing.balances.get(paper.deal) or sole
+    terms = {"new_due_on": paper.until, "changes_scope": "是" if paper.changes_scope else "否"}  # zh only
+    if balance is None or balance.contract is None:
+        return terms | {"supplier": paper.party}
+    own = {"supplier": balance.party, "contracted": balance.signed, "changes": balance.changes}
+    return terms | own | {"changed": balance.agreed + paper.amount}
+
+
 def _list_quotations(papers: Sequence[Paper]) -> Iterator[tuple[object, ...]]:
     for paper in [paper for paper in papers if paper.kind == "comparison"][-1:]:
         for number, line in enumerate(sorted(paper.lines, key=lambda line: line.amount), 1):
@@ -247,12 +257,12 @@ def _list_quotations(papers: Sequence[Paper]) -> Iterator[tuple[object, ...]]:
 
 
 def _list_payments(entered: Sequence[ProjectFact]) -> Iterator[tuple[object, ...]]:
-    for number, fact in enumerate((fact for fact in sort_facts(entered) if fact.kind in _MOVES), 1):
+    for number, fact in enumerate((fact for fact in sort_facts(entered) if fact.kind in rules.MOVES), 1):
         yield (
             fact.party,
             number,
             fact.day.isoformat(),
-            _MOVES[fact.kind],
+            rules.MOVES[fact.kind],
             -fact.amount if fact.kind == "refund" else fact.amount,
         )
 

@@ -88,7 +88,7 @@ class Template:
         """Return the names that have no value, and text that looks like half a placeholder."""
         return list(dict.fromkeys([*(n for n in self._names if _look_up(values, n) is None), *self._broken]))
 
-    def fill(self, values: Values, code: Picture) -> bytes:
+    def fill(self, values: Values, code: Picture | None) -> bytes:
         """Return the filled file. Unless a placeholder shows the picture `code`, it is put on top of every page."""
         row_numbers = self._repeat_rows(values)
         for text, part in self._slots.items():
@@ -98,7 +98,7 @@ class Template:
                     (_look_up(values, _fold(piece), row_numbers.get(text)) or ()) if index % 2 else [piece]
                 )
             self._replace(text, part, pieces)
-        if not any(_look_up(values, name) == [code] for name in self._names):
+        if code and not any(_look_up(values, name) == [code] for name in self._names):
             self._add_to_headers(code)
         output = BytesIO()
         self._document.save(output)

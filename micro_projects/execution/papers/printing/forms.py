@@ -1,4 +1,4 @@
-"""The form on which an office uploads its template."""
+"""What is typed only for a printed form, and the form on which an office uploads its template."""
 
 import json
 from collections.abc import Collection
@@ -11,30 +11,37 @@ from wtforms.validators import NumberRange, Optional
 from micro_projects.web.forms import Form, at_most
 
 
-class ParticularsForm(Form):
+class ApplicationForm(Form):
     """What a form says beyond its paper. It is printed and offered again for the next form, but never published."""
-
-    class Meta(Form.Meta):
-        csrf = False
 
     phone = StringField(_l("联系电话"), [at_most(30)])
     beneficiaries = StringField(_l("受益人群"), [at_most(80)])
     schedule = StringField(_l("实施时间"), [at_most(80)])
     breakdown = StringField(
         _l("经费明细"),
-        [at_most(120)],
+        [at_most(1000)],
         description=_l("品名、数量和单价，如“长椅4张，每张1,900元”。价格有变的请修改。"),
     )
-    delivered_on = DateField(_l("实际完成或举办的日期"), [Optional()])
-    attendance = IntegerField(_l("参加人数"), [Optional(), NumberRange(1, 100_000)])
-    delivered = StringField(_l("完成情况"), [at_most(120)])
 
     def keep(self, names: Collection[str]) -> None:
-        for name in self.data.keys() - names:
+        for name in self.data.keys() - {*names, "csrf_token"}:
             del self[name]
 
     def dump(self) -> str:
-        return json.dumps(self.data, default=str)
+        return json.dumps(
+            {name: text for name, text in self.data.items() if name != "csrf_token"}, default=str
+        )
+
+
+class ParticularsForm(ApplicationForm):
+    """The same for any form of a project, as a part of its entry form."""
+
+    class Meta(Form.Meta):
+        csrf = False
+
+    delivered_on = DateField(_l("实际完成或举办的日期"), [Optional()])
+    attendance = IntegerField(_l("参加人数"), [Optional(), NumberRange(1, 100_000)])
+    delivered = StringField(_l("完成情况"), [at_most(120)])
 
 
 class TemplateForm(Form):

@@ -30,8 +30,8 @@ def load_catalogue() -> dict[str, dict[str, list[Any]]]:
 
 
 def fill(template: Template, known: Mapping[str, Any], code: str) -> bytes:
-    """Return the form. `known` has a value for each key of the catalogue, and `code` is the QR code's text."""
-    picture = _draw_code(code)
+    """Return the form. Keys of the catalogue that `known` lacks print blank, like an empty QR `code`."""
+    picture = _draw_code(code) if code else None
     return template.fill(_name_values(known, picture), picture)
 
 
@@ -72,19 +72,19 @@ def spell(amount: Money) -> str:
     return ("负" if amount.fen < 0 else "") + in_words(Money(abs(amount.fen)))  # zh only
 
 
-def _name_values(known: Mapping[str, Any], code: Picture) -> Values:
+def _name_values(known: Mapping[str, Any], code: Picture | None) -> Values:
     catalogue = load_catalogue()
-    values: dict[str, str | Picture | Rows] = {catalogue["pictures"]["code"][0]: code}
+    values: dict[str, str | Picture | Rows] = {catalogue["pictures"]["code"][0]: code or ""}
     for key, (name, *_rest) in catalogue["texts"].items():
-        values[name] = _format(known[key])
+        values[name] = _format(known.get(key))
     for key, (name, *_rest) in catalogue["amounts"].items():
-        values[name] = _format(known[key])
-        values[name + IN_CAPITALS] = "" if known[key] is None else spell(known[key])
+        values[name] = _format(known.get(key))
+        values[name + IN_CAPITALS] = "" if known.get(key) is None else spell(known[key])
     for key, (name, columns, *_rest) in (
         *catalogue["lists"].items(),
         ("photos", catalogue["pictures"]["photos"]),
     ):
-        rows: Sequence[Sequence[Any]] = known[key]
+        rows: Sequence[Sequence[Any]] = known.get(key, ())
         values[name] = Rows(columns, [[_format(cell) for cell in row] for row in rows])
     return values
 

@@ -20,9 +20,12 @@ from micro_projects.execution.activities.models import Activity
 from micro_projects.execution.papers import sheets
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.printing.models import FormTemplate
+from micro_projects.execution.papers.printing.refusals import NO_TEMPLATE
+from micro_projects.execution.papers.printing.rules import ONLY_UPLOADED
 from micro_projects.execution.papers.sheet_models import PrintedSheet
-from micro_projects.execution.project.models import Project
+from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.extensions import db
+from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal.models import DisclosedText
 from micro_projects.voting.rounds.models import Allocation, Round, RoundProject, Tally
 
@@ -39,6 +42,7 @@ def read_template(path: str, kind: str) -> bytes:
 
 
 def read_standard(kind: str) -> bytes:
+    require(kind not in ONLY_UPLOADED, NO_TEMPLATE)
     return (Path(__file__).with_name("standard") / f"{kind}.docx").read_bytes()
 
 
@@ -48,23 +52,36 @@ def find_code(paper: Paper) -> str | None:
     return db.session.scalar(select(PrintedSheet.code).filter_by(**named))
 
 
-def load_particulars(project: Project, paper: Paper | None) -> dict[str, Any]:
-    """Return what was last typed for a project's forms, and the telephone of any form of its community."""
-    query = select(PrintedSheet).join(SubjectRow, SubjectRow.id == PrintedSheet.project_id)
-    query = query.where(SubjectRow.place_id == project.place_id)
-    query = query.where((SubjectRow.id == project.id) | (PrintedSheet.kind == "application"))
+def find_early_sheet(proposal_id: int) -> PrintedSheet | None:
+    """Return the application that was printed before approval."""
+    return db.session.scalar(select(PrintedSheet).filter_by(proposal_id=proposal_id))
+
+
+def load_particulars(place_id: int, owner_id: int, paper: Paper | None = None) -> dict[str, Any]:
+    """Return what was last typed for a project's or proposal's forms, and the telephone of any in its community."""
+    owner = func.coalesce(PrintedSheet.project_id, PrintedSheet.proposal_id)
+    query = select(PrintedSheet, owner == owner_id).join(SubjectRow, SubjectRow.id == owner)
+    query = query.where(
+        SubjectRow.place_id == place_id, (owner == owner_id) | (PrintedSheet.kind == "application")
+    )
     present = (paper.id, sheets.dump_printed_values(paper)) if paper else None
     typed: dict[str, Any] = {}
-    rows = db.session.scalars(query.order_by(PrintedSheet.id))
-    for sheet in sorted(
-        rows, key=lambda row: ((row.paper_id, row.version) == present, row.project_id == project.id)
-    ):
+    rows = db.session.execute(query.order_by(PrintedSheet.id))
+    for sheet, is_own in sorted(rows, key=lambda row: ((row[0].paper_id, row[0].version) == present, row[1])):
         values = json.loads(sheet.particulars).items()
-        typed |= {
-            key: text for key, text in values if sheet.project_id == project.id or (key == "phone" and text)
-        }
+        typed |= {key: text for key, text in values if is_own or (key == "phone" and text)}
     day = typed.get("delivered_on")
     return typed | {"delivered_on": day and date.fromisoformat(day)}
+
+
+def find_rating(project_id: int) -> Row[int, int, int] | None:
+    """Return the latest evaluation that had enough answers for a result."""
+    query = select(Evaluation.answers, Evaluation.yes, Evaluation.satisfaction).filter_by(
+        project_id=project_id
+    )
+    return db.session.execute(
+        query.where(Evaluation.answers > 0, Evaluation.yes >= 0).order_by(Evaluation.number.desc())
+    ).first()
 
 
 def sum_activities(project_id: int, now: datetime) -> Row[datetime, int | None]:

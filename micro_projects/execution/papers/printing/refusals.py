@@ -35,3 +35,6 @@ MISPLACED = Refusal(
     N_("请把这些占位符移到正文或普通表格中。"),
     422,
 )
+NO_TEMPLATE = Refusal(
+    "no_template", N_("本站不提供合同文本。"), N_("请先在“表单模板”页上传本单位的合同。"), 404
+)

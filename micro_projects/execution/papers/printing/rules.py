@@ -4,40 +4,51 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from datetime import date
-from fractions import Fraction
 from math import ceil
 
-from micro_projects.execution.facts.balances import Balance, Standing
+from micro_projects.execution.facts.balances import Standing
 from micro_projects.execution.facts.case import find_warranty_end
 from micro_projects.execution.facts.deal_rules import find_candidates
 from micro_projects.execution.facts.fact import ProjectFact
-from micro_projects.execution.facts.rules import PAYING, SPENDING
-from micro_projects.kernel.money import ZERO, Money
+from micro_projects.execution.facts.rules import KINDS, PAYING, SPENDING
+from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 
 TEMPLATES = {
     "application": N_("项目申报表"),
     "comparison": N_("比价记录表"),
+    "contract": N_("合同"),
+    "change": N_("变更审批表"),
     "acceptance": N_("验收单"),
     "activity": N_("活动验收单"),
+    "handover": N_("移交单"),
     "payment": N_("付款申请单"),
     "reimbursement": N_("报销单"),
+    "cover": N_("付款申请汇总表"),
     "account": N_("决算表"),
+    "assessment": N_("绩效自评表"),
 }
-FORMS = {kind: name for kind, name in TEMPLATES.items() if kind != "activity"} | {
+ONLY_UPLOADED = ("contract",)
+"""We supply no legal text."""
+FORMS = {kind: name for kind, name in TEMPLATES.items() if kind in KINDS} | {
     "release": N_("退还质保金申请单")
 }
 """By the kind of paper that it becomes. A release is requested like any payment."""
-REPEATED = PAYING
+REPEATED = (*PAYING, "contract", "change", "handover")
 """A project can have several drafts of these. Another form is printed from its one draft again."""
+APPLYING = ("screened_in", "deliberating", "deferred", "advanced", "on_ballot", "selected", "reconsidering")
+"""The states in which a proposal's application can be printed."""
+MOVES = {"payment": "付款", "reimbursement": "报销", "release": "退还质保金", "refund": "退款"}  # zh only
 _LINE_LENGTH = 36
 
 
 PARTICULARS = {
     "application": ("phone", "beneficiaries", "schedule", "breakdown"),
     "comparison": ("breakdown",),
+    "contract": ("breakdown",),
     "acceptance": ("delivered_on", "delivered", "breakdown"),
     "activity": ("delivered_on", "attendance", "delivered"),
+    "assessment": ("delivered",),
 }
 """By template, what an office expects on it although no paper records it."""
 
@@ -56,6 +67,8 @@ def list_needed(
     needed = {
         "application": "application" not in kinds,
         "comparison": is_open and not is_under_way and "comparison" not in kinds,
+        "handover": bool(standing.accepted_on and standing.contracts) and "handover" not in kinds,
+        "assessment": not is_open and "assessment" not in kinds,
         "acceptance": is_open and is_under_way and not standing.accepted_on,
         "payment": bool(standing.owed) or (is_open and is_under_way and not standing.contracted),
         "reimbursement": is_open and (is_small or "reimbursement" in kinds),
@@ -65,7 +78,7 @@ def list_needed(
             row.retained and (find_warranty_end(standing, row) or today) <= today for row in standing.payees
         ),
     }
-    return [kind for kind in FORMS if needed[kind]]
+    return [kind for kind in FORMS if needed.get(kind)]
 
 
 def shorten(text: str, ending: str, lines: int = 24) -> str:
@@ -77,17 +90,6 @@ def shorten(text: str, ending: str, lines: int = 24) -> str:
         if room < 0:
             return "\n".join(kept) + ending
     return "\n".join(kept)
-
-
-def propose_payment(balance: Balance) -> tuple[Money, Money] | None:
-    """Return what is left to pay and to withhold under a contract, at its settled sum if there is one."""
-    share = balance.contract.retention_share if balance.contract else None
-    price = balance.agreed if balance.settled is None else balance.settled
-    withheld = max(
-        price * Fraction(share or 0, 10_000) - Money.sum(payment.withheld for payment in balance.payments),
-        ZERO,
-    )
-    return (balance.owed - withheld, withheld) if balance.owed > withheld else None
 
 
 def find_exceeded(standing: Standing, request: ProjectFact) -> Money | None:

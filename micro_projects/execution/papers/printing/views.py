@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 from difflib import get_close_matches
+from functools import partial
 
 from flask import Response, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
@@ -17,7 +18,16 @@ from micro_projects.execution.papers.entry import Entry
 from micro_projects.execution.papers.facts import to_fact
 from micro_projects.execution.papers.forms import HANDWRITTEN
 from micro_projects.execution.papers.models import Paper
-from micro_projects.execution.papers.printing import actions, cleaning, contents, placeholders, queries, rules
+from micro_projects.execution.papers.printing import (
+    actions,
+    cleaning,
+    contents,
+    descriptions,
+    placeholders,
+    queries,
+    rules,
+)
+from micro_projects.execution.papers.printing.downloads import send_form, send_word
 from micro_projects.execution.papers.printing.filling import Template
 from micro_projects.execution.papers.printing.forms import ParticularsForm, TemplateForm
 from micro_projects.execution.papers.queries import list_unconfirmed
@@ -27,9 +37,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.size_rules import is_small
 from micro_projects.kernel.refusal import N_, Refused, require, require_found
 from micro_projects.web.access import allow, may, permit
-from micro_projects.web.concurrency_limit import acquire_slot
 from micro_projects.web.context import get_actor
-from micro_projects.web.downloads import WORD, save_as
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import CHANGED
@@ -44,6 +52,13 @@ _TEMPLATE = f"/c/<place>/form-templates/<any({', '.join(rules.TEMPLATES)}):kind>
 def prepare_form(code: str, kind: str) -> ResponseReturnValue:
     """Ask for what only this sheet knows, and save it as a draft. ``?draft=`` prints a draft again."""
     project = _get_project(code)
+    if kind in rules.ONLY_UPLOADED and kind not in queries.load_templates(project.path):
+        return redirect(
+            url_for(
+                "projects.edit_form_template", place=place_queries.by_id(project.place_id).code, kind=kind
+            ),
+            303,
+        )
     is_posted = request.method == "POST"
     draft = None if is_posted else _find_draft(project, kind)
     entry = Entry(project, [draft] if draft else [], is_posted=is_posted)
@@ -51,11 +66,14 @@ def prepare_form(code: str, kind: str) -> ResponseReturnValue:
     register = contents.Register(project, draft)
     template_kind = rules.get_template_kind(kind, is_activity=register.is_activity)
     if not (draft or is_posted):
-        for name, value in register.propose_values(kind).items():
+        for name, value in register.propose_values(kind, request.args.get("deal", type=int)).items():
             if name in part:
                 part[name].data = value
     asked = {*rules.PARTICULARS.get(template_kind, ())}
-    typed = queries.load_particulars(project, draft) if asked and not is_posted else None
+    typed = None
+    if asked and not is_posted:
+        typed = {"breakdown": descriptions.describe_prices(project.proposal_id)}
+        typed |= queries.load_particulars(project.place_id, project.id, draft)
     particulars = entry.form.particulars = ParticularsForm(prefix="sheet", data=typed)
     particulars.keep(asked and asked - register.load_known(kind).keys())
 
@@ -110,12 +128,10 @@ def download_form(code: str, kind: str) -> ResponseReturnValue:
     draft = _find_draft(project, kind)
     if not draft or not (sheet_code := queries.find_code(draft)):
         return redirect(url_for("projects.prepare_form", code=code, kind=kind, draft=draft and draft.id))
-    with acquire_slot():
-        register = contents.Register(project, draft)
-        template_kind = rules.get_template_kind(kind, is_activity=register.is_activity)
-        template = Template(queries.read_template(project.path, template_kind))
-        body = placeholders.fill(template, contents.gather(register, draft), sheet_code)
-    return _send(body, f"{project.code}-{rules.FORMS[kind]}")
+    register = contents.Register(project, draft)
+    template_kind = rules.get_template_kind(kind, is_activity=register.is_activity)
+    gather = partial(contents.gather, register, draft)
+    return send_form(project.path, template_kind, f"{project.code}-{rules.FORMS[kind]}", gather, sheet_code)
 
 
 @bp.route(_TEMPLATE, methods=["GET", "POST"])
@@ -157,8 +173,10 @@ def download_form_template(place: str, kind: str, version: str) -> Response:
     path = _get_area(place).path
     body = queries.read_standard(kind) if version == "standard" else queries.read_template(path, kind)
     if version == "example":
-        return _send(placeholders.fill_example(Template(body)), f"{rules.TEMPLATES[kind]}-示例")  # zh only
-    return _send(body, f"{rules.TEMPLATES[kind]}-模板")  # zh only
+        return send_word(
+            placeholders.fill_example(Template(body)), f"{rules.TEMPLATES[kind]}-示例"
+        )  # zh only
+    return send_word(body, f"{rules.TEMPLATES[kind]}-模板")  # zh only
 
 
 def _get_project(code: str) -> Project:
@@ -182,18 +200,20 @@ def _find_draft(project: Project, kind: str) -> Paper | None:
     return None if kind in rules.REPEATED else next(iter(drafts.values()), None)
 
 
-def _send(body: bytes, name: str) -> Response:
-    response = Response(body, mimetype=WORD)
-    save_as(response, f"{name}.docx")
-    return response
-
-
 def _render_template_page(area: Place, kind: str, form: TemplateForm, refused: Refused | None) -> str:
     used = queries.load_templates(area.path).get(kind)
-    template = Template(used.body if used else queries.read_standard(kind))
-    names = placeholders.list_names()
-    unknown = {name: get_close_matches(name, names, 1, 0.5) for name in placeholders.list_unknown(template)}
-    placeholders.fill_example(template)
+    has_standard = kind not in rules.ONLY_UPLOADED
+    unknown, blocks = {}, []
+    if used or has_standard:
+        template, names = (
+            Template(used.body if used else queries.read_standard(kind)),
+            placeholders.list_names(),
+        )
+        unknown = {
+            name: get_close_matches(name, names, 1, 0.5) for name in placeholders.list_unknown(template)
+        }
+        placeholders.fill_example(template)
+        blocks = template.read_body()
     above = place_queries.by_id(area.parent_id) if area.parent_id else None
     return render_template(
         "execution/papers/printing/template.html",
@@ -207,7 +227,8 @@ def _render_template_page(area: Place, kind: str, form: TemplateForm, refused: R
         used=used,
         owner=used and place_queries.by_id(used.place_id),
         unknown=unknown,
-        blocks=template.read_body(),
+        blocks=blocks,
+        has_standard=has_standard,
         catalogue=placeholders.load_catalogue(),
         IN_CAPITALS=placeholders.IN_CAPITALS,
         TEMPLATES=rules.TEMPLATES,

@@ -1,0 +1,113 @@
+"""The next real thing in a project on paper: a claim to follow, a sum to pay or a paper to enter."""
+
+from collections.abc import Iterator, Sequence
+from datetime import datetime
+from functools import cached_property
+from typing import Any
+
+from sqlalchemy import Row, select
+
+from micro_projects.cycles.models import Cycle
+from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.execution.facts.queries import load_facts
+from micro_projects.execution.facts.rules import add_up
+from micro_projects.execution.papers.likely import list_likely
+from micro_projects.execution.papers.settings import to_day
+from micro_projects.execution.payables.queries import find_held
+from micro_projects.execution.payables.rules import list_payables
+from micro_projects.execution.project.size_rules import PETTY, is_small
+from micro_projects.extensions import db
+from micro_projects.kernel.money import Money
+from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
+from micro_projects.kernel.refusal import N_, NC_
+from micro_projects.kernel.task_labels import Button, label_task
+
+type ProjectRow = Row[*tuple[Any, ...]]
+ENTERING, PAYING = "project.enter_papers", "project.pay"
+CLAIM_TASKS = {
+    "returned": (N_("付款申请被退回，请修改后再交"), NC_("task", "修改被退回的申请")),
+    "drafted": (N_("付款申请已填好，请签字后交上去"), NC_("task", "交付款申请")),
+    "handed_in": (N_("付款申请已交上去，付款后请录入凭证"), NC_("task", "跟进付款")),
+}
+"""The wording and title by a claim's step, the most pressing first. They give no sum, since a draft is not public."""
+_DUE_TASKS = {
+    "payment": (N_("有%(amount)s应付未付"), NC_("task", "办理付款")),
+    "reimbursement": (N_("个人垫付的%(amount)s尚未报销"), NC_("task", "办理报销")),
+    "release": (N_("质保金%(amount)s已到期"), NC_("task", "退还质保金")),
+}
+_PAPER_TASKS = {
+    "comparison": (N_("选定承接单位后，录入比价记录"), NC_("task", "比价")),
+    "contract": (N_("签订合同后，录入合同"), NC_("task", "签订合同")),
+    "delivery": (N_("做完或到货后，录入完工或送货单"), NC_("task", "记录完成情况")),
+    "acceptance": (N_("做完后组织验收，录入验收单"), NC_("task", "组织验收")),
+    "reimbursement": (N_("付款或报销后，录入凭证"), NC_("task", "付款或报销")),
+    "account": (N_("算清总共花了多少，录入决算表"), NC_("task", "办理决算")),
+}
+_SIGNED = (N_("打印的表单签好后，拍照上传"), NC_("task", "上传签好的单据"))
+_DRAFT = (N_("有单据草稿尚未提交"), NC_("task", "提交单据草稿"))
+_HELD = N_("付款已暂停，或尚有问题未整改")
+
+for _what, _title in (*CLAIM_TASKS.values(), *_DUE_TASKS.values(), *_PAPER_TASKS.values(), _SIGNED, _DRAFT):
+    label_task(_what, _title, Button.OPEN)
+label_task(ENTERING, NC_("task", "录入单据"), Button.ENTER, detail="")
+label_task(PAYING, NC_("task", "办理付款"), Button.OPEN)
+
+
+class Agenda:
+    """The facts behind the rows of `next_steps`, loaded for all of them at once."""
+
+    def __init__(self, rows: Sequence[ProjectRow], now: datetime) -> None:
+        self._rows, today = [row for row in rows if not row.has_waiting], to_day(now)
+        begun = [row.id for row in self._rows if row.on_paper or row.state != "funded"]
+        facts = load_facts(begun) if begun else {}
+        self._kinds = {row.id: {fact.kind for fact in facts.get(row.id, ())} for row in self._rows}
+        self._standings = {row.id: add_up(facts.get(row.id, ())) for row in self._rows}
+        self._due: dict[int, dict[str, Money]] = {}
+        for row in (row for row in self._rows if row.on_paper):
+            payables = list_payables(self._standings[row.id], today, is_terminated=row.state == "terminated")
+            if due := [payable for payable in payables if payable.is_due(today)]:
+                self._due[row.id] = {
+                    kind: Money.sum(payable.amount for payable in due if payable.kind == kind)
+                    for kind in dict.fromkeys(payable.kind for payable in due)
+                }
+        self._held = find_held(self._due, today)
+
+    @cached_property
+    def _rulesets(self) -> dict[int, Ruleset]:
+        query = select(Cycle.id, Cycle.pack_json).where(Cycle.id.in_({row.cycle_id for row in self._rows}))
+        return {key: Ruleset.thawed(frozen.encode()) for key, frozen in db.session.execute(query)}
+
+    def list_steps(self, row: ProjectRow, record: OpenRecord) -> Iterator[NextStep]:
+        """Yield the steps, still without their people."""
+        due, payables = self._due.get(row.id, {}), Link("projects.list_payables", {"place": row.community})
+        if row.claim_step:
+            is_optional = row.claim_step == "handed_in" or not due
+            yield NextStep(PAYING, record, CLAIM_TASKS[row.claim_step][0], payables, optional=is_optional)
+        for kind, amount in due.items():
+            if not row.claim_step or (kind == "release" and len(due) > 1):
+                blocked = (_HELD,) if (row.id, kind) in self._held else ()
+                yield NextStep(
+                    PAYING, record, _DUE_TASKS[kind][0], payables, {"amount": amount}, blocked=blocked
+                )
+        if row.missing or row.unassigned:  # that task leads to the same page
+            return
+        papers = Link("projects.papers", {"code": record.code})
+        if row.has_printed and not row.claim_step:
+            pile = Link("projects.show_pile", {"place": row.community})
+            yield NextStep(ENTERING, record, _SIGNED[0], pile, optional=not row.awaits_papers)
+        elif row.awaits_papers:
+            yield NextStep(ENTERING, record, self._name_next_paper(row), papers)
+        elif row.has_draft and not row.claim_step:
+            yield NextStep(ENTERING, record, _DRAFT[0], papers, optional=True)
+
+    def _name_next_paper(self, row: ProjectRow) -> str:
+        standing = self._standings[row.id]
+        is_minor = not standing.contracts and is_small(
+            row.kind if row.by_kind else "works", row.asked or row.approved, self._rulesets[row.cycle_id]
+        )
+        likely = list_likely(
+            standing, self._kinds[row.id], (), is_small=is_minor, is_petty=row.approved <= PETTY
+        )
+        # A payment comes first only where nothing has been paid and no contract says how much.
+        what, _title = _PAPER_TASKS.get(likely[0] if likely else "account", _PAPER_TASKS["reimbursement"])
+        return what
