@@ -99,7 +99,7 @@ class Balance:
 
     @property
     def to_withhold(self) -> Money:
-        """The retention that its contract provides, at the settled sum if there is one, and that is not yet withheld."""
+        """The retention that is agreed and not yet withheld, at the settled sum if there is one."""
         share = self.contract.retention_share if self.contract else None
         price = self.agreed if self.settled is None else self.settled
         withheld = Money.sum(payment.withheld for payment in self.payments)

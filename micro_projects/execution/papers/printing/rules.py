@@ -67,7 +67,9 @@ def list_needed(
     needed = {
         "application": "application" not in kinds,
         "comparison": is_open and not is_under_way and "comparison" not in kinds,
-        "handover": bool(standing.accepted_on and standing.contracts) and "handover" not in kinds,
+        "handover": not is_open
+        and bool(standing.accepted_on and standing.contracts)
+        and "handover" not in kinds,
         "assessment": not is_open and "assessment" not in kinds,
         "acceptance": is_open and is_under_way and not standing.accepted_on,
         "payment": bool(standing.owed) or (is_open and is_under_way and not standing.contracted),
