@@ -127,11 +127,11 @@ def _list_held(project: Project, lines: Sequence[LedgerLine]) -> list[tuple[date
     since = db.session.scalar(first)
     return [
         (
-            _to_day(line.at) if since and line.at > since else date.min,
+            _to_day(line.counted_at) if since and line.at > since else date.min,
             line.amount * ((line.debit in _OWN) - (line.credit in _OWN)),
         )
         for line in lines
-        if line.happened_at is None
+        if not line.follows_papers
     ]
 
 
@@ -150,6 +150,7 @@ def _plan_refunds(
         .join_from(PledgeMove, Pledge)
         .join(Posting, (Posting.voucher_id == PledgeMove.id) & (Posting.act == PledgeMove.act))
         .where(Pledge.project_id == project.id, Posting.happened_at.is_not(None), pledge_queries.STANDS)
+        .where(Posting.act == "settle")
         .order_by(Posting.id)
     ).all()
     shares = [
@@ -194,7 +195,7 @@ def _plan_funding(
     drawn = dict.fromkeys(("pool", "variation_reserve", "grant"), ZERO)
     for line in lines:
         for kind, amount in ((line.credit, line.amount), (line.debit, -line.amount)):
-            if line.happened_at and kind in drawn and line.act != "redate":
+            if line.follows_papers and kind in drawn and line.act != "redate":
                 posted[kind, _to_day(line.happened_at)] += amount
                 drawn[kind] += amount
     supplements = [line for line in lines if line.act == "supplement"]

@@ -190,6 +190,8 @@ class Ending(Kind):
             standing.open_balance(fact).ended_on = fact.day
             if not standing.in_force:
                 standing.due_on = None
+                if standing.stage == "contracted":
+                    standing.stage = "procuring"
 
     @override
     def check(self, fact: ProjectFact, contents: Contents, case: Case) -> Iterator[Outcome]:
