@@ -7,6 +7,7 @@ from io import BytesIO
 from builders import papers
 from builders.objections import Objecting
 from micro_projects.demo.visitor import Page
+from micro_projects.web.downloads import WORD
 from micro_projects.web.preview import SEEN
 from support.client import read_refusal
 
@@ -46,7 +47,12 @@ class PaperPages:
     def print(self, kind, **fields):
         """Fill in a form, and return its Word file."""
         link = re.search(r'href="([^"]*/file\?[^"]*)"', self.prepare(kind, **fields).html)[1]
-        return self.visits.browser(papers.TYPIST).get(link).data
+        return self.download(link)
+
+    def download(self, url):
+        answer = self.visits.browser(papers.TYPIST).get(url)
+        assert answer.mimetype == WORD, (answer.status, answer.location)
+        return answer.data
 
     def confirm(self, page, status=200, **values):
         return self._send(papers.CONFIRMER, page.form("/papers/confirm"), values, status)

@@ -200,7 +200,7 @@ def test_an_unusable_file_is_refused_with_its_reason(case):
     assert refused.value.refusal.code == f"template_{reason}"
 
 
-@pytest.mark.parametrize("kind", rules.TEMPLATES)
+@pytest.mark.parametrize("kind", [kind for kind in rules.TEMPLATES if kind not in rules.ONLY_UPLOADED])
 def test_our_forms_are_ordinary_templates_made_by_their_script(kind):
     body = queries.read_standard(kind)
     assert placeholders.list_unknown(Template(cleaning.clean(body))) == []

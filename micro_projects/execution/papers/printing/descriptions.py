@@ -32,8 +32,9 @@ def describe_community(place: Place) -> dict[str, Any]:
 
 
 def describe_proposal(proposal: Proposal) -> dict[str, Any]:
-    text = redact_version(proposal_queries.version(proposal.id, proposal.version))
-    ending = f"……（全文见提案{proposal.code}）"  # zh only
+    if not (version := proposal_queries.versions([proposal.id]).get(proposal.id)):
+        return _describe_record(proposal)
+    text, ending = redact_version(version), f"……（全文见提案{proposal.code}）"  # zh only
     return _describe_record(proposal) | {
         "author": people_queries.names([proposal.author_id])[proposal.author_id],
         "beneficiaries": text.beneficiaries,

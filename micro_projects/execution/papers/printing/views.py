@@ -53,12 +53,8 @@ def prepare_form(code: str, kind: str) -> ResponseReturnValue:
     """Ask for what only this sheet knows, and save it as a draft. ``?draft=`` prints a draft again."""
     project = _get_project(code)
     if kind in rules.ONLY_UPLOADED and kind not in queries.load_templates(project.path):
-        return redirect(
-            url_for(
-                "projects.edit_form_template", place=place_queries.by_id(project.place_id).code, kind=kind
-            ),
-            303,
-        )
+        place = place_queries.by_id(project.place_id).code
+        return redirect(url_for("projects.edit_form_template", place=place, kind=kind), 303)
     is_posted = request.method == "POST"
     draft = None if is_posted else _find_draft(project, kind)
     entry = Entry(project, [draft] if draft else [], is_posted=is_posted)
@@ -173,9 +169,8 @@ def download_form_template(place: str, kind: str, version: str) -> Response:
     path = _get_area(place).path
     body = queries.read_standard(kind) if version == "standard" else queries.read_template(path, kind)
     if version == "example":
-        return send_word(
-            placeholders.fill_example(Template(body)), f"{rules.TEMPLATES[kind]}-示例"
-        )  # zh only
+        example = placeholders.fill_example(Template(body))
+        return send_word(example, f"{rules.TEMPLATES[kind]}-示例")  # zh only
     return send_word(body, f"{rules.TEMPLATES[kind]}-模板")  # zh only
 
 
