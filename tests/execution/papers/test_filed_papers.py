@@ -37,7 +37,7 @@ def test_the_offices_papers_leave_a_project_on_screen_and_are_public(works):
     reply, review = papers.confirm(works)
     assert (works.project.on_paper, works.project.state) == (False, "executing")
     assert papers.load_marks([works.project.id]) == {}
-    public = staff.visits.opens("resident1", f"/projects/{works.code}").text
+    public = staff.visits.opens("resident01", f"/projects/{works.code}").text
     assert ("上级批复" in public, "和街〔2026〕7号" in public, "结算审核" in public) == (True, True, True)
     assert (reply.day, review.amount) == (early, Money.yuan(16_000))
 
@@ -48,7 +48,8 @@ def test_a_review_fills_in_the_account_and_the_payment_and_is_matched_with_them(
     assert papers.load_marks([approved.project.id]).get(review.id) is None
     assert "¥91,250.00" in word.read_text(staff.print("account"))
     payment = word.read_text(staff.print("payment"))
-    assert "¥62,112.50" in payment and "|2,737.50|" in payment
+    assert "¥62,112.50" in payment
+    assert "|2,737.50|" in payment
 
     (account,) = papers.record(approved, papers.paper(approved, "account", yuan=94_000))
     assert papers.load_marks([approved.project.id])[review.id] == ["above_review"]
@@ -60,10 +61,11 @@ def test_an_application_is_printed_before_approval_and_filed_after_it(works):
     proposal = works.selected(TEXT)
     staff, url = PaperPages(works), f"/proposals/{proposal.code}/application"
     assert url in staff.visits.opens("worker1", f"/proposals/{proposal.code}").html
-    assert url not in staff.visits.opens("resident1", f"/proposals/{proposal.code}").html
+    assert url not in staff.visits.opens("resident01", f"/proposals/{proposal.code}").html
     staff.visits.presses("worker1", url, url, schedule="5月至6月")
     form = staff.download(f"{url}.docx")
-    assert f"|项目内容|{TEXT.wish}|" in word.read_text(form) and "|5月至6月|" in word.read_text(form)
+    assert f"|项目内容|{TEXT.wish}|" in word.read_text(form)
+    assert "|5月至6月|" in word.read_text(form)
     (code,) = word.read_codes(form)
     scan = (BytesIO(photograph(draw_sheet(code))), "申报表.jpg")
     assert "立项后会自动归入" in staff.visits.presses("worker1", "/c/FT-LH/scans", "/upload", files=scan).text
@@ -74,14 +76,16 @@ def test_an_application_is_printed_before_approval_and_filed_after_it(works):
     (draft,) = queries.list_papers(Paper.project_id == works.project.id)
     assert (draft.kind, len(draft.scans), len(draft.typists)) == ("application", 1, 1)
     again = staff.print("application")
-    assert word.read_codes(again) == [code] and "|5月至6月|" in word.read_text(again)
+    assert word.read_codes(again) == [code]
+    assert "|5月至6月|" in word.read_text(again)
 
 
 def test_a_change_and_a_handover_are_typed_once(approved, staff):
     papers.record(approved, *papers.ramp(approved)[:5])
     change = word.read_text(staff.print("change", text="取消扶手", amount="1000", is_reduction="y"))
     assert "|合同金额|88,000.00|此前变更|6,000.00|" in change
-    assert "|变更后金额|93,000.00|" in change and "-1,000.00" in change
+    assert "|变更后金额|93,000.00|" in change
+    assert "-1,000.00" in change
 
     assets = {
         "lines-0-seller": "坡道",
@@ -96,7 +100,7 @@ def test_a_change_and_a_handover_are_typed_once(approved, staff):
     (draft,) = queries.list_papers(Paper.kind == "handover")
     staff.type(staff.open(query=f"?draft={draft.id}"), handover1={"day": approved.today()})
     papers.confirm(approved)
-    public = staff.visits.opens("resident1", f"/projects/{approved.code}").text
+    public = staff.visits.opens("resident01", f"/projects/{approved.code}").text
     assert "坡道 12米 ¥72,000；扶手" in public
     assert queries.find_maintainer(approved.project.id) == "幸福物业"
     assert load_standing(approved.project.id).stage == "contracted"

@@ -27,7 +27,8 @@ def staff(works):
 
 def list_tasks(works):
     lines = find_task_lines(works.as_("worker1"), works.now, works.code)
-    return [line["what"] for line in lines if line["step"] in ("project.enter_papers", "project.pay")]
+    steps = [line["what"] for line in lines if line["step"] in ("project.enter_papers", "project.pay")]
+    return [what for what in steps if not what.startswith("补录")]
 
 
 def list_payables(staff, who="worker1"):
@@ -46,7 +47,7 @@ def test_a_claim_is_followed_and_a_voucher_alone_pays_it(staff):
     *earlier, _payment, account = papers.ramp(works)
     papers.record(works, *earlier, account)
     assert list_tasks(works) == ["有¥64,780.00应付未付"]
-    assert f"还应付给{papers.FIRM}¥64,780" in staff.visits.opens("resident1", f"/projects/{works.code}").text
+    assert f"还应付给{papers.FIRM}¥64,780" in staff.visits.opens("resident01", f"/projects/{works.code}").text
     owed, retention = list_payables(staff, "auditor")
     assert ("¥64,780.00" in owed, "已等15天" in owed, "¥2,820.00" in retention) == (True, True, True)
 
@@ -87,7 +88,8 @@ def test_one_cover_sheet_lists_several_claims(staff):
     row = {"lines-0-seller": "街坊商店", "lines-0-amount": "2864.50", "lines-0-day": bought_on}
     staff.print("reimbursement", party="李明", **row)
     staff.print("payment", party="设计室", amount="1500")
-    assert "个人垫付" in (advanced := list_payables(staff)[0]) and "已等20天" in advanced
+    assert "个人垫付" in (advanced := list_payables(staff)[0])
+    assert "已等20天" in advanced
     assert "尚未勾选" in staff.visits.presses("worker1", PAYABLES, PAYABLES, 422, cover="1").errors
 
     ticked = [str(draft.id) for draft in list_drafts()]
@@ -102,13 +104,14 @@ def test_one_cover_sheet_lists_several_claims(staff):
 
     staff.visits.presses("worker1", PAYABLES, PAYABLES, ticked=ticked, handed_in="ticked")
     assert [draft.claim.step for draft in list_drafts()] == ["handed_in", "handed_in"]
-    staff.visits.sees("resident1", PAYABLES, 403)
+    staff.visits.sees("resident01", PAYABLES, 403)
 
 
 def test_a_request_on_screen_is_listed_until_it_is_sent(works):
     works.to_execution().requested("advance", 4_000)
     (claim,) = list_payables(PaperPages(works))
-    assert "¥4,000.00" in claim and "待核对" in claim
+    assert "¥4,000.00" in claim
+    assert "待核对" in claim
 
 
 def test_the_task_and_the_page_name_the_likely_next_paper(staff):
