@@ -267,6 +267,8 @@ CODES = {
         "receipt": N_("报销票据"),
         "title": N_("标题"),
         "year_account": N_("全年决算"),
+        "instalment": N_("拨款到账"),
+        "money_day": N_("账目的实际日期"),
         "category": N_("类别"),
         "delay": N_("逾期天数"),
         "description": N_("公开说明"),

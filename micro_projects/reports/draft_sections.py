@@ -76,7 +76,12 @@ class YearSections:
             _("项目数含导入的%(n)d个项目；其金额未经本系统核实，不计入资金账目。", n=imported)
             if imported
             else "",
-            _("资金合计%(budget)s，已拨付%(paid)s，支出进度%(rate)s。", **figures) if total.budget else "",
+            _("资金合计%(budget)s，已拨付%(paid)s，支出进度%(rate)s。", **figures)
+            if total.budget_before_cuts
+            else "",
+            _("支出进度按调减前的%(amount)s计算。", amount=_format_yuan(total.budget_before_cuts))
+            if total.cuts
+            else "",
             _("从提案到验收的用时中位数为%(days)s天。", **figures) if total.days is not None else "",
             _("居民投票率为%(turnout)s。", **figures) if total.turnout is not None else "",
             _("居民满意度平均%(satisfaction)s分（满分5分）。", **figures) if total.satisfaction else "",

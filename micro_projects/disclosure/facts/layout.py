@@ -305,6 +305,8 @@ def _format_map_value(key: str, value: Any, context: FactContext) -> FormattedFa
     """The dict's own name, `key`, decides whether the value is money or a labelled boolean."""
     if isinstance(value, bool) and key in BOOLEANS:
         return FormattedFact(_(BOOLEANS[key][0 if value else 1]))
+    if key == "balances" and isinstance(value, int):  # double entry makes a source of money negative
+        value = abs(value)
     return format_fact("fen" if get_format(key) == "money" else key, value, context)
 
 

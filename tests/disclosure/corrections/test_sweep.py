@@ -62,6 +62,8 @@ OF_CONTRACTS = {"title", "contract", "photos", "quantities"}
 NOTHING_FORMER = {"note", "description", "rebuilding"}
 """They add to a record, or replace hidden text."""
 ONLY_IN_OLD_DATA = {"year_account"}
+OF_FUNDS = {"instalment", "money_day"}
+"""See test_cashbook.py."""
 
 _EXEMPT = re.compile(
     r"^/(log|disclosures|evidence|check|verify)\b|\bdisclosures\.|\.atom$|!.*evidence"  # the raw log and bundles
@@ -100,6 +102,7 @@ def test_every_kind_of_record_is_swept(app):
         | REASONS
         | NOTHING_FORMER
         | ONLY_IN_OLD_DATA
+        | OF_FUNDS
     )
 
 
