@@ -10,7 +10,7 @@ from datetime import date, timedelta
 from statistics import median_high
 
 from micro_projects.execution.money.funds.statement.totals import Totals
-from micro_projects.kernel.money import Money
+from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refusal, require_found
 
 NO_REPORT = Refusal(
@@ -97,11 +97,16 @@ class Summary:
     days: int | None
     turnout: float | None
     satisfaction: float | None
+    cuts: Money = ZERO
+
+    @property
+    def budget_before_cuts(self) -> Money:
+        return self.budget + self.cuts
 
     @property
     def rate(self) -> float | None:
-        """The share of the budget that has been paid."""
-        return divide(self.paid.fen, self.budget.fen)
+        """The share that has been paid. Cuts are not deducted, so that giving money back does not raise it."""
+        return divide(self.paid.fen, self.budget_before_cuts.fen)
 
 
 def summarise(
@@ -111,6 +116,7 @@ def summarise(
     days = [project.days for project in projects if project.days is not None]
     return Summary(
         budget=Money.sum(total.total for total in totals),
+        cuts=Money.sum(total.cuts for total in totals),
         committed=Money.sum(total.committed for total in totals),
         retention=Money.sum(total.retention for total in totals),
         paid=Money.sum(total.paid for total in totals),

@@ -6,13 +6,23 @@ import io
 from decimal import Decimal
 from urllib.parse import urlsplit
 
+from sqlalchemy import func, select
+
 from builders.visitors import Visits
+from micro_projects.execution.money.funds.models import LedgerAccount
+from micro_projects.extensions import db
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run
 from support.integrity_checks import findings
 from support.task_lists import find_task_lines
 
 FIGURES = ("paid", "sent", "unsent", "sending_unrecorded", "owed", "written_off")
+
+
+def load_balances(cycle_id):
+    """Return a batch's balances by account kind, including the accounts of its projects."""
+    query = select(LedgerAccount.kind, func.sum(LedgerAccount.balance)).filter_by(cycle_id=cycle_id)
+    return dict(db.session.execute(query.group_by(LedgerAccount.kind)).all())
 
 
 def list_steps(works, login, words):

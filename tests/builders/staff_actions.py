@@ -17,6 +17,8 @@ from micro_projects.execution.imported.opening_actions import confirm_balances
 from micro_projects.execution.imported.planning import plan_import
 from micro_projects.execution.imported.queries import list_waiting
 from micro_projects.execution.imported.review_actions import approve_import
+from micro_projects.execution.money.funds.instalments import actions as instalment_actions
+from micro_projects.execution.money.funds.instalments.queries import list_instalments
 from micro_projects.execution.money.funds.statement.closing_actions import close_year_early
 from micro_projects.execution.money.funds.year.return_actions import record_return
 from micro_projects.execution.papers import actions as paper_actions
@@ -70,6 +72,15 @@ def confirm_paper(works, by, now, n):
     confirm(by, works.project, [pick(waiting, n)], now)
 
 
+def record_instalment(works, by, now, n):
+    upload = make_photo()
+    instalment_actions.record(by, works.cycle, Money.yuan(1_000 + n), None, upload, now)
+
+
+def confirm_instalment(works, by, now, n):
+    instalment_actions.confirm(by, works.cycle, pick(list_instalments(works.cycle_id), n), now)
+
+
 ACTS = {
     "project.invite_provider": (invite_provider,),
     "project.issue_provider_code": (issue_provider_code,),
@@ -79,6 +90,8 @@ ACTS = {
     "funds.record_return": (
         lambda works, by, now, n: record_return(by, works.cycle, Money.yuan(1), now.date(), "回单 1 号", now),
     ),
+    "funds.record_instalment": (record_instalment,),
+    "funds.confirm_instalment": (confirm_instalment,),
     "funds.close_year_early": (lambda works, by, now, n: close_year_early(by, works.cycle, now),),
 }
 PAPER_ACTS = {"project.enter_papers": (enter_payment,), "project.confirm_papers": (confirm_paper,)}

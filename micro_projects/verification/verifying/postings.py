@@ -41,7 +41,7 @@ class Ledger:
     """The entry that published each posting, by posting number."""
     monthly: dict[int, Posting] = field(default_factory=dict)
     months: list[tuple[Entry, int]] = field(default_factory=list)
-    """Monthly statements, each with the last posting number published in or before it."""
+    """Monthly statements, each with the number of the last posting that its balances count."""
     years: list[tuple[Entry, int]] = field(default_factory=list)
     """Annual statements, each with the last posting number published before it."""
     brought: list[tuple[Entry, str, int]] = field(default_factory=list)
@@ -82,7 +82,8 @@ def ledgers(case: VerificationRun, found: dict[str, Ledger]) -> Iterator[ReportL
                 posting_of(posting, strict_json.text(posting, "subject"))
                 for posting in strict_json.get_list(facts, "postings")
             ]
-            ledger.months.append((entry, max([ledger.last, *(posting.number for posting in published)])))
+            numbers = [_find_last_counted(ledger, facts), *(posting.number for posting in published)]
+            ledger.months.append((entry, max(numbers)))
             for posting in published:
                 if ledger.monthly.setdefault(posting.number, posting) != posting:
                     yield fault(entry.where, "posting_other", number=posting.number)
@@ -103,6 +104,15 @@ def ledgers(case: VerificationRun, found: dict[str, Ledger]) -> Iterator[ReportL
                 ledger.brought.append((entry, strict_json.text(facts, "carried_from"), posting.fen))
 
     return check_each_entry(case, collect_postings, "money.")
+
+
+def _find_last_counted(ledger: Ledger, facts: Any) -> int:
+    """A month's balances are those at its end. Release 2.0 and earlier gave those at its publication."""
+    until = strict_json.instant(facts, "until")
+    if strict_json.instant(facts, "balances_at") >= until:
+        return ledger.last
+    earlier = (number for number, entry in ledger.where.items() if entry.issued_at < until)
+    return max([0, *earlier, *ledger.monthly])
 
 
 def cycle_of(entry: Entry) -> str:

@@ -6,6 +6,7 @@ import pytest
 from sqlalchemy import text
 from sqlalchemy.exc import IntegrityError
 
+from builders.money_checks import load_balances
 from micro_projects.execution.money.funds import queries as funds_queries
 from micro_projects.execution.project.actions import create_project
 from micro_projects.extensions import db
@@ -63,7 +64,7 @@ def test_overshoot_is_paid_from_urgent_reserve(adopted: VotingScenario) -> None:
     )
     approve(adopted, a)
     assert (balance_in_yuan(adopted, "reserved"), balance_in_yuan(adopted, "urgent_reserve")) == (0, 2_000)
-    assert sum(money.fen for money in funds_queries.balances_by_kind(adopted.cycle.id).values()) == 0
+    assert sum(money.fen for money in load_balances(adopted.cycle.id).values()) == 0
     with pytest.raises(Refused, match="not_enough_money"):
         approve(adopted, c)
     assert balance_in_yuan(adopted, "urgent_reserve") == 2_000

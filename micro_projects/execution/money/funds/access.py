@@ -18,6 +18,8 @@ ACTS = {
     "funds.confirm_freeze": role("district", "finance"),
     "funds.record_top_up": role("district", "finance"),
     "funds.confirm_top_up": role("district", "finance"),
+    "funds.record_instalment": role("worker", "finance", "officer"),
+    "funds.confirm_instalment": role("finance", "officer"),
 }
 
 AUDIT_LABELS = {
@@ -28,11 +30,13 @@ AUDIT_LABELS = {
     "funds.charge": N_("导入的已办结项目"),
     "funds.close_year": N_("公开年度资金决算"),
     "funds.commit": N_("预留项目资金"),
+    "funds.confirm_instalment": N_("确认拨款到账"),
     "funds.contract": N_("合同入账"),
     "funds.contribute": N_("居民和社会出资入账"),
     "funds.correct": N_("更正合同金额"),
     "funds.cover": N_("按单据调整资金"),
     "funds.cut": N_("资金调减"),
+    "funds.decline_instalment": N_("退回拨款到账的登记"),
     "funds.decline_strike": N_("退回冲销申请"),
     "funds.disclose_month": N_("公开当月账目"),
     "funds.end_pledge": N_("撤销出资约定"),
@@ -45,6 +49,7 @@ AUDIT_LABELS = {
     "funds.penalty": N_("逾期违约金入账"),
     "funds.propose_strike": N_("提出冲销"),
     "funds.reclaim": N_("收回款项入账"),
+    "funds.record_instalment": N_("登记拨款到账"),
     "funds.record_top_up": N_("登记资金调整"),
     "funds.redate": N_("调整入账日期的暂记"),
     "funds.reduce": N_("变更核减入账"),

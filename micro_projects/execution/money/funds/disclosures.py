@@ -10,8 +10,6 @@ from micro_projects.execution.money.funds.two_person_rule import OFFICES
 from micro_projects.kernel.disclosure import DisclosureKind, Fact
 from micro_projects.kernel.refusal import N_
 
-_REAL_DAY = {"happened_on": Fact(N_("实际日期"))}
-
 KINDS = (
     DisclosureKind(
         "money.open",
@@ -21,12 +19,18 @@ KINDS = (
     DisclosureKind(
         "money.top_up",
         N_("追加拨款"),
-        N_("区里追加的拨款到账时公开金额、文号、理由、经办的两个部门和账目。"),
+        N_("区里追加的拨款经确认后，公开金额、文号、理由、经办的两个部门和账目。"),
     ),
     DisclosureKind(
         "money.cut",
         N_("资金调减"),
         N_("调减年度资金时，公开金额、依据、理由、经办双方和账目。"),
+    ),
+    DisclosureKind(
+        "money.instalment",
+        N_("拨款到账"),
+        N_("年度资金的一笔拨款到账并经两人登记、确认后，公开金额和日期。"),
+        facts={"happened_on": Fact(N_("到账日期")), "number": Fact(N_("拨款序号"))},
     ),
     DisclosureKind(
         "money.transfer_out",
@@ -104,25 +108,22 @@ KINDS = (
         "money.paper",
         N_("按单据入账"),
         N_("付款、报销、退还质保金或退款的单据经确认或撤回时，公开实际日期和账目。"),
-        facts=_REAL_DAY,
     ),
     DisclosureKind(
         "money.cover",
         N_("按单据调整资金"),
         N_("按单据登记的项目动用合同余额、此前退回的资金或变更预备金时，公开账目。"),
-        facts={**_REAL_DAY, "struck": Fact(N_("被冲销的账目序号"))},
+        facts={"struck": Fact(N_("被冲销的账目序号"))},
     ),
     DisclosureKind(
         "money.overspend",
         N_("超支"),
         N_("单据所列费用超出项目可用的资金，或超支得到弥补时，公开账目。"),
-        facts=_REAL_DAY,
     ),
     DisclosureKind(
         "money.redate",
         N_("调整入账日期的暂记"),
         N_("已支出的款项需改记日期时，先暂记、随即冲平，不改变任何余额。"),
-        facts=_REAL_DAY,
     ),
     DisclosureKind(
         "money.supplement",
@@ -148,7 +149,6 @@ KINDS = (
         "money.settle",
         N_("结余退回"),
         N_("决算结余或冲回后无需再付的款项退回各出资方时，公开账目。"),
-        facts=_REAL_DAY,
     ),
     DisclosureKind(
         "money.terminate",
@@ -182,14 +182,15 @@ KINDS = (
     DisclosureKind(
         "money.strike",
         N_("冲销错误登记"),
-        N_("出资到账、收回预付款或追加拨款因登记有误被冲销时，公开理由、两名经手人、原账目序号和冲销账目。"),
+        N_(
+            "出资到账、收回预付款、追加拨款或资金调减因登记有误被冲销时，公开理由、两名经手人、原账目序号和冲销账目。"
+        ),
         facts={"struck": Fact(N_("被冲销的账目序号"))},
     ),
     DisclosureKind(
         "money.unspent",
         N_("未使用结余"),
         N_("年度结账时未结转的余款，以及结账后收回的款项，记为未使用结余并公开账目。"),
-        facts=_REAL_DAY,
     ),
     DisclosureKind(
         "money.remit",

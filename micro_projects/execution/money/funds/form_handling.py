@@ -33,6 +33,11 @@ def build_breadcrumbs(place: Place, year: Slug) -> list[tuple[str, str]]:
     ]
 
 
+def build_year_breadcrumbs(place: Place, year: int) -> list[tuple[str, str]]:
+    budget = url_for("funds.year_budget", place=place.code, year=year)
+    return [(get_place_name(place), f"/c/{place.code}"), (_("全年预算和批次"), budget)]
+
+
 def titles(cycle_id: int) -> dict[str, str]:
     """Return distinct display titles for a cycle's projects, keyed by project code (two queries)."""
     ids = project_ids(cycle_id)

@@ -1,14 +1,16 @@
-"""Forms for top-ups, pledges, reversals and freezes."""
+"""Forms for top-ups, instalments, pledges, reversals and freezes."""
 
 from __future__ import annotations
 
 from flask_babel import lazy_gettext as _l
-from wtforms import DateField, RadioField, SelectChoice, SelectField, StringField, TextAreaField
+from wtforms import RadioField, SelectChoice, SelectField, StringField, TextAreaField
 
+from micro_projects.community.files.forms import UploadField
 from micro_projects.execution.money.funds.freezes.rules import GROUNDS
 from micro_projects.web.forms import (
     Form,
     MoneyField,
+    RealDayField,
     at_most,
     reject_personal_numbers,
     require_choice,
@@ -22,8 +24,9 @@ class RecordTopUp(Form):
     amount = MoneyField(
         _l("追加金额"),
         [require_choice(_l("请填写金额。"))],
-        description=_l("如需减少资金，请返回并选择“登记资金调减”。"),
+        description=_l("如需减少资金，请返回并选择“登记资金调减或收回”。"),
     )
+    happened_on = RealDayField(_l("批准追加的日期"))
     document = StringField(
         _l("拨款文件的文号"),
         [required(_l("请按文件填写文号。")), at_most(80), reject_personal_numbers],
@@ -39,8 +42,11 @@ class RecordTopUp(Form):
 
 class RecordCut(Form):
     amount = MoneyField(
-        _l("调减金额"), [require_choice(_l("请填写金额。"))], description=_l("填写减少的数额，不带负号。")
+        _l("调减或收回的金额"),
+        [require_choice(_l("请填写金额。"))],
+        description=_l("填写减少的数额，不带负号。"),
     )
+    happened_on = RealDayField(_l("调减或收回的日期"))
     document = StringField(
         _l("调减依据"),
         [required(_l("请填写文号或通知的名称。")), at_most(80), reject_personal_numbers],
@@ -51,6 +57,16 @@ class RecordCut(Form):
         [required(_l("请简要填写理由。")), at_most(500), reject_personal_numbers],
         description=_l("此项内容将公开。"),
         render_kw={"rows": 3},
+    )
+
+
+class RecordInstalment(Form):
+    amount = MoneyField(_l("到账金额"), [require_choice(_l("请填写金额。"))])
+    happened_on = RealDayField(_l("到账日期"))
+    scan = UploadField(
+        _l("拨款凭证"),
+        [required(_l("请上传凭证的照片或 PDF。"))],
+        description=_l("银行回单或拨款通知的照片或 PDF，原件不公开。"),
     )
 
 
@@ -72,6 +88,7 @@ class AgreePledge(Form):
         ),
     )
     amount = MoneyField(_l("约定金额"), [require_choice(_l("请填写金额。"))])
+    happened_on = RealDayField(_l("约定日期"))
     condition = TextAreaField(
         _l("出资条件"),
         [at_most(300)],
@@ -87,6 +104,7 @@ class AgreePledge(Form):
 
 class RecordContribution(Form):
     amount = MoneyField(_l("到账金额"), [require_choice(_l("请填写金额。"))])
+    happened_on = RealDayField(_l("到账日期"))
     reference = StringField(
         _l("银行回单号"),
         [required(_l("请按银行回单填写。")), at_most(80)],
@@ -96,11 +114,12 @@ class RecordContribution(Form):
 
 class RecordReturn(Form):
     amount = MoneyField(_l("退回金额"), [require_choice(_l("请填写金额。"))])
-    sent_on = DateField(_l("退回日期"), [required()])
+    sent_on = RealDayField(_l("退回日期"))
     voucher = StringField(_l("银行回单号或收据号"), [required(), at_most(80), reject_personal_numbers])
 
 
-class ReasonForm(Form):
+class EndPledge(Form):
+    happened_on = RealDayField(_l("撤销日期"))
     reason = TextAreaField(
         _l("理由"),
         [required(_l("请简要填写理由。")), at_most(500)],
@@ -132,6 +151,7 @@ class AskFreeze(Form):
         [required(_l("请按文件填写文号。")), at_most(80), reject_personal_numbers],
         description=_l("例如：（2026）粤0304执保58号。此项将公开。"),
     )
+    happened_on = RealDayField(_l("文书日期"))
 
 
 class AskThaw(Form):
@@ -142,3 +162,4 @@ class AskThaw(Form):
         [required(_l("请按文件填写文号。")), at_most(80), reject_personal_numbers],
         description=_l("此项内容将公开。"),
     )
+    happened_on = RealDayField(_l("文书日期"))

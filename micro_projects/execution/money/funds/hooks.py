@@ -14,6 +14,8 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.money.funds import actions, queries
+from micro_projects.execution.money.funds.correctable_days import list_day_records
+from micro_projects.execution.money.funds.instalments.correctable import list_instalment_records
 from micro_projects.execution.money.funds.next_steps import list_funds_steps
 from micro_projects.execution.money.funds.statement import closing_actions
 from micro_projects.execution.money.funds.year import queries as year_queries
@@ -94,6 +96,9 @@ def overshoot_available(cycle_id: int) -> Money:
 
 BINDINGS = (
     disclosure_hookspecs.list_correctable.bind("cycle", list_account_records),
+    disclosure_hookspecs.list_correctable.bind("cycle", list_instalment_records),
+    disclosure_hookspecs.list_correctable.bind("cycle", list_day_records),
+    disclosure_hookspecs.list_correctable.bind("project", list_day_records),
     voting_hookspecs.get_round_budget.bind(pool_available),
     proposal_hookspecs.get_urgent_budget.bind(urgent_available),
     voting_hookspecs.get_allowed_overshoot.bind(overshoot_available),

@@ -1,4 +1,4 @@
-"""The next steps of further grants, income reversals and freezes: each waits for its second person."""
+"""The next steps of further grants, instalments, income reversals and freezes: each waits for its second person."""
 
 from __future__ import annotations
 
@@ -18,6 +18,7 @@ from micro_projects.db.query_cache import built_once
 from micro_projects.execution.money.funds.freezes import queries as freeze_queries
 from micro_projects.execution.money.funds.income_reversals.models import IncomeReversal
 from micro_projects.execution.money.funds.income_reversals.queries import NEAREST
+from micro_projects.execution.money.funds.instalments.queries import list_waiting
 from micro_projects.execution.money.funds.models import Posting
 from micro_projects.execution.money.funds.step_people import Assigner, is_wanted
 from micro_projects.execution.money.funds.top_ups.models import TopUp
@@ -43,9 +44,12 @@ PROJECT_STRIKE = N_("核对第%(number)d号账目的冲销申请，予以确认�
 FREEZE = N_("核对并确认冻结资金（%(document)s）")
 THAW = N_("核对并确认解冻资金（%(document)s）")
 _RETURN = N_("未使用结余%(amount)s退回财政后，登记日期和凭证号")
+_INSTALMENT = N_("对照凭证核对到账的拨款%(amount)s，确认或退回")
+_REVERSED_TITLES = {"top_up": N_("追加拨款"), "cut": N_("资金调减"), "remit": N_("退回财政")}
 _STAGE = N_("待第二人确认")
 
 label_task("funds.confirm_top_up", NC_("task", "确认资金调整"), Button.CHECK)
+label_task("funds.confirm_instalment", NC_("task", "确认拨款到账"), Button.CHECK)
 label_task("funds.record_return", NC_("task", "登记结余退回"), Button.RECORD)
 label_task("funds.confirm_thaw", NC_("task", "确认解冻资金"), Button.CHECK)
 label_task("funds.confirm_freeze", NC_("task", "确认冻结资金"), Button.CHECK)
@@ -58,6 +62,7 @@ def list_funds_steps(scope: Scope) -> list[NextStep]:
         return []
     return [
         *_list_top_up_steps(scope),
+        *_list_instalment_steps(scope),
         *_list_freeze_steps(scope),
         *_list_reversal_steps(scope),
         *list_account_steps(scope),
@@ -92,6 +97,20 @@ def _list_top_up_steps(scope: Scope) -> Iterator[NextStep]:
             "funds.confirm_top_up", record, _CUT if top_up.is_cut else TOP_UP, facts=facts, roles=roles
         )
         yield Assigner(scope).assign(step, step.name, second_to=[top_up.recorded_by])
+
+
+def _list_instalment_steps(scope: Scope) -> Iterator[NextStep]:
+    for instalment, code, place_id in list_waiting(scope.place_ids):
+        record = _build_record(
+            kind="instalment",
+            number=instalment.number,
+            cycle_code=code,
+            cycle_id=instalment.cycle_id,
+            place_id=place_id,
+            title=_("拨款到账"),
+        )
+        step = NextStep("funds.confirm_instalment", record, _INSTALMENT, facts={"amount": instalment.amount})
+        yield Assigner(scope).assign(step, step.name, second_to=[instalment.recorded_by])
 
 
 def _list_return_steps(scope: Scope) -> Iterator[NextStep]:
@@ -140,7 +159,7 @@ def _list_reversal_steps(scope: Scope) -> Iterator[NextStep]:
             cycle_code=row.code,
             cycle_id=row.cycle_id,
             place_id=row.place_id,
-            title=row.title or (_("追加拨款") if row.document else _("退回财政")),
+            title=row.title or _(_REVERSED_TITLES[row.act]),
         )
         facts = {"amount": row.amount, "document": row.document or "", "number": row.number}
         step = NextStep(
@@ -181,7 +200,7 @@ def _select_reversals(place_ids: Sequence[int]) -> Executable:
             IncomeReversal.number, IncomeReversal.amount, IncomeReversal.proposed_by, IncomeReversal.cycle_id
         )
         .add_columns(cycle.code, cycle.place_id, Project.id.label("project_id"), Project.title)
-        .add_columns(TopUp.document, Contract.contractor_id)
+        .add_columns(Posting.act, TopUp.document, Contract.contractor_id)
         .join_from(IncomeReversal, cycle, cycle.id == IncomeReversal.cycle_id)
         .join(
             Posting, (Posting.cycle_id == IncomeReversal.cycle_id) & (Posting.number == IncomeReversal.number)

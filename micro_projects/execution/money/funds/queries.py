@@ -99,17 +99,6 @@ def _select_balances(owner_id: int) -> Select[str, Money]:
     return select(LedgerAccount.kind, LedgerAccount.balance).where(LedgerAccount.owner_id == owner_id)
 
 
-def balances_by_kind(cycle_id: int) -> dict[str, Money]:
-    """Return a cycle's balances by account kind, including the accounts of its projects."""
-    return {row[0]: to_money(row[1]) for row in db.session.execute(*_select_balances_by_kind(cycle_id))}
-
-
-@built_once
-def _select_balances_by_kind(cycle_id: int) -> Select[str, Money]:
-    query = select(LedgerAccount.kind, func.sum(LedgerAccount.balance))
-    return query.where(LedgerAccount.cycle_id == cycle_id).group_by(LedgerAccount.kind)
-
-
 class LedgerLine(NamedTuple):
     number: int
     at: datetime

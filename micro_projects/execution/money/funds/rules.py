@@ -15,7 +15,7 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refusal
 
 ACCOUNTS = {
-    "grant": N_("财政拨入"),
+    "grant": N_("财政核定资金"),
     "pool": N_("年度资金"),
     "variation_reserve": N_("变更预备金"),
     "urgent_reserve": N_("应急预备金"),
@@ -122,6 +122,7 @@ FLOWS: tuple[tuple[str, str, str], ...] = (
     ("strike", "returned", "unspent"),
     ("strike", "unspent", "pool"),
     ("strike", "pool", "grant"),
+    ("strike", "grant", "pool"),
 )
 """Every allowed flow of money (invariant 8)."""
 STRUCK = {
@@ -133,6 +134,7 @@ STRUCK = {
     ("returned", "unspent"): "remit",
     ("unspent", "pool"): "unspent",
     ("pool", "grant"): "top_up",
+    ("grant", "pool"): "cut",
 }
 """The transaction kind that a reversal undoes, keyed by the reversal's (source, destination) accounts."""
 
@@ -161,7 +163,7 @@ ACT_WORDS = {
     "unspent": N_("转为未使用结余"),
     "remit": N_("登记结余退回财政"),
     "return": N_("旧版本自动记为退回"),
-    "top_up": N_("追加拨入"),
+    "top_up": N_("追加拨款"),
     "cut": N_("资金调减"),
     "bring": N_("上年结转转入"),
     "transfer_in": N_("其他批次转入"),

@@ -9,6 +9,7 @@ import pytest
 import sqlalchemy as sa
 from sqlalchemy.exc import DBAPIError
 
+from builders.money_checks import load_balances
 from builders.projects import Works
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.cycles.ruleset.definition import Ruleset
@@ -46,7 +47,7 @@ def freeze_round(works: Works) -> SimpleNamespace:
 
 
 def test_opening_cycle_posts_grant_and_both_reserves(works: Works) -> None:
-    held = queries.balances_by_kind(works.cycle_id)
+    held = load_balances(works.cycle_id)
     assert held == {
         "grant": Money(-POOL.fen),
         "pool": POOL - VARIATION - URGENT,
@@ -100,7 +101,7 @@ def test_unused_budget_is_released_after_result_notice_ends(works: Works) -> Non
 def test_year_end_returns_all_unspent_funds(works: Works) -> None:
     with begin_write() as now:
         closing_actions.end_year(works.cycle, works.as_("officer"), now)
-    held = queries.balances_by_kind(works.cycle_id)
+    held = load_balances(works.cycle_id)
     assert held["unspent"] == POOL
     assert sum(money.fen for money in held.values()) == 0
 
@@ -125,7 +126,7 @@ def test_statement_matches_hand_calculated_balances(works: Works, client: Client
         "paid": 4_000_00 + 2_910_00,
         "retention": 90_00,
     }
-    assert {k: m.fen for k, m in queries.balances_by_kind(works.cycle_id).items()} == by_hand
+    assert {k: m.fen for k, m in load_balances(works.cycle_id).items()} == by_hand
     assert sum(by_hand.values()) == 0
     page = client.get("/c/FT-LH/2026/money/statement").get_data(as_text=True)
     for fen in by_hand.values():

@@ -23,7 +23,8 @@ from micro_projects.execution.money.bank.statements.rules import CoveredPeriod, 
 from micro_projects.execution.money.funds.income_reversals.filter_queries import select_struck
 from micro_projects.execution.money.funds.income_reversals.models import IncomeReversal
 from micro_projects.execution.money.funds.income_reversals.queries import is_near
-from micro_projects.execution.money.funds.models import Posting
+from micro_projects.execution.money.funds.models import COUNTED_AT, Posting
+from micro_projects.execution.money.funds.rules import DATED_ACTS
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO
 from micro_projects.web.formatting import ZONE
@@ -55,7 +56,7 @@ def _find_straddling_postings(cycle_id: int, until: datetime) -> dict[int, date]
         .join(BankLine, BankLine.id == BankMatch.line_id)
         .where(
             Posting.cycle_id == cycle_id,
-            (case((Posting.act == "paper", Posting.happened_at), else_=Posting.at) < until)
+            (case((Posting.act.in_(("paper", *DATED_ACTS)), COUNTED_AT), else_=Posting.at) < until)
             != (BankLine.booked_on < until.astimezone(ZONE).date()),
         )
     )

@@ -30,8 +30,9 @@ from micro_projects.execution.money.bank.queries import PAID_OUT, SHOWN
 from micro_projects.execution.money.bank.rules import Movement
 from micro_projects.execution.money.bank.statements.returned_payment_queries import PART_BACK
 from micro_projects.execution.money.funds.income_reversals.filter_queries import is_not_reversed
-from micro_projects.execution.money.funds.models import LedgerAccount, Posting
+from micro_projects.execution.money.funds.models import COUNTED_AT, LedgerAccount, Posting
 from micro_projects.execution.money.funds.pledges.models import Pledge, PledgeMove
+from micro_projects.execution.money.funds.rules import DATED_ACTS
 from micro_projects.execution.on_screen.payments.models import PaymentRequest
 from micro_projects.execution.papers.facts import STANDS
 from micro_projects.execution.papers.models import Paper
@@ -124,7 +125,7 @@ def _select_bank_postings() -> Select[*tuple[Any, ...]]:
             Posting.number,
             Posting.act,
             amount_at_bank(),
-            Posting.at,
+            case((Posting.act.in_(DATED_ACTS), COUNTED_AT), else_=Posting.at),
             Posting.subject_id,
             SubjectRow.code,
             Project.title,

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime
+from datetime import date, datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.audit_trail.models import SubjectRow
@@ -10,13 +10,14 @@ from micro_projects.cycles.labels import OF_BATCH
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.queries import list_batches
 from micro_projects.disclosure.log.writer import disclose
-from micro_projects.execution.money.funds import actions, notifications, rules, two_person_rule
+from micro_projects.execution.money.funds import actions, notifications, real_days, rules, two_person_rule
 from micro_projects.execution.money.funds.freezes import queries
 from micro_projects.execution.money.funds.freezes import rules as freeze_rules
 from micro_projects.execution.money.funds.freezes.models import MoneyFreeze
 from micro_projects.execution.papers import booking
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.real_day import check_real_day
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.voting.rounds import queries as round_queries
@@ -43,7 +44,15 @@ THAWED = {
 }
 
 
-def ask(by: Actor, cycle: Cycle, owner: SubjectRow, ground: str, document: str, now: datetime) -> MoneyFreeze:
+def ask(
+    by: Actor,
+    cycle: Cycle,
+    owner: SubjectRow,
+    ground: str,
+    document: str,
+    now: datetime,
+    day: date | None = None,
+) -> MoneyFreeze:
     """Record an order to freeze a cycle's or project's funds; it has no effect until confirmed."""
     permit(by, "funds.ask_freeze", cycle.place_id, cycle.path)
     require(owner.id == cycle.id or owner.cycle_id == cycle.id, freeze_rules.NO_OWNER)
@@ -58,6 +67,7 @@ def ask(by: Actor, cycle: Cycle, owner: SubjectRow, ground: str, document: str, 
         document=document.strip(),
         asked_by=by.id,
         asked_at=now,
+        ordered_on=real_days.check_day(day, cycle.year, now),
         confirmed_by=None,
         confirmed_at=None,
         thaw_document="",
@@ -94,11 +104,15 @@ def decline(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
     notifications.notify_rejected(by, row.asked_by, message, cycle, f"freezes/{row.number}", now)
 
 
-def ask_thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, document: str, now: datetime) -> None:
+def ask_thaw(
+    by: Actor, cycle: Cycle, row: MoneyFreeze, document: str, now: datetime, day: date | None = None
+) -> None:
     """Record the document that lifts a freeze; the funds stay frozen until it is confirmed."""
     permit(by, "funds.ask_freeze", cycle.place_id, cycle.path)
     require(document.strip(), rules.GROUNDS_NEEDED)
     freeze_rules.MACHINE.target(row.state, "ask_thaw")
+    earliest = row.ordered_on or real_days.to_day(row.asked_at)
+    row.thaw_ordered_on = check_real_day(day, real_days.to_day(now), earliest)
     row.thaw_asked_by = by.id
     row.thaw_document = document.strip()
     audit_trail.apply_transition(row, freeze_rules.MACHINE, "ask_thaw", by=by, at=now, owner=row.owner_id)
@@ -125,7 +139,7 @@ def reject_thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> Non
     two_person_rule.require_may_send_back(by, row.thaw_asked_by, now)
     message = build_message(notifications.FREEZE_KEPT, document=row.thaw_document)
     notifications.notify_rejected(by, row.thaw_asked_by, message, cycle, f"freezes/{row.number}", now)
-    row.thaw_asked_by = None
+    row.thaw_asked_by = row.thaw_ordered_on = None
     row.thaw_document = ""
     audit_trail.apply_transition(row, freeze_rules.MACHINE, "keep", by=by, at=now, owner=row.owner_id)
 
@@ -135,6 +149,8 @@ def _disclose_freeze_change(cycle: Cycle, row: MoneyFreeze, confirming_office: s
     thawed = row.state == "thawed"
     document = row.thaw_document if thawed else row.document
     facts = {"cycle": cycle.code, "offices": ["district", confirming_office], "reference": document}
+    if ordered_on := row.thaw_ordered_on if thawed else row.ordered_on:
+        facts["happened_on"] = ordered_on.isoformat()
     params = {"year": cycle.year} if owner.kind == "cycle" else {"code": owner.code}
     message = build_message(
         THAWED[owner.kind] if thawed else FROZEN[owner.kind, row.ground], document=document, **params

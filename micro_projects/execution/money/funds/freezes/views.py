@@ -44,7 +44,8 @@ def new_freeze(place: str, year: Slug) -> ResponseReturnValue:
 
     def record_freeze(now: datetime) -> int:
         owner = cycle.subject if form.of.data == cycle.code else project(form.of.data)
-        return actions.ask(get_actor(), cycle, owner, form.ground.data, form.document.data or "", now).number
+        document, day = form.document.data or "", form.happened_on.data
+        return actions.ask(get_actor(), cycle, owner, form.ground.data, document, now, day).number
 
     return handle_funds_form(
         form,
@@ -109,7 +110,9 @@ def ask_thaw(place: str, year: Slug, number: int) -> ResponseReturnValue:
     require(may(get_actor(), "funds.ask_freeze", cycle.place_id, cycle.path), NOT_ALLOWED)
     return handle_funds_form(
         form,
-        lambda now: actions.ask_thaw(get_actor(), cycle, row, form.document.data or "", now),
+        lambda now: actions.ask_thaw(
+            get_actor(), cycle, row, form.document.data or "", now, form.happened_on.data
+        ),
         url_for("funds.freeze", place=place, year=year, number=number),
         title=_("登记解冻资金"),
         lede=_("请按解除冻结的文书登记，经财务确认后立即解冻并公开。"),

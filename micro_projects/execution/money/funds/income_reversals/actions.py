@@ -35,6 +35,7 @@ STRUCK = {
     "return": N_("%(code)s年度交还财政的%(amount)s（第%(number)d号分录）来自一笔记错的登记，一并冲销。"),
     "unspent": N_("%(code)s年度的未使用结余%(amount)s（第%(number)d号分录）来自一笔记错的登记，一并冲销。"),
     "remit": N_("%(code)s年度登记退回财政的%(amount)s（第%(number)d号分录）记错了，已冲销，仍为未使用结余。"),
+    "cut": N_("%(code)s年度的资金调减%(amount)s（第%(number)d号分录）记错了，已冲销。"),
     "top_up": N_("%(code)s年度的追加拨款%(amount)s（第%(number)d号分录）记错了，已冲销。"),
 }
 RECOVERY_STRUCK = N_("项目%(code)s登记的追回款%(amount)s（第%(number)d号分录）记错了，已冲销。")
@@ -42,6 +43,7 @@ TO_CONFIRM = N_("财务认为%(code)s登记到账的%(amount)s有误，已提出
 NOBODY = N_("%(code)s登记到账的%(amount)s已提请冲销，但目前没有符合条件的确认人，请管理员增设一名区专员。")
 CONFIRMED = N_("%(code)s登记到账的%(amount)s已冲销。实际到账的款项，请按凭据重新登记。")
 _ABOUT_RETURN = N_("%(code)s登记退回财政的%(amount)s，其冲销申请有新进展，请查看并办理。")
+_ABOUT_CUT = N_("%(code)s登记的资金调减%(amount)s，其冲销申请有新进展，请查看并办理。")
 DECLINED = N_("您提出的冲销被退回，%(code)s登记到账的%(amount)s仍然有效。")
 
 
@@ -156,6 +158,6 @@ def _notify_about_reversal(
     recipients: set[int], text: str, cycle: Cycle, entry: IncomeEntry, now: datetime
 ) -> None:
     page = f"/c/{cycle.code.rpartition('-')[0]}/{cycle.slug}/money/strikes/{entry.first.posting.number}"
-    wording = _ABOUT_RETURN if entry.first.posting.act == "remit" else text
+    wording = {"remit": _ABOUT_RETURN, "cut": _ABOUT_CUT}.get(entry.first.posting.act, text)
     message = build_message(wording, code=entry.first.subject.code, amount=entry.amount)
     inbox.send_notification(recipients, message, page, now, at_once=text in (TO_CONFIRM, NOBODY))

@@ -126,7 +126,7 @@ def _select_income_postings(cycle_id: int) -> Select[*tuple[Any, ...]]:
         .outerjoin(Project, Project.id == Posting.subject_id)
         .outerjoin(PledgeMove, and_(PledgeMove.id == Posting.voucher_id, PledgeMove.act == Posting.act))
         .outerjoin(Pledge, Pledge.id == PledgeMove.pledge_id)
-        .outerjoin(TopUp, and_(TopUp.id == Posting.voucher_id, Posting.act == "top_up"))
+        .outerjoin(TopUp, and_(TopUp.id == Posting.voucher_id, Posting.act.in_(("top_up", "cut"))))
         .where(Posting.cycle_id == cycle_id, Posting.act.in_(acts))
         .order_by(Posting.number)
     )
@@ -207,7 +207,7 @@ def contradicted_by_bank(cycle: Cycle, entries: Sequence[IncomeEntry]) -> set[in
     These resemble a bank line that is not matched to any posting, however that line was explained.
     """
     disputed = [entry for entry in entries if entry.is_struck or entry.open]
-    disputed = [entry for entry in disputed if entry.first.posting.act != "remit"]  # that money went out
+    disputed = [entry for entry in disputed if entry.first.posting.act not in ("remit", "cut")]  # it went out
     if not disputed:
         return set()
     days = [entry.first.posting.at.astimezone(ZONE).date() for entry in disputed]
@@ -242,6 +242,8 @@ def obstacle(cycle: Cycle, typed: IncomeEntry) -> Refused | None:
         return Refused(FROZEN, document=frozen[0].document)
     if first.act == "contribute":
         return Refused(rules.SHARED) if _is_already_allocated(first) else None
+    if first.act == "cut":
+        return Refused(rules.CLOSED) if is_closed(cycle.id) else None
     if find_reversal_source(typed.first) in ("committed", "returned"):
         return None
     if _is_refund_ordered([part.posting.voucher_id for part in typed.parts if part.pledge]):

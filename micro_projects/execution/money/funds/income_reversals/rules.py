@@ -11,6 +11,7 @@ TYPED = (
     ("reclaim", "pool"),
     ("reclaim", "committed"),
     ("top_up", "pool"),
+    ("cut", "grant"),
     ("remit", "returned"),
 )
 """Reversible entries, as (transaction kind, destination account of the first posting)."""

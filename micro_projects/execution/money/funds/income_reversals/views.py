@@ -15,6 +15,7 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.models import Cycle
 from micro_projects.execution.money.funds.blueprint import bp
+from micro_projects.execution.money.funds.correctable_days import MoneyDay
 from micro_projects.execution.money.funds.form_handling import build_breadcrumbs, handle_funds_form
 from micro_projects.execution.money.funds.forms import ReversalReasonForm
 from micro_projects.execution.money.funds.income_reversals import actions, queries, rules
@@ -72,6 +73,9 @@ def strike(place: str, year: Slug, number: int) -> str:
         obstacle=format_refusal_lines(obstacle),
         may_propose=may(actor, "funds.propose_strike", cycle.place_id, cycle.path),
         may_confirm=may_confirm,
+        day_record={"code": entry.first.subject.code, "kind": MoneyDay.kind, "number": number}
+        if decides and entry.first.posting.happened_at and not entry.is_struck
+        else None,
         may_decline=queries.may_decline(actor, cycle, entry, context.now()),
         acts=ACT_WORDS,
     )

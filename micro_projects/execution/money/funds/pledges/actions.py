@@ -5,15 +5,16 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.facts.redactable_parts import mark_person_name
 from micro_projects.disclosure.log.writer import disclose
 from micro_projects.execution.money.funds import queries as funds_queries
-from micro_projects.execution.money.funds import rules
+from micro_projects.execution.money.funds import real_days, rules
 from micro_projects.execution.money.funds.actions import Move, post
 from micro_projects.execution.money.funds.income_reversals.filter_queries import pending_reversal_number
 from micro_projects.execution.money.funds.income_reversals.rules import OPEN
@@ -26,12 +27,14 @@ from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.refusal import N_, require
+from micro_projects.kernel.real_day import check_real_day
+from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import Sentence, build_message
 
 AGREED = N_("项目%(code)s约定公共资金以外的第%(number)d笔出资%(amount)s，签合同以前到账才算数。")
+_AGREED_ON_PAPER = N_("项目%(code)s约定公共资金以外的第%(number)d笔出资%(amount)s，到账后计入项目资金。")
 ENDED = N_("项目%(code)s的第%(number)d笔出资约定%(amount)s已经撤销，没有钱到账。理由：%(reason)s")
 ARRIVED = N_("项目%(code)s收到公共资金以外的出资%(amount)s（第%(number)d笔约定）。")
 
@@ -45,12 +48,13 @@ class Terms:
     amount: Money
     condition: str
     document: str
+    day: date | None = None
 
 
 def agree(by: Actor, project: SubjectRow, terms: Terms, now: datetime) -> Pledge:
-    """Record, publish and return a pledge to contribute to a project that has no contract yet."""
+    """Record, publish and return a pledge to contribute to a project."""
     permit(by, "funds.agree", project.place_id, project.path)
-    require_unsigned(project)
+    _require_open(project)
     require(terms.amount > ZERO, rules.NOTHING_TO_MOVE)
     require(terms.name.strip() and terms.document.strip(), pledge_rules.TERMS_NEEDED)
     row = Pledge(
@@ -63,6 +67,7 @@ def agree(by: Actor, project: SubjectRow, terms: Terms, now: datetime) -> Pledge
         document=terms.document.strip(),
         agreed_by=by.id,
         agreed_at=now,
+        agreed_on=(agreed_on := _check_day(project, terms.day, now)),
         ended_at=None,
         ended_reason=None,
     )
@@ -71,17 +76,25 @@ def agree(by: Actor, project: SubjectRow, terms: Terms, now: datetime) -> Pledge
     audit_trail.write_audit_entry(
         by, "funds.agree", _to_subject(project), now, number=row.number, fen=row.amount.fen
     )
-    message = build_message(AGREED, code=project.code, number=row.number, amount=row.amount)
-    facts = {"amount": row.amount.fen, "on_condition": row.condition, "reference": row.document}
+    text = _AGREED_ON_PAPER if project_queries.by_id(project.id).on_paper else AGREED
+    message = build_message(text, code=project.code, number=row.number, amount=row.amount)
+    facts = {
+        "amount": row.amount.fen,
+        "happened_on": agreed_on.isoformat(),
+        "on_condition": row.condition,
+        "reference": row.document,
+    }
     _disclose_about_project(project, "money.pledged", message, facts | _build_contributor_facts(row), now)
     return row
 
 
-def require_unsigned(project: SubjectRow) -> None:
-    """Raise `Refused` if the project has no committed money left, as after signing or termination."""
-    require(funds_queries.balance(project.id, "committed") > ZERO, pledge_rules.SIGNED)
-    # A repaid advance can refill that account after the next contract is signed.
-    require(project_queries.contract(project.id) is None, pledge_rules.SIGNED)
+def _require_open(project: SubjectRow) -> None:
+    if obstacle := queries.find_obstacle(project.id):
+        raise Refused(obstacle)
+
+
+def _check_day(project: SubjectRow, day: date | None, now: datetime) -> date:
+    return real_days.check_day(day, db.session.get_one(Cycle, project.cycle_id).year, now)
 
 
 def _build_contributor_facts(row: Pledge) -> dict[str, Any]:
@@ -109,13 +122,16 @@ def _to_subject(project: SubjectRow) -> Subject:
     return Subject(project.kind, project.id)
 
 
-def end(by: Actor, project: SubjectRow, number: int, reason: str, now: datetime) -> None:
+def end(
+    by: Actor, project: SubjectRow, number: int, reason: str, now: datetime, day: date | None = None
+) -> None:
     """Cancel a pledge and publish the reason. Raises `Refused` if money has already been received."""
     permit(by, "funds.agree", project.place_id, project.path)
     row, arrived, _ = queries.by_number(project.id, number)
     require(row.ended_at is None, pledge_rules.ENDED)
     require(not arrived, pledge_rules.MONEY_ARRIVED)
     require(reason.strip(), rules.REASON_NEEDED)
+    ended_on = check_real_day(day, real_days.to_day(now), row.agreed_on or real_days.to_day(row.agreed_at))
     row.ended_at = now
     row.ended_reason = reason.strip()
     db.session.flush()
@@ -123,23 +139,29 @@ def end(by: Actor, project: SubjectRow, number: int, reason: str, now: datetime)
     message = build_message(
         ENDED, code=project.code, number=number, amount=row.amount, reason=row.ended_reason
     )
-    _disclose_about_project(
-        project, "money.pledge_ended", message, {"number": number, "reason": row.ended_reason}, now
-    )
+    facts = {"happened_on": ended_on.isoformat(), "number": number, "reason": row.ended_reason}
+    _disclose_about_project(project, "money.pledge_ended", message, facts, now)
 
 
 def contribute(
-    by: Actor, project: SubjectRow, number: int, amount: Money, reference: str, now: datetime
+    by: Actor,
+    project: SubjectRow,
+    number: int,
+    amount: Money,
+    reference: str,
+    now: datetime,
+    day: date | None = None,
 ) -> None:
-    """Post money received under a pledge, before the contract is signed; instalments are allowed."""
+    """Post money received under a pledge, which may come in parts."""
     permit(by, "funds.contribute", project.place_id, project.path)
-    require_unsigned(project)
+    _require_open(project)
     row, arrived, _ = queries.by_number(project.id, number)
     require(row.ended_at is None, pledge_rules.ENDED)
     require(amount > ZERO, rules.NOTHING_TO_MOVE)
     within = arrived + amount <= row.amount
     require(within, pledge_rules.OVER_PLEDGED, agreed=row.amount, arrived=arrived, amount=amount)
     require(not queries.has_arrived(row.id, amount, reference.strip()), pledge_rules.ARRIVED_ALREADY)
+    happened_at = real_days.to_happened_at(_check_day(project, day, now), now)
     move = _record_pledge_move(row.id, "contribute", amount, reference.strip(), now)
     message = build_message(ARRIVED, code=project.code, number=number, amount=amount)
     moves = [Move("contributed", "committed", amount, move.id)]
@@ -151,6 +173,7 @@ def contribute(
         message,
         now,
         facts=_build_contributor_facts(row) | {"reference": move.reference},
+        happened_at=happened_at,
     )
     procedure_actions.apply_limit(by, project.id, now)
     booking.rebalance(by, project.id, now)

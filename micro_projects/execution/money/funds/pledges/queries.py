@@ -11,13 +11,16 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.db.query_cache import built_once
 from micro_projects.db.types import to_money
 from micro_projects.execution.money.funds.income_reversals.filter_queries import unstruck
+from micro_projects.execution.money.funds.models import Posting
 from micro_projects.execution.money.funds.pledges.models import Pledge, PledgeMove
-from micro_projects.execution.money.funds.pledges.rules import NO_PLEDGE, NO_PROJECT
-from micro_projects.execution.money.funds.queries import total
+from micro_projects.execution.money.funds.pledges.rules import NO_PLEDGE, NO_PROJECT, SETTLED, SIGNED
+from micro_projects.execution.money.funds.queries import balance, sum_overspent, total
 from micro_projects.execution.money.funds.rules import bank_reference
+from micro_projects.execution.project import queries as project_queries
+from micro_projects.execution.project.machine import FOLLOWS_PAPERS
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.refusal import require_found
+from micro_projects.kernel.refusal import Refusal, require_found
 
 STANDS = unstruck(PledgeMove.act, PledgeMove.id)
 """A SQL condition that a `PledgeMove` has not been reversed."""
@@ -63,6 +66,26 @@ def sum_available(project_id: int, approved: Money) -> Money:
     """Return all that a project may spend: its approval, supplements and gifts."""
     gifts = db.session.scalar(select(contributed(project_id))) or ZERO
     return approved + total(project_id, "supplement") + gifts
+
+
+def find_obstacle(project_id: int) -> Refusal | None:
+    """Return why a project takes no more contributions. Papers come late, so theirs count until the final account."""
+    row = project_queries.by_id(project_id)
+    holds_money = balance(project_id, "committed") > ZERO
+    if not row.on_paper:  # a repaid advance can refill that account after the next contract is signed
+        return None if holds_money and project_queries.contract(project_id) is None else SIGNED
+    is_running = row.state in FOLLOWS_PAPERS and row.state != "settled"
+    return None if is_running or holds_money or sum_overspent([project_id]) else SETTLED
+
+
+def list_arrivals(project_id: int) -> Sequence[tuple[int, Posting]]:
+    """Return the unreversed postings of a project's contributions, each with its pledge's id."""
+    query = (
+        select(PledgeMove.pledge_id, Posting)
+        .join_from(Posting, PledgeMove, PledgeMove.id == Posting.voucher_id)
+        .where(Posting.subject_id == project_id, Posting.act == "contribute", STANDS)
+    )
+    return db.session.execute(query.order_by(Posting.id)).all()
 
 
 def by_number(project_id: int, number: int) -> PledgeTotals:

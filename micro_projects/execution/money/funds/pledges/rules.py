@@ -16,6 +16,11 @@ SIGNED = Refusal(
     N_("该项目已签订合同或已终止，无法再约定或登记出资。"),
     N_("仅签订合同前到账的出资计入项目。如已到账，请财务原路退回。"),
 )
+SETTLED = Refusal(
+    "project_settled",
+    N_("该项目已决算或已终止，且没有待付的款项，无法再约定或登记出资。"),
+    N_("如出资在此之前已到账，请先撤回决算表，登记出资后再重新录入；否则请财务原路退回。"),
+)
 TERMS_NEEDED = Refusal("terms_needed", N_("缺少出资方公开名称或协议编号。"), N_("请按出资协议填写。"), 422)
 OVER_PLEDGED = Refusal(
     "over_pledged",

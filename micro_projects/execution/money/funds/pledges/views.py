@@ -16,10 +16,9 @@ from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.money.funds import queries as funds_queries
 from micro_projects.execution.money.funds.blueprint import bp
 from micro_projects.execution.money.funds.form_handling import handle_funds_form
-from micro_projects.execution.money.funds.forms import AgreePledge, ReasonForm, RecordContribution
+from micro_projects.execution.money.funds.forms import AgreePledge, EndPledge, RecordContribution
 from micro_projects.execution.money.funds.pledges import actions, queries
 from micro_projects.execution.money.funds.pledges.rules import PARTIES
-from micro_projects.execution.project import queries as project_queries
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
@@ -35,7 +34,7 @@ def sources(code: str) -> str:
     balances = funds_queries.balances(project.id)
     pledges = queries.of_project(project.id)
     actor = get_actor_or_none()
-    unsigned = balances.get("committed", ZERO) > ZERO and project_queries.contract(project.id) is None
+    is_open = queries.find_obstacle(project.id) is None
     parts = execution_hookspecs.render_refund_statuses.emit(project, actor)
     return render_template(
         "execution/funds/sources.html",
@@ -45,10 +44,11 @@ def sources(code: str) -> str:
         contributed=Money.sum(totals.balance for totals in pledges),
         pledged=pledges,
         refunds={number: part for statuses in parts for number, part in statuses.items()},
-        unsigned=unsigned,
+        is_open=is_open,
+        arrivals=queries.list_arrivals(project.id) if pledges else (),
         parties=PARTIES,
-        may_agree=unsigned and may(actor, "funds.agree", project.place_id, project.path),
-        may_record=unsigned and may(actor, "funds.contribute", project.place_id, project.path),
+        may_agree=is_open and may(actor, "funds.agree", project.place_id, project.path),
+        may_record=is_open and may(actor, "funds.contribute", project.place_id, project.path),
     )
 
 
@@ -82,7 +82,9 @@ def new_pledge(code: str) -> ResponseReturnValue:
     def record_pledge(project: SubjectRow, now: datetime) -> None:
         values = form.party.data, form.name.data, form.amount.data, form.condition.data, form.document.data
         party, name, amount, condition, document = values
-        terms = actions.Terms(party, name or "", amount or ZERO, condition or "", document or "")
+        terms = actions.Terms(
+            party, name or "", amount or ZERO, condition or "", document or "", form.happened_on.data
+        )
         actions.agree(get_actor(), project, terms, now)
 
     return _handle_pledge_form(
@@ -104,7 +106,7 @@ def contribute(code: str, number: int) -> ResponseReturnValue:
     def record_contribution(project: SubjectRow, now: datetime) -> None:
         amount = form.amount.data or ZERO
         reference = form.reference.data or ""
-        actions.contribute(get_actor(), project, number, amount, reference, now)
+        actions.contribute(get_actor(), project, number, amount, reference, now, form.happened_on.data)
 
     return _handle_pledge_form(
         code,
@@ -112,7 +114,7 @@ def contribute(code: str, number: int) -> ResponseReturnValue:
         form,
         record_contribution,
         title=_("登记第%(n)d笔出资到账", n=number),
-        lede=_("请按银行回单登记实际到账金额，分次到账须逐笔登记。签订合同后不得再登记。"),
+        lede=_("请按银行回单登记实际到账金额，分次到账须逐笔登记。"),
         label=_("登记到账"),
     )
 
@@ -120,10 +122,10 @@ def contribute(code: str, number: int) -> ResponseReturnValue:
 @bp.route("/projects/<code>/sources/<int:number>/end", methods=["GET", "POST"])
 @allow("funds.agree")
 def end_pledge(code: str, number: int) -> ResponseReturnValue:
-    form = ReasonForm()
+    form = EndPledge()
 
     def cancel_pledge(project: SubjectRow, now: datetime) -> None:
-        actions.end(get_actor(), project, number, form.reason.data or "", now)
+        actions.end(get_actor(), project, number, form.reason.data or "", now, form.happened_on.data)
 
     return _handle_pledge_form(
         code,

@@ -96,6 +96,8 @@ def _negate_if_reversal(total: FlowTotal) -> FlowTotal:
     """A total of reversals or budget cuts becomes a negative amount of the flow that they undo."""
     if (total.act, total.receives) == ("cut", "grant"):
         return total._replace(gives="grant", receives=total.gives, fen=-total.fen)
+    if (total.act, total.gives) == ("strike", "grant"):  # it undoes a cut, which is negative income
+        return total._replace(act="cut")
     if total.act in ("overspend", "redate", "cover") and total.receives in ("grant", "variation_reserve"):
         return total._replace(gives=total.receives, receives=total.gives, fen=-total.fen)
     if total.act == "cover" and total.gives in ("pool", "contributed"):  # it had gone back too soon

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime
+from datetime import datetime, timedelta
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.cycles.labels import OF_BATCH
@@ -91,13 +91,14 @@ def bring_forward(cycle: Cycle, by: Actor, now: datetime) -> None:
 
 
 def disclose_month(by: Actor, cycle: Cycle, since: datetime, until: datetime, now: datetime) -> None:
-    """Publish a month's postings and the current balances, and close the month. `since` is in local time."""
+    """Publish a month's postings and the balances at its end, and close the month. `since` is in local time."""
     permit(by, "funds.disclose_month", cycle.place_id, cycle.path)
     lines = queries.between(cycle.id, since, until)
-    balances = queries.balances_by_kind(cycle.id)
+    flows, _later = closing_queries.flow_totals_split_at(cycle.id, until - datetime.resolution)
+    balances = {kind: Money(fen) for kind, fen in add_up(flows).balances.items() if fen}
     sums = {"pool": balances.get("pool", ZERO), "paid": balances.get("paid", ZERO)}
     facts = {
-        "balances_at": now.isoformat(),
+        "balances_at": (until - timedelta(seconds=1)).isoformat(),
         "cycle": cycle.code,
         "balances": {kind: money.fen for kind, money in balances.items()},
         "postings": [

@@ -68,6 +68,10 @@ class Totals:
         return self.opening + self.top_ups - self.cuts
 
     @property
+    def granted_before_cuts(self) -> Money:
+        return self.opening + self.top_ups
+
+    @property
     def public(self) -> Money:
         """The cycle's public money: its grants, the carry-over and transfers from other batches."""
         return self.granted + self.brought + self.from_batches + self.imported

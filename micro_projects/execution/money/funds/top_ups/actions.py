@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from datetime import datetime
+from datetime import date, datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.facts.redactable_parts import mark_user_text
-from micro_projects.execution.money.funds import notifications, rules, two_person_rule
+from micro_projects.execution.money.funds import notifications, real_days, rules, two_person_rule
 from micro_projects.execution.money.funds.actions import Move, post, transfer_between_batches
 from micro_projects.execution.money.funds.freezes import queries as freeze_queries
 from micro_projects.execution.money.funds.freezes.rules import FROZEN
@@ -27,7 +27,15 @@ _CUT_DECLINED = N_("您登记的资金调减（%(document)s）已被退回，年
 
 
 def record(
-    by: Actor, cycle: Cycle, amount: Money, document: str, reason: str, now: datetime, *, is_cut: bool = False
+    by: Actor,
+    cycle: Cycle,
+    amount: Money,
+    document: str,
+    reason: str,
+    now: datetime,
+    *,
+    is_cut: bool = False,
+    day: date | None = None,
 ) -> TopUp:
     """Record and return a top-up or cut. It is neither posted nor public until confirmed."""
     permit(by, "funds.record_top_up", cycle.place_id, cycle.path)
@@ -40,6 +48,7 @@ def record(
         number=queries.next_number(cycle.id),
         amount=amount,
         is_cut=is_cut,
+        happened_on=real_days.check_day(day, cycle.year, now),
         document=document.strip(),
         reason=reason.strip(),
         office=two_person_rule.recording_office(by, cycle.path),
@@ -76,7 +85,9 @@ def confirm(by: Actor, cycle: Cycle, row: TopUp, now: datetime) -> None:
     params: dict[str, object] = {"amount": row.amount, "document": row.document}
     if not row.is_cut:
         params["reason"] = row.reason
+    entered_on = real_days.to_day(row.recorded_at)
     facts = {
+        "entered_on": entered_on.isoformat(),
         "offices": [row.office, row.decided_office],
         "reason": mark_user_text(row.reason) if row.is_cut else row.reason,
         "reference": row.document,
@@ -91,6 +102,7 @@ def confirm(by: Actor, cycle: Cycle, row: TopUp, now: datetime) -> None:
         now,
         facts=facts,
         voucher_id=row.id,
+        happened_at=real_days.to_happened_at(row.happened_on or entered_on, now),
     )
 
 

@@ -2,12 +2,24 @@
 
 from datetime import date, datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, case, false, text, true
+from sqlalchemy import (
+    CheckConstraint,
+    ForeignKey,
+    Index,
+    UniqueConstraint,
+    case,
+    false,
+    func,
+    select,
+    text,
+    true,
+)
 from sqlalchemy.orm import Mapped, column_property, declared_attr, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState
 from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
 from micro_projects.disclosure.redactions.redacted_columns import redact_column
+from micro_projects.execution.money.funds.models import Posting
 from micro_projects.execution.money.funds.top_ups.rules import MACHINE
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
@@ -53,6 +65,14 @@ class TopUp(HasState, Base):
     is_cut: Mapped[bool] = mapped_column(default=False, server_default=false())
     happened_on: Mapped[date | None] = mapped_column(default=None)
     """The real day as it was typed. Once posted, the posting has it, and any correction of it."""
+
+    @declared_attr
+    def happened_at(cls) -> Mapped[datetime | None]:
+        """The real day of its posting."""
+        posted = select(func.max(Posting.happened_at)).where(
+            Posting.act.in_(("top_up", "cut")), Posting.voucher_id == cls.id
+        )
+        return column_property(posted.correlate_except(Posting).scalar_subquery())
 
     @declared_attr
     def reason_told(cls) -> Mapped[str]:

@@ -25,13 +25,13 @@ def by_number(cycle_id: int, number: int) -> TopUp:
 
 
 def list_changes(cycle_id: int) -> Sequence[TopUp]:
-    """Return a cycle's posted cuts and unreversed top-ups in the order of posting."""
+    """Return a cycle's posted and unreversed top-ups and cuts in the order of posting."""
     return db.session.scalars(*_select_changes(cycle_id)).all()
 
 
 @built_once
 def _select_changes(cycle_id: int) -> Select[TopUp]:
-    is_in_force = (TopUp.state == "posted") & unstruck("top_up", TopUp.id)
+    is_in_force = (TopUp.state == "posted") & unstruck("top_up", TopUp.id) & unstruck("cut", TopUp.id)
     return select(TopUp).where(TopUp.cycle_id == cycle_id, is_in_force).order_by(TopUp.state_since)
 
 

@@ -38,7 +38,10 @@ def new_top_up(place: str, year: Slug) -> ResponseReturnValue:
     def record_top_up(now: datetime) -> int:
         amount = form.amount.data or ZERO
         document = form.document.data or ""
-        return actions.record(get_actor(), cycle, amount, document, form.reason.data or "", now).number
+        reason = form.reason.data or ""
+        return actions.record(
+            get_actor(), cycle, amount, document, reason, now, day=form.happened_on.data
+        ).number
 
     return handle_funds_form(
         form,
@@ -69,12 +72,16 @@ def record_cut(place: str, year: Slug) -> ResponseReturnValue:
                 reason=form.reason.data,
                 now=now,
                 is_cut=True,
+                day=form.happened_on.data,
             ).number
         ),
         url_for("funds.money", place=place, year=year),
         then=lambda number: url_for("funds.top_up", number=number, **cycle.url_args),
-        title=_("登记资金调减"),
-        lede=_("目前最多可以调减%(limit)s。", limit=cut_queries.find_largest_cut(cycle)),
+        title=_("登记资金调减或收回"),
+        lede=_(
+            "上级压减预算，或在年度结账前收回余款的，在此登记。目前最多可以调减%(limit)s。",
+            limit=cut_queries.find_largest_cut(cycle),
+        ),
         label=_("登记并提请确认"),
         trail=build_breadcrumbs(place_queries.place(place), year),
     )

@@ -9,14 +9,14 @@ from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.facts.redactable_parts import mark_person_name, mark_user_text
-from micro_projects.execution.money.funds import rules
+from micro_projects.execution.money.funds import real_days, rules
 from micro_projects.execution.money.funds.actions import post
 from micro_projects.execution.money.funds.year import queries
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
+from micro_projects.kernel.real_day import check_real_day
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.web.access import permit
-from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 
 _RETURNED = N_("财务登记：%(cycle)s的未使用结余%(amount)s已于%(day)s退回财政。")
@@ -32,13 +32,15 @@ _TOO_MUCH = Refusal(
 )
 _NO_PROOF = Refusal(
     "return_proof",
-    N_("须填写凭证号；退回日期不能早于该年度，也不能晚于今天。"),
+    N_("须填写凭证号。"),
     N_("请在实际退回后，按转账凭证填写。"),
     422,
 )
 
 
-def record_return(by: Actor, cycle: Cycle, amount: Money, sent_on: date, voucher: str, now: datetime) -> None:
+def record_return(
+    by: Actor, cycle: Cycle, amount: Money, day: date | None, voucher: str, now: datetime
+) -> None:
     """Post and publish one transfer of the year's unspent money, taking it from the oldest batch first."""
     permit(by, "funds.record_return", cycle.place_id, cycle.path)
     people_actions.require_independent_signer(by, now)
@@ -46,7 +48,9 @@ def record_return(by: Actor, cycle: Cycle, amount: Money, sent_on: date, voucher
     unspent = Money.sum(balance for _batch, balance in batches)
     require(amount > ZERO, rules.NOTHING_TO_MOVE)
     require(amount <= unspent, _TOO_MUCH, balance=unspent)
-    require(voucher.strip() and date(cycle.year, 1, 1) <= sent_on <= now.astimezone(ZONE).date(), _NO_PROOF)
+    require(voucher.strip(), _NO_PROOF)
+    sent_on = check_real_day(day, real_days.to_day(now), date(cycle.year, 1, 1))
+    happened_at = real_days.to_happened_at(sent_on, now)
     facts = {
         "added_by": mark_person_name(by.name),
         "reference": mark_user_text(voucher.strip()),
@@ -56,7 +60,8 @@ def record_return(by: Actor, cycle: Cycle, amount: Money, sent_on: date, voucher
         part = min(balance, amount)
         amount -= part
         message = build_message(_RETURNED, cycle=batch.code, amount=part, day=sent_on.isoformat())
-        post(by, "remit", batch.subject, [("unspent", "returned", part)], message, now, facts=facts)
+        moves = [("unspent", "returned", part)]
+        post(by, "remit", batch.subject, moves, message, now, facts=facts, happened_at=happened_at)
 
 
 def remind_of_closing(cycle: Cycle, now: datetime) -> None:

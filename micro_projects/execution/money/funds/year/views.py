@@ -14,6 +14,7 @@ from micro_projects.cycles.rules import NO_CYCLE, STATES
 from micro_projects.execution.money.funds.blueprint import bp
 from micro_projects.execution.money.funds.form_handling import build_breadcrumbs
 from micro_projects.execution.money.funds.forms import RecordReturn
+from micro_projects.execution.money.funds.instalments.queries import sum_received
 from micro_projects.execution.money.funds.statement import closing_actions
 from micro_projects.execution.money.funds.statement.total_queries import load_totals
 from micro_projects.execution.money.funds.year import obstacle_queries, open_items, queries, return_actions
@@ -62,6 +63,7 @@ def year_budget(place: str, year: int) -> str:
             )
             for batch in batches
         },
+        received=sum_received(batches[0].id),
         by_batch=load_totals([batch.id for batch in batches]),
         totals=queries.load_year_totals(community.id, year),
     )

@@ -1,0 +1,168 @@
+"""Every receipt and payment of a year's money, in a constant number of queries."""
+
+import json
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from datetime import date
+from typing import Any
+
+from sqlalchemy import Select, func, select
+from sqlalchemy.orm import aliased
+
+from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.cycles.models import Cycle
+from micro_projects.cycles.queries import select_year_ids
+from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.execution.facts.fact import ProjectFact
+from micro_projects.execution.facts.queries import load_facts
+from micro_projects.execution.facts.rules import MOVING_MONEY, sort_facts
+from micro_projects.execution.money.bank.models import BankLine, BankMatch, OrderedPayment, PaymentOrder
+from micro_projects.execution.money.funds.cashbook.rules import Entry
+from micro_projects.execution.money.funds.income_reversals.filter_queries import is_not_reversed
+from micro_projects.execution.money.funds.instalments.queries import list_instalments
+from micro_projects.execution.money.funds.models import LedgerAccount, Posting
+from micro_projects.execution.money.funds.pledges.models import Pledge, PledgeMove
+from micro_projects.execution.money.funds.real_days import to_day
+from micro_projects.execution.money.funds.top_ups.models import TopUp
+from micro_projects.execution.on_screen.sending.models import RefundSending
+from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.project.models import Project
+from micro_projects.extensions import db
+from micro_projects.kernel.money import Money
+
+_SOURCES = ("grant", "brought", "contributed", "finished")
+_SINKS = ("grant", "carried", "returned", "finished")
+_ACTS = ("open", "top_up", "cut", "bring", "carry", "opening", "charge", "contribute", "remit")
+"""Not `return`, which older releases booked although nobody had recorded a transfer."""
+
+
+def list_entries(first_batch: Cycle) -> list[Entry]:
+    """Return the entries of all batches of a year, in no order. `rules.build_cashbook` chooses among them."""
+    cycle_ids = select_year_ids(first_batch.id)
+    project_ids = select(SubjectRow.id).where(
+        SubjectRow.kind == Project.KIND, SubjectRow.cycle_id.in_(cycle_ids)
+    )
+    names = select(Project.id, SubjectRow.code, Project.title).join_from(
+        Project, SubjectRow, SubjectRow.id == Project.id
+    )
+    projects = {
+        row.id: {"project_code": row.code, "project_title": row.title}
+        for row in db.session.execute(names.where(Project.id.in_(project_ids)))
+    }
+    instalments = (
+        Entry(row.happened_on, "instalment", row.amount, to_day(row.recorded_at), number=row.number)
+        for row in list_instalments(first_batch.id)
+        if row.confirmed
+    )
+    about = [*_list_booked(cycle_ids), *_list_facts(project_ids), *_list_sent_refunds(project_ids)]
+    return [*instalments, *(entry._replace(**projects.get(key, {})) for key, entry in about)]
+
+
+def _list_booked(cycle_ids: Select[int]) -> Iterator[tuple[int, Entry]]:
+    """Yield the postings by which money enters or leaves the year, other than through a project's payees."""
+    credit, debit = aliased(LedgerAccount), aliased(LedgerAccount)
+    comes_in = credit.kind.in_(_SOURCES)
+    query = (
+        select(Posting, comes_in, TopUp.recorded_at, Pledge.name_told)
+        .join(credit, credit.id == Posting.credit_id)
+        .join(debit, debit.id == Posting.debit_id)
+        .outerjoin(TopUp, (TopUp.id == Posting.voucher_id) & Posting.act.in_(("top_up", "cut")))
+        .outerjoin(PledgeMove, (PledgeMove.id == Posting.voucher_id) & (Posting.act == "contribute"))
+        .outerjoin(Pledge, Pledge.id == PledgeMove.pledge_id)
+        .where(Posting.cycle_id.in_(cycle_ids), Posting.act.in_(_ACTS), comes_in | debit.kind.in_(_SINKS))
+        .where(is_not_reversed())
+        .order_by(Posting.id)
+    )
+    rows = db.session.execute(query).all()
+    has_older_return = any(row[0].act == "remit" and not row[0].happened_at for row in rows)
+    logged_days = _load_return_days(cycle_ids) if has_older_return else {}
+    for posting, is_receipt, recorded_at, party in rows:
+        day = to_day(posting.happened_at or posting.at)
+        if not posting.happened_at:
+            day = logged_days.get((posting.cycle_id, posting.number), day)
+        amount = posting.amount if is_receipt else -posting.amount
+        yield (
+            posting.subject_id,
+            Entry(day, posting.act, amount, to_day(recorded_at or posting.at), party or ""),
+        )
+
+
+def _load_return_days(cycle_ids: Select[int]) -> dict[tuple[int | None, int], date]:
+    """Return by batch and posting number the days that release 2.0 and earlier kept only in the log."""
+    query = select(LogEntry).where(
+        LogEntry.subject_kind == Cycle.KIND,
+        LogEntry.subject_id.in_(cycle_ids),
+        LogEntry.kind == "money.remit",
+    )
+    days = {}
+    for entry in db.session.scalars(query):
+        facts = json.loads(entry.shown_facts or "{}")
+        for line in facts.get("postings", ()):
+            days[entry.subject_id, line["number"]] = date.fromisoformat(facts["sent_on"])
+    return days
+
+
+def _list_facts(project_ids: Select[int]) -> Iterator[tuple[int, Entry]]:
+    typed = select(Paper.id, Paper.entered_at).where(
+        Paper.project_id.in_(project_ids), Paper.kind.in_(MOVING_MONEY)
+    )
+    entered_on = {paper_id: to_day(at) for paper_id, at in db.session.execute(typed) if at}
+    for project_id, facts in load_facts(project_ids, *MOVING_MONEY, "contract", with_lines=False).items():
+        parties = {fact.deal: fact.party for fact in facts if fact.kind == "contract"}
+        for fact in sort_facts(_merge_refunds(facts)):
+            if fact.kind != "contract" and fact.amount:
+                yield project_id, _build_entry(fact, parties, entered_on)
+
+
+def _merge_refunds(facts: Sequence[ProjectFact]) -> list[ProjectFact]:
+    """A repayment on screen is a fact for each source's share, and its reversal a negative one for each."""
+    shares = [fact for fact in sort_facts(facts) if fact.kind == "refund" and not fact.paper_id]
+    struck = Counter((fact.deal, -fact.amount.fen) for fact in shares if fact.amount.fen < 0)
+    merged: dict[tuple[date, int | None], ProjectFact] = {}
+    for fact in shares:
+        if struck[fact.deal, fact.amount.fen]:
+            struck[fact.deal, fact.amount.fen] -= 1
+        elif fact.amount.fen > 0:
+            same = merged.get((fact.day, fact.deal))
+            merged[fact.day, fact.deal] = fact._replace(amount=same.amount + fact.amount) if same else fact
+    return [*(fact for fact in facts if fact.kind != "refund" or fact.paper_id), *merged.values()]
+
+
+def _build_entry(
+    fact: ProjectFact, parties: Mapping[int | None, str], entered_on: Mapping[int, date]
+) -> Entry:
+    is_imported = fact.kind == "payment" and fact.paper_id is None and fact.number is None
+    return Entry(
+        fact.day,
+        "imported" if is_imported else fact.kind,
+        fact.amount if fact.kind == "refund" else -fact.amount,
+        entered_on.get(fact.paper_id or 0),
+        fact.party or parties.get(fact.deal, ""),
+    )
+
+
+def _list_sent_refunds(project_ids: Select[int]) -> Iterator[tuple[int, Entry]]:
+    """Yield the refunds to contributors that have left: by hand, on a statement, or in an order at the bank."""
+    booked_on = (
+        select(func.min(BankLine.booked_on))
+        .join_from(BankMatch, BankLine, BankLine.id == BankMatch.line_id)
+        .where(BankMatch.posting_id == Posting.id, BankMatch.undone_at.is_(None))
+    )
+    ordered_at = (
+        select(func.max(PaymentOrder.state_since))
+        .join_from(OrderedPayment, PaymentOrder)
+        .where(OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None))
+        .where(PaymentOrder.state == "sent")
+    )
+    query: Select[*tuple[Any, ...]] = (
+        select(Pledge.project_id, Pledge.name_told, PledgeMove.amount, RefundSending.sent_on)
+        .add_columns(booked_on.scalar_subquery(), ordered_at.scalar_subquery())
+        .join_from(PledgeMove, Pledge)
+        .join(Posting, (Posting.voucher_id == PledgeMove.id) & (Posting.act == PledgeMove.act))
+        .outerjoin(RefundSending, RefundSending.refund_id == PledgeMove.id)
+        .where(Pledge.project_id.in_(project_ids), PledgeMove.act != "contribute", is_not_reversed())
+    )
+    amount: Money
+    for project_id, name, amount, by_hand, at_bank, handed_at in db.session.execute(query):
+        if day := by_hand or at_bank or (handed_at and to_day(handed_at)):
+            yield project_id, Entry(day, "refund_sent", -amount, party=name)

@@ -1,0 +1,27 @@
+"""Reverse a cut."""
+
+from __future__ import annotations
+
+import sqlalchemy as sa
+from alembic import op
+
+from micro_projects.ops.migration_triggers import TriggerFile
+
+revision = "0153"
+down_revision = "0152"
+branch_labels = None
+depends_on = None
+
+triggers = TriggerFile(__file__)
+
+
+def upgrade() -> None:
+    """Apply this migration."""
+    triggers.drop("before")
+    triggers.create("after")
+
+
+def downgrade() -> None:
+    """Revert this migration."""
+    triggers.drop("after")
+    triggers.create("before")
