@@ -18,10 +18,13 @@ from micro_projects.execution.papers.queries import list_papers
 from micro_projects.execution.project.models import Project
 from micro_projects.reports.compliance.queries import ComplianceRow
 from micro_projects.reports.dossier import fact_sheets, queries, sheets
+from micro_projects.reports.dossier.inspections import describe_inspections
 from micro_projects.reports.dossier.records import Records, load_records
 from micro_projects.reports.dossier.rules import CHAPTERS
 from micro_projects.reports.dossier.sheets import format_day
 from micro_projects.reports.scope import Scope
+from micro_projects.supervision.oversight.outside.display import name_inspection
+from micro_projects.supervision.oversight.outside.queries import load_scans
 from micro_projects.supervision.oversight.rules import STAGES
 from micro_projects.supervision.oversight.visits.photo_queries import list_dated_photos
 from micro_projects.web.formatting import ZONE, moment
@@ -79,6 +82,11 @@ def load_folder(
                 _("单据和办理记录一览"),
                 sheets.describe_register(records, signers, with_scans=with_scans),
             ),
+            (
+                "inspections",
+                _("检查和整改记录"),
+                sheets.print_sheets(describe_inspections(project, records.inspections)),
+            ),
             ("rating", _("居民评价"), sheets.describe_rating(project, now)),
         ]
         items = [
@@ -98,7 +106,13 @@ def load_folder(
 def list_items(records: Records, *, with_scans: bool) -> list[Item]:
     """Return the filed documents, without reading their pages."""
     shelf = _Shelf(records, with_scans)
-    return [*shelf.list_meetings(), *shelf.list_notices(), *shelf.list_papers(), *shelf.list_others()]
+    return [
+        *shelf.list_meetings(),
+        *shelf.list_notices(),
+        *shelf.list_papers(),
+        *shelf.list_inspections(),
+        *shelf.list_others(),
+    ]
 
 
 class _Shelf:
@@ -153,13 +167,22 @@ class _Shelf:
         papers = {paper.id: paper for paper in list_papers(Paper.project_id == self._project.id)}
         enclosed = {key for key, file in self._records.files.items() if file.alt in ENCLOSURES}
         for entry in self._records.papers:
-            words = [_("第%(number)d号单据", number=entry.number), _(entry.label)]
+            words = [_("第%(number)d号单据", number=entry.number), sheets.name_kind(entry)]
             if entry.fact.kind == "note":
                 words.append(entry.text[:30])
             scans = [scan.file_id for scan in papers[entry.fact.paper_id or 0].scans]
             scans = sorted((key for key in scans if key not in self._site_photos), key=enclosed.__contains__)
             chapter = "application" if entry.fact.kind == "application" else "papers"
             yield self._file(chapter, " ".join(words), format_day(entry.fact.day), scans)
+
+    def list_inspections(self) -> Iterator[Item]:
+        inspections = [inspected.inspection for inspected in reversed(self._records.inspections)]
+        scans = load_scans([inspection.id for inspection in inspections])
+        for inspection in inspections:
+            file_ids = [file.id for file in scans[inspection.id]]
+            yield self._file(
+                "inspections", name_inspection(inspection), format_day(inspection.happened_on), file_ids
+            )
 
     def list_others(self) -> Iterator[Item]:
         """Yield the documents of steps on screen, then the photos. A private file's title is private too."""

@@ -43,7 +43,7 @@ def describe_payments(project: Project, payments: Sequence[PaymentRecord], *, fo
             *((label, _join(name, moment(at))) for label, name, at in signers if at),
             (_("状态"), _join(_(PAYMENT_STATES[request.state]), sending.get(request.id, ""))),
         ]
-        sheets.append(_build_sheet(_("第%(n)d号付款申请", n=request.number), lines))
+        sheets.append(build_sheet(_("第%(n)d号付款申请", n=request.number), lines))
     return sheets
 
 
@@ -69,12 +69,12 @@ def describe_signers(project: Project) -> dict[str, list[Data]]:
     for index, name, signed_at in db.session.execute(union_all(*selects).order_by("role", "at")):
         chapter, label = roles[index][:2]
         lines.setdefault(chapter, []).append((label, _join(name, moment(signed_at))))
-    return {chapter: [_build_sheet(_("经办人"), signed)] for chapter, signed in lines.items()}
+    return {chapter: [build_sheet(_("经办人"), signed)] for chapter, signed in lines.items()}
 
 
 def describe_exceptions(records: Sequence[ExceptionRecord]) -> list[Data]:
     return [
-        _build_sheet(
+        build_sheet(
             _join(_(record.label), day(record.at, weekday=False)),
             [
                 (_("提出人"), record.asked_by),
@@ -104,7 +104,7 @@ def _describe_invoices(payment: PaymentRecord, *, for_staff: bool) -> Iterator[t
         yield _("税额"), money(payment.invoice.right_tax)
 
 
-def _build_sheet(title: str, lines: Iterable[tuple[str, str]]) -> Data:
+def build_sheet(title: str, lines: Iterable[tuple[str, str]]) -> Data:
     return {"title": title, "lines": [[label, value] for label, value in lines if value]}
 
 

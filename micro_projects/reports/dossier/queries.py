@@ -30,6 +30,7 @@ from micro_projects.proposals.conditions.models import WrittenPromise
 from micro_projects.proposals.prior_review.models import PriorReview
 from micro_projects.proposals.proposal.models import Decision, ProposalVersion
 from micro_projects.reports.rules import group_rows
+from micro_projects.supervision.oversight.outside.queries import select_project_scans
 from micro_projects.voting.rounds.models import RoundProject
 
 
@@ -143,6 +144,7 @@ def _match_files(project: Project) -> ColumnElement[bool]:
         File.id.in_(select(PriorReview.file_id).where(PriorReview.proposal_id.in_(ids))),
         File.id.in_(select(Decision.file_id).where(Decision.proposal_id.in_(ids))),
         File.id.in_(select(WrittenPromise.file_id).where(WrittenPromise.proposal_id.in_(ids))),
+        File.id.in_(select_project_scans(project.id)),
     )
 
 

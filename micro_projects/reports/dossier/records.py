@@ -15,6 +15,8 @@ from micro_projects.reports.dossier import queries
 from micro_projects.reports.dossier.payment_queries import PaymentRecord, list_payments
 from micro_projects.supervision.audits.exceptions.queries import list_exceptions
 from micro_projects.supervision.audits.exceptions.rows import ExceptionRecord
+from micro_projects.supervision.oversight.outside import queries as outside_queries
+from micro_projects.supervision.oversight.outside.queries import Inspected
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,6 +28,7 @@ class Records:
     notices: Sequence[queries.PostedNotice]
     payments: Sequence[PaymentRecord]
     exceptions: Sequence[ExceptionRecord]
+    inspections: Sequence[Inspected]
     files: dict[int, File]
     """By id, public or not, without redacted and hidden ones."""
 
@@ -59,5 +62,6 @@ def load_records(project: Project) -> Records:
         queries.list_notices(project),
         list_payments(project),
         list_exceptions(project_ids=[project.id]),
+        outside_queries.list_for_project(project.id),
         {file.id: file for file in queries.list_attachments(project)},
     )

@@ -11,6 +11,7 @@ CHAPTERS = {
     "meetings": N_("会议记录"),
     "notices": N_("公示和张贴记录"),
     "papers": N_("单据"),
+    "inspections": N_("检查和整改"),
     "photos": N_("照片"),
     "rating": N_("评价"),
 }

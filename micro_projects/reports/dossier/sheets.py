@@ -106,7 +106,12 @@ def _describe_form(cell: Cell) -> str:
 
 def _name_entry(entry: Entry) -> str:
     number = _("第%(number)d号单据", number=entry.number) if entry.number else ""
-    return f"{number} {_(entry.label)}".strip()
+    return f"{number} {name_kind(entry)}".strip()
+
+
+def name_kind(entry: Entry) -> str:
+    """A transfer that bounced is filed as a refund, but nothing was given back."""
+    return str(_("转账被退回，仍须支付") if entry.fact.is_bounced else _(entry.label))
 
 
 def describe_proposal(project: Project, signers: dict[str, list[Data]]) -> list[Data]:
@@ -153,8 +158,8 @@ def describe_register(records: Records, signers: dict[str, list[Data]], *, with_
     payments = fact_sheets.describe_payments(records.project, records.payments, for_staff=with_scans)
     return [
         *pieces,
-        *_print_sheets(payments),
-        *_print_sheets(fact_sheets.describe_exceptions(records.exceptions)),
+        *print_sheets(payments),
+        *print_sheets(fact_sheets.describe_exceptions(records.exceptions)),
     ]
 
 
@@ -182,7 +187,7 @@ def describe_rating(project: Project, now: datetime) -> list[Data]:
         for one in list_rounds(project.id)
         if not (one.evaluation and one.evaluation.closed_at)
     ]
-    return _print_sheets(
+    return print_sheets(
         {"title": shown.title, "lines": [(_("状态"), shown.state), (_("结果"), shown.sentence)]}
         for shown in rounds
     )
@@ -192,7 +197,7 @@ def _join_lines(signers: dict[str, list[Data]], *keys: str) -> Sequence[tuple[st
     return [line for key in keys for sheet in signers.get(key, ()) for line in sheet["lines"]]
 
 
-def _print_sheets(sheets: Iterable[Data]) -> list[Data]:
+def print_sheets(sheets: Iterable[Data]) -> list[Data]:
     return [
         piece
         for sheet in sheets

@@ -14,18 +14,14 @@ from micro_projects.reports.spreadsheet import Link, Row, Sheet, build_history_l
 from micro_projects.supervision.oversight.findings.models import Finding
 from micro_projects.supervision.oversight.findings.rules import ANY_HANDLER, OFFICES
 from micro_projects.supervision.oversight.machine import FINDING_STATES
-from micro_projects.supervision.oversight.rules import RAISED_AS, SEVERITIES
+from micro_projects.supervision.oversight.outside.display import name_raiser
+from micro_projects.supervision.oversight.rules import SEVERITIES
 from micro_projects.web.formatting import get_place_name, moment
 
 
 def get_deadline(finding: Finding) -> date | None:
     """Return the last day for rectification as first set. Early findings kept it only until they were answered."""
     return _get_last_day(finding.deadline_at or (None if finding.answers else finding.due_at))
-
-
-def get_next_deadline(finding: Finding) -> date | None:
-    """Return the last day for the pending answer or review."""
-    return _get_last_day(finding.due_at)
 
 
 def _get_last_day(end: datetime | None) -> date | None:
@@ -55,7 +51,7 @@ def describe_progress(finding: Finding, now: datetime, outstanding: Money | None
     state: str = _(FINDING_STATES[finding.state])
     if finding.pending and len(finding.offices) > 1:
         state += _("：") + _("；").join(_(OFFICES[office]) for office in finding.pending)
-    if finding.due_at and finding.due_at <= now:
+    if finding.due_at and finding.is_late(now):
         state = _("已逾期%(n)d天，%(state)s", n=(now - finding.due_at).days + 1, state=state)
     return state
 
@@ -97,15 +93,15 @@ def build_sheet(
             entry.title,
             finding.told,
             _(SEVERITIES[finding.severity]),
-            _(RAISED_AS[finding.raised_as]),
-            get_local_date(finding.raised_at),
+            name_raiser(finding),
+            finding.raised_on,
             name_addressees(finding),
             get_deadline(finding),
             describe_progress(finding, now, entry.outstanding),
             None if finding.dropped else finding.amount,
             entry.recovered,
             entry.outstanding,
-            get_next_deadline(finding),
+            finding.last_day,
             describe_responses((responses or {}).get(finding.id, {})),
             build_history_link(finding.about_code) if finding.about_id in corrected_ids else None,
         )

@@ -19,6 +19,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.supervision.oversight.findings.models import Finding, FindingAnswer, FindingReview
+from micro_projects.supervision.oversight.findings.queries import is_late
 
 
 class Entry(NamedTuple):
@@ -46,7 +47,7 @@ class Totals(NamedTuple):
 def build_condition(place: Place, year: int | None, status: str, now: datetime) -> ColumnElement[bool]:
     by_status = {
         "open": Finding.state != "closed",
-        "overdue": Finding.due_at <= now,
+        "overdue": is_late(now),
         "closed": Finding.state == "closed",
         "unrecovered": _is_not_withdrawn() & (_build_outstanding_column() > ZERO),
     }
@@ -71,7 +72,7 @@ def list_entries(condition: ColumnElement[bool], offset: int = 0, limit: int | N
 def load_totals(condition: ColumnElement[bool], now: datetime) -> Totals:
     query = select(
         func.count(),
-        func.count().filter(Finding.due_at <= now),
+        func.count().filter(is_late(now)),
         func.sum(Finding.amount).filter(_is_not_withdrawn()),
         func.sum(_build_recovered_column()),
         func.sum(_build_outstanding_column()).filter(_is_not_withdrawn()),

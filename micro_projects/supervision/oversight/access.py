@@ -4,6 +4,7 @@ Commands also check that a supervisor serves on the particular project.
 """
 
 from micro_projects.kernel.refusal import N_
+from micro_projects.supervision.oversight.outside.rules import STAFF
 from micro_projects.web.access import ANYONE, ON_ROLL, SIGNED_IN, THE_CLOCK, role
 
 ACTS = {
@@ -30,6 +31,8 @@ ACTS = {
     "finding.escalate": THE_CLOCK,
     "finding.hold": role("supervisor"),
     "finding.disclose_overdue": THE_CLOCK,
+    "outside_inspection.enter": role(*STAFF),
+    "outside_inspection.confirm": role(*STAFF),
 }
 
 AUDIT_LABELS = {
@@ -42,10 +45,17 @@ AUDIT_LABELS = {
     "finding.lift_hold": N_("解除暂缓付款"),
     "finding.overdue": N_("发现事项逾期未答复"),
     "finding.raise": N_("新增发现事项"),
+    "finding.record_close": N_("登记整改办结"),
+    "finding.record_drop": N_("撤回整改通知"),
     "finding.record_recovery": N_("登记追回款项"),
+    "finding.record_send_back": N_("登记继续整改的要求"),
     "finding.send_back": N_("答复被退回"),
     "inspection.post_photo": N_("发布现场照片"),
     "inspection.record": N_("记录现场查看情况"),
+    "outside_inspection.confirm": N_("确认上级检查记录"),
+    "outside_inspection.delete": N_("删除未确认的上级检查记录"),
+    "outside_inspection.enter": N_("录入上级检查记录"),
+    "outside_inspection.return": N_("退回上级检查记录"),
     "people.end_role": N_("结束任职"),
     "project.overdue": N_("办理逾期"),
     "supervision.ask_report": N_("请监督员撰写监督小结"),
@@ -66,5 +76,6 @@ AUDIT_LABELS = {
 AUDIT_TOPICS = {
     "finding.": N_("发现事项"),
     "inspection.": N_("现场查看"),
+    "outside_inspection.": N_("上级检查"),
     "supervis": N_("居民监督"),
 }

@@ -6,6 +6,7 @@ from micro_projects.kernel.disclosure import DisclosureKind, Fact
 from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.oversight.findings.rules import OFFICES
 from micro_projects.supervision.oversight.machine import FINDING_STATES
+from micro_projects.supervision.oversight.outside.rules import RESULTS
 from micro_projects.supervision.oversight.panel.messages import TIERS
 from micro_projects.supervision.oversight.rules import ALL_CHECKS, FOUND, SEVERITIES, TIER_NAMES
 
@@ -95,6 +96,18 @@ KINDS = (
         is_news=True,
     ),
     DisclosureKind(
+        "outside_inspection",
+        N_("上级检查"),
+        N_("上级单位的检查记录或整改通知，经一人录入、另一人对照原件确认后公开。"),
+        facts={
+            "entered_on": Fact(N_("录入日期")),
+            "inspected_projects": Fact(N_("受检查的项目")),
+            "inspecting_office": Fact(N_("检查单位")),
+            "inspection_result": Fact(N_("检查结果")),
+            "typed_by": Fact(N_("录入人")),
+        },
+    ),
+    DisclosureKind(
         "finding.raised",
         N_("发现事项"),
         N_("监督员、审计员、居务监督委员会提出发现事项时公开。"),
@@ -158,6 +171,7 @@ CODES = {
     "responsible_office": OFFICES,
     "check": ALL_CHECKS,
     "found": FOUND,
+    "inspection_result": RESULTS,
     "member_tier": TIERS,
     "severity": SEVERITIES,
     "state": FINDING_STATES,
@@ -165,4 +179,8 @@ CODES = {
 }
 """Labels for the codes in these entries' facts, by fact key (`kernel.disclosure.Codes`)."""
 
-FACTS = {"addressees": Fact(N_("答复方")), "serving": Fact(N_("在任人数"))}
+FACTS = {
+    "addressees": Fact(N_("答复方")),
+    "rectify_by": Fact(N_("整改期限")),
+    "serving": Fact(N_("在任人数")),
+}

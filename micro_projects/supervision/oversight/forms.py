@@ -28,6 +28,7 @@ from micro_projects.supervision.oversight.findings.rules import ANY_HANDLER, OFF
 from micro_projects.web.forms import (
     Form,
     MoneyField,
+    RealDayField,
     at_most,
     reject_personal_numbers,
     require_choice,
@@ -215,7 +216,7 @@ class Answer(AttachmentForm):
         [required(), at_most(3000), reject_personal_numbers],
         description=_l("请写明核查情况、整改措施和完成时间，内容将公开。"),
     )
-    given_on = DateField(_l("实际答复日期"), [Optional()], description=_l("此前已书面答复、现在补录的才填。"))
+    given_on = RealDayField(_l("实际答复日期"))
     photo = PhotoField(_l("整改后的照片"))
     alt = AltField(of="photo")
 
@@ -239,6 +240,7 @@ class Review(Form):
             SelectChoice("send_back", _l("未整改到位，退回重新答复")),
         ],
     )
+    given_on = RealDayField(_l("复查日期"), id="review-day")
     text = TextAreaField(
         _l("复查情况"),
         [at_most(3000), reject_personal_numbers],

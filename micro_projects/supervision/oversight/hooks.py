@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
+from operator import itemgetter
 from typing import Any
 
 from flask import render_template, url_for
@@ -28,6 +29,7 @@ from micro_projects.execution.project.hook_queries import list_recused_people
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import SubjectLink
 from micro_projects.supervision.oversight import queries, rules, task_queries
@@ -39,13 +41,20 @@ from micro_projects.supervision.oversight.findings.rules import ANY_HANDLER
 from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES
 from micro_projects.supervision.oversight.models import Finding, Supervision
 from micro_projects.supervision.oversight.next_steps import list_steps
+from micro_projects.supervision.oversight.outside import queries as outside_queries
+from micro_projects.supervision.oversight.outside.correctable import list_inspection_records
+from micro_projects.supervision.oversight.outside.display import (
+    describe_days,
+    describe_result,
+    name_inspection,
+)
 from micro_projects.supervision.oversight.panel import actions as panel_actions
 from micro_projects.supervision.oversight.panel.rules import FINISHED
 from micro_projects.supervision.oversight.supervisors import seat_actions, supervision_actions
 from micro_projects.supervision.oversight.visits import photo_queries
 from micro_projects.voting import hookspecs as voting_hookspecs
 from micro_projects.web.context import now
-from micro_projects.web.formatting import last_minute
+from micro_projects.web.formatting import ZONE, last_minute
 
 SHORT = 40
 """The maximum characters of a finding's text on a payment's page."""
@@ -157,7 +166,8 @@ def _get_rectification_start(
 
 
 def project_findings(project_id: int) -> list[dict[str, Any]]:
-    return [
+    """Return the findings and the outside inspections, newest first. A notice to rectify is listed once."""
+    own = [
         {
             "title": _(rules.SEVERITIES[finding.severity]),
             "text": finding.told,
@@ -168,7 +178,26 @@ def project_findings(project_id: int) -> list[dict[str, Any]]:
             "tone": FINDING_TONES[finding.state],
         }
         for finding, _name in finding_queries.of_subject(project_id)
+        if not finding.outside_id
     ]
+    outside = map(_describe_inspection, outside_queries.list_for_project(project_id))
+    return sorted([*own, *outside], key=itemgetter("at"), reverse=True)
+
+
+def _describe_inspection(inspected: outside_queries.Inspected) -> dict[str, Any]:
+    inspection, finding = inspected
+    state, tone = describe_result(inspected)
+    return {
+        "title": name_inspection(inspection),
+        "text": _("：").join(
+            filter(None, (describe_days(inspection.happened_on, inspection.entered_at), inspected.text))
+        ),
+        "url": f"/findings/{finding.code}" if finding else f"/inspections/{inspection.code}",
+        "at": midnight(inspection.happened_on, ZONE),
+        "by": inspection.office_name_told,
+        "state": state,
+        "tone": tone,
+    }
 
 
 def funded(project: Project, by: Actor, now: datetime) -> None:
@@ -232,6 +261,8 @@ BINDINGS = (
     execution_hookspecs.can_volunteer.bind(task_queries.can_volunteer),
     execution_hookspecs.collect_project_links.bind(list_project_links),
     disclosure_hookspecs.list_correctable.bind("project", list_finding_records),
+    disclosure_hookspecs.list_correctable.bind("project", list_inspection_records),
+    disclosure_hookspecs.list_correctable.bind("cycle", list_inspection_records),
     disclosure_hookspecs.select_lot_needed.bind(queries.PURPOSE, lot_wanted),
     execution_hookspecs.find_project_supervisors.bind(supervisors),
     inbox_hookspecs.describe_subjects.bind("finding", describe),

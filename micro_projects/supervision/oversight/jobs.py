@@ -71,17 +71,22 @@ def review_call(due: Due, now: datetime) -> None:
 
 def late_findings(now: datetime) -> Iterator[Due]:
     for finding in finding_queries.overdue(now):
-        assert finding.due_at is not None
-        yield Due(f"{finding.id}:{finding.due_at.isoformat()}:{finding.state}", finding.due_at)
+        assert finding.late_from is not None
+        yield Due(f"{finding.id}:{finding.late_from.isoformat()}:{finding.state}", finding.late_from)
 
 
 def disclose_late_finding(due: Due, now: datetime) -> None:
     finding = db.session.get_one(Finding, int(due.key.split(":")[0]))
-    if finding.due_at is not None and finding.due_at <= now and finding.overdue_at is None:
-        if _is_stuck(finding, "finding.answer", now):
-            finding.due_at = place_queries.due_after(now, rules.ANSWER_DAYS[finding.severity])
-        else:
-            finding_actions.disclose_overdue(CLOCK_ACTOR, finding, now)
+    if not finding.is_late(now) or finding.overdue_at:
+        return
+    if not _is_stuck(finding, "finding.answer", now):
+        finding_actions.disclose_overdue(CLOCK_ACTOR, finding, now)
+        return
+    later = place_queries.due_after(now, rules.ANSWER_DAYS[finding.severity])
+    if finding.outside_id:  # its deadline is not ours to move
+        finding.grace_until = later
+    else:
+        finding.due_at = later
 
 
 def list_escalations(now: datetime) -> Iterator[Due]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.state_machine import CLOCK, Machine, step
+from micro_projects.supervision.oversight.outside.rules import STAFF
 
 _FILLING = f"moderator worker affairs officer supervisor {CLOCK}"
 """Reserves are seated or skipped in the transaction of whoever enters the draw's number or resigns."""
@@ -19,6 +20,8 @@ SEAT = Machine(
 
 _RAISERS = "supervisor auditor affairs"
 _ANSWERERS = "worker officer moderator contractor finance district"
+_CLERKS = " ".join(STAFF)
+"""They record what an outside office has decided."""
 FINDING = Machine(
     "finding",
     (
@@ -26,6 +29,9 @@ FINDING = Machine(
         step("raised", "drop", "closed", _RAISERS, "X7"),
         step("answered", "send_back", "raised", _RAISERS, "X7"),
         step("answered", "close", "closed", _RAISERS, "X7"),
+        step("raised", "record_drop", "closed", _CLERKS, "X7"),
+        step("answered", "record_send_back", "raised", _CLERKS, "X7"),
+        step("answered", "record_close", "closed", _CLERKS, "X7"),
     ),
     finals=("closed",),
 )

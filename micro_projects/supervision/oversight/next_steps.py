@@ -15,6 +15,7 @@ from micro_projects.kernel.refusal import N_, NC_
 from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.supervision.oversight import rules, task_queries
 from micro_projects.supervision.oversight.findings.next_steps import list_finding_steps
+from micro_projects.supervision.oversight.outside.next_steps import list_copy_steps
 
 LOT = N_("准备监督员抽签")
 PANEL_DRAW = N_("准备居民监督小组的抽签")
@@ -45,7 +46,7 @@ def list_steps(scope: Scope) -> list[NextStep]:
     steps = list(_list_call_steps(scope, calls))
     if viewer:
         steps += _list_resident_steps(viewer, own, {call.code: call for call in calls})
-    return steps + list_finding_steps(scope)
+    return steps + list_finding_steps(scope) + list_copy_steps(scope)
 
 
 def _list_call_steps(scope: Scope, calls: Sequence[Any]) -> Iterator[NextStep]:

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from micro_projects.db.post_source import PostSource
 from micro_projects.deliberation.moderation.post_sources import (
+    in_community,
     in_record,
 )
 from micro_projects.disclosure.redactions.redacted_columns import (
@@ -13,6 +16,8 @@ from micro_projects.disclosure.redactions.redacted_columns import (
 from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.oversight.findings.models import Finding, FindingAnswer, FindingReview
 from micro_projects.supervision.oversight.models import Supervisor
+from micro_projects.supervision.oversight.outside.models import OutsideInspection
+from micro_projects.supervision.oversight.outside.queries import IS_CONFIRMED
 from micro_projects.supervision.oversight.visits.models import Inspection
 from micro_projects.supervision.oversight.visits.report_models import SupervisorReport
 
@@ -53,6 +58,17 @@ SOURCES = {
     ),
     "finding": in_record(
         N_("发现事项"), "finding", Finding.id, Finding.id, Finding.raised_by, [Finding.told]
+    ),
+    "outside_inspection": replace(
+        in_community(
+            N_("上级检查"),
+            OutsideInspection.id,
+            OutsideInspection.place_id,
+            OutsideInspection.entered_by,
+            [OutsideInspection.office_name_told, OutsideInspection.text_told],
+            page="/inspections",
+        ),
+        public=(IS_CONFIRMED,),
     ),
     "finding_answer": _build_finding_reply_source(N_("书面答复"), FindingAnswer),
     "finding_review": _build_finding_reply_source(N_("复查意见"), FindingReview),

@@ -67,8 +67,10 @@ RAISED_AS = {
     "affairs": N_("居务监督委员会"),
     "objection": N_("异议处理人"),
     "paper": N_("单据核查人"),
+    "outside": N_("检查单位"),
 }
 """Whoever upholds an objection to a project on paper raises a finding, which the roles of `TAKE_OVER` review."""
+RAISING_ROLES = ("supervisor", "auditor", "affairs")
 CHECKS = {
     "as_resolved": N_("实施内容与立项文本一致"),
     "materials": N_("材料、数量和合同一致"),

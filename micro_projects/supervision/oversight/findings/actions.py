@@ -26,7 +26,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.refusal import N_, Refusal, require
+from micro_projects.kernel.real_day import check_real_day
+from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.supervision.oversight import hookspecs as oversight_hookspecs
 from micro_projects.supervision.oversight import notifications, queries, rules
@@ -46,6 +47,7 @@ from micro_projects.supervision.oversight.findings.models import (
 )
 from micro_projects.supervision.oversight.machine import FINDING
 from micro_projects.supervision.oversight.models import Finding
+from micro_projects.supervision.oversight.outside.rules import NO_HOLD
 from micro_projects.supervision.oversight.supervisors import seat_actions
 from micro_projects.supervision.oversight.visits.actions import require_serving
 from micro_projects.supervision.oversight.visits.models import Inspection
@@ -78,9 +80,8 @@ LATE = {
 LATE_ADDRESSEES = N_("发现事项%(finding)s还有%(n)d方的书面答复尚未登记，%(due)s到期。")
 TO_FINANCE = N_("发现事项%(finding)s涉及%(amount)s。如有款项退回，请在该事项页面登记。")
 LATE_TAKEN_OVER = N_("发现事项%(finding)s的答复到期尚无复查记录：应由%(holder)s办理，%(due)s到期。")
-_WRONG_DAY = Refusal(
-    "wrong_answer_day", N_("实际答复日期有误。"), N_("日期须在%(first)s至%(last)s之间。"), 422
-)
+_ANSWERED_OUTSIDE = N_("整改通知%(finding)s已于%(day)s答复。")
+_ANSWERED_IN_TIME = N_("整改通知%(finding)s已于%(day)s按期答复。")
 
 
 def raise_finding(
@@ -116,48 +117,74 @@ def raise_finding(
         require(about.kind == "project", rules.NOTHING_THERE)
         page_queries.payment(about.id, payment)
     ref = Subject(about.kind, about.id)
-    code = f"{about.code}-F{finding_queries.next_number(about.id)}"
-    subject = audit_trail.new_subject("finding", code, about.place_id, about.path, about.cycle_id)
     file = attach_file(by, photo, ref, about.place_id, about.path, alt, now) if photo else None
-    due = _compute_deadline(severity, deadline, now)
     project = db.session.get(Project, about.id)
     if project and (
         project.purchase or (project.on_paper and not finding_queries.contractor_person(project.id))
     ):
         # Neither a reimbursed worker nor a supplier known only from papers could answer as a contractor.
         office, *others = ("worker" if name == "contractor" else name for name in (office, *others))
-    offices = " ".join(finding_rules.choose_addressees(office, others, about_payment=payment is not None))
+    finding = create_finding(
+        by,
+        about,
+        severity,
+        text,
+        now,
+        raised_as=raised_as,
+        offices=" ".join(finding_rules.choose_addressees(office, others, about_payment=payment is not None)),
+        due=_compute_deadline(severity, deadline, now),
+        inspection_id=inspection.id if inspection else None,
+        payment=payment,
+        file_id=file.id if file else None,
+        amount=amount,
+    )
+    _require_staffed(finding, [office, *others], now)
+    _announce(by, finding, documents, now)
+    return finding
+
+
+def create_finding(
+    by: Actor,
+    about: SubjectRow,
+    severity: str,
+    text: str,
+    now: datetime,
+    *,
+    raised_as: str,
+    offices: str,
+    due: datetime | None,
+    **columns: Any,
+) -> Finding:
+    """Store and audit a finding. The caller checks the permission, and publishes it."""
+    code = f"{about.code}-F{finding_queries.next_number(about.id)}"
+    subject = audit_trail.new_subject("finding", code, about.place_id, about.path, about.cycle_id)
     finding = Finding(
         id=subject.id,
         subject=subject,
         about_id=about.id,
         about_kind=about.kind,
         about_code=about.code,
-        inspection_id=inspection.id if inspection else None,
-        payment=payment,
         severity=severity,
         text=text,
-        file_id=file.id if file else None,
         raised_by=by.id,
         raised_as=raised_as,
         raised_at=now,
         answers=0,
         due_at=due,
         overdue_at=None,
-        amount=amount,
         deadline_at=due,
         addressees=offices,
         awaiting=offices,
         state=FINDING.start,
         state_since=now,
+        **columns,
     )
     db.session.add(finding)
     db.session.flush()
-    _require_staffed(finding, [office, *others], now)
+    ref = Subject(about.kind, about.id)
     audit_trail.write_audit_entry(
         by, "finding.raise", ref, now, finding=code, severity=severity, raised_as=raised_as
     )
-    _announce(by, finding, documents, now)
     return finding
 
 
@@ -190,7 +217,7 @@ def _announce(by: Actor, finding: Finding, documents: Sequence[StoredUpload], no
         "addressees": finding.offices,
     }
     message = build_message(RAISED[finding.raised_as], about=finding.about_code, finding=code, due=due)
-    _disclose(finding, "finding.raised", message, now, finding.text, **facts)
+    disclose_finding(finding, "finding.raised", message, now, finding.text, **facts)
     oversight_hookspecs.finding_raised.emit(finding, by, now)
     send_notification(
         _find_addressee_ids(finding, now),
@@ -240,7 +267,7 @@ def answer(
 ) -> None:
     """Publish one addressee's answer, by default the actor's own; the last one starts the review."""
     permit(by, "finding.answer", finding.place_id, finding.path)
-    require(by.id != finding.raised_by, rules.OWN_FINDING)
+    require(by.id != finding.raiser_id, rules.OWN_FINDING)
     roles = addressees.find_roles(by, finding)
     require(roles, rules.NOT_YOUR_PROJECT)
     require(text.strip(), rules.SAYS_NOTHING)
@@ -248,9 +275,7 @@ def answer(
     allowed = addressees.list_answerable(by, finding)
     office = office or next(iter(allowed), "")
     require(office in allowed, finding_rules.NOT_AWAITED)
-    first, today = (at.astimezone(ZONE).date() for at in (finding.state_since, now))
-    require(first <= (given_on or today) <= today, _WRONG_DAY, first=first, last=today)
-    given_on = None if given_on == today else given_on
+    given_on = check_earlier_day(finding, given_on, now)
     _replace_recused_supervisors(finding, now)
     number = finding.answers + 1
     about = Subject(finding.about_kind, finding.about_id)
@@ -285,9 +310,31 @@ def answer(
     if remaining:
         label = build_message(finding_rules.OFFICES[office])
         message = build_message(PARTLY_ANSWERED, finding=finding.code, office=label, due=finding.due_at)
-        _disclose(finding, "finding.answered", message, now, text, **facts)
+        disclose_finding(finding, "finding.answered", message, now, text, **facts)
+    elif finding.outside_id:
+        _await_verdict(finding, text, facts, given_on or now.astimezone(ZONE).date(), now)
     else:
         _start_review(by, finding, text, facts, now)
+
+
+def check_earlier_day(finding: Finding, day: date | None, now: datetime) -> date | None:
+    """Return the real day of the pending answer or review, or None if that is today."""
+    today = now.astimezone(ZONE).date()
+    if day in (None, today):
+        return None
+    return check_real_day(day, today, finding_queries.find_last_step_day(finding))
+
+
+def describe_day(given_on: date | None) -> dict[str, str]:
+    return {"happened_on": given_on.isoformat()} if given_on else {}
+
+
+def _await_verdict(finding: Finding, text: str, facts: dict[str, Any], day: date, now: datetime) -> None:
+    """Publish the answer to an outside office, which has no deadline here."""
+    words = _ANSWERED_IN_TIME if finding.last_day and day <= finding.last_day else _ANSWERED_OUTSIDE
+    finding.due_at = finding.grace_until = finding.overdue_at = None
+    message = build_message(words, finding=finding.code, day={"day": day.isoformat()})
+    disclose_finding(finding, "finding.answered", message, now, text, **facts)
 
 
 def _start_review(by: Actor, finding: Finding, text: str, facts: dict[str, Any], now: datetime) -> None:
@@ -297,7 +344,7 @@ def _start_review(by: Actor, finding: Finding, text: str, facts: dict[str, Any],
     finding.overdue_at = None
     takeover = _build_takeover_params(finding, now)
     message = build_message(TAKEN_OVER if takeover else ANSWERED, finding=finding.code, due=due, **takeover)
-    _disclose(finding, "finding.answered", message, now, text, **facts)
+    disclose_finding(finding, "finding.answered", message, now, text, **facts)
     notification = build_message(
         notifications.TAKEN_OVER if takeover else notifications.ANSWERED, finding=finding.code, due=due
     )
@@ -322,22 +369,22 @@ def _build_takeover_params(finding: Finding, now: datetime) -> dict[str, Sentenc
     return {} if reviewer_role == "raiser" else {"holder": build_message(rules.REVIEWERS[reviewer_role])}
 
 
-def close(by: Actor, finding: Finding, text: str, now: datetime) -> None:
+def close(by: Actor, finding: Finding, text: str, now: datetime, given_on: date | None = None) -> None:
     """Accept the answer to a finding, close it and lift any payment hold. Unrecovered money needs a reason."""
-    _record_review(by, finding, "close", text, now)
+    facts = _record_review(by, finding, "close", text, now, given_on)
     message = build_message(CLOSED, finding=finding.code)
     if outstanding := finding.compute_outstanding(recovery_queries.sum_for_finding(finding.id)):
         require(text.strip(), finding_rules.UNRECOVERED, amount=outstanding)
         message = build_message(CLOSED_UNRECOVERED, finding=finding.code, amount=outstanding)
-    _disclose(finding, "finding.closed", message, now, text)
+    disclose_finding(finding, "finding.closed", message, now, text, **facts)
 
 
-def send_back(by: Actor, finding: Finding, text: str, now: datetime) -> None:
+def send_back(by: Actor, finding: Finding, text: str, now: datetime, given_on: date | None = None) -> None:
     require(text.strip(), rules.SAYS_NOTHING)
-    _record_review(by, finding, "send_back", text, now)
+    facts = _record_review(by, finding, "send_back", text, now, given_on)
     due = finding.due_at = max(_compute_deadline(finding.severity, None, now), finding.deadline_at or now)
     message = build_message(SENT_BACK, finding=finding.code, due=due)
-    _disclose(finding, "finding.sent_back", message, now, text)
+    disclose_finding(finding, "finding.sent_back", message, now, text, **facts)
     notification = build_message(notifications.SENT_BACK, finding=finding.code, due=due)
     send_notification(_find_addressee_ids(finding, now), notification, review_handover.url(finding), now)
 
@@ -346,20 +393,31 @@ def drop(by: Actor, finding: Finding, text: str, now: datetime) -> None:
     require(text.strip(), rules.SAYS_NOTHING)
     _record_review(by, finding, "drop", text, now)
     require(not recovery_queries.sum_for_finding(finding.id), finding_rules.RECOVERED_ALREADY)
-    _disclose(finding, "finding.dropped", build_message(DROPPED, finding=finding.code), now, text)
+    disclose_finding(finding, "finding.dropped", build_message(DROPPED, finding=finding.code), now, text)
 
 
-def _record_review(by: Actor, finding: Finding, act: str, text: str, now: datetime) -> None:
-    """`act` is `close`, `send_back` or `drop`; closing or dropping lifts any payment hold."""
+def _record_review(
+    by: Actor, finding: Finding, act: str, text: str, now: datetime, given_on: date | None = None
+) -> dict[str, str]:
+    """Return the facts of its real day. `act` is `close`, `send_back` or `drop`; only `send_back` keeps a hold."""
     permit(by, "finding.review", finding.place_id, finding.path)
     require(by.id not in review_queries.list_recused_reviewers(finding), rules.INTERESTED)
     require(may_review(by, finding, now) and (act != "drop" or by.id == finding.raised_by), rules.NOT_RAISER)
     require(act != "drop" or not finding.answers, rules.ANSWERED_ALREADY)
     settled = act != "send_back"
+    given_on = check_earlier_day(finding, given_on, now)
     apply_transition(finding, FINDING, act, by=by, at=now, number=finding.answers)
     number = finding.answers if act != "drop" else 0
     db.session.add(
-        FindingReview(finding_id=finding.id, number=number, by_id=by.id, at=now, settled=settled, text=text)
+        FindingReview(
+            finding_id=finding.id,
+            number=number,
+            by_id=by.id,
+            at=now,
+            settled=settled,
+            text=text,
+            given_on=given_on,
+        )
     )
     finding.due_at = finding.overdue_at = None
     db.session.flush()
@@ -367,10 +425,11 @@ def _record_review(by: Actor, finding: Finding, act: str, text: str, now: dateti
         notification = build_message(DROPPED if act == "drop" else notifications.CLOSED, finding=finding.code)
         send_notification(_find_addressee_ids(finding, now), notification, review_handover.url(finding), now)
         _lift_payment_hold(by, finding, now)
+    return describe_day(given_on)
 
 
 def may_review(by: Actor | None, finding: Finding, now: datetime) -> bool:
-    if by is None or not by.roles & rules.RAISED_AS.keys():
+    if by is None or not by.roles.intersection(rules.RAISING_ROLES):
         return False
     return by.id in review_queries.reviewers(
         finding, now
@@ -381,6 +440,7 @@ def hold_payments(by: Actor, finding: Finding, now: datetime) -> None:
     """A supervisor holds the next payment (X7); findings and supervisors have limited holds."""
     permit(by, "finding.hold", finding.place_id, finding.path)
     require(finding.about_kind == "project", rules.NOT_ON_PROJECT)
+    require(not finding.outside_id, NO_HOLD)
     require_serving(by, db.session.get_one(Project, finding.about_id))
     require(finding.state != "closed", rules.NOT_OPEN)
     require(finding_queries.hold_of(finding.id) is None, rules.ALREADY_HELD)
@@ -393,7 +453,7 @@ def hold_payments(by: Actor, finding: Finding, now: datetime) -> None:
     db.session.flush()
     audit_trail.write_audit_entry(by, "finding.hold", finding.ref, now, project=finding.about_code)
     message = build_message(HELD, finding=finding.code, about=finding.about_code)
-    _disclose(finding, "finding.hold", message, now)
+    disclose_finding(finding, "finding.hold", message, now)
 
 
 def _lift_payment_hold(by: Actor, finding: Finding, now: datetime) -> None:
@@ -403,7 +463,7 @@ def _lift_payment_hold(by: Actor, finding: Finding, now: datetime) -> None:
     hold.lifted_at = now
     audit_trail.write_audit_entry(by, "finding.lift_hold", finding.ref, now, project=finding.about_code)
     message = build_message(LIFTED, finding=finding.code, about=finding.about_code)
-    _disclose(finding, "finding.hold_lifted", message, now)
+    disclose_finding(finding, "finding.hold_lifted", message, now)
 
 
 def disclose_overdue(by: Actor, finding: Finding, now: datetime) -> None:
@@ -429,7 +489,7 @@ def disclose_overdue(by: Actor, finding: Finding, now: datetime) -> None:
             LATE_ADDRESSEES, finding=finding.code, n=len(finding.pending), due=finding.due_at
         )
         facts["addressees"] = finding.pending
-    _disclose(finding, "finding.overdue", message, now, **facts)
+    disclose_finding(finding, "finding.overdue", message, now, **facts)
     escalation_actions.start_escalation(finding, now)
     if finding.state == "answered":
         _lift_payment_hold(by, finding, now)
@@ -441,7 +501,7 @@ def _find_addressee_ids(finding: Finding, now: datetime) -> set[int]:
     return addressees.find_people(finding, [*finding.offices, *finance], now)
 
 
-def _disclose(
+def disclose_finding(
     finding: Finding, kind: str, words: Sentence, now: datetime, text: str = "", **facts: Any
 ) -> None:
     disclose(

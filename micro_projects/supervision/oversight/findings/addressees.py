@@ -26,7 +26,7 @@ def find_people(finding: Finding, offices: Sequence[str], now: datetime) -> set[
     people = {holder.person_id for holder in holders(finding.path, now, staff)} if staff else set()
     if "contractor" in roles and (contractor := queries.contractor_person(finding.about_id)):
         people.add(contractor)
-    return people - {finding.raised_by}
+    return people - {finding.raiser_id}
 
 
 def find_paper_provider(finding: Finding) -> Contractor | None:
@@ -49,7 +49,7 @@ def find_roles(actor: Actor, finding: Finding) -> set[str]:
 
 def list_answerable(actor: Actor | None, finding: Finding) -> list[str]:
     """Return the addressees for which the actor may answer now."""
-    if actor is None or actor.person_id in (None, finding.raised_by) or not finding.pending:
+    if actor is None or actor.person_id in (None, finding.raiser_id) or not finding.pending:
         return []
     return rules.list_answerable(
         find_roles(actor, finding), finding.offices, finding.pending, overdue=finding.overdue_at is not None

@@ -16,6 +16,7 @@ from micro_projects.supervision.oversight.findings.rules import ANY_HANDLER
 from micro_projects.supervision.oversight.machine import FINDING
 from micro_projects.supervision.oversight.outside.models import OutsideInspection
 from micro_projects.supervision.oversight.rules import HOLDS_EACH
+from micro_projects.web.formatting import ZONE
 
 
 class Finding(IsSubject, HasState, Base):
@@ -77,6 +78,15 @@ class Finding(IsSubject, HasState, Base):
         return None if self.outside_id else self.raised_by
 
     @property
+    def raised_on(self) -> date:
+        return self.outside.happened_on if self.outside else self.raised_at.astimezone(ZONE).date()
+
+    @property
+    def last_day(self) -> date | None:
+        """The last day for the pending answer or review."""
+        return (self.due_at - datetime.resolution).astimezone(ZONE).date() if self.due_at else None
+
+    @property
     def late_from(self) -> datetime | None:
         return self.due_at and (self.grace_until or self.due_at)
 
@@ -136,6 +146,10 @@ class FindingAnswer(Base):
     """Whether staff entered it for a contractor that works on paper."""
     given_on: Mapped[date | None]
     """The day of an answer that was given on paper before it was entered."""
+
+    @property
+    def day(self) -> date:
+        return self.given_on or self.at.astimezone(ZONE).date()
 
 
 class FindingAttachment(Base):

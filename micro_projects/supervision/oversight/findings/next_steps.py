@@ -24,8 +24,9 @@ from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord, Remedy
 from micro_projects.kernel.refusal import N_, NC_
 from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.supervision.oversight.findings import review_queries, rules
-from micro_projects.supervision.oversight.findings.models import Finding
+from micro_projects.supervision.oversight.findings.models import Finding, FindingAnswer
 from micro_projects.supervision.oversight.machine import FINDING_STATES
+from micro_projects.supervision.oversight.outside.next_steps import adapt_answer_step, assign_verdict
 
 ANSWER = N_("书面答复发现事项%(code)s")
 _ENTER = N_("联系承接单位，代录其对发现事项%(code)s的答复")
@@ -46,16 +47,16 @@ def list_finding_steps(scope: Scope) -> list[NextStep]:
     if scope.viewer and not scope.viewer.roles:
         return []
     rows = db.session.execute(*_select_open(scope.place_ids, scope.code, by_code=bool(scope.code))).all()
-    answered = [row.Finding for row in rows if row.Finding.state == "answered"]
+    answered = [row.Finding for row in rows if row.Finding.state == "answered" and not row.Finding.outside_id]
     reviewers = review_queries.load_reviewers(answered, scope.now)
     relations = load_relations([finding.about_id for finding in answered if finding.about_kind == "project"])
     steps = []
-    for finding, title, contractor_id, on_paper in rows:
+    for finding, title, contractor_id, on_paper, answerer_id in rows:
         args = {"code": finding.code}
         record = OpenRecord(
             kind="finding",
             code=finding.code,
-            title=title or finding.about_code,
+            title=title or (finding.outside.office_name_told if finding.outside else finding.about_code),
             stage=FINDING_STATES[finding.state],
             place_id=finding.place_id,
             page=Link("oversight.finding", args),
@@ -65,11 +66,14 @@ def list_finding_steps(scope: Scope) -> list[NextStep]:
         step = NextStep("finding.answer", record, ANSWER, facts=args, due=finding.due_at)
         if finding.state == "raised":
             step = _assign_answer(scope, step, finding, contractor_id, on_paper=on_paper)
+            step = adapt_answer_step(scope, step, finding) if finding.outside_id else step
+        elif finding.outside_id:
+            step = assign_verdict(scope, record, finding, answerer_id)
         else:
             recused = {key for reason in RECUSED for key in relations[finding.about_id][reason]}
             step = _assign_review(scope, step, finding, *reviewers[finding.id], recused)
         steps.append(step)
-        if finding.due_at and finding.due_at <= scope.now:
+        if finding.is_late(scope.now):
             superiors = scope.find_people(rules.SUPERIORS, finding.place_id, excluding=step.people)
             steps.append(
                 NextStep(
@@ -96,7 +100,7 @@ def _assign_answer(
     if on_paper and "contractor" in finding.pending:
         step = replace(step, what=_ENTER) if roles == {"contractor"} else step
         roles.add("worker" if scope.find_people(["worker"], finding.place_id) else "officer")
-    people = scope.find_people(roles - {"contractor"}, finding.place_id, excluding=[finding.raised_by])
+    people = scope.find_people(roles - {"contractor"}, finding.place_id, excluding=[finding.raiser_id])
     if "contractor" in roles:
         people |= scope.find_people(["contractor"], finding.place_id) & {contractor_id}
     if people or roles != {"contractor"}:
@@ -135,14 +139,18 @@ def _assign_review(
 
 @built_once
 def _select_open(place_ids: Sequence[int], code: str, *, by_code: bool) -> Executable:
-    """Select the open findings, each with its project's title and how the contractor answers."""
+    """Select the open findings, each with its project's title, how the contractor answers, and who last answered."""
     query = (
-        select(Finding, Project.title, Account.person_id, Contractor.on_paper)
+        select(Finding, Project.title, Account.person_id, Contractor.on_paper, FindingAnswer.by_id)
         .join_from(Finding, SubjectRow, SubjectRow.id == Finding.id)
         .outerjoin(Project, Project.id == Finding.about_id)
         .outerjoin(Contract, (Contract.project_id == Project.id) & Contract.ended_at.is_(None))
         .outerjoin(Contractor, Contractor.id == Contract.contractor_id)
         .outerjoin(Account, Account.person_id == Contractor.person_id)
+        .outerjoin(
+            FindingAnswer,
+            (FindingAnswer.finding_id == Finding.id) & (FindingAnswer.number == Finding.answers),
+        )
         .where(Finding.state.in_(("raised", "answered")), SubjectRow.place_id.in_(place_ids))
         .order_by(Finding.due_at)
     )

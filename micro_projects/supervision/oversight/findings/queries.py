@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any
 
 from sqlalchemy import (
@@ -38,8 +38,11 @@ from micro_projects.supervision.oversight.findings.models import (
 )
 from micro_projects.supervision.oversight.machine import FINDING
 from micro_projects.supervision.oversight.models import Finding
+from micro_projects.web.formatting import ZONE
 
 FindingWithRaiser = tuple[Finding, str]
+Reply = tuple[FindingAnswer | FindingReview, str]
+"""With its text as redacted."""
 
 
 def get_subject(kind: str, code: str) -> SubjectRow:
@@ -107,7 +110,8 @@ def count_about(
     project_id: SQLColumnExpression[int], during: Callable[[Any], ColumnElement[bool]] | None = None
 ) -> ScalarSelect[int]:
     """Return a subquery counting a project's defect findings, optionally only those whose time satisfies `during`."""
-    query = select(func.count()).select_from(Finding).where(Finding.about_id == project_id)
+    # An outside notice is addressed to the community, so it is no part of a contractor's record.
+    query = select(func.count()).where(Finding.about_id == project_id, Finding.outside_id.is_(None))
     if during is not None:
         query = query.where(during(Finding.raised_at))
     query = query.where((Finding.state != "closed") | (Finding.answers > 0))  # exclude withdrawn findings
@@ -138,7 +142,7 @@ def _join_raiser(query: Select[Finding, str]) -> Select[Finding, str]:
 
 
 @built_once
-def _select_responses(finding_id: int, *, model: Any) -> Select[Any, str, str]:
+def _select_responses(finding_ids: Sequence[int], *, model: Any) -> Select[Any, str, str]:
     redacted_text = redacted_columns.redact_column(
         model.text, Finding.about_kind, Finding.about_id, "finding.", "words"
     )
@@ -146,16 +150,40 @@ def _select_responses(finding_id: int, *, model: Any) -> Select[Any, str, str]:
         select(model, Person.public_name, redacted_text)
         .join(Finding, Finding.id == model.finding_id)
         .join(Person, Person.id == model.by_id)
-        .where(model.finding_id == finding_id)
+        .where(model.finding_id.in_(finding_ids))
     )
 
 
 def list_answers(finding_id: int) -> Sequence[Row[FindingAnswer, str, str]]:
-    return db.session.execute(*_select_responses(finding_id, model=FindingAnswer)).all()
+    return db.session.execute(*_select_responses([finding_id], model=FindingAnswer)).all()
 
 
 def list_reviews(finding_id: int) -> Sequence[Row[FindingReview, str, str]]:
-    return db.session.execute(*_select_responses(finding_id, model=FindingReview)).all()
+    return db.session.execute(*_select_responses([finding_id], model=FindingReview)).all()
+
+
+def load_replies(finding_ids: Sequence[int]) -> dict[int, list[Reply]]:
+    """Return each finding's answers and reviews, in order."""
+    rows = [
+        (row, text)
+        for model in ((FindingAnswer, FindingReview) if finding_ids else ())
+        for row, _name, text in db.session.execute(*_select_responses(finding_ids, model=model))
+    ]
+    replies: dict[int, list[Reply]] = {key: [] for key in finding_ids}
+    for row, text in sorted(rows, key=lambda reply: reply[0].number):
+        replies[row.finding_id].append((row, text))
+    return replies
+
+
+def get_last_answerer_id(finding: Finding) -> int:
+    return db.session.get_one(FindingAnswer, (finding.id, finding.answers)).by_id
+
+
+def find_last_step_day(finding: Finding) -> date:
+    """Return the real day of what the pending step follows: the answers, the last review or the finding itself."""
+    model = FindingAnswer if finding.state == "answered" else FindingReview
+    steps = db.session.execute(select(model.given_on, model.at).filter_by(finding_id=finding.id))
+    return max((given_on or at.astimezone(ZONE).date() for given_on, at in steps), default=finding.raised_on)
 
 
 def list_attachments(finding_id: int) -> Sequence[Row[int, File]]:
@@ -193,10 +221,15 @@ def overdue(now: datetime) -> Sequence[Finding]:
     return db.session.scalars(select_overdue(now)).all()
 
 
+def is_late(now: Moment) -> ColumnElement[bool]:
+    """The SQL form of `Finding.is_late`."""
+    return (Finding.due_at <= now) & (Finding.grace_until.is_(None) | (Finding.grace_until <= now))
+
+
 def select_overdue(now: Moment) -> Select[Finding]:
     query = select(Finding).where(
         Finding.state.in_(sorted(FINDING.states - {"closed"})),
-        Finding.due_at <= now,
+        is_late(now),
         Finding.overdue_at.is_(None),
     )
     return query.order_by(Finding.due_at, Finding.id)

@@ -22,8 +22,11 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.supervision.oversight.findings.models import FindingAnswer, FindingReview
 from micro_projects.supervision.oversight.models import Finding, Supervisor
-from micro_projects.supervision.oversight.rules import RAISED_AS, TAKE_OVER
+from micro_projects.supervision.oversight.rules import RAISING_ROLES, TAKE_OVER
 from micro_projects.web.formatting import ZONE
+
+_AWAITS_REVIEW = (Finding.state == "answered") & Finding.outside_id.is_(None)
+"""An outside office reviews its own notice, away from the site."""
 
 
 def get_reviewer_role(finding: Finding, now: datetime) -> str:
@@ -43,6 +46,8 @@ def _select_reviewer_role(finding_id: int, today: date) -> Select[str]:
 
 def reviewers(finding: Finding, now: datetime) -> set[int]:
     """Return the ids of the people responsible for reviewing a finding's answer, including recused ones."""
+    if finding.outside_id:
+        return set()
     role = get_reviewer_role(finding, now)
     if role == "raiser":
         return {finding.raised_by}
@@ -61,19 +66,19 @@ def list_eligible_reviewers(finding: Finding, now: datetime) -> set[int]:
 
 
 def answered(about_id: int) -> Sequence[Finding]:
-    query = select(Finding).where(Finding.about_id == about_id, Finding.state == "answered")
+    query = select(Finding).where(Finding.about_id == about_id, _AWAITS_REVIEW)
     return db.session.scalars(query.order_by(Finding.id)).all()
 
 
 def waits_for(person_id: int, today: date) -> ColumnElement[bool]:
     """Match findings awaiting this person's review. The query must join the finding's `SubjectRow`."""
-    holds_role = {office: _holds_role(office, today, person_id) for office in RAISED_AS}
+    holds_role = {office: _holds_role(office, today, person_id) for office in RAISING_ROLES}
     is_reviewer = case(
         {"raiser": Finding.raised_by == person_id, **holds_role}, value=_build_reviewer_role_case(today)
     )
     own = and_(Finding.raised_by == person_id, Finding.raised_as != "supervisor")
     interested = select(Project.id).where(Project.id == Finding.about_id, has_interest(person_id)).exists()
-    return and_(Finding.state == "answered", is_reviewer, or_(own, ~interested))
+    return and_(_AWAITS_REVIEW, is_reviewer, or_(own, ~interested))
 
 
 def day(now: datetime) -> date:
@@ -86,9 +91,9 @@ def _build_reviewer_role_case(today: date) -> ColumnElement[str]:
     """
     select_holders = partial(_select_role_holders, today=today)
     stays = [
-        and_(Finding.raised_as == role, _holds_role(role, today, Finding.raised_by)) for role in RAISED_AS
+        and_(Finding.raised_as == role, _holds_role(role, today, Finding.raised_by)) for role in RAISING_ROLES
     ]
-    same = [(and_(Finding.raised_as == role, select_holders(role).exists()), role) for role in RAISED_AS]
+    same = [(and_(Finding.raised_as == role, select_holders(role).exists()), role) for role in RAISING_ROLES]
     others = [(select_holders(role).exists(), role) for role in TAKE_OVER]
     # The committee may have signed or confirmed a disputed paper.
     same.append((and_(Finding.raised_as == "paper", select_holders("auditor").exists()), "auditor"))
@@ -169,7 +174,7 @@ def _select_reviewers(finding_ids: Sequence[int], today: date) -> Executable:
     chosen = (Finding.id.in_(finding_ids), SubjectRow.id == Finding.id)
     holders = (
         _select_role_holders(role, today).add_columns(Finding.id, literal(role)).where(*chosen)
-        for role in RAISED_AS
+        for role in RAISING_ROLES
     )
     return union_all(
         select(literal(0), Finding.id, _build_reviewer_role_case(today)).where(*chosen), *holders

@@ -37,6 +37,9 @@ from micro_projects.supervision.oversight.findings.rules import OFFICES
 from micro_projects.supervision.oversight.hookspecs import FindingDraft
 from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES
 from micro_projects.supervision.oversight.models import Finding
+from micro_projects.supervision.oversight.outside import queries as outside_queries
+from micro_projects.supervision.oversight.outside import rectification_actions
+from micro_projects.supervision.oversight.outside.forms import VerdictForm
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may, permit
 from micro_projects.web.context import get_actor, get_actor_or_none, now
@@ -169,7 +172,9 @@ def _render_finding(finding: Finding, *, form: Any = None, refused: Refused | No
         and queries.may_supervise(finding.about_id, actor.id)
     )
     holds = (
-        serves and finding.state != "closed" and not (finding.unreviewed or rules.hold_ends(finding.rounds))
+        serves
+        and finding.state != "closed"
+        and not (finding.outside_id or finding.unreviewed or rules.hold_ends(finding.rounds))
     )
     return render_template(
         "supervision/oversight/finding.html",
@@ -188,6 +193,10 @@ def _render_finding(finding: Finding, *, form: Any = None, refused: Refused | No
         review_form=_get_submitted_or_blank_form(form, forms.Review)
         if review and finding.state == "answered"
         else None,
+        verdict_form=_get_submitted_or_blank_form(form, VerdictForm)
+        if _may_record_verdict(finding)
+        else None,
+        named_projects=outside_queries.list_named_projects(finding.outside) if finding.outside else [],
         drop_form=_get_submitted_or_blank_form(form, forms.Drop)
         if review and own and finding.state == "raised" and not (finding.answers or recovered)
         else None,
@@ -199,6 +208,15 @@ def _render_finding(finding: Finding, *, form: Any = None, refused: Refused | No
         rules=rules,
         states=FINDING_STATES,
         tones=FINDING_TONES,
+    )
+
+
+def _may_record_verdict(finding: Finding) -> bool:
+    return (
+        finding.outside_id is not None
+        and finding.state == "answered"
+        and may(get_actor_or_none(), "outside_inspection.confirm", finding.place_id, finding.path)
+        and get_actor().id != finding_queries.get_last_answerer_id(finding)
     )
 
 
@@ -261,7 +279,27 @@ def review(code: str) -> ResponseReturnValue:
     def write(finding: Finding, at: datetime) -> None:
         require_unchanged(finding.rounds)
         done = actions.close if form.outcome.data == "close" else actions.send_back
-        done(get_actor(), finding, form.text.data or "", at)
+        done(get_actor(), finding, form.text.data or "", at, form.given_on.data)
+
+    return _handle_finding_form(code, form, write)
+
+
+@bp.post("/findings/<code>/verdict")
+@allow("outside_inspection.confirm")
+def record_verdict(code: str) -> ResponseReturnValue:
+    form = VerdictForm()
+
+    def write(finding: Finding, at: datetime) -> None:
+        require_unchanged(finding.rounds)
+        rectification_actions.record_verdict(
+            get_actor(),
+            finding,
+            form.text.data or "",
+            at,
+            is_settled=form.outcome.data == "close",
+            given_on=form.given_on.data,
+            deadline=form.deadline.data,
+        )
 
     return _handle_finding_form(code, form, write)
 
