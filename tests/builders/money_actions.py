@@ -386,5 +386,7 @@ WORDS = {
     "project.join_activity",
     "project.enter_paper",  # a provider's answer by phone: `providers.rules.STATEMENTS`
     "project.set_form_template",
+    "project.mark_claim",
+    "project.read_payables",
 }
 """Informational actions, on which no payment depends."""

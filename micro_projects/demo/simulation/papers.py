@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
+import re
 from datetime import date, timedelta
-from functools import partial
 
 from micro_projects.demo.simulation.answers import ANYTHING, Answers
-from micro_projects.demo.simulation.installation import OFFICE_HOLDERS
 from micro_projects.demo.simulation.pages import Page
 from micro_projects.demo.simulation.player import Player, Task, require_form
 from micro_projects.demo.simulation.scenario import LARGE_IDEAS
@@ -14,10 +13,9 @@ from micro_projects.demo.simulation.world import Papers, World
 from micro_projects.execution.facts.rules import SPENDING
 from micro_projects.kernel.money import Money
 
-STEP = "project.enter_papers"
+STEP, PAYING_STEP = "project.enter_papers", "project.pay"
 LAG = timedelta(days=7)
 _SUPPLIER, _SHOP = "何记工程队", "街坊商店"
-_WARRANTY_OVER = timedelta(days=200)
 
 
 def plan_papers(world: World, task: Task) -> Papers:
@@ -63,7 +61,7 @@ def count_days_to_typing(world: World, papers: Papers) -> int:
 def enter_papers(world: World, player: Player, task: Task, answers: Answers) -> Page:
     """Wait for the papers, type a random half, and type the rest with the final account a week later."""
     papers = plan_papers(world, task)
-    page = player.open(task.url)
+    page = player.open(f"/projects/{task.code}/papers")
     if not papers:
         return _deny_missing(player, page)
     if (days := count_days_to_typing(world, papers)) > 0:
@@ -74,9 +72,8 @@ def enter_papers(world: World, player: Player, task: Task, answers: Answers) -> 
         kinds = world.rng.sample([kind for kind in kinds if kind != "account"], len(kinds) // 2)
         world.delays[task.step, task.code] = world.now + LAG
     page = type_papers(player, page, {kind: papers[kind] for kind in kinds})
-    for paper in map(papers.pop, kinds):
-        if retention := paper.get("withheld"):
-            world.plans.append((world.now + _WARRANTY_OVER, partial(_release, task.url, retention)))
+    for kind in kinds:
+        del papers[kind]
     return page
 
 
@@ -110,14 +107,14 @@ def type_papers(player: Player, page: Page, papers: Papers, reason: str = "") ->
     return player.send(form, answers)
 
 
-def _release(url: str, retention: str, world: World) -> None:
-    """Record that the retention was paid a week ago."""
-    login = next(
-        login
-        for login in ("worker", *OFFICE_HOLDERS)
-        if world.is_present(login) and login not in world.resigned
-    )
-    player = world.get_player(login)
-    type_papers(
-        player, player.open(url), {"release": {"day": world.format_day(-LAG.days), "amount": retention}}
-    )
+def pay(world: World, player: Player, task: Task, answers: Answers) -> Page:
+    """Record the sum that a task names, unless its voucher is among the papers still to be typed."""
+    page = player.open(f"/projects/{task.code}/papers")
+    if world.papers.get(task.code):
+        world.delays[task.step, task.code] = world.now + LAG
+        return page
+    voucher = {"day": world.format_day(), "amount": re.findall(r"¥([0-9,.]*[0-9])", task.text)[0]}
+    if "质保金" in task.text:
+        return type_papers(player, page, {"release": voucher})
+    party = "".join(require_form(page, "/papers").fields["payment1-party"].values) or _SHOP
+    return type_papers(player, page, {"payment": voucher | {"party": party}})

@@ -263,6 +263,7 @@ _ROUTINES: dict[str, Callable[[World, Player, Task, Answers], Page]] = {
     "cycle.plan": lambda world, player, task, answers: plan_year(world, player, player.open(task.url)),
     "project.contract": _sign_contract,
     papers.STEP: papers.enter_papers,
+    papers.PAYING_STEP: papers.pay,
     "project.deliver": _deliver,
     "bank.order": _order_payments,
     "bank.enter_account": _name_account,

@@ -17,10 +17,12 @@ from micro_projects.execution.payables.queries import find_held
 from micro_projects.execution.payables.rules import list_payables
 from micro_projects.execution.project.size_rules import PETTY, is_small
 from micro_projects.extensions import db
+from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
 from micro_projects.kernel.refusal import N_, NC_
 from micro_projects.kernel.task_labels import Button, label_task
+from micro_projects.web.formatting import ZONE
 
 type ProjectRow = Row[*tuple[Any, ...]]
 ENTERING, PAYING = "project.enter_papers", "project.pay"
@@ -43,11 +45,19 @@ _PAPER_TASKS = {
     "reimbursement": (N_("付款或报销后，录入凭证"), NC_("task", "付款或报销")),
     "account": (N_("算清总共花了多少，录入决算表"), NC_("task", "办理决算")),
 }
+_RETAINED = (N_("质保期满后退还质保金%(amount)s"), NC_("task", "退还质保金"))
 _SIGNED = (N_("打印的表单签好后，拍照上传"), NC_("task", "上传签好的单据"))
 _DRAFT = (N_("有单据草稿尚未提交"), NC_("task", "提交单据草稿"))
 _HELD = N_("付款已暂停，或尚有问题未整改")
 
-for _what, _title in (*CLAIM_TASKS.values(), *_DUE_TASKS.values(), *_PAPER_TASKS.values(), _SIGNED, _DRAFT):
+for _what, _title in (
+    *CLAIM_TASKS.values(),
+    *_DUE_TASKS.values(),
+    *_PAPER_TASKS.values(),
+    _RETAINED,
+    _SIGNED,
+    _DRAFT,
+):
     label_task(_what, _title, Button.OPEN)
 label_task(ENTERING, NC_("task", "录入单据"), Button.ENTER, detail="")
 label_task(PAYING, NC_("task", "办理付款"), Button.OPEN)
@@ -62,15 +72,14 @@ class Agenda:
         facts = load_facts(begun) if begun else {}
         self._kinds = {row.id: {fact.kind for fact in facts.get(row.id, ())} for row in self._rows}
         self._standings = {row.id: add_up(facts.get(row.id, ())) for row in self._rows}
-        self._due: dict[int, dict[str, Money]] = {}
-        for row in (row for row in self._rows if row.on_paper):
-            payables = list_payables(self._standings[row.id], today, is_terminated=row.state == "terminated")
-            if due := [payable for payable in payables if payable.is_due(today)]:
-                self._due[row.id] = {
-                    kind: Money.sum(payable.amount for payable in due if payable.kind == kind)
-                    for kind in dict.fromkeys(payable.kind for payable in due)
-                }
-        self._held = find_held(self._due, today)
+        self._today = today
+        self._payables = {
+            row.id: list_payables(self._standings[row.id], today, is_terminated=row.state == "terminated")
+            for row in self._rows
+            if row.on_paper
+        }
+        owing = [key for key, found in self._payables.items() if any(row.is_due(today) for row in found)]
+        self._held = find_held(owing, today)
 
     @cached_property
     def _rulesets(self) -> dict[int, Ruleset]:
@@ -79,16 +88,7 @@ class Agenda:
 
     def list_steps(self, row: ProjectRow, record: OpenRecord) -> Iterator[NextStep]:
         """Yield the steps, still without their people."""
-        due, payables = self._due.get(row.id, {}), Link("projects.list_payables", {"place": row.community})
-        if row.claim_step:
-            is_optional = row.claim_step == "handed_in" or not due
-            yield NextStep(PAYING, record, CLAIM_TASKS[row.claim_step][0], payables, optional=is_optional)
-        for kind, amount in due.items():
-            if not row.claim_step or (kind == "release" and len(due) > 1):
-                blocked = (_HELD,) if (row.id, kind) in self._held else ()
-                yield NextStep(
-                    PAYING, record, _DUE_TASKS[kind][0], payables, {"amount": amount}, blocked=blocked
-                )
+        yield from self._list_paying_steps(row, record)
         if row.missing or row.unassigned:  # that task leads to the same page
             return
         papers = Link("projects.papers", {"code": record.code})
@@ -99,6 +99,25 @@ class Agenda:
             yield NextStep(ENTERING, record, self._name_next_paper(row), papers)
         elif row.has_draft and not row.claim_step:
             yield NextStep(ENTERING, record, _DRAFT[0], papers, optional=True)
+
+    def _list_paying_steps(self, row: ProjectRow, record: OpenRecord) -> Iterator[NextStep]:
+        """A claim stands for what is due. Retention that is not due yet is a wait, as on screen."""
+        page, payables = (
+            Link("projects.list_payables", {"place": row.community}),
+            self._payables.get(row.id, []),
+        )
+        due = [payable for payable in payables if payable.is_due(self._today)]
+        kinds = list(dict.fromkeys(payable.kind for payable in due))
+        if row.claim_step:
+            is_optional = row.claim_step == "handed_in" or not due
+            yield NextStep(PAYING, record, CLAIM_TASKS[row.claim_step][0], page, optional=is_optional)
+        for kind in kinds[1:] if row.claim_step else kinds:
+            facts = {"amount": Money.sum(payable.amount for payable in due if payable.kind == kind)}
+            blocked = (_HELD,) if (row.id, kind) in self._held else ()
+            yield NextStep(PAYING, record, _DUE_TASKS[kind][0], page, facts, blocked=blocked)
+        for payable in (payable for payable in payables if payable not in due and not row.awaits_papers):
+            since = midnight(payable.since, ZONE)
+            yield NextStep(PAYING, record, _RETAINED[0], page, {"amount": payable.amount}, not_before=since)
 
     def _name_next_paper(self, row: ProjectRow) -> str:
         standing = self._standings[row.id]
