@@ -149,6 +149,7 @@ KINDS = (
         facts={
             "absent_told": Fact(N_("已事先告知的缺席成员")),
             "announced_at": Fact(N_("原定开会时间")),
+            "announced_on": Fact(N_("纸面通知日期")),
             "box_empty": Fact(N_("已查看意见箱，没有异议")),
             "departure": Fact(N_("与计划不符事项")),
             "started_at": Fact(N_("实际开始时间")),

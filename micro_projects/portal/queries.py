@@ -262,7 +262,9 @@ def _select_sessions_and_rounds(
     path: str, *round_filters: ColumnElement[bool]
 ) -> Select[CouncilSession, Round]:
     """Each row is (session, None) or (None, round); a round must match a `counting` condition."""
-    live = CouncilSession.state.in_(("convened", "checking_in", "open"))
+    live = CouncilSession.state.in_(("convened", "checking_in", "open")) & CouncilSession.announced_on.is_(
+        None
+    )
     round_ids = select(Round.id).join(SubjectRow, SubjectRow.id == Round.id)
     round_ids = round_ids.where(
         SubjectRow.kind == Round.KIND, Round.state != "void", Round.imported.is_(False)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from collections import defaultdict
 from collections.abc import Mapping
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any, NamedTuple
 
 from flask_babel import gettext as _
@@ -14,7 +14,7 @@ from sqlalchemy import ColumnElement, and_, select
 from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.disclosure.corrections.queries import load_published
 from micro_projects.disclosure.corrections.rules import read_new_values
-from micro_projects.disclosure.departures.rules import ENTRY_KIND, is_as_announced
+from micro_projects.disclosure.departures.rules import ENTRY_KIND, is_as_announced, is_short_notice
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.disclosure.masks.rules import REDACTED
 from micro_projects.extensions import db
@@ -76,6 +76,13 @@ def _correct(departure: Departure, values: Mapping[str, Any]) -> Departure | Non
         ):
             return None
         departure = departure._replace(facts_json=json.dumps(arguments | {"at": {"moment": start}}))
+    if "noticed" in arguments:
+        announced_on = values.get("happened_on", arguments["noticed"]["day"])
+        started_at = datetime.fromisoformat(departure.arguments["at"]["moment"])
+        if not is_short_notice(date.fromisoformat(announced_on), started_at, arguments["days"], ZONE):
+            return None
+        corrected = departure.arguments | {"noticed": {"day": announced_on}}
+        departure = departure._replace(facts_json=json.dumps(corrected))
     if departure.reason_field in values:
         departure = departure._replace(reason=values[departure.reason_field] or REDACTED)
     return departure

@@ -228,7 +228,7 @@ def _select_terminations_for_council(place_id: int, now: datetime) -> Executable
             Termination.carried.is_(None),
             or_(
                 Termination.hear_until.is_(None),
-                Termination.heard_at.is_not(None),
+                Termination.heard_at <= now,
                 Termination.hear_until <= now,
             ),
         )

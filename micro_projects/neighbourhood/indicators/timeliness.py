@@ -32,7 +32,11 @@ def check_postings(cycle_ids: Sequence[int], now: datetime) -> dict[int, list[bo
 @built_once
 def _select_postings(cycle_ids: Sequence[int]) -> Select[int, datetime, str, datetime | None]:
     """Select (cycle id, publication time, calendar version, first posting) of notices with an end."""
-    first = select(func.min(PostingReport.at)).where(PostingReport.notice_id == Notice.id).scalar_subquery()
+    first = (
+        select(func.min(PostingReport.on_board_at))
+        .where(PostingReport.notice_id == Notice.id)
+        .scalar_subquery()
+    )
     query = select(Notice.cycle_id, Notice.posted_at, Notice.calendar_version, first)
     return query.where(Notice.cycle_id.in_(cycle_ids), Notice.ends_at.is_not(None))
 

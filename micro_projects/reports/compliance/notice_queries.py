@@ -83,10 +83,10 @@ def load_notices(
                     unanswered,
                     is_summary=notice.is_summary,
                     overdue=overdue,
-                    box_checked=rules.was_box_checked(notice.letter_box_at, box_due_at, now),
+                    box_checked=rules.was_box_checked(notice.box_checked_at, box_due_at, now),
                     is_binding=bool(released_at or gated),
                     has_box=bool(notice.has_box),
-                    box_checked_at=notice.letter_box_at,
+                    box_checked_at=notice.box_checked_at,
                 )
             disclosures[subject_id, kind].append(variants[key])
         failures += [
@@ -118,7 +118,7 @@ def _find_objections(objections: Sequence[Any], subject_id: int) -> tuple[str, s
 
 
 def _select_notices(scope: Scope, now: datetime) -> Select[*tuple[Any, ...]]:
-    on_board = select(func.min(PostingReport.at)).where(PostingReport.notice_id == Notice.id)
+    on_board = select(func.min(PostingReport.on_board_at)).where(PostingReport.notice_id == Notice.id)
     unanswered = Objection.state.in_(("received", "acknowledged"))
     overdue = or_(Objection.missed_at.is_not(None), unanswered & (Objection.due_at < now))
     return (
@@ -127,7 +127,7 @@ def _select_notices(scope: Scope, now: datetime) -> Select[*tuple[Any, ...]]:
             Notice.simplified,
             Notice.calendar_version,
             Notice.has_box,
-            Notice.letter_box_at,
+            Notice.box_checked_at.label("box_checked_at"),
             Notice.gate_unconfirmed_at,
             case((Notice.ends_at.is_not(None), Cycle.pack_json)).label("pack_json"),
             on_board.scalar_subquery().label("on_board_at"),

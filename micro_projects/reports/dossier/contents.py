@@ -27,7 +27,7 @@ from micro_projects.supervision.oversight.outside.display import name_inspection
 from micro_projects.supervision.oversight.outside.queries import load_scans
 from micro_projects.supervision.oversight.rules import STAGES
 from micro_projects.supervision.oversight.visits.photo_queries import list_dated_photos
-from micro_projects.web.formatting import ZONE, moment
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.locale import force_chinese
 from micro_projects.web.pdf.documents import Data, Document
 
@@ -146,9 +146,7 @@ class _Shelf:
 
     def list_notices(self) -> Iterator[Item]:
         for notice, postings, sheet_hash in self._records.notices:
-            captions = [
-                _("%(at)s登记张贴于%(board)s。", at=moment(row.at), board=row.board) for row in postings
-            ]
+            captions = [display.describe_posting(row) for row in postings]
             proofs = [self._take(row.file_id, words) for row, words in zip(postings, captions, strict=True)]
             notes = [words for words, proof in zip(captions, proofs, strict=True) if not proof]
             if notice.is_void_for(self._project.code):

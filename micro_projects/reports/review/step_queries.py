@@ -210,5 +210,6 @@ def count_voters(proposal_id: int) -> _Rows:
 
 def list_postings(notices: Sequence[str]) -> _Rows:
     query = select(Notice.code, PostingReport.board, PostingReport.at, _select_name(PostingReport.by_id))
+    query = query.add_columns(PostingReport.happened_on)
     query = query.where(PostingReport.notice_id == Notice.id, Notice.code.in_(notices))
     return db.session.execute(query.order_by(PostingReport.id)).all()

@@ -9,7 +9,7 @@ from typing import Any
 from micro_projects.disclosure.corrections.rules import patch_facts, read_new_values
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.input_types import Disclosure
-from micro_projects.disclosure.open_data.tables.value_formats import instant, yuan
+from micro_projects.disclosure.open_data.tables.value_formats import instant, midnight, yuan
 
 Row = dict[str, Any]
 
@@ -40,11 +40,12 @@ def sessions(data: Dataset) -> Iterator[Row]:
         supplements = [
             event for event in data.of("session.supplemented") if event.about == code and data.exact
         ]
+        noticed = entry.facts.get("happened_on")
         yield {
             "code": code,
             "kind": entry.facts.get("kind"),
             "state": state,
-            "called_at": instant(entry.at),
+            "called_at": midnight(noticed) if noticed else instant(entry.at),
             "starts_at": instant(entry.facts.get("starts_at")),
             "venue": entry.facts.get("venue"),
             "members": entry.facts.get("members"),

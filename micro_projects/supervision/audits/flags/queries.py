@@ -328,7 +328,7 @@ def find_late_postings(notices: Sequence[Any], now: datetime) -> tuple[list[Late
 @built_once
 def _select_postings(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any, ...]]:
     """Select (code, owner code, publication, first posting, first release) of notices with an end."""
-    first_posted_at = func.min(PostingReport.at, type_=PostingReport.at.type)
+    first_posted_at = func.min(PostingReport.on_board_at, type_=PostingReport.at.type)
     first = select(first_posted_at).where(PostingReport.notice_id == Notice.id).scalar_subquery()
     step = func.min(NoticeSubject.released_at, type_=NoticeSubject.released_at.type)
     released = select(step).where(NoticeSubject.notice_id == Notice.id).scalar_subquery()

@@ -151,7 +151,7 @@ def _find_unchecked_boxes(paths: Sequence[str], now: datetime) -> list[Lapse]:
         .add_columns(func.coalesce(func.min(NoticeSubject.released_at), Notice.gate_unconfirmed_at))
         .join_from(Notice, NoticeSubject, NoticeSubject.notice_id == Notice.id)
         .where(within(Notice.path, paths), Notice.has_box)
-        .where(never | (Notice.letter_box_at > NoticeSubject.released_at))
+        .where(never | (Notice.box_checked_at > NoticeSubject.released_at))
         .group_by(Notice.id)
         .order_by(Notice.id)
     )
