@@ -28,7 +28,6 @@ ACKNOWLEDGED = N_("您的异议%(code)s已受理，将于%(due)s前答复。")
 REJECTED = N_(
     "您的异议%(code)s经认定不成立。如不同意，可在%(due)s前申请复核；逾期未申请的，将按答复意见办结。"
 )
-APPEALED = N_("您对异议%(code)s的复核申请已登记，将于%(due)s前受理。办结前，相关事项继续暂缓。")
 TELL_OF_APPEAL = N_(
     "异议%(code)s经认定不成立。提出人无法接收消息，请登记人转告本人：可在%(due)s前申请复核，窗口可以代办。"
 )
@@ -51,10 +50,8 @@ EXTENDED = {
     "calendar": N_("公示%(notice)s期间有工作日改为放假，截止时间顺延到%(ends)s。"),
 }
 RELEASED = N_("“%(subject)s”的%(what)s已期满，无待办结的异议，可以进入下一步。")
-HELD = N_("已收到对%(subject)s的异议%(code)s，将于%(due)s前受理。异议办结前，该事项暂缓办理。")
 ANSWERED = {
     "upheld": N_("对%(subject)s的异议%(code)s成立，后续处理详见答复。"),
-    "rejected": N_("对%(subject)s的异议%(code)s经认定不成立，该事项将在复核申请期满后进入下一步。"),
     "settled": N_("对%(subject)s的异议%(code)s经最终复核，认定不成立，就此办结。"),
 }
 ESCALATED = N_("您的异议%(code)s到期尚无办结记录，已转交下一个部门，将于%(due)s前办理。")
@@ -142,22 +139,6 @@ def released(notice: Notice, subject: Subject, title: str, now: datetime) -> Non
             now,
             about=inbox_queries.subject(subject.id).code,
         )
-
-
-def held(people: Iterable[int], objection: str, about: str, due: datetime | None, now: datetime) -> None:
-    """Tell `people` that an objection is holding the subject back, without naming the objector."""
-    send_notification(
-        people, build_message(HELD, code=objection, subject=about, due=due), f"/objections/{objection}", now
-    )
-
-
-def ended(people: Iterable[int], objection: str, about: str, outcome: str, now: datetime) -> None:
-    send_notification(
-        people,
-        build_message(ANSWERED[outcome], code=objection, subject=about),
-        f"/objections/{objection}",
-        now,
-    )
 
 
 def _build_notice_url(notice: Notice) -> str:

@@ -22,6 +22,7 @@ from micro_projects.disclosure.objections import (
     corrections,
     filing_queries,
     handler_assignment,
+    hold_messages,
     queries,
     rules,
 )
@@ -35,10 +36,6 @@ from micro_projects.web.access import may, permit
 from micro_projects.web.formatting import ZONE
 
 SHIELDED = "不公开"  # a confidential objector's public name; stored in Chinese
-RECEIVED = N_("收到对公示%(notice)s的异议%(code)s，针对%(about)s，最迟%(due)s受理；办结之前这一项暂缓。")
-RECEIVED_PROCEDURE = N_(
-    "收到对公示%(notice)s的异议%(code)s，针对办理程序，最迟%(due)s受理；办结之前公示里的各项都暂缓。"
-)
 WITHDRAWN = N_("异议%(code)s由提出人撤回。")
 ACCEPTED = N_("异议%(code)s的提出人接受答复，按不成立办结。")
 WITHDRAWN_BY_STAFF = N_("异议%(code)s由工作人员代提出人撤回。")
@@ -248,7 +245,7 @@ def appeal(by: Actor, objection: Objection, text: str, now: datetime) -> None:
     )
     params = {"due": objection.due_at, "private": objection.shielded}
     notifications.notify_about_objection(
-        [objection.person_id], notifications.APPEALED, objection.code, now, **params
+        [objection.person_id], hold_messages.TELL_APPEALED.choose(notice), objection.code, now, **params
     )
 
 
@@ -329,7 +326,9 @@ def _create_objection(
     db.session.add(objection)
     db.session.flush()
     handler_assignment.assign(by, objection, notice, now)
-    msgid = RECEIVED_PROCEDURE if subject_id is None else RECEIVED
+    msgid = (hold_messages.RECEIVED_PROCEDURE if subject_id is None else hold_messages.RECEIVED).choose(
+        notice
+    )
     handler_assignment.disclose_step(
         objection, notice, "objection.received", msgid, now, due=objection.due_at
     )
@@ -347,11 +346,12 @@ def _create_objection(
         private=content.shielded,
     )
     row = handler_assignment.subject_row(objection, notice)
-    notifications.held(
+    notifications.notify_about_objection(
         handler_assignment.find_interested_people(objection) - {person_id},
+        hold_messages.TELL_RECEIVED.choose(notice),
         objection.code,
-        row.code,
-        objection.due_at,
         now,
+        subject=row.code,
+        due=objection.due_at,
     )
     return objection

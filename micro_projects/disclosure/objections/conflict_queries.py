@@ -25,6 +25,7 @@ from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.log.queries import is_release_pending
+from micro_projects.disclosure.objections.hold_messages import holds_nothing
 from micro_projects.disclosure.objections.models import Objection, ObjectionDecision
 from micro_projects.disclosure.objections.rules import AT_ONCE, OPEN
 from micro_projects.extensions import db
@@ -171,9 +172,7 @@ def is_moot(notice: Notice, at: datetime) -> bool:
 
 def is_overtaken(notice: Notice, at: datetime) -> bool:
     """Return whether an upheld objection lacks its usual consequence: it is moot, or the project is on paper."""
-    if notice.kind in ("E1", "E3"):
-        return disclosure_hookspecs.check_project_on_paper(notice.owner_code)
-    return is_moot(notice, at)
+    return holds_nothing(notice) if notice.kind in ("E1", "E3") else is_moot(notice, at)
 
 
 def effective_release_time() -> ColumnElement[datetime | None]:

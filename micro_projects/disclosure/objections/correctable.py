@@ -20,7 +20,7 @@ from micro_projects.disclosure.corrections.records import Assessment, Correctabl
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.log.notifications import notify_about_objection
 from micro_projects.disclosure.notices.correctable import list_notices_about
-from micro_projects.disclosure.objections import answers, handler_assignment, queries, rules
+from micro_projects.disclosure.objections import answers, handler_assignment, hold_messages, queries, rules
 from micro_projects.disclosure.objections.models import Objection, ObjectionVote
 from micro_projects.disclosure.objections.quoted_answers import QuotedAnswer
 from micro_projects.extensions import db
@@ -40,7 +40,6 @@ _LABEL = N_("对异议%(objection)s的答复")
 _APPEAL_LABEL = N_("对异议%(objection)s的第%(level)d次复核答复")
 _RESTARTS = N_("申请复核的期限从更正之日起重新计算。")
 _CORRECTED = N_("对异议%(code)s的答复已更正，结论不变，请查看。")
-_LONGER = N_("对异议%(code)s的答复已更正，申请复核的期限顺延到%(due)s，在此之前仍然暂缓。")
 
 
 @dataclass
@@ -66,13 +65,12 @@ class _Answer(AnswerText):
         """Tell the objectors and those who answered. Nobody loses an appeal by relying on the wrong text."""
         due = place_queries.due_after(now, handler_assignment.ruleset_of(self.notice).appeal_days)
         extended = [row for row in self._list_appealable() if row.due_at and row.due_at < due]
+        longer = hold_messages.LONGER_BY_CORRECTION.choose(self.notice)
         for row, _answer in self.joint:
             if row in extended:
                 row.due_at = due
-                handler_assignment.disclose_step(
-                    row, self.notice, "objection.extended", _LONGER, now, due=due
-                )
-            msgid, facts = (_LONGER, {"due": due}) if row in extended else (_CORRECTED, {})
+                handler_assignment.disclose_step(row, self.notice, "objection.extended", longer, now, due=due)
+            msgid, facts = (longer, {"due": due}) if row in extended else (_CORRECTED, {})
             notify_about_objection([row.person_id], msgid, row.code, now, private=row.shielded, **facts)
         first, answer = self.joint[0]
         panel = select(ObjectionVote.person_id).filter_by(objection_id=first.id)

@@ -28,6 +28,7 @@ from micro_projects.disclosure.objections import (
     conflict_queries,
     corrections,
     handler_assignment,
+    hold_messages,
     queries,
     rules,
 )
@@ -43,20 +44,14 @@ DECIDED = {
     "fact": N_("异议%(code)s成立：公示写的事实有误。答复全文已公开。"),
     "substance": N_("异议%(code)s成立：实质内容有问题。答复全文已公开。"),
     "procedure": N_("异议%(code)s成立：程序不合规定。答复全文已公开。"),
-    "rejected": N_("异议%(code)s不成立；提出人在%(due)s前可以申请复核，在此之前仍然暂缓。答复全文已公开。"),
 }
 FINAL = N_("异议%(code)s经最后一级复核不成立，就此办结。答复全文已公开。")
 LAPSED = N_("异议%(code)s到%(due)s没有申请复核的记录，按不成立办结。")
-LONGER = N_("系统曾经无法访问，对异议%(code)s的答复申请复核的期限顺延到%(due)s，在此之前仍然暂缓。")
-HOLIDAYS = N_("放假安排有变，对异议%(code)s的答复申请复核的期限顺延到%(due)s，在此之前仍然暂缓。")
 OVERDUE = {
     "officer": N_("异议%(code)s由街道办理，到%(due)s尚无办结记录，转给下一个部门。"),
     "district": N_("异议%(code)s由区里办理，到%(due)s尚无办结记录，改由公开抽签的小组决定。"),
     "panel": N_("异议%(code)s的抽签小组到%(due)s尚无形成决定的记录，重新抽签组成小组。"),
 }
-NOBODY = N_(
-    "异议%(code)s到%(due)s尚无办结记录；现在没有可以办理的人，也没有可以抽签的议事会成员，由区里负责，继续暂缓。"
-)
 UNDRAWN = N_("异议%(code)s的抽签到%(due)s没有完成，小组没有组成，重新抽签。")
 SOMEBODY = N_("异议%(code)s到%(due)s尚无办结记录；此前没有人可以办理，现在已经找到办理人。")
 TAKEN_UP = N_("异议%(code)s已受理，%(due)s前答复；答复全文会公开。")
@@ -187,7 +182,7 @@ def escalate(by: Actor, objection: Objection, now: datetime) -> None:
     )
     msgid = OVERDUE[office]
     if not assignment.handler and not assignment.members:
-        msgid = NOBODY
+        msgid = hold_messages.NOBODY.choose(notice)
     elif assignment.handler and not was_assigned:
         msgid = SOMEBODY
     elif assignment.members and office == "panel" and not queries.panel(objection):
@@ -256,9 +251,9 @@ def lapse(by: Actor, objection: Objection, now: datetime) -> None:
             by, "objection.extend", subject, now, code=objection.code, until=extended_due.isoformat()
         )
         log_msgid, notification_msgid = (
-            (LONGER, notifications.LONGER)
+            (hold_messages.LONGER_BY_OUTAGE.choose(notice), notifications.LONGER)
             if extended_due > until
-            else (HOLIDAYS, notifications.LONGER_BY_HOLIDAYS)
+            else (hold_messages.LONGER_BY_HOLIDAYS.choose(notice), notifications.LONGER_BY_HOLIDAYS)
         )
         handler_assignment.disclose_step(
             objection, notice, "objection.extended", log_msgid, now, row=row, due=extended_due
@@ -379,7 +374,7 @@ def _announce_decision(
     """Publish the reply to an objection and notify the objector and the interested people."""
     final = objection.state == "settled"
     rejected = objection.outcome == rules.REJECTED
-    msgid = FINAL if final else DECIDED[objection.outcome or ""]
+    msgid = FINAL if final else DECIDED.get(objection.outcome or "") or hold_messages.REJECTED.choose(notice)
     handler_assignment.disclose_step(
         objection,
         notice,
@@ -403,7 +398,8 @@ def _announce_decision(
         private=objection.shielded,
     )
     others = subject.with_part - {objection.person_id}
-    notifications.ended(others, objection.code, subject.row.code, objection.state, now)
+    msgid = notifications.ANSWERED.get(objection.state) or hold_messages.TELL_REJECTED.choose(notice)
+    notifications.notify_about_objection(others, msgid, objection.code, now, subject=subject.row.code)
 
 
 def _apply_consequences(

@@ -12,6 +12,7 @@ from sqlalchemy import Executable, Select, and_, or_, select
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections import rules
+from micro_projects.disclosure.objections.hold_messages import holds_nothing
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.web.i18n.messages import Sentence, build_message
@@ -75,5 +76,10 @@ def render_holds(objections: Sequence[Objection]) -> Markup:
     """Render the list of objections holding a subject, for its page. Return empty markup if there are none."""
     if not objections:
         return Markup()
-    page = render_template("disclosure/objections/held.html", objections=objections, words=rules)
+    goes_on = all(
+        holds_nothing(db.session.get_one(Notice, key)) for key in {row.notice_id for row in objections}
+    )
+    page = render_template(
+        "disclosure/objections/held.html", objections=objections, goes_on=goes_on, words=rules
+    )
     return Markup(page)  # nosec B704 - a template of ours, escaped there

@@ -40,6 +40,7 @@ from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections import rules as objection_rules
 from micro_projects.disclosure.objections.actions import ObjectionInput
 from micro_projects.disclosure.objections.answers import list_answers
+from micro_projects.disclosure.objections.hold_messages import holds_nothing
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.disclosure.objections.queries import Case
 from micro_projects.kernel.actor import Actor
@@ -148,9 +149,12 @@ def enter_post(code: str) -> ResponseReturnValue:
 def offer_subjects(form: ObjectionForm, one: Notice) -> ObjectionForm:
     subjects = queries.subjects(one.id)
     titles = page_queries.described(item.subject for item in subjects)
+    goes_on = holds_nothing(one)
+    if goes_on:
+        form.about.description = ""
     form.about.choices = [
         SelectChoice("", _("请选择")),
-        SelectChoice(PROCEDURE, _("办理程序（所有事项均暂缓）")),
+        SelectChoice(PROCEDURE, _("办理程序") if goes_on else _("办理程序（所有事项均暂缓）")),
         *(
             SelectChoice(item.code, _format_subject_label(item, titles.get(item.subject.id)))
             for item in subjects
@@ -189,6 +193,7 @@ def _render_objection_form(notice: Notice, form: ObjectionForm, refused: Refused
         form=form,
         extra=format_refusal_lines(refused),
         running=objection_rules.running(notice.posted_at, notice.ends_at, at),
+        holds_nothing=holds_nothing(notice),
         owed=awaits_extension(notice, at),
         entitled=bool(actions.standing_of(get_actor(), notice)),
     )
@@ -231,6 +236,7 @@ def _render_objection_page(case: Case, status: int = 200, **context: Any) -> Res
         **case._asdict(),
         title=display.title(case.notice),
         words=objection_rules,
+        holds_nothing=holds_nothing(case.notice),
         effect=_describe_consequence(case.notice.kind, objection_row.outcome or "", is_moot),
         described=page_queries.described(subjects),
         decisions=list_answers(objection_row.id),

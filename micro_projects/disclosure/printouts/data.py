@@ -69,6 +69,7 @@ def notice(
             place,
             cycle_queries.by_id(notice_row.cycle_id).pack,
             by_letter=headings.describe_letter_recipient(notice_row, proved.entry.issued_at),
+            holds_nothing="paper_number" in (facts or ()),
         )
         if has_period
         else None,

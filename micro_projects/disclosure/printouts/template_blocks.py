@@ -175,7 +175,13 @@ def _get_cell_text(cell: FormattedFact | None) -> str:
 
 
 def objection_instructions(
-    base_url: str, code: str, place: Any, pack: Ruleset = _DEFAULT_RULESET, *, by_letter: str = ""
+    base_url: str,
+    code: str,
+    place: Any,
+    pack: Ruleset = _DEFAULT_RULESET,
+    *,
+    by_letter: str = "",
+    holds_nothing: bool = False,
 ) -> Data:
     """Return the print data on how to object and when to expect a reply. `by_letter` replaces the objection box."""
     address = place.address or str(_("社区服务窗口"))
@@ -191,15 +197,21 @@ def objection_instructions(
     ]
     if place.phone:
         channels.append((_("电话"), _("%(phone)s（咨询）", phone=place.phone)))
+    days = {"take": pack.acknowledge_days, "answer": pack.decide_days}
     return {
         "lead": str(_("如认为内容不实、结果不妥或程序不当，可在截止前提出异议。")),
         "ways": [[str(label), str(text)] for label, text in channels],
         "answer": str(
             _(
+                "异议在%(take)d个工作日内受理，受理后%(answer)d个工作日内由未参与此事的人员答复，其间项目照常进行。"
+                "您可要求不公开身份。",
+                **days,
+            )
+            if holds_nothing
+            else _(
                 "异议在%(take)d个工作日内受理，受理后%(answer)d个工作日内由未参与此事的人员答复，其间该事项暂缓。"
                 "您可要求不公开身份。",
-                take=pack.acknowledge_days,
-                answer=pack.decide_days,
+                **days,
             )
         ),
     }

@@ -17,6 +17,7 @@ from micro_projects.disclosure.objections import actions as objection_actions
 from micro_projects.disclosure.objections import decision_actions
 from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections.actions import ObjectionInput
+from micro_projects.disclosure.objections.hold_messages import TELL_APPEALED
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
@@ -274,7 +275,7 @@ def test_appeal_receipt_is_private_only_for_shielded_objection(story, client, by
     story.do(objection_actions.appeal, by, filed, "不服")
     switch_user(client, "resident01")
     assert "复核申请已登记" in client.get("/letters").text
-    theirs = select(Notification.facts).filter_by(person_id=objector, msgid=notifications.APPEALED)
+    theirs = select(Notification.facts).filter_by(person_id=objector, msgid=TELL_APPEALED.with_hold)
     assert json.loads(db.session.scalars(theirs).one())["private"] is shielded
 
 

@@ -16,7 +16,11 @@ _ROW_ENTRIES = {
     "decision": ("proposal.approved", "proposal.refused"),
 }
 """The kinds of entry, by prefix, that published a record which is corrected in its row."""
-_ROW_FACTS = {"reason": ("reason", "explanation"), "meeting_number": ("meeting",)}
+_ROW_FACTS = {
+    "reason": ("reason", "explanation"),
+    "meeting_number": ("meeting",),
+    "meeting_on": ("meeting_on", "happened_on"),
+}
 
 
 def apply_corrections(entries: Sequence[Disclosure], base_url: str) -> Sequence[Disclosure]:

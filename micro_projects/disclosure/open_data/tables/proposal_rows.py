@@ -231,7 +231,7 @@ def _build_approval_columns(entry: Disclosure) -> Row:
     return {
         "approved": approved,
         "approval_meeting": entry.facts.get("meeting"),
-        "approval_on": entry.facts.get("meeting_on"),
+        "approval_on": entry.facts.get("meeting_on") or entry.facts.get("happened_on"),
         "approval_reason": entry.facts.get("reason"),
         "stage": "approved" if approved else "refused",
     }
