@@ -27,7 +27,6 @@ from micro_projects.voting.rounds.models import FINAL_COST, RoundProject
 from micro_projects.web.forms import (
     Form,
     at_most,
-    between,
     reject_personal_numbers,
 )
 
@@ -92,10 +91,7 @@ class ApprovalTable(ProposalTable):
         return ApprovalRow(prefix=proposal.code)
 
     def validate(self) -> None:
-        """Also require that the meeting took place after every ticked proposal was selected."""
-        since = [row.record.state_since for row in self.selected if self.is_waiting(row.record)]
-        if since and "meeting_on" in self.shared:
-            between(self.shared.meeting_on, max(since), self.now)
+        """Also ask for a reason if a ticked proposal has a high lead."""
         super().validate()
         approved = [row.record for row in self.selected if row.form.approved.data == "yes"]
         self._save_reason = proposal_hookspecs.prepare_lead_reason(approved, [])
@@ -110,7 +106,7 @@ class ApprovalTable(ProposalTable):
         approved = form.approved.data == "yes"
         ruling = Ruling(
             approved,
-            *self.shared.read_meeting(now),
+            *self.shared.read_meeting(),
             form.reason.data or (approved and self.shared.reason.data) or "",
             ground=form.ground.data or None,
             file_id=self.attach(self.shared.document, N_("会议决定"), now, public=False),

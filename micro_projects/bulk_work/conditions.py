@@ -179,9 +179,18 @@ class BaseConditionTable(ProposalTable):
         if data.get("hazard") in rules.HAZARDS:
             require(activities.is_activity(record, self.cycle.pack), _NOT_AN_ACTIVITY)
             aspects = rules.build_activity_aspects(data["hazard"], data["precaution"] or "")
-            assess_risk(self.by, record, self.risk.who.data or suggest_assessor(self.by), aspects, now)
+            assess_risk(
+                self.by,
+                record,
+                self.risk.who.data or suggest_assessor(self.by),
+                aspects,
+                now,
+                self.risk.assessed_on.data,
+            )
         elif "risk" in data and shares_risk(form):
-            assess_risk(self.by, record, self.risk.who.data, self.risk.aspects(), now)
+            assess_risk(
+                self.by, record, self.risk.who.data, self.risk.aspects(), now, self.risk.assessed_on.data
+            )
         # The preview leaves out suggestions that the chosen answer does not use.
         if data.get("consent") != "signed":
             form.skipped = (*form.skipped, "site")

@@ -7,7 +7,7 @@ from datetime import datetime
 
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
-from wtforms import DateField, SelectField, StringField
+from wtforms import SelectField, StringField
 
 from micro_projects.bulk_work.proposal_table import ProposalTable
 from micro_projects.bulk_work.table import Column, Row, RowForm, build_choices
@@ -17,11 +17,19 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.prior_review import actions, queries, rules
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.text_fields import LONGEST_TEXT
-from micro_projects.web.forms import Form, at_most, between, reject_personal_numbers, require_choice, required
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.forms import (
+    Form,
+    RealDayField,
+    at_most,
+    reject_personal_numbers,
+    require_choice,
+    required,
+)
 
 
 class ReviewMeetingForm(Form):
-    held_on = DateField(_l("开会日期"), [required(_l("请填写日期。"))])
+    held_on = RealDayField(_l("开会日期"))
     document = UploadField(
         _l("会议记录的照片或扫描件"), [required()], description=_l("文件存入项目档案，仅公开校验值。")
     )
@@ -77,17 +85,11 @@ class PriorReviewTable(ProposalTable):
             row.summary += " · " + _("初审未通过，申诉成立后方可继续办理。")
         return row
 
-    def validate(self) -> None:
-        """Also require that the meeting took place after every ticked proposal was submitted."""
-        if submitted := [row.record.submitted_at for row in self.selected if row.record.submitted_at]:
-            between(self.shared.held_on, max(submitted), self.now)
-        super().validate()
-
     def save(self, now: datetime) -> None:
         """Save the rows and disclose them as one record."""
         file_id = self.attach(self.shared.document, N_("前置审议记录"), now, public=False)
         assert file_id is not None
-        self.meeting = rules.Meeting(self.shared.held_on.data, file_id)
+        self.meeting = rules.Meeting(self.shared.held_on.data or now.astimezone(ZONE).date(), file_id)
         super().save(now)
         actions.publish_record(self.by, self.cycle, [row.record for row in self.selected], self.meeting, now)
 

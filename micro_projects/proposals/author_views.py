@@ -131,6 +131,7 @@ def _create_draft(form: ProposalForm, cycle: Any, at: datetime) -> Proposal:
         organisation=form.organisation.data or "",
         survey_answers=form.survey_answers.data,
         by_committee=form.by_committee.data,
+        handed_in_on=form.handed_in_on.data,
     )
 
 

@@ -126,7 +126,9 @@ CODES = {
 
 FACTS = {
     "approved": Fact(N_("是否审定立项")),
+    "handed_in_on": Fact(N_("收到日期")),
     "meeting": Fact(N_("会议文号")),
     "meeting_on": Fact(N_("会议日期")),
     "review_body": Fact(N_("前置审议机构")),
+    "screened_on": Fact(N_("初审日期")),
 }

@@ -194,6 +194,11 @@ def result_objection_upheld(proposal_id: int, notice: Notice, by: Actor, now: da
 
 
 @Event
+def approval_redated(proposal: Proposal, now: datetime, /) -> None:
+    """The real day of a proposal's approval was corrected."""
+
+
+@Event
 def proposal_approved(proposal: Proposal, by: Actor, now: datetime, /) -> None:
     """A proposal was approved for funding."""
 

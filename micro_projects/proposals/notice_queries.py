@@ -125,6 +125,20 @@ def _select_release_time_by_id(proposal_id: int) -> Select[datetime | None]:
     return select(select_result_release_time()).select_from(Proposal).filter_by(id=proposal_id)
 
 
+def list_ends_of_holds(proposal_id: int, until: datetime) -> list[datetime]:
+    """Return when a proposal's result notices (D3), its objections and disputes of its meetings ended, by `until`."""
+    listing = select(NoticeSubject.notice_id).where(NoticeSubject.subject_id == proposal_id)
+    notices = select(Notice.ends_at).where(Notice.id.in_(listing), Notice.kind == "D3")
+    objections = select(Objection.state_since).where(
+        Objection.notice_id.in_(listing), Objection.concerns(proposal_id)
+    )
+    disputes = proposal_hookspecs.select_dispute_ends()
+    examined = disputes.order_by(disputes.selected_columns[0].desc()).limit(1).scalar_subquery()
+    last_dispute = select(examined).select_from(Proposal).filter_by(id=proposal_id)
+    ends = (at for query in (notices, objections, last_dispute) for at in db.session.scalars(query))
+    return [at for at in ends if at and at <= until]
+
+
 def approval_key() -> ColumnElement[str]:
     """Build a SQL expression for a `Proposal`'s overdue-approval job key, which changes after each voided vote."""
     void = select(func.max(AuditEntry.id)).correlate(Proposal)

@@ -1,7 +1,7 @@
 """Tasks, pages and notifications show the enforced deadlines for approval, review and carry-over."""
 
 from dataclasses import replace
-from datetime import date, timedelta
+from datetime import timedelta
 
 import pytest
 from sqlalchemy import select
@@ -26,7 +26,7 @@ from support.founded import PASSWORD
 from support.task_lists import find_task_lines
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
-YES = Ruling(True, "福田坊街办纪〔2026〕12号", date(2026, 6, 1), "")
+YES = Ruling(True, "福田坊街办纪〔2026〕12号", None, "")
 NO = replace(YES, approved=False, ground="safety", reason="不符合消防强制性标准。")
 AHEAD = timedelta(days=Ruleset().convene_days)
 

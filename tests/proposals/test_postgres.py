@@ -1,7 +1,6 @@
 """Proposal triggers, scheduler queries and pages on PostgreSQL."""
 
 from dataclasses import replace
-from datetime import date
 
 import pytest
 
@@ -22,7 +21,7 @@ def test_proposal_runs_from_draft_to_overdue_approval_on_postgresql(story: Story
     assert client.get("/c/FT-LH/2026/proposals?q=x").status_code == 200
     story.pass_days(20)
     assert len(load_outstanding("QH/", story.now).approvals) == 1
-    ruling = Ruling(True, "12号", date(2026, 6, 1), "")
+    ruling = Ruling(True, "12号", None, "")
     with begin_write() as now:
         decision_actions.decide(story.as_("district"), proposal, ruling, now)
     assert proposal.state == "approved"

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from datetime import date
-
 import pytest
 
 from builders.proposals import Story
@@ -60,7 +58,7 @@ def test_officer_in_author_household_cannot_approve_proposal(story: Story) -> No
     proposal = story.selected()
     grant_role(story, "officer", HOUSEMATE, NEIGHBOUR)
     with pytest.raises(Refused, match="own_interest"), begin_write() as now:
-        decide(story.as_(HOUSEMATE), proposal, Ruling(True, "福街会1号", date(2026, 6, 1), ""), now)
+        decide(story.as_(HOUSEMATE), proposal, Ruling(True, "福街会1号", None, ""), now)
     for login, asked in ((HOUSEMATE, False), (NEIGHBOUR, True)):
         assert has_task(story, login, next_steps.DECIDE) is asked
         assert has_link(story, login, f"/proposals/{proposal.code}", "/decision") is asked

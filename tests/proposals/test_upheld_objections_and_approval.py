@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import replace
-from datetime import date, datetime
+from datetime import datetime
 
 import pytest
 import sqlalchemy as sa
@@ -47,7 +47,7 @@ from support.task_lists import list_package_tasks
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 BETTER = replace(TEXT, wish="装两张座椅，靠墙放。", estimate=Money.yuan(9_000))
-YES = Ruling(True, "福田坊街办纪〔2026〕12号", date(2026, 6, 1), "")
+YES = Ruling(True, "福田坊街办纪〔2026〕12号", None, "")
 NO = replace(YES, approved=False, ground="safety", reason="不符合消防强制性标准。")
 
 

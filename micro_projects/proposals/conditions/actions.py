@@ -14,6 +14,7 @@ from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
+from micro_projects.kernel.real_day import check_real_day
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.text import clean_line, clean_paragraphs
 from micro_projects.proposals.conditions import rules as condition_rules
@@ -103,13 +104,17 @@ def record_not_applicable(
     return record_promise(by, proposal, Promise(condition, "none", label, reason, site=label), now)
 
 
-def withdraw_promise(by: Actor, proposal: Proposal, row: WrittenPromise, reason: str, now: datetime) -> None:
+def withdraw_promise(
+    by: Actor, proposal: Proposal, row: WrittenPromise, reason: str, now: datetime, day: date | None = None
+) -> None:
     """Revoke a consent or commitment before the ballot is frozen, and publish the reason."""
     permit(by, "proposal.withdraw_condition", proposal.place_id, proposal.path)
     require(condition_rules.can_record(proposal.state), condition_rules.CONDITIONS_FIXED)
     require(row.withdrawn_at is None, condition_rules.WITHDRAWN)
     reason = clean_paragraphs(reason)[:LONGEST]
     require(reason, rules.REASON_NEEDED)
+    today = now.astimezone(place_queries.calendar().zone).date()
+    row.withdrawn_on = check_real_day(day, today, row.signed_on or today)
     row.withdrawn_at = now
     row.withdrawn_by = by.id
     row.withdrawn_reason = reason
@@ -169,6 +174,7 @@ def _disclose_promise(
             "yearly_cost": row.yearly_cost.fen if row.yearly_cost is not None else None,
             "starts_on": row.starts_on.isoformat() if row.starts_on else None,
             "signed_on": row.signed_on.isoformat() if row.signed_on else None,
+            **({"happened_on": row.withdrawn_on.isoformat()} if row.withdrawn_on else {}),
             "document": file.sha256.hex() if file else None,
         },
     )

@@ -11,11 +11,14 @@ from micro_projects.disclosure.corrections.queries import list_published
 from micro_projects.disclosure.corrections.records import Assessment, Correctable, Edit
 from micro_projects.disclosure.corrections.rows import Cell, RowRecord, build_cell
 from micro_projects.disclosure.log.models import Notice
+from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.proposals.conditions import actions, queries, risk_actions, rules
 from micro_projects.proposals.conditions.models import RiskAssessment, WrittenPromise
+from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.notice_facts import list_corrected_rows
+from micro_projects.proposals.proposal.real_days import check_earlier_day
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 
@@ -62,7 +65,10 @@ class _Risk(RowRecord):
     roles = frozenset({"worker", "officer"})
 
     def list_cells(self) -> Sequence[Cell]:
-        cells = [build_cell(self.row, "who", N_("评估单位"), "line", max_length=80)]
+        cells = [
+            build_cell(self.row, "who", N_("评估单位"), "line", max_length=80),
+            build_cell(self.row, "assessed_on", N_("评估日期"), "date"),
+        ]
         aspects = {row.aspect: row for row in queries.as_written(self.row.id) if row.likelihood}
         for key in filter(aspects.__contains__, rules.ASPECTS):
             options: dict[str, Any] = {"prefix": f"{key}-", "about": rules.ASPECTS[key]}
@@ -73,6 +79,8 @@ class _Risk(RowRecord):
 
     def assess(self, edit: Edit, now: datetime) -> Assessment:
         """Only a high risk needs a hearing, which a correction can neither hold nor spare."""
+        proposal = db.session.get_one(Proposal, self.row.proposal_id)
+        check_earlier_day(proposal, edit.values.get("assessed_on"), self.row.at)
         before, after = [0], [0]
         for row in queries.as_written(self.row.id):
             scores = [edit.values.get(f"{row.aspect}-{name}", getattr(row, name)) for name in _SCORES]

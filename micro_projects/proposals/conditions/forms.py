@@ -26,6 +26,7 @@ from micro_projects.proposals.conditions.rules import (
 from micro_projects.web.forms import (
     Form,
     MoneyField,
+    RealDayField,
     at_most,
     reject_personal_numbers,
     require_choice,
@@ -99,6 +100,7 @@ class RiskForm(Form):
     who = StringField(
         _l("评估方"), [required(), at_most(80)], description=_l("请填写单位或部门名称，该名称将公开。")
     )
+    assessed_on = RealDayField(_l("评估日期"))
     none_else = BooleanField(
         _l("未填写的各项均不涉及"), description=_l("包括安全、噪声、通行、权属、后续费用和环境。")
     )
@@ -223,6 +225,7 @@ PROMISES = {"consent": ConsentForm, "maintainer": MaintainerForm}
 
 
 class TakeBackForm(Form):
+    withdrawn_on = RealDayField(_l("收回日期"))
     reason = TextAreaField(
         _l("收回原因"), [required(), at_most(1000)], description=_l("请按对方的书面说明填写，内容将公开。")
     )

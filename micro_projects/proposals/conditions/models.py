@@ -113,7 +113,7 @@ class WrittenPromise(Base):
     at: Mapped[datetime] = mapped_column()
     withdrawn_at: Mapped[datetime | None] = mapped_column()
     withdrawn_on: Mapped[date | None] = mapped_column(default=None)
-    """The day on which its signer took it back, if that was entered later."""
+    """The day on which its signer took it back."""
     withdrawn_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     withdrawn_reason: Mapped[str] = mapped_column()
     who_told: Mapped[str] = column_property(

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from datetime import datetime
+from datetime import date, datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.disclosure.facts.redactable_parts import mark_user_text
@@ -21,6 +21,7 @@ from micro_projects.proposals.conditions.queries import AssessmentDetails
 from micro_projects.proposals.conditions.rules import Aspect
 from micro_projects.proposals.proposal import queries, rules
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.real_days import check_earlier_day
 from micro_projects.proposals.proposal.transitions import require_no_interest
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
@@ -37,9 +38,9 @@ HEARING = N_(
 
 
 def assess_risk(
-    by: Actor, proposal: Proposal, who: str, aspects: Iterable[Aspect], now: datetime
+    by: Actor, proposal: Proposal, who: str, aspects: Iterable[Aspect], now: datetime, day: date | None = None
 ) -> RiskAssessment:
-    """Store and publish a risk assessment of the proposal's current version."""
+    """Store and publish a risk assessment of the proposal's current version, made on `day`."""
     permit(by, "proposal.assess_risk", proposal.place_id, proposal.path)
     _require_can_assess(by, proposal)
     cleaned = [_clean_aspect(aspect) for aspect in aspects]
@@ -47,7 +48,8 @@ def assess_risk(
     if missing:
         raise Refused(condition_rules.ASPECT_MISSING, aspect=condition_rules.ASPECTS[missing])
     require(clean_line(who), rules.REASON_NEEDED)
-    row = _store_assessment(by, proposal, clean_line(who)[:80], cleaned, confirms=None, now=now)
+    assessed_on = check_earlier_day(proposal, day, now)
+    row = _store_assessment(by, proposal, clean_line(who)[:80], cleaned, None, now, assessed_on)
     audit_trail.write_audit_entry(
         by,
         "proposal.assess_risk",
@@ -128,7 +130,13 @@ def _clean_aspect(aspect: Aspect) -> Aspect:
 
 
 def _store_assessment(
-    by: Actor, proposal: Proposal, assessor: str, aspects: list[Aspect], confirms: int | None, now: datetime
+    by: Actor,
+    proposal: Proposal,
+    assessor: str,
+    aspects: list[Aspect],
+    confirms: int | None,
+    now: datetime,
+    assessed_on: date | None = None,
 ) -> RiskAssessment:
     """Insert, publish and return a risk assessment. If it `confirms` another, that one's aspects are copied."""
     row = RiskAssessment(
@@ -136,6 +144,7 @@ def _store_assessment(
         version=proposal.version,
         by_id=by.id,
         at=now,
+        assessed_on=assessed_on,
         who=assessor,
         confirms_id=confirms,
         hearing=hearing_of(proposal, anew=confirms is None),
@@ -181,6 +190,7 @@ def _disclose_assessment(proposal: Proposal, details: AssessmentDetails, now: da
             "aspects": [_build_aspect_facts(aspect) for aspect in details.aspects],
             "confirms_earlier": row.confirms_id is not None,
             "hearing": row.hearing or None,
+            **({"happened_on": row.assessed_on.isoformat()} if row.assessed_on else {}),
         },
     )
 

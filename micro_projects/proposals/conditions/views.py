@@ -165,7 +165,9 @@ def assess(code: str) -> ResponseReturnValue:
 
     @guard_edit(form, lambda: _read_assessment(proposal), version=lambda: proposal.version)
     def save_assessment(at: datetime) -> None:
-        risk_actions.assess_risk(get_actor(), proposal, form.who.data, form.aspects(), at)
+        risk_actions.assess_risk(
+            get_actor(), proposal, form.who.data, form.aspects(), at, form.assessed_on.data
+        )
 
     return handle_form(
         form,
@@ -346,7 +348,7 @@ def take_back(code: str, promise_kind: str) -> ResponseReturnValue:
         require(row is not None, condition_rules.NO_CONDITION)
         assert row is not None
         with _guard_promise(form, proposal, promise_kind):
-            actions.withdraw_promise(get_actor(), proposal, row, form.reason.data, at)
+            actions.withdraw_promise(get_actor(), proposal, row, form.reason.data, at, form.withdrawn_on.data)
 
     return handle_form(
         form,

@@ -21,6 +21,7 @@ from micro_projects.proposals.proposal import notifications
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.authorship import build_author_facts
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.real_days import check_earlier_day
 from micro_projects.proposals.proposal.rules import REASON_NEEDED
 from micro_projects.proposals.proposal.transitions import require_no_interest, transition_proposal
 from micro_projects.web.access import permit
@@ -45,6 +46,7 @@ def record_decision(
     if not proposal.by_committee:
         require_no_interest(by, proposal)
     require(reason.strip(), REASON_NEEDED)
+    check_earlier_day(proposal, meeting.held_on, now)
     appeal = proposal_queries.appeal(proposal.id)
     require(forwarded or not (appeal and appeal.readmitted), rules.READMITTED)  # no appeal would be left
     db.session.add(

@@ -71,10 +71,12 @@ def _load_waits(now: datetime, *conditions: ColumnElement[bool]) -> dict[Cycle, 
 
 
 def list_reviews(cycle_id: int, *conditions: ColumnElement[bool]) -> Sequence[Row[*tuple[Any, ...]]]:
-    """Return a batch's reviewed proposals, each with `held_on`, `readmitted` and its redacted `reason`."""
+    """Return a batch's reviewed proposals, each with `held_on`, `at`, `readmitted` and its redacted `reason`."""
     reason = redact_column(PriorReview.reason, "cycle", cycle_id, RECORD_KIND, "said", at=PriorReview.at)
     query = (
-        select(Proposal, PriorReview.held_on, ScreeningAppeal.readmitted, reason.label("reason"))
+        select(
+            Proposal, PriorReview.held_on, PriorReview.at, ScreeningAppeal.readmitted, reason.label("reason")
+        )
         .join_from(Proposal, PriorReview, PriorReview.proposal_id == Proposal.id)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
         .outerjoin(ScreeningAppeal, ScreeningAppeal.proposal_id == Proposal.id)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import secrets
 from collections.abc import Sequence
 from dataclasses import replace
-from datetime import datetime
+from datetime import date, datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.files.uploads import StoredUpload
@@ -25,6 +25,7 @@ from micro_projects.disclosure.notices.actions import require_gate
 from micro_projects.extensions import db
 from micro_projects.kernel import pii
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.kernel.state_machine import WRONG_STATE
@@ -39,6 +40,7 @@ from micro_projects.proposals.proposal import (
     hidden_text,
     notifications,
     queries,
+    real_days,
     rules,
     seconding_queries,
 )
@@ -55,6 +57,7 @@ from micro_projects.proposals.proposal.transitions import (
 )
 from micro_projects.proposals.similar import actions as similar_actions
 from micro_projects.web.access import permit
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 
 _WITHDRAWN_FOR = N_("工作人员已代提案人撤回提案%(code)s《%(title)s》，不再往下办理。")
@@ -71,6 +74,7 @@ def draft(
     organisation: str = "",
     survey_answers: int | None = None,
     by_committee: bool = False,
+    handed_in_on: date | None = None,
 ) -> Proposal:
     """Create and return a draft for the actor, the residents' committee, or the assisted resident of `entry` (P1)."""
     permit(by, "proposal.draft", cycle.place_id, cycle.path)
@@ -81,6 +85,8 @@ def draft(
     require(queries.drafts_of(author, cycle.id) < rules.DRAFTS, rules.TOO_MANY_DRAFTS, most=rules.DRAFTS)
     proposal = new_row(by, cycle, author, words, now)
     proposal.by_committee = by_committee
+    if is_worker(by, cycle.path):
+        proposal.handed_in_on = real_days.check_day_handed_in(handed_in_on, now)
     proposal.organisation = organisation
     proposal.survey_answers = survey_answers
     db.session.add(ProposalDraft(proposal_id=proposal.id, **words.clean().columns(), saved_at=now))
@@ -138,8 +144,10 @@ def submit(by: Actor, proposal: Proposal, now: datetime, *, may_wait: bool = Fal
     on_behalf_of = require_author(by, proposal)
     cycle = queries.cycle_of(proposal)
     MACHINE.target(proposal.state, "submit")
-    batch = pool_queries.find_accepting_batch(cycle, now) if may_wait else cycle
-    if batch is not None:
+    if _was_handed_in_in_time(proposal, cycle, now):
+        batch: Cycle | None = cycle
+        require_gate(cycle.ref, "C1", now)
+    elif batch := pool_queries.find_accepting_batch(cycle, now) if may_wait else cycle:
         _require_window(batch, now)
     cycle = batch or cycle_queries.find_in_force(cycle.place_id) or cycle
     require(queries.has_standing(proposal), rules.NOT_LISTED)
@@ -177,6 +185,18 @@ def submit(by: Actor, proposal: Proposal, now: datetime, *, may_wait: bool = Fal
         _notify_submitted(proposal, cycle, now)
     else:
         notifications.send([proposal.author_id], notifications.POOLED, proposal, now, code=proposal.code)
+
+
+def _was_handed_in_in_time(proposal: Proposal, cycle: Cycle, now: datetime) -> bool:
+    """A resident does not lose the batch because a worker typed late, as long as it can still gather seconds."""
+    if not (proposal.handed_in_on and proposal.entered_by and cycle.state == "open"):
+        return False
+    phase = cycle_queries.phases(cycle.id)["proposing"]
+    return (
+        phase.ends_at is not None
+        and midnight(proposal.handed_in_on, ZONE) < phase.ends_at <= now < queries.seconding_until(cycle)
+        and queries.first_notice(cycle.id, "D1") is None
+    )
 
 
 def skip_seconding(by: Actor, proposal: Proposal, now: datetime) -> None:
@@ -306,7 +326,7 @@ def lapse(by: Actor, proposal: Proposal, now: datetime) -> None:
 
 _NOT_CARRIED = (
     "state state_since entered_by number pool_number version title kind estimate seconds simplified "
-    "submitted_at similar_shown_at merged_into_id carried_from_id prior_review"
+    "submitted_at handed_in_on similar_shown_at merged_into_id carried_from_id prior_review"
 ).split()
 """The columns that record a proposal's progress in one cycle, or that follow from its text."""
 

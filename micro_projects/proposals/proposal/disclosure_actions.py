@@ -157,8 +157,10 @@ def _build_proposal_facts(
 
 
 def _build_local_facts(proposal: Proposal, screening: Screening | None) -> dict[str, Any]:
-    """Return what local rules add to a proposal's facts, or replace in them."""
+    """Return what local rules and late entries add to a proposal's facts, or replace in them."""
     facts: dict[str, Any] = {**authorship.build_author_facts(proposal), **build_title_facts(proposal)}
+    days = {"handed_in_on": proposal.handed_in_on, "screened_on": screening and screening.decided_on}
+    facts |= {name: day.isoformat() for name, day in days.items() if day}
     if proposal.merged_into_id:
         facts["merged_into"] = queries.by_id(proposal.merged_into_id).code
     if proposal.prior_review in RESULTS:

@@ -140,9 +140,9 @@ def build_timeline(proposal: Any) -> list[dict[str, Any]]:
 
 
 def _format_step_time(proposal: Proposal, step: page_queries.HistoryEvent) -> str:
-    """Return the day of the deciding meeting, or the time of a step, marked if it is only that of its entry."""
-    if step.met_at and day(step.met_at) != day(step.at):
-        return day(step.met_at) + str(_("（%(day)s录入）", day=day(step.at)))
+    """Return the real day of a step, or its time, marked if it is only that of its entry."""
+    if (real_day := step.met_at or step.happened_on) and day(real_day) != day(step.at):
+        return day(real_day) + str(_("（%(day)s录入）", day=day(step.at)))
     is_by_staff = step.person_id != proposal.author_id or (
         step.act == "proposal.submit" and proposal.entered_by
     )

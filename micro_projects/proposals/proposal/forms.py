@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Collection
-from datetime import date, datetime
+from datetime import date
 from typing import Any
 
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_babel import lazy_pgettext
 from wtforms import (
-    DateField,
     IntegerField,
     RadioField,
     SelectField,
@@ -31,10 +30,10 @@ from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS, NEGATIVE_LI
 from micro_projects.proposals.proposal.text_fields import FIELD_SPECS, NEEDED, OPEN_TO_STAFF, Text
 from micro_projects.web import sole_community
 from micro_projects.web.errors import format_refusal
-from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import (
     Form,
     MoneyField,
+    RealDayField,
     ValidationError,
     at_most,
     reject_personal_numbers,
@@ -126,6 +125,7 @@ class DraftForm(ProposalTextForm):
         description=_l("请填写居民姓名或手机号，本次发言将登记为代办。"),
         filters=[to_half_width],
     )
+    handed_in_on = RealDayField(_l("收到日期"))
     organisation = StringField(_l("提案单位名称"), [Optional(), at_most(80), reject_personal_numbers])
     survey_answers = IntegerField(
         _l("需求调查回收答卷数"),
@@ -202,6 +202,7 @@ class ScreenForm(OpenFieldsForm):
             "请仅说明材料是否齐全、是否符合规定，不评价提案优劣。内容将公开，请勿填写个人姓名、电话、住址。"
         ),
     )
+    decided_on = RealDayField(_l("初审日期"))
 
     def validate_ground(self, field: SelectField) -> None:
         if field.data and self.passed.data == "yes":
@@ -220,19 +221,20 @@ class ApprovalMeetingForm(Form):
     """The meeting that decides on approval. A standalone council's approver decides alone, and is asked for none."""
 
     meeting_number = StringField(_l("会议文号"), [required(), at_most(80)])
-    meeting_on = DateField(_l("开会日期"), [required(_l("请填写日期。"))])
+    meeting_on = RealDayField(_l("开会日期"))
     document = UploadField(_l("附上会议决定"), [Optional()])
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Drop the meeting's fields where there is none, unless a number was sent anyway."""
+        """Ask only for the day where there is no meeting, unless a number was sent anyway."""
         super().__init__(*args, **kwargs)
         if sole_community.get().standalone and not self.meeting_number.data:
-            del self["meeting_number"], self["meeting_on"]
+            del self["meeting_number"]
+            self.meeting_on.label.text = _l("审定日期")
             self.document.label.text = _l("附上书面决定")
 
-    def read_meeting(self, now: datetime) -> tuple[str, date]:
-        """Return the meeting's number and date; without a meeting, no number and the day of `now`."""
-        return self.data.get("meeting_number", ""), self.data.get("meeting_on", now.astimezone(ZONE).date())
+    def read_meeting(self) -> tuple[str, date | None]:
+        """Return the meeting's number, if there was one, and the day of the decision."""
+        return self.data.get("meeting_number", ""), self.meeting_on.data
 
 
 class DecisionForm(ApprovalMeetingForm):

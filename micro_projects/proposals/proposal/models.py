@@ -27,10 +27,12 @@ from micro_projects.disclosure.log.models import build_not_released_sql
 from micro_projects.disclosure.masks.rules import HIDDEN
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
+from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.text_fields import Text
 from micro_projects.web import sole_community
+from micro_projects.web.formatting import ZONE
 
 NOTICES = ("notice.D1", "notice.D2", "notice.D3", "notice.E8")
 """Log entry kinds that contain proposal text."""
@@ -99,6 +101,11 @@ class Proposal(IsSubject, HasState, Base):
     def is_accepted_estimate(self, price: Money | None) -> bool:
         """Return whether `price` is just the estimate, which simplified screening accepted."""
         return self.simplified and price == self.screened_price == self.estimate
+
+    @property
+    def received_on(self) -> date | None:
+        """The real day of submission; None for a draft."""
+        return self.handed_in_on or (self.submitted_at and self.submitted_at.astimezone(ZONE).date())
 
     @property
     def labelled_title(self) -> str:
@@ -274,6 +281,13 @@ class Decision(Base):
     reason_told: Mapped[str] = column_property(
         redacted_columns.redact_column(reason, "proposal", proposal_id, "proposal.", "facts", at=at)
     )
+
+    @property
+    def decided_at(self) -> datetime:
+        """When it counts as taken: on entry or, if that was on a later day, from the start of its real day."""
+        return (
+            self.at if self.meeting_on >= self.at.astimezone(ZONE).date() else midnight(self.meeting_on, ZONE)
+        )
 
 
 enforce_transitions("proposal", MACHINE)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any, NamedTuple, cast
 
 from sqlalchemy import (
@@ -40,6 +40,7 @@ from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.due_queries import has_missed_vote, select_referral_deadline
 from micro_projects.proposals.notice_queries import select_result_release_time
 from micro_projects.proposals.photos import queries as photo_queries
+from micro_projects.proposals.prior_review.models import PriorReview
 from micro_projects.proposals.proposal import (
     authorship,
     deferral_queries,
@@ -351,6 +352,8 @@ class HistoryEvent(NamedTuple):
     person_id: int | None = None
     met_at: datetime | None = None
     """When the meeting that decided it was held; a paper record is entered later."""
+    happened_on: date | None = None
+    """The real day of a step that staff entered."""
 
 
 _PURPOSES = {
@@ -390,6 +393,20 @@ def _select_history(proposal_id: int) -> CompoundSelect[*tuple[Any, ...]]:
         _ITEM.c.state_since <= AuditEntry.at,
         ~by_office,
     )
+    real_days = {
+        ("submit", "pool"): select(Proposal.handed_in_on).filter_by(id=proposal_id),
+        ("screen_in", "screen_out"): select(Screening.decided_on).filter_by(proposal_id=proposal_id),
+        ("prior_review", "send_back"): select(PriorReview.held_on).filter_by(proposal_id=proposal_id),
+        ("approve", "refuse"): select(func.max(Decision.meeting_on))
+        .where(Decision.proposal_id == proposal_id, Decision.at == AuditEntry.at)
+        .correlate(AuditEntry),
+    }
+    happened_on = case(
+        *(
+            (AuditEntry.act.in_([f"proposal.{act}" for act in names]), query.scalar_subquery())
+            for names, query in real_days.items()
+        )
+    )
     acts = select(
         AuditEntry.at.label("at"),
         case((unvoted, NOT_VOTED_ON), (by_office, AuditEntry.act + OFFICE), else_=AuditEntry.act).label(
@@ -400,13 +417,14 @@ def _select_history(proposal_id: int) -> CompoundSelect[*tuple[Any, ...]]:
         AuditEntry.id.label("turn"),
         AuditEntry.person_id,
         met_at.correlate(AuditEntry).scalar_subquery(),
+        happened_on,
     ).where(
         AuditEntry.subject_id == proposal_id,
         AuditEntry.subject_kind == "proposal",
         AuditEntry.act.in_(STEPS),
     )
     notice_rows = (
-        select(Notice.posted_at, Notice.kind, Notice.code, literal(1), Notice.id, null(), null())
+        select(Notice.posted_at, Notice.kind, Notice.code, literal(1), Notice.id, null(), null(), null())
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
         .where(NoticeSubject.subject_id == proposal_id)
     )

@@ -28,6 +28,7 @@ from micro_projects.proposals.listing.models import ProposalNumber
 from micro_projects.proposals.listing.queries import IS_URGENT_ORDER
 from micro_projects.proposals.proposal import outage_extensions, rules, text_fields
 from micro_projects.proposals.proposal.models import (
+    Decision,
     DisclosedText,
     Proposal,
     ProposalDraft,
@@ -365,3 +366,9 @@ def carry_until(place_id: Any, year: Any, batch: Any = 1) -> ScalarSelect[dateti
     )
     query = query.where(later_cycle.state.in_(("open", "ended")))
     return query.correlate_except(later_cycle, subject, phase).scalar_subquery()
+
+
+def find_approval_time(proposal_id: int) -> datetime | None:
+    """Return when a proposal really was approved."""
+    decision = db.session.scalar(select(Decision).filter_by(proposal_id=proposal_id, approved=True))
+    return decision.decided_at if decision else None

@@ -45,7 +45,7 @@ STEPS = {
     "proposal.refuse": N_("不予审定"),
     "proposal.ask_district": N_("议事会提请区里复议"),
     "proposal.not_ask_district": N_("议事会不提请复议"),
-    "proposal.overdue": N_("办理逾期，已公开"),
+    "proposal.overdue": N_("到期未登记，已公开"),
     "proposal.withdraw": N_("提案人撤回"),
     "proposal.lapse": N_("因期限届满或批次结束而终止"),
     "proposal.expire": N_("逾期未提交新版本，已失效"),

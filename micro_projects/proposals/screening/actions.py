@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime
+from datetime import date, datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.people import queries as people_queries
@@ -19,6 +19,7 @@ from micro_projects.proposals.proposal import disclosure_actions, hidden_text, n
 from micro_projects.proposals.proposal.actions import require_within_cap
 from micro_projects.proposals.proposal.grounds import list_grounds
 from micro_projects.proposals.proposal.models import Proposal, Screening, ScreeningAppeal
+from micro_projects.proposals.proposal.real_days import check_earlier_day
 from micro_projects.proposals.proposal.transitions import (
     require_author,
     require_no_interest,
@@ -63,8 +64,9 @@ def screen(
     *,
     kind: str = "",
     estimate: Money | None = None,
+    day: date | None = None,
 ) -> None:
-    """Record the decision (P4). The district may decide only once the officer is overdue."""
+    """Record the decision (P4), taken on `day`. The district may decide only once the officer is overdue."""
     permit(by, "proposal.screen", proposal.place_id, proposal.path)
     require(proposal.state == "seconded", WRONG_STATE)
     cycle = queries.cycle_of(proposal)
@@ -82,6 +84,7 @@ def screen(
     proposal.prior_review = "pending" if cycle.pack.prior_review_body else ""
     row.decided_by = by.id
     row.decided_at = now
+    row.decided_on = check_earlier_day(proposal, day, now)
     row.passed = passed
     row.ground = None if passed else ground
     row.reason = reason

@@ -11,10 +11,12 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.disclosure.corrections.records import Assessment, Correctable, Edit
 from micro_projects.disclosure.corrections.rows import Cell, RowRecord, build_cell
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.next_steps import Link
 from micro_projects.kernel.refusal import N_, Refusal, require
-from micro_projects.proposals.proposal.models import Decision
-from micro_projects.proposals.screening.decision_actions import MOST_TEXT
+from micro_projects.proposals import hookspecs
+from micro_projects.proposals.proposal.models import Decision, Proposal
+from micro_projects.proposals.screening.decision_actions import MOST_TEXT, check_decision_day
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 
@@ -31,7 +33,7 @@ class _Decision(RowRecord):
     def list_cells(self) -> Sequence[Cell]:
         reason = build_cell(self.row, "reason", N_("理由"), "text", max_length=MOST_TEXT)
         if not self.row.meeting_number:  # one person decided
-            return [reason]
+            return [build_cell(self.row, "meeting_on", N_("审定日期"), "date"), reason]
         return [
             build_cell(self.row, "meeting_number", N_("会议文号"), "line", max_length=80),
             build_cell(self.row, "meeting_on", N_("会议日期"), "date"),
@@ -41,7 +43,13 @@ class _Decision(RowRecord):
     def assess(self, edit: Edit, now: datetime) -> Assessment:
         if day := edit.values.get("meeting_on"):
             require(day <= self.row.at.astimezone(ZONE).date(), _DAY_AFTER)
+            check_decision_day(self.row.proposal_id, day, self.row.at)
         return Assessment()
+
+    def apply(self, by: Actor, edit: Edit, now: datetime) -> None:
+        super().apply(by, edit, now)
+        if self.row.approved and "meeting_on" in edit.values:
+            hookspecs.approval_redated.emit(db.session.get_one(Proposal, self.row.proposal_id), now)
 
 
 def list_decision_records(subject: SubjectRow) -> list[Correctable]:

@@ -20,6 +20,7 @@ from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.disclosure.notices.actions import require_gate
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.real_day import check_real_day
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.proposals import due_queries, notice_queries
@@ -45,6 +46,7 @@ from micro_projects.proposals.screening.actions import require_turn
 from micro_projects.proposals.screening.substitute_queries import list_acting_deciders
 from micro_projects.web import sole_community
 from micro_projects.web.access import permit
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import Sentence, build_message
 
 APPROVED = N_("提案%(code)s《%(title)s》审定立项，金额%(estimate)s，会议文号%(number)s。")
@@ -68,6 +70,12 @@ _VOTE_REVERSED = Refusal(
     N_("原表决无效，重新表决未获通过，该提案不能立项。"),
     N_("请作出不予审定的决定，并写明理由。"),
 )
+_BEFORE_NOTICE_END = Refusal(
+    "decision_before_notice_end",
+    N_("审定须在决议公开期满、异议办结之后作出，日期不能早于%(earliest)s。"),
+    N_("请核对日期。如确在此前作出，请重新确认该决定，填写确认的日期，并在说明中写明原来的日期。"),
+    422,
+)
 MOST_TEXT = 2000
 
 
@@ -78,7 +86,8 @@ class Ruling:
     approved: bool
     meeting_number: str
     """Empty where one person decides: in a standalone council."""
-    meeting_on: date
+    meeting_on: date | None
+    """The real day of the decision; None for today."""
     reason: str
     ground: str | None = None
     file_id: int | None = None
@@ -97,8 +106,6 @@ def decide(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Deci
     require_turn(by, proposal, place_queries.due_after(released, cycle.pack.approval_days), now)
     _require_valid_ruling(by, proposal, ruling)
     row = _store_decision(by, proposal, ruling, now)
-    facts = {"meeting": ruling.meeting_number, "ground": ruling.ground}
-    transition_proposal(proposal, "approve" if ruling.approved else "refuse", by=by, at=now, **facts)
     approved, refused, ask = (
         (notifications.APPROVED, notifications.REFUSED, notifications.ASK_COMES)
         if by.holds(frozenset({"officer"}), proposal.path)
@@ -118,7 +125,7 @@ def decide(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Deci
         notifications.send(
             _list_moderator_ids(proposal, now), ask, proposal, now, until=get_referral_deadline(proposal)
         )
-    _disclose_ruling(proposal, ruling, APPROVED if ruling.approved else REFUSED, now)
+    _disclose_ruling(proposal, row, APPROVED if ruling.approved else REFUSED, now)
     return row
 
 
@@ -179,15 +186,13 @@ def decide_finally(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime)
     _require_not_held(proposal)
     _require_valid_ruling(by, proposal, ruling)
     row = _store_decision(by, proposal, ruling, now)
-    facts = {"meeting": ruling.meeting_number, "ground": ruling.ground}
-    transition_proposal(proposal, "approve" if ruling.approved else "refuse", by=by, at=now, **facts)
     template = notifications.APPROVED_BY_DISTRICT if ruling.approved else notifications.REFUSED_FINALLY
     notifications.send(
         [proposal.author_id, *seconding_queries.seconders(proposal.id)], template, proposal, now
     )
     event = proposal_hookspecs.proposal_approved if ruling.approved else proposal_hookspecs.proposal_refused
     event.emit(proposal, by, now)
-    _disclose_ruling(proposal, ruling, APPROVED if ruling.approved else REFUSED_FINALLY, now)
+    _disclose_ruling(proposal, row, APPROVED if ruling.approved else REFUSED_FINALLY, now)
     return row
 
 
@@ -247,30 +252,42 @@ def _require_valid_ruling(by: Actor, proposal: Proposal, ruling: Ruling) -> None
     require(not ruling.approved or condition_queries.risk_stands(proposal), condition_rules.RISK_UNMET)
 
 
+def check_decision_day(proposal_id: int, day: date | None, entered_at: datetime) -> date:
+    """Return the real day of a decision, which follows its notice, every objection and any earlier decision."""
+    days = [at.astimezone(ZONE).date() for at in notice_queries.list_ends_of_holds(proposal_id, entered_at)]
+    earlier = select(Decision.meeting_on).where(Decision.proposal_id == proposal_id, Decision.at < entered_at)
+    today = entered_at.astimezone(ZONE).date()
+    earliest = max([*days, *db.session.scalars(earlier)], default=today)
+    return check_real_day(day, today, earliest, _BEFORE_NOTICE_END)
+
+
 def _store_decision(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Decision:
+    """Store the decision under its real day, and move the proposal on."""
     row = Decision(
         proposal_id=proposal.id,
         by_id=by.id,
         at=now,
         approved=ruling.approved,
         meeting_number=ruling.meeting_number,
-        meeting_on=ruling.meeting_on,
+        meeting_on=check_decision_day(proposal.id, ruling.meeting_on, now),
         file_id=ruling.file_id,
         ground=None if ruling.approved else ruling.ground,
         reason=ruling.reason[:MOST_TEXT],
     )
     db.session.add(row)
     db.session.flush()
+    facts = {"meeting": ruling.meeting_number, "ground": ruling.ground}
+    transition_proposal(proposal, "approve" if ruling.approved else "refuse", by=by, at=now, **facts)
     return row
 
 
-def _disclose_ruling(proposal: Proposal, ruling: Ruling, msgid: str, now: datetime) -> None:
+def _disclose_ruling(proposal: Proposal, decision: Decision, msgid: str, now: datetime) -> None:
     params: dict[str, object] = {"code": proposal.code, "title": proposal.title}
     meeting = {}
-    if ruling.meeting_number:
-        params["number"] = ruling.meeting_number
-        meeting = {"meeting": ruling.meeting_number, "meeting_on": ruling.meeting_on.isoformat()}
-    if ruling.approved:
+    if decision.meeting_number:
+        params["number"] = decision.meeting_number
+        meeting = {"meeting": decision.meeting_number, "meeting_on": decision.meeting_on.isoformat()}
+    if decision.approved:
         params["estimate"] = (
             proposal_hookspecs.get_voted_cost(proposal.id)
             or proposal_hookspecs.get_estimated_price(proposal.id)
@@ -282,10 +299,11 @@ def _disclose_ruling(proposal: Proposal, ruling: Ruling, msgid: str, now: dateti
         proposal,
         now,
         {
-            "approved": ruling.approved,
+            "approved": decision.approved,
+            "happened_on": decision.meeting_on.isoformat(),
             **meeting,
-            "ground": None if ruling.approved else ruling.ground,
-            "reason": ruling.reason[:MOST_TEXT],
+            "ground": decision.ground,
+            "reason": decision.reason,
             "text_hash": queries.text_hash(proposal.id, proposal.version).hex(),
             "version": proposal.version,
         },

@@ -27,7 +27,6 @@ from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.forms import between
 from micro_projects.web.i18n.locale import force_chinese
 from micro_projects.web.optimistic_lock import (
     Values,
@@ -84,7 +83,14 @@ def screen(code: str) -> ResponseReturnValue:
     def save_screening(at: datetime) -> None:
         passed = form.passed.data == "yes"
         actions.screen(
-            get_actor(), proposal, passed, form.ground.data, form.get_reason(), at, **form.get_filled()
+            get_actor(),
+            proposal,
+            passed,
+            form.ground.data,
+            form.get_reason(),
+            at,
+            day=form.decided_on.data,
+            **form.get_filled(),
         )
         if passed:
             feasible = form.feasible.data != "no"
@@ -168,8 +174,6 @@ def decide(code: str) -> ResponseReturnValue:
     """Approve or refuse a selected proposal (P14)."""
     form = DecisionForm()
     proposal = queries.by_code(code)
-    if "meeting_on" in form:
-        between(form.meeting_on, proposal.state_since, now())
     final = proposal.state == "reconsidering"
     decide_action = decision_actions.decide_finally if final else decision_actions.decide
     save_reason = proposal_hookspecs.prepare_lead_reason(
@@ -193,7 +197,7 @@ def decide(code: str) -> ResponseReturnValue:
 def _build_ruling(form: DecisionForm, file_id: int | None) -> Ruling:
     return Ruling(
         form.approved.data == "yes",
-        *form.read_meeting(now()),
+        *form.read_meeting(),
         form.reason.data or "",
         ground=form.ground.data or None,
         file_id=file_id,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import date, timedelta
+from datetime import timedelta
 
 import pytest
 from deliberation.council.test_referred_items import call_vote_with_four_eligible
@@ -60,7 +60,7 @@ def test_refusal_stays_reviewable_when_subdistrict_misses_deadline(
 ) -> None:
     story = Story(council.app, council.clock, council.founded).begin()
     proposal = story.selected()
-    no = decision_actions.Ruling(False, "街办纪〔2026〕12号", date(2026, 6, 1), "")
+    no = decision_actions.Ruling(False, "街办纪〔2026〕12号", None, "")
     with begin_write() as now:
         decision_actions.decide(
             story.as_("officer"), proposal, replace(no, ground="safety", reason="不合消防标准。"), now

@@ -132,7 +132,7 @@ def contested(council: Council, what: str) -> Objecting:
         if what == "appeal":
             screening_actions.appeal(story.as_("resident01"), proposal, "不在负面清单里。", now)
         else:
-            ruling = decision_actions.Ruling(False, "纪12号", date(2026, 6, 1), "不符合消防标准。", "safety")
+            ruling = decision_actions.Ruling(False, "纪12号", None, "不符合消防标准。", "safety")
             decision_actions.decide(story.as_("officer"), proposal, ruling, now)
     assert call_vote_with_four_eligible(council) == "to_office"
     return Objecting(story)
@@ -226,7 +226,7 @@ def test_officer_input_cannot_imitate_subdistrict_decision(council: Council, typ
     story = Story(council.app, council.clock, council.founded).begin()
     proposal = story.selected()
     with begin_write() as now:
-        ruling = decision_actions.Ruling(False, typed, date(2026, 6, 1), "不符合消防标准。", "safety")
+        ruling = decision_actions.Ruling(False, typed, None, "不符合消防标准。", "safety")
         decision_actions.decide(story.as_("officer"), proposal, ruling, now)
     assert load_history(proposal.id)[-1].act == "proposal.refuse"
     assert "街道代为决定" not in Objecting(story).sees("", f"/proposals/{proposal.code}")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import replace
-from datetime import date, datetime
+from datetime import datetime
 
 import pytest
 import sqlalchemy as sa
@@ -148,7 +148,7 @@ def test_approval_is_refused_without_current_risk_assessment(story: Story) -> No
     """Somebody with the database in hands takes the assessment away from what was chosen: neither door opens."""
     proposal = story.selected()
     officer = story.as_("officer")
-    yes = Ruling(True, "福田坊街办纪〔2026〕12号", date(2026, 6, 1), "")
+    yes = Ruling(True, "福田坊街办纪〔2026〕12号", None, "")
     with begin_write():
         db.session.execute(sa.text("DROP TRIGGER risk_assessment_no_update"))
         db.session.execute(sa.text("UPDATE risk_assessment SET version = version + 9"))

@@ -1,0 +1,69 @@
+"""Steps before approval that staff enter days after they were taken."""
+
+from datetime import timedelta
+
+import pytest
+
+from builders.objections import latest_notice
+from builders.page_navigation import Person
+from builders.proposals import TEXT
+from builders.resolving import read_open_data_table
+from micro_projects.cycles import queries as cycle_queries
+from micro_projects.proposals.conditions.queries import assessments
+from micro_projects.proposals.proposal import actions
+from micro_projects.web.formatting import ZONE, day
+from micro_projects.web.transactions import begin_write
+
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
+
+
+def find_day(story, days_ago=0):
+    return story.now.astimezone(ZONE).date() - timedelta(days=days_ago)
+
+
+def describe(story, real_day):
+    return f"{day(real_day)}（{day(find_day(story))}录入）"
+
+
+def test_approval_keeps_its_day_which_never_precedes_the_end_of_the_notice(story):
+    proposal = story.selected()
+    first_day = latest_notice(proposal, "D3").ends_at.astimezone(ZONE).date()
+    story.pass_days(7)
+    officer, url = Person(story.app, "officer"), f"/proposals/{proposal.code}/decision"
+    typed = {"approved": "yes", "meeting_number": "街办〔2026〕1号"}
+    page = officer.press(url, "公布决定", 422, meeting_on=str(first_day - timedelta(days=1)), **typed)
+    assert "须在决议公开期满" in page.text
+    page = officer.press(page, "公布决定", meeting_on=str(first_day))
+    assert describe(story, first_day) in officer.open(f"/proposals/{proposal.code}").text
+    assert read_open_data_table("proposals.csv")[0]["approval_on"] == str(first_day)
+
+
+def test_screening_and_risk_keep_their_days_which_never_precede_the_proposal(story):
+    proposal = story.seconded()
+    story.pass_days(7)
+    officer, url = Person(story.app, "officer"), f"/proposals/{proposal.code}"
+    typed = {"passed": "yes", "decided_on": str(find_day(story, 8))}
+    page = officer.press(f"{url}/screening", "保存并办理下一件", 422, **typed)
+    assert "不能早于收到提案" in page.text
+    officer.press(page, "保存并办理下一件", decided_on=str(find_day(story, 6)))
+    assert describe(story, find_day(story, 6)) in officer.open(url).text
+    page = officer.open(f"{url}/risk/assess")
+    officer.send(page, "/assess", none_else="y", assessed_on=str(find_day(story, 5)))
+    assert assessments(proposal.id)[0].assessment.assessed_on == find_day(story, 5)
+    assert describe(story, find_day(story, 5)) in officer.open(f"{url}/risk").text
+
+
+@pytest.mark.parametrize(("days_after_cut_off", "state"), [(-1, "submitted"), (1, "pooled")])
+def test_a_proposal_handed_in_before_the_cut_off_joins_its_batch(story, days_after_cut_off, state):
+    cut_off = cycle_queries.phases(story.cycle_id)["proposing"].ends_at
+    story.clock.move_to(cut_off + timedelta(days=2))
+    handed_in_on = (cut_off + timedelta(days=days_after_cut_off)).astimezone(ZONE).date()
+    worker = story.as_("worker1")
+    entry = actions.queries.entry_of(story.as_("resident01").id, story.cycle.place_id)
+    with begin_write() as now:
+        proposal = actions.draft(worker, story.cycle, TEXT, now, entry=entry, handed_in_on=handed_in_on)
+        actions.show_similar(worker, proposal, now)
+        actions.submit(worker, proposal, now, may_wait=True)
+    assert proposal.state == state
+    page = Person(story.app, "worker1").open(f"/proposals/{proposal.code}")
+    assert describe(story, handed_in_on) in page.text
