@@ -154,6 +154,7 @@ AUDIT_LABELS = {
     "session.quorum_back": N_("会议期间恢复法定人数"),
     "session.quorum_lost": N_("会议期间不足法定人数"),
     "session.recuse": N_("声明回避"),
+    "session.register_notice": N_("补录会议的纸面通知"),
     "session.resume": N_("因逾期补录恢复会议"),
     "session.return_record": N_("纸质记录被退回"),
     "session.separate_item": N_("要求单独表决"),

@@ -19,7 +19,7 @@ KINDS = (
         N_("会议通知"),
         N_("召集会议时公开时间、地点、议题和材料校验值。"),
         days="convene_days",
-        facts={"left_out": Fact(N_("本次未列入的事项"))},
+        facts={"left_out": Fact(N_("本次未列入的事项")), "happened_on": Fact(N_("纸面通知日期"))},
     ),
     DisclosureKind(
         "session.disputed",

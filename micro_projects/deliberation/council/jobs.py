@@ -44,7 +44,8 @@ def _find_deadline(session: CouncilSession) -> datetime:
     if record := find_record(session.id):
         return max(record.entered_at, session.starts_at) + TIME_TO_RECORD
     return (
-        find_recordable_time(session.starts_at, load_readiness(items_of(session)).values()) + TIME_TO_RECORD
+        find_recordable_time(session.recordable_from, load_readiness(items_of(session)).values())
+        + TIME_TO_RECORD
     )
 
 

@@ -26,6 +26,7 @@ from micro_projects.deliberation.council.recusals.actions import find_interests_
 from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.sessions import rules
 from micro_projects.deliberation.council.sessions.models import CouncilSession
+from micro_projects.deliberation.council.sessions.queries import is_over
 from micro_projects.deliberation.council.step_queries import (
     OpenSession,
     link_rescheduling,
@@ -81,7 +82,7 @@ def list_session_steps(scope: Scope) -> list[NextStep]:
         record = row.record
         if scope.code not in ("", record.code, *record.concerns):
             continue
-        is_past = scope.now.astimezone(ZONE).date() > session.starts_at.astimezone(ZONE).date()
+        is_past = is_over(session, scope.now)
         if session.state == "open" or (session.state in RECORDABLE and not (is_past or row.paper)):
             steps += _iter_meeting_steps(scope, session, record)
         if session.state in RECORDABLE and (row.paper or scope.now >= session.starts_at):
@@ -181,7 +182,7 @@ def _load_recordable_times(scope: Scope) -> dict[int, datetime]:
     agenda = load_readiness(item for row in rows for item in row.items)
     return {
         row.session.id: find_recordable_time(
-            row.session.starts_at, [agenda[item] for item in row.items if item in agenda]
+            row.session.recordable_from, [agenda[item] for item in row.items if item in agenda]
         )
         for row in rows
     }

@@ -26,6 +26,12 @@ ALREADY_MEMBER = Refusal(
     N_("此人在该任期内已有席位。"),
     N_("同一人不得同时占有两个席位。如此人经补选当选，请不予确认补选结果，并重新补选。"),
 )
+ALREADY_HELD = Refusal(
+    "too_late_to_call",
+    N_("所填的开会时间已过。"),
+    N_("如会议已经召开，请由召集人点击本页的“补录已召开的会议”；否则请改为%(earliest)s或之后。"),
+    422,
+)
 TOO_LATE_TO_CALL = Refusal(
     "too_late_to_call",
     N_("会议须至少提前%(days)d天（按整天计）通知。"),

@@ -125,7 +125,7 @@ def convene(
     ruleset = cycle_queries.ruleset_of(place.id)
     require(
         rules.called_in_time(now, starts_at, ruleset.convene_days),
-        refusals.TOO_LATE_TO_CALL,
+        refusals.TOO_LATE_TO_CALL if starts_at > now else refusals.ALREADY_HELD,
         days=ruleset.convene_days,
         earliest=days_ahead(now, ruleset.convene_days),
     )
@@ -143,7 +143,7 @@ def convene(
     require(due or all_topics, refusals.EMPTY_AGENDA)
     if too_early:
         slips.warn(build_message(NOT_READY, count=len(too_early), at={"moment": max(too_early).isoformat()}))
-    session = _create_session(
+    session = create_session(
         by,
         place,
         ruleset,
@@ -170,7 +170,7 @@ def convene(
     return session
 
 
-def _create_session(
+def create_session(
     by: Actor, place: Place, ruleset: Ruleset, due: Sequence[DueMotion], now: datetime, **columns: Any
 ) -> CouncilSession:
     """Insert and return the session row, with the next code of the year and a copy of the cycle's meeting rules.
@@ -293,8 +293,9 @@ def add_items(
     db.session.add_all(items)
     db.session.flush()
     db.session.scalars(select(AgendaItem).filter_by(session_id=session.id)).all()  # loads their corrections
-    _notify_authors(session, due, now)
-    pass_on_to_appellants(session, items, notifications.TELL_OF_SESSION, now)
+    if session.announced_on is None:  # otherwise it is over, and nobody can still attend
+        _notify_authors(session, due, now)
+        pass_on_to_appellants(session, items, notifications.TELL_OF_SESSION, now)
     return items
 
 

@@ -31,7 +31,7 @@ from micro_projects.deliberation.council.petitions.models import Petition, Petit
 from micro_projects.deliberation.council.sessions import rules
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.deliberation.council.sessions.petition_queries import is_unmet
-from micro_projects.deliberation.council.sessions.queries import LIVE
+from micro_projects.deliberation.council.sessions.queries import COUNTS_TOWARDS_THIRD, LIVE
 from micro_projects.deliberation.council.step_queries import OpenSession, link_rescheduling, load_sessions
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
@@ -64,7 +64,7 @@ _PURPOSES = {
 _MOST_NAMED = 3
 
 label_task("session.convene", NC_("task", "召集会议"), Button.SCHEDULE)
-label_task(CONVENE, NC_("task", "召集会议"), Button.SCHEDULE, N_("%(n)d项等待议事会表决"))
+label_task(CONVENE, NC_("task", "召集会议"), Button.SCHEDULE, N_("%(n)d项等待议事会表决；已开过的会可以补录"))
 label_task("session.reschedule", NC_("task", "调整会议时间"), Button.SCHEDULE)
 label_task(TOO_LATE, NC_("task", "调整会议时间"), Button.SCHEDULE, N_("会议时间晚于一项议题的表决期限"))
 label_task("session.convene_third", NC_("task", "召集第三次会议"), Button.SCHEDULE)
@@ -248,10 +248,7 @@ def _iter_third_attempts(scope: Scope, calls: Sequence[NextStep]) -> Iterator[Ne
             SubjectRow.place_id.in_([call.record.place_id for call in calls]),
             SubjectRow.kind == CouncilSession.KIND,
         )
-        .where(
-            CouncilSession.form == "council",
-            CouncilSession.state.in_(("adjourned", "minutes_drafted", "stood")),
-        )
+        .where(CouncilSession.form == "council", COUNTS_TOWARDS_THIRD)
         .order_by(CouncilSession.id.desc())
     )
     history: dict[int, list[bool]] = defaultdict(list)

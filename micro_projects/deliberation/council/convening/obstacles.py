@@ -105,7 +105,9 @@ def _explain_timing(
 ) -> dict[int, str]:
     """Return, by item number, what a paper record of the meeting as announced would be told."""
     starts_at = session.starts_at
-    times = MeetingTimes(announced_at=starts_at, started_at=starts_at, ended_at=starts_at + USUAL_LENGTH)
+    times = MeetingTimes(
+        announced_at=session.recordable_from, started_at=starts_at, ended_at=starts_at + USUAL_LENGTH
+    )
     return {
         item.number: refusal.why
         for item, readiness in agenda.items()

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import datetime, timedelta
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from flask import render_template, request, url_for
 from flask.typing import ResponseReturnValue
@@ -121,12 +121,23 @@ def _render_convene_page(community: Place, form: Convene, extra: list[str] | Non
             default=None,
         ),
         committee=board,
+        held_url=_build_held_url(community, form),
         refusal=None
         if actions.may_convene(get_actor(), community, "committee" if for_committee else "council")
         else ORDINARY_IS_MODERATORS,
         officer=get_actor().holds(frozenset({"officer"}), community.path),
         format_message=stored_messages.sentence_shown,
     )
+
+
+def _build_held_url(community: Place, form: Convene) -> str:
+    """Link to the form for a meeting that was already held, with what was typed here for a past time."""
+    if not may(get_actor(), "session.enter_record", community.id, community.path):
+        return ""
+    is_past = request.method == "POST" and form.starts_at.data and form.when() <= now()
+    names = ("starts_at", "venue", "topics", "committee") if is_past else ()
+    typed: dict[str, Any] = {name: request.form[name] for name in names if request.form.get(name)}
+    return url_for("council.register_meeting", place=community.code, **typed)
 
 
 def _build_agenda_row(due: DueMotion, position: int) -> AgendaFormRow:

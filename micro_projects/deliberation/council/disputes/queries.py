@@ -22,12 +22,16 @@ def is_moved(session: CouncilSession) -> bool:
 
 
 def is_off_plan(session: CouncilSession, record: PaperRecord) -> bool:
-    """A correction can give the absent a say, but cannot take it away."""
-    return record.is_off_plan or (bool(session.subject.is_corrected) and is_moved(session))
+    """Return whether the absent may dispute it. A correction can give them a say, but cannot take it away."""
+    return (
+        record.is_off_plan
+        or session.announced_on is not None
+        or (bool(session.subject.is_corrected) and is_moved(session))
+    )
 
 
 def may_dispute_paper(session: CouncilSession, record: PaperRecord | None, person_id: int) -> bool:
-    """Return whether a confirmed record lists a person as present, or they missed a moved or late meeting."""
+    """Return whether a confirmed record lists a person as present, or they missed a meeting off plan."""
     if record is None or not record.confirmed:
         return False
     is_listed = person_id in record.proceedings.attendance

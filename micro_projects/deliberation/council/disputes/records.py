@@ -45,6 +45,7 @@ from micro_projects.web.i18n.messages import Sentence, build_message
 _DISPUTED = N_("会议%(session)s到会名单中的一位成员反映纸面记录不实，将于%(due)s前核查。")
 _DISPUTED_WITH_HOLD = N_("一位成员对提前或改日召开的会议%(session)s提出意见，最迟%(due)s核查，其间暂停审定。")
 _DISPUTED_LATE = N_("一位成员对会议%(session)s逾期补录的记录提出意见，最迟%(due)s核查，其间暂停审定。")
+_DISPUTED_UNANNOUNCED = N_("一位成员对补录的会议%(session)s提出意见，最迟%(due)s核查，其间暂停审定。")
 _DISPUTED_CORRECTED = N_("一位成员对更正过时间的会议%(session)s提出意见，最迟%(due)s核查，其间暂停审定。")
 _DECIDED = N_("会议%(session)s的纸面记录核查完毕：%(outcome)s。")
 _BY_MEMBERS = N_("会议%(session)s的纸面记录没有可不回避的核查人，经两位其他成员核查：%(outcome)s。")
@@ -251,7 +252,9 @@ class DisputedPaperRecord(DisputedMeeting):
         return [*super().list_outcomes(), "void"]
 
     def announce_dispute(self, now: datetime) -> None:
-        if queries.is_moved(self.session):
+        if self.session.announced_on:
+            msgid = _DISPUTED_UNANNOUNCED
+        elif queries.is_moved(self.session):
             msgid = _DISPUTED_WITH_HOLD
         elif self.paper.proceedings.late_reason:
             msgid = _DISPUTED_LATE

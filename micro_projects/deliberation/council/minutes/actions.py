@@ -408,6 +408,7 @@ def _finalize_minutes(by: Actor, session: CouncilSession, minutes: Minutes, act:
         "decided": len(decided),
         "carried": sum(motion.choice == "carry" for motion in decided),
     }
+    scan_hash = minutes_rules.find_scan_hash(json.loads(minutes.paragraphs))
     signed_msgid = FROM_PAPER if minutes.on_paper else STOOD
     msgid = WITHOUT_CHAIR if without_chair(minutes) else RESERVED if minutes.reservation else signed_msgid
     disclose_about(
@@ -422,6 +423,7 @@ def _finalize_minutes(by: Actor, session: CouncilSession, minutes: Minutes, act:
             ],
             "reservation": minutes.reservation,
             "session": session.code,
+            **({"document": scan_hash} if scan_hash else {}),
             **(_build_rotation_facts(session_state, minutes, corrections) if minutes.by_rotation else {}),
         },
         attachments={"minutes": ("text/plain", text_of(minutes, corrections).encode())},

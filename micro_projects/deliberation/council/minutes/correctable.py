@@ -29,6 +29,8 @@ from micro_projects.deliberation.council.minutes.member_records import notify_me
 from micro_projects.deliberation.council.minutes.models import Minutes
 from micro_projects.deliberation.council.minutes.recount import Count, read_figures
 from micro_projects.deliberation.council.motions import repeat_votes
+from micro_projects.deliberation.council.paper_notices.confirming import disclose_short_notice
+from micro_projects.deliberation.council.paper_notices.rules import check_notice_day
 from micro_projects.deliberation.council.paper_records import rules as paper_record_rules
 from micro_projects.deliberation.council.paper_records.models import PaperRecord
 from micro_projects.deliberation.council.paper_records.queries import (
@@ -448,10 +450,12 @@ class _TimeAndVenue(_SessionRecord):
         if not self.minutes.on_paper:
             return [venue, *reasons]
         start, end = self._read_times({})
+        announced_on = self.session.announced_on
         return [
             Field("day", N_("日期"), "date", start.date()),
             Field("start", N_("开始时间"), "time", start.time()),
             Field("end", N_("结束时间"), "time", end.time()),
+            *([Field("happened_on", N_("纸面通知日期"), "date", announced_on)] if announced_on else []),
             venue,
             *reasons,
             Field("starts_at", N_("实际开始时间"), "choice", start.isoformat(), derived=True),
@@ -469,12 +473,15 @@ class _TimeAndVenue(_SessionRecord):
 
     def assess(self, edit: Edit, now: datetime) -> Assessment:
         """Refuse a time at which these members could not have decided these items."""
+        if announced_on := edit.values.get("happened_on", self.session.announced_on):
+            check_notice_day(announced_on, self._read_times(edit.values)[0].date())
         if not edit.values.keys() & {"day", "start", "end"}:
             return Assessment(confirmers=_CONFIRMERS)
         session, paper = self.session, self._record.paper
         assert paper is not None
         start, end = self._read_times(edit.values)
-        require(start >= session.convened_at, paper_record_rules.BEFORE_CALL, starts=session.convened_at)
+        if not announced_on:
+            require(start >= session.convened_at, paper_record_rules.BEFORE_CALL, starts=session.convened_at)
         require(start < end <= paper.entered_at, paper_record_rules.WRONG_END)
         before, after = (
             {member.person_id for member in queries.members(session.place_id, day)}
@@ -498,8 +505,19 @@ class _TimeAndVenue(_SessionRecord):
         session.venue = edit.values.get("venue", session.venue)
         if "starts_at" in edit.values:
             session.opened_at, session.ended_at = self._read_times(edit.values)
+        if session.announced_on:
+            self._follow_paper_notice(edit, now)
+        elif "starts_at" in edit.values:
             self._follow_start(edit, now)
         self._tell_members(edit, now)
+
+    def _follow_paper_notice(self, edit: Edit, now: datetime) -> None:
+        """Mark a notice that only the right days show to be short. A mark that is in the log follows by itself."""
+        session = self.session
+        session.starts_at = session.shown_start
+        session.announced_on = edit.values.get("happened_on", session.announced_on)
+        if not any("noticed" in row.arguments for row in list_departures(session.ref, as_signed=True)):
+            disclose_short_notice(edit.requester, session, session.starts_at, now)
 
     def _follow_start(self, edit: Edit, now: datetime) -> None:
         """Disclose a departure that only the right time reveals. One that is in the log follows by itself."""

@@ -10,6 +10,7 @@ from typing import Any
 from micro_projects.deliberation.council.minutes import sentence_templates
 from micro_projects.deliberation.council.minutes.drafting_items import items
 from micro_projects.deliberation.council.minutes.drafting_record import Record
+from micro_projects.deliberation.council.minutes.rules import shorten_hash
 from micro_projects.deliberation.council.paper_records.models import PaperRecord
 from micro_projects.deliberation.council.sessions.models import Attendance
 from micro_projects.deliberation.council.sessions.state import choice_of
@@ -55,8 +56,13 @@ def _describe_opening(record: Record) -> list[Sentence]:
         "venue": session.venue,
         "chair": record.chair,
     }
-    sentence = Sentence(sentence_templates.HELD[session.form], facts)
-    return [sentence, build_message(sentence_templates.THIRD)] if session.third else [sentence]
+    sentences = [Sentence(sentence_templates.HELD[session.form], facts)]
+    if session.third:
+        sentences.append(build_message(sentence_templates.THIRD))
+    if session.announced_on:
+        noticed, typed = ({"day": day.isoformat()} for day in (session.announced_on, session.convened_at))
+        sentences.append(build_message(sentence_templates.PAPER_NOTICE, noticed=noticed, typed=typed))
+    return sentences
 
 
 def _describe_entry(record: Record, paper: PaperRecord) -> list[Sentence]:
@@ -66,7 +72,8 @@ def _describe_entry(record: Record, paper: PaperRecord) -> list[Sentence]:
         "chair": record.chair,
         "at": {"moment": paper.entered_at.isoformat()},
         "name": record.hall.named[paper.reviewed_by],
-        "scan": paper.scan.sha256.hex(),
+        "code": shorten_hash(paper.scan.sha256.hex()),
+        "scan": paper.scan.sha256.hex(),  # not printed: the page shows it beside the code
     }
     return [Sentence(sentence_templates.ENTERED_AFTERWARDS, facts)]
 

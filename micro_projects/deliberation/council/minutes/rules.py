@@ -1,12 +1,12 @@
-"""Pure functions that track, limit and replay rewordings of the minutes."""
+"""Pure functions on the text of the minutes: its check code, and tracking, limiting and replaying rewordings."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 from difflib import SequenceMatcher
-from typing import NamedTuple, Protocol
+from typing import Any, NamedTuple, Protocol
 
 from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.kernel.word_diff import Change, changes
@@ -61,6 +61,18 @@ def diff_corrections(
         base = paragraph_text_at(drafts[correction.paragraph - 1], siblings, correction.at)
         diffs[correction.number] = TrackedCorrection(correction.number, changes(base, correction.text))
     return diffs
+
+
+def shorten_hash(digest: str) -> str:
+    """Return a hash's check code: its first two groups of eight digits, as notices print them."""
+    return f"{digest[:8]} {digest[8:16]}"
+
+
+def find_scan_hash(paragraphs: Iterable[Iterable[Mapping[str, Any]]]) -> str | None:
+    """Return the hash of the scan that stored minutes name, whatever has replaced that file since."""
+    return next(
+        (part["facts"]["scan"] for row in paragraphs for part in row if "scan" in part["facts"]), None
+    )
 
 
 def extract_results(paragraph: str) -> str:

@@ -143,8 +143,9 @@ WAITED = N_("人数不足后等候了%(minutes)d分钟，没有恢复。")
 REPORTED = N_("常务委员会的决定，在下次居民议事会会议上报告。")
 
 ENTERED_AFTERWARDS = N_(
-    "本次会议用纸面记录，由%(chair)s于%(at)s补录，到会成员%(name)s核对确认。签字记录扫描件的校验值：%(scan)s。"
+    "本次会议用纸面记录，由%(chair)s于%(at)s补录，到会成员%(name)s核对确认。签字记录扫描件的校验码：%(code)s。"
 )
+PAPER_NOTICE = N_("会议于%(noticed)s以纸面方式通知，%(typed)s录入本站。")
 PAPER_QUORUM = N_("应到%(base)d人，法定人数%(needed)d人，实到%(present)d人，符合开会条件。")
 AWAY = N_("表决时不在场：%(names)s。")
 JOINED = N_("本项没有人反对或回避，与第%(number)d项合并表决。")

@@ -38,6 +38,7 @@ from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_create
 
 bp.add_app_template_filter(correct_quotations, "corrected")
+bp.add_app_template_filter(rules.shorten_hash, "check_code")
 
 
 @bp.get("/sessions/<code>/minutes")
@@ -105,6 +106,7 @@ def _render_minutes_page(code: str, extra: list[str] | None = None, **forms: Any
         signers=lines,
         signing=progress.build_progress(lines, text_hash, decisions) if drafted else None,
         text_hash=text_hash,
+        scan_hash=rules.find_scan_hash(paragraph.sentences for paragraph in version),
         status_sentence=stored_messages.format_minutes_status(minutes_row, drafted),
         late=stored_messages.is_late(minutes_row, drafted),
         draw=draw,

@@ -85,7 +85,8 @@ def confirm_record(by: Actor, session: CouncilSession, now: datetime) -> None:
     expected = replay.read_standing_results(session, record)
     require(replay.replay_record(chair, session, record, now) == expected, rules.ENTER_AGAIN)
     recipients = {chair.id, *(member.person_id for member in members_of(session))}
-    if session.starts_at != announced_at:  # a later message would fold away the absent members' warning
+    # A later message would fold away the absent members' warning.
+    if session.announced_on or session.starts_at != announced_at:
         recipients &= {chair.id, *record.proceedings.attendance}
     if session.state == "closed":
         minutes_actions.publish_paper_minutes(by, chair, session, now)

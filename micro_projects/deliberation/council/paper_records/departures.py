@@ -7,6 +7,7 @@ from datetime import datetime
 
 from micro_projects.community.inbox.actions import send_notification
 from micro_projects.deliberation.council import refusals
+from micro_projects.deliberation.council.paper_notices.readiness import require_ready_then
 from micro_projects.deliberation.council.paper_records import late_entry, queries, rules, timing_rules
 from micro_projects.deliberation.council.paper_records.models import PaperRecord
 from micro_projects.deliberation.council.paper_records.timing_queries import load_readiness
@@ -64,8 +65,9 @@ def accept_vote_times(
     for item in items:
         with refusals.name_item(item.number):
             added_at = min(item.state_since, supplemented_at or state.session.convened_at)
-            require(added_at <= times.ended_at, rules.ADDED_LATER)
-            _require_due(item, agenda.get(item), times, now, proceedings.is_lost(item.number))
+            require(state.session.announced_on or added_at <= times.ended_at, rules.ADDED_LATER)
+            is_lost = proceedings.is_lost(item.number)
+            require_due(state.session, item, agenda.get(item), times, now, is_lost=is_lost)
     late = {readiness.notice: readiness for readiness in agenda.values() if readiness.is_late_for(times)}
     for notice, readiness in late.items():
         facts: dict[str, object] = {"notice": notice, "started_at": times.started_at.isoformat()}
@@ -76,13 +78,23 @@ def accept_vote_times(
         disclose_departure(chair, state.session, "vote_before_effect", summary, now, reason="", facts=facts)
 
 
-def _require_due(
-    item: AgendaItem, readiness: Readiness | None, times: MeetingTimes, now: datetime, is_lost: bool
+def require_due(
+    session: CouncilSession,
+    item: AgendaItem,
+    readiness: Readiness | None,
+    times: MeetingTimes,
+    now: datetime,
+    *,
+    is_lost: bool,
 ) -> None:
+    """Refuse a vote that the council could not yet take, or whose record must wait."""
+    refusal = timing_rules.find_refusal(readiness, times, now, is_lost=is_lost) if readiness else None
+    if session.announced_on and refusal in (None, *timing_rules.WAITS):
+        require_ready_then(session, item, times)
     if readiness is None:
         is_early = queries.became_due_after(item.purpose, item.subject_id, times.ended_at)
         require(not is_early, rules.VOTED_TOO_EARLY)
-    elif refusal := timing_rules.find_refusal(readiness, times, now, is_lost=is_lost):
+    elif refusal:
         effective_at = max(now, times.announced_at if readiness.is_released else readiness.effective_at)
         raise Refused(refusal, notice=readiness.notice, ends=readiness.ends_at, effective=effective_at)
 

@@ -164,6 +164,7 @@ class RecordForm(Form):
     ) -> None:
         """Build the form for a session, prefilled from its notice or from the `earlier` record to correct."""
         super().__init__()
+        self.is_announced_here = hall.session.announced_on is None
         self.earlier = earlier
         for field in (self.present, self.online, self.phone):
             field.offer(hall.members)
@@ -217,7 +218,7 @@ class RecordForm(Form):
         return Proceedings(
             {person_id: channel for channel, field in fields.items() for person_id in field.person_ids},
             [form.build_vote() for form in self.votes if form.motion.data != NO_VOTE],
-            departure_reason=self.departure_reason.data or "",
+            departure_reason=(self.departure_reason.data or "") if self.is_announced_here else "",
             absent_told=self.absent_told.data,
             box_empty=self.box_empty.data,
             late_reason=self.late_reason.data or "",

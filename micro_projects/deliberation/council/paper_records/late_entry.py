@@ -75,11 +75,7 @@ def accept_delay(chair: Actor, session: CouncilSession, record: PaperRecord, now
     if lapsed_at is None:
         return
     require(record.started_at < lapsed_at, _HELD_TOO_LATE)
-    at_meeting, today = (
-        {member.person_id for member in queries.members(session.place_id, moment.astimezone(ZONE).date())}
-        for moment in (record.started_at, now)
-    )
-    require(at_meeting == today, _OTHER_COUNCIL)
+    require_same_council(session.place_id, record.started_at, now)
     reason = record.proceedings.late_reason
     require(reason.strip(), _REASON_NEEDED)
     started_at = record.started_at.isoformat()
@@ -87,6 +83,14 @@ def accept_delay(chair: Actor, session: CouncilSession, record: PaperRecord, now
     disclose_departure(
         chair, session, "late_record", summary, now, reason=reason, facts={"started_at": started_at}
     )
+
+
+def require_same_council(place_id: int, started_at: datetime, now: datetime) -> None:
+    at_meeting, today = (
+        {member.person_id for member in queries.members(place_id, moment.astimezone(ZONE).date())}
+        for moment in (started_at, now)
+    )
+    require(at_meeting == today, _OTHER_COUNCIL)
 
 
 def require_money_free(session: CouncilSession, item: AgendaItem, motion: Motion) -> None:

@@ -12,6 +12,7 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.models import File
 from micro_projects.deliberation.council.paper_records.models import PaperRecord
 from micro_projects.deliberation.council.paper_records.rules import SCAN_USED
+from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import db
@@ -63,11 +64,12 @@ def filter_due_after(purpose: str, subject_ids: Sequence[int | None], moment: da
 
 
 def may_open_scan(actor: Actor, file: File) -> bool | None:
-    """Return True if the file is the scan of a paper record of the actor's council; None leaves it to other rules."""
+    """Return True for the scan of a paper record or notice of the actor's council; None leaves it to other rules."""
     if not actor.holds(frozenset({"moderator", "council_member"}), file.path):
         return None
     is_scan = exists().where(PaperRecord.session_id == file.subject_id, PaperRecord.scan_id == file.id)
-    if db.session.scalar(select(is_scan)):
+    is_notice = exists().where(CouncilSession.id == file.subject_id, CouncilSession.notice_scan_id == file.id)
+    if db.session.scalar(select(is_scan | is_notice)):
         return True
     replacements = select(Correction.changes).filter_by(subject_id=file.subject_id, kind="scan")
     return (

@@ -18,6 +18,7 @@ from micro_projects.deliberation.council.live.state_updates import batch_command
 from micro_projects.deliberation.council.minutes.sentence_templates import ENDED
 from micro_projects.deliberation.council.motions import actions as motion_actions
 from micro_projects.deliberation.council.motions import reductions, vote_actions
+from micro_projects.deliberation.council.paper_notices.confirming import accept_paper_notice
 from micro_projects.deliberation.council.paper_records import departures, late_entry
 from micro_projects.deliberation.council.paper_records import rules as paper_record_rules
 from micro_projects.deliberation.council.paper_records.models import PaperRecord
@@ -71,13 +72,16 @@ def _try_record(chair: Actor, session: CouncilSession, record: PaperRecord, now:
 def replay_record(chair: Actor, session: CouncilSession, record: PaperRecord, now: datetime) -> str:
     """Hold and close the session as recorded, or adjourn it if it had no quorum; return the results as JSON."""
     times = MeetingTimes(
-        announced_at=session.starts_at, started_at=record.started_at, ended_at=record.ended_at
+        announced_at=session.recordable_from, started_at=record.started_at, ended_at=record.ended_at
     )
     overtaken = _find_overtaken_items(session, record).values()
     votes = [vote for vote in record.proceedings.votes if vote.item not in overtaken]
     proceedings = replace(record.proceedings, votes=votes)
     late_entry.accept_delay(chair, session, record, now)
-    departures.apply_real_start(chair, session, record, now)
+    if session.announced_on:
+        accept_paper_notice(chair, session, record, now)
+    else:
+        departures.apply_real_start(chair, session, record, now)
     with batch_commands(chair, session, now):
         session_state = _check_in(chair, session, record, now)
         count = session_state.count()
@@ -172,7 +176,7 @@ def _decide_item(
     if item.state == "open":
         main_motion = _put_motion(chair, session_state, item, vote, now)
         _take_vote(chair, session, main_motion, vote, proceedings, now)
-        if proceedings.late_reason:
+        if proceedings.late_reason or session.announced_on:
             late_entry.require_money_free(session, item, main_motion)
     if item.state == "open":  # a procedural motion or a reduction was lost
         actions.put_off(chair, session, item, now)

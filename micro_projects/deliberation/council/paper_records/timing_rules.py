@@ -40,6 +40,7 @@ class MeetingTimes:
     """When a meeting was to start, and when it was held."""
 
     announced_at: datetime
+    """By then its voting list was due. For a meeting that was announced on paper, when it was typed."""
     started_at: datetime
     ended_at: datetime
 

@@ -12,6 +12,7 @@ from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.files.actions import attach_file
+from micro_projects.community.files.models import File
 from micro_projects.community.files.rules import READERS, WIDTHS
 from micro_projects.community.people.office_queries import load_reset_waits
 from micro_projects.deliberation.council.blueprint import bp
@@ -20,6 +21,7 @@ from micro_projects.deliberation.council.convening.pages import session_page
 from micro_projects.deliberation.council.convening.upcoming_motions import NOT_READY
 from micro_projects.deliberation.council.minutes.current_text import show_paragraphs
 from micro_projects.deliberation.council.minutes.sentence_templates import ENDED
+from micro_projects.deliberation.council.paper_notices.confirming import describe_short_notice
 from micro_projects.deliberation.council.paper_records import actions, late_entry, queries, rules
 from micro_projects.deliberation.council.paper_records.departures import needs_box_statement
 from micro_projects.deliberation.council.paper_records.forms import MOTIONS, RecordForm, ReturnForm
@@ -36,6 +38,7 @@ from micro_projects.deliberation.council.sessions.rules import CHANNELS, MOTION_
 from micro_projects.deliberation.council.sessions.state import load_session_state
 from micro_projects.disclosure.departures.queries import list_departures
 from micro_projects.disclosure.departures.rules import is_as_announced
+from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web import context
@@ -46,6 +49,7 @@ from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import format_errors
 from micro_projects.web.i18n.locale import force_chinese
+from micro_projects.web.i18n.messages import translate_message
 from micro_projects.web.optimistic_lock import (
     CHANGED,
     Values,
@@ -144,6 +148,7 @@ def _render_review(code: str, form: ReturnForm, refused: Refused | None = None) 
     record_version(record.id if record else 0)
     session_state = load_session_state(session)
     minutes = session_queries.minutes(session.id) if session.subject.is_corrected else None
+    short_notice = describe_short_notice(session, record.started_at) if record else None
     return render_template(
         "deliberation/council/paper/review.html",
         corrected_minutes=show_paragraphs(minutes) if minutes else [],
@@ -153,6 +158,8 @@ def _render_review(code: str, form: ReturnForm, refused: Refused | None = None) 
         endings={key: ENDED[state] for key, state in load_endings(session_state.items).items()},
         record=record,
         departures=list_departures(session.ref) if session.has_departures else (),
+        notice_scan=db.session.get(File, session.notice_scan_id) if session.notice_scan_id else None,
+        short_notice=translate_message(short_notice) if short_notice else "",
         results=json.loads(record.results_json) if record else None,
         recordable=session.state in rules.RECORDABLE,
         may_review=record is not None and record.may_be_reviewed_by(get_actor().id),

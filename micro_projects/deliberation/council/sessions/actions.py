@@ -19,6 +19,7 @@ from micro_projects.deliberation.council.minutes import actions as minutes_actio
 from micro_projects.deliberation.council.motions import vote_refusals
 from micro_projects.deliberation.council.motions.vote_removal import has_voted_now, lapse, take_back_vote
 from micro_projects.deliberation.council.observers.queries import observers
+from micro_projects.deliberation.council.paper_notices.rules import NOT_LIVE
 from micro_projects.deliberation.council.sessions import queries, rules, state
 from micro_projects.deliberation.council.sessions.models import (
     AgendaItem,
@@ -103,6 +104,7 @@ def add_free_item(session: CouncilSession, topic: str, now: datetime) -> AgendaI
 def begin(by: Actor, session: CouncilSession, now: datetime) -> None:
     """Start check-in for a session. Raises `Refused` more than two hours before its start time."""
     permit(by, "session.begin", session.place_id, session.path)
+    require(session.announced_on is None, NOT_LIVE)
     require(rules.may_check_in(now, session.starts_at), refusals.TOO_EARLY, starts=session.starts_at)
     require(not rules.is_too_late_to_open(now, session.starts_at), refusals.TOO_LATE_TO_OPEN)
     committee_limits.require_runs(session, queries.day_of(session))

@@ -122,6 +122,16 @@ class CouncilSession(IsSubject, HasState, Base):
         return self.opened_at or self.starts_at
 
     @property
+    def recordable_from(self) -> datetime:
+        """Its start or, if it was announced on paper, when it was first typed."""
+        return max(self.starts_at, self.convened_at)
+
+    @property
+    def awaits_paper_record(self) -> bool:
+        """Whether it was announced on paper and held, and its record is not yet confirmed."""
+        return self.announced_on is not None and self.state == "convened"
+
+    @property
     def third(self) -> bool:
         """Whether the sub-district convened this session after two without quorum."""
         return self.kind == "third"

@@ -28,11 +28,16 @@ from micro_projects.deliberation.council.sessions.models import (
 from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.text import disambiguate_names
 from micro_projects.web.formatting import ZONE
 
 LIVE = ("convened", "checking_in", "open")
+COUNTS_TOWARDS_THIRD = CouncilSession.state.in_(("adjourned", "minutes_drafted", "stood")) & (
+    CouncilSession.announced_on.is_(None) | ~CouncilSession.without_quorum
+)
+"""Ended sessions. Failed ones that were not announced here are left out, or inventing two would lower the quorum."""
 
 
 class Member(NamedTuple):
@@ -76,6 +81,11 @@ def day_of(session: CouncilSession) -> date:
     return session.starts_at.astimezone(ZONE).date()
 
 
+def is_over(session: CouncilSession, now: datetime) -> bool:
+    """Return whether its day has passed, or it had been held before it was typed."""
+    return session.announced_on is not None or now.astimezone(ZONE).date() > day_of(session)
+
+
 def rotates_signers(session: CouncilSession) -> bool:
     """Return whether members sign the minutes in turn; False in a batch that promised a draw."""
     return session.ruleset_json is not None and Ruleset.thawed(session.ruleset_json.encode()).streamlined
@@ -99,6 +109,27 @@ def sessions(place_id: int, before: int, limit: int) -> Sequence[CouncilSession]
     return db.session.scalars(query.order_by(CouncilSession.id.desc()).limit(limit)).all()
 
 
+def list_unopened(place_id: int) -> Sequence[CouncilSession]:
+    """Return the sessions that could still take a paper record, earliest first."""
+    query = select(CouncilSession).join(SubjectRow, SubjectRow.id == CouncilSession.id)
+    query = query.where(
+        SubjectRow.place_id == place_id, CouncilSession.state.in_(("convened", "checking_in"))
+    )
+    return db.session.scalars(query.order_by(CouncilSession.starts_at)).all()
+
+
+def find_code_on(place_id: int, day: date) -> str | None:
+    """Return the code of a session on that day that was not cancelled."""
+    query = select(SubjectRow.code).join(CouncilSession, CouncilSession.id == SubjectRow.id)
+    query = query.where(
+        SubjectRow.place_id == place_id,
+        CouncilSession.state != "cancelled",
+        CouncilSession.starts_at >= midnight(day, ZONE),
+        CouncilSession.starts_at < midnight(day, ZONE, 1),
+    )
+    return db.session.scalar(query.order_by(SubjectRow.id).limit(1))
+
+
 def next_number(code: str, year: int) -> int:
     """Return the sequence number, from 1, for the next session in a year of the community with this code."""
     query = select(func.count()).where(
@@ -118,7 +149,7 @@ def without_quorum(place_id: int, form: str = "council") -> list[bool]:
         .where(
             SubjectRow.place_id == place_id,
             CouncilSession.form == form,
-            CouncilSession.state.in_(("adjourned", "minutes_drafted", "stood")),
+            COUNTS_TOWARDS_THIRD,
         )
     )
     return list(db.session.scalars(query.order_by(CouncilSession.id.desc()).limit(2)))
