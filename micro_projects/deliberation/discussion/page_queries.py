@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import Executable, Integer, Select, cast, exists, func, literal, select, union_all
+from sqlalchemy import Executable, Integer, Select, String, cast, exists, func, literal, select, union_all
 
 from micro_projects.community.people.models import Person
 from micro_projects.community.places.models import CalendarVersion
@@ -62,6 +62,7 @@ class OpinionSummary(NamedTuple):
     who: str
     at: datetime
     price: Money | None
+    happened_on: date | None
 
 
 class DiscussionOverview(NamedTuple):
@@ -96,7 +97,8 @@ def load_overview(proposal: Proposal, now: datetime) -> DiscussionOverview:
         elif row_type == "opinion":
             assert row.at is not None
             price = Money(row.amount) if row.amount != union_rows.NONE else None
-            opinions[kind] = OpinionSummary(row.version, bool(row.good), row.who, row.at, price)
+            happened_on = date.fromisoformat(row.note) if row.note else None
+            opinions[kind] = OpinionSummary(row.version, bool(row.good), row.who, row.at, price, happened_on)
             if kind == "legality":
                 conditions[kind] = ConditionRecord(kind, row.version, bool(row.good), row.who, row.at)
         elif row_type == "D2":
@@ -182,6 +184,7 @@ def _select_latest_opinions(proposal_id: int) -> Select[*tuple[Any, ...]]:
                 good=Opinion.favourable,
                 who=func.coalesce(func.nullif(Opinion.given_by_told, ""), Person.public_name),
                 at=Opinion.at,
+                note=func.coalesce(cast(Opinion.happened_on, String), ""),
                 amount=union_rows.amount(Opinion.price),
             )
         )

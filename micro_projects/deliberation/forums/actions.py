@@ -69,6 +69,16 @@ def call(by: Actor, place: Place, plan: Plan, now: datetime) -> Forum:
     proposal = queries.proposal_of(place.id, plan.about) if plan.about else None
     require(proposal is not None or not plan.about, refusals.NO_SUBJECT, code=plan.about)
     require(proposal is None or proposal.state not in GONE, IS_GONE)
+    forum = create_forum(by, place, plan, proposal, now)
+    starts = {"moment": forum.starts_at.isoformat()}
+    _notify_authors(forum, Sentence(notifications.ABOUT_YOURS, {"at": starts, "venue": forum.venue}), now)
+    sentence = Sentence(CALLED, {"forum": forum.code, "at": starts, "venue": forum.venue})
+    disclose_call(forum, sentence, now, about=plan.about, hosts=plan.parts, guests=plan.invited)
+    return forum
+
+
+def create_forum(by: Actor, place: Place, plan: Plan, proposal: Proposal | None, now: datetime) -> Forum:
+    """Store a forum with its organisers and guests. The caller checks the permission and the plan."""
     own_cycle = open_cycle_of(proposal)
     cycle = own_cycle or cycle_queries.current(place.id)
     year = plan.starts_at.astimezone(ZONE).year
@@ -91,7 +101,7 @@ def call(by: Actor, place: Place, plan: Plan, now: datetime) -> Forum:
             dimension for dimension in rules.DIMENSIONS if by_draw and dimension in plan.dimensions
         ),
         responsible=plan.responsible,
-        feedback_days=(own_cycle.pack if own_cycle else ruleset).feedback_days,
+        feedback_days=(own_cycle.pack if own_cycle else cycle_queries.ruleset_of(place.id)).feedback_days,
         called_by=by.id,
         called_at=now,
         cancelled_reason="",
@@ -107,7 +117,6 @@ def call(by: Actor, place: Place, plan: Plan, now: datetime) -> Forum:
     ]
     audit_trail.transition_all(invited, rules.PARTICIPANT, "take", by=by, at=now, forum=code)
     audit_trail.write_audit_entry(by, "forum.call", forum.ref, now, form=plan.form, chosen=plan.chosen)
-    _announce_forum(forum, plan, now)
     return forum
 
 
@@ -182,26 +191,31 @@ def _notify_authors(forum: Forum, message: Sentence, now: datetime, *, at_once: 
         inbox.send_notification(authors, message, url(forum), now, at_once=at_once)
 
 
-def _announce_forum(forum: Forum, plan: Plan, now: datetime) -> None:
-    starts = {"moment": forum.starts_at.isoformat()}
-    _notify_authors(forum, Sentence(notifications.ABOUT_YOURS, {"at": starts, "venue": forum.venue}), now)
+def disclose_call(
+    forum: Forum,
+    sentence: Sentence,
+    now: datetime,
+    *,
+    about: str | None,
+    hosts: Iterable[tuple[str, str]],
+    guests: Iterable[tuple[str, str]],
+) -> None:
+    """Publish a forum's time, venue and people."""
     facts: dict[str, Any] = {
-        "about": plan.about or None,
+        "about": about or None,
         "balanced_by": forum.dimensions.split(),
-        "chosen_by": forum.chosen,
         "feedback_days": forum.feedback_days,
         "forum": forum.code,
         "forum_form": forum.form,
         "online": forum.online,
-        "places": forum.places,
-        "procedure": forum.method,
         "responsible": forum.responsible,
         "starts_at": forum.starts_at.isoformat(),
         "topic": forum.topic,
         "venue": forum.venue,
-        **log_facts.build_announcement_facts(plan.parts, plan.invited),
+        **log_facts.build_announcement_facts(hosts, guests),
     }
-    sentence = Sentence(CALLED, {"forum": forum.code, "at": starts, "venue": forum.venue})
+    if forum.was_announced:
+        facts |= {"chosen_by": forum.chosen, "places": forum.places, "procedure": forum.method}
     disclose_of(forum, "forum.called", sentence, now, facts)
 
 
@@ -266,7 +280,7 @@ def _conclude_forum(by: Actor, forum: Forum, now: datetime) -> None:
     forum.held_at = now
     forum.feedback_due_at = until
     audit_trail.apply_transition(forum, rules.FORUM, "hold", by=by, at=now)
-    attendee_count = queries.count_attendees(queries.participants(forum.id))
+    attendee_count = forum.stated_attendance or queries.count_attendees(queries.participants(forum.id))
     points = queries.points(forum.id)
     responsible = people_queries.holders(forum.path, now, [forum.responsible])
     inbox.send_notification(
@@ -284,6 +298,11 @@ def _conclude_forum(by: Actor, forum: Forum, now: datetime) -> None:
             "came": attendee_count,
             "due_at": until.isoformat(),
             "forum": forum.code,
+            **(
+                {"happened_on": str(forum.starts_at.astimezone(ZONE).date())}
+                if forum.stated_attendance
+                else {}
+            ),
             "points_made": log_facts.build_point_facts(points),
             "responsible": forum.responsible,
         },

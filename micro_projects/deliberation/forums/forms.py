@@ -16,7 +16,7 @@ from wtforms import (
     widgets,
 )
 from wtforms.fields import SelectChoice
-from wtforms.validators import Optional
+from wtforms.validators import InputRequired, NumberRange, Optional
 
 from micro_projects.deliberation.forums import rules
 from micro_projects.web.formatting import ZONE
@@ -104,6 +104,38 @@ class Call(Form):
 
 def _split_lines(text: str | None) -> list[str]:
     return [line.strip() for line in (text or "").splitlines() if line.strip()]
+
+
+class HeldForumForm(Form):
+    """What happened at a forum that nobody opened here."""
+
+    starts_at = DateTimeLocalField(_l("实际开始时间"), [required()], format=MOMENT)
+    venue = StringField(_l("地点"), [required(), at_most(120), reject_personal_numbers])
+    attendance = IntegerField(_l("到场人数"), [InputRequired(_l("请填写到场人数。")), NumberRange(1, 10_000)])
+    points = TextAreaField(
+        _l("居民提出的意见"),
+        [at_most(4000), reject_personal_numbers],
+        description=_l("每行一条，不写姓名。意见将公开，并须逐条反馈。"),
+        render_kw={"rows": 5},
+    )
+
+    def read_points(self) -> list[str]:
+        return _split_lines(self.points.data)
+
+
+class UnannouncedForumForm(HeldForumForm):
+    form = RadioField(
+        _l("形式"),
+        [require_choice()],
+        choices=_build_choices({key: rules.FORMS[key] for key in rules.UNANNOUNCED_FORMS}),
+        default="talk",
+        description=_l("院坝会、座谈会请选恳谈会。听证会须事先在本站通知。"),
+    )
+    topic = StringField(_l("协商议题"), [required(), at_most(120), reject_personal_numbers])
+    host = StringField(
+        _l("主持人"), [required(), at_most(60)], description=_l("请填写姓名和身份，此项将公开。")
+    )
+    responsible = SelectField(_l("反馈责任方"), choices=_build_choices(rules.RESPONSIBLE), default="worker")
 
 
 class SignUp(Form):

@@ -54,6 +54,11 @@ class Forum(IsSubject, HasState, Base):
     answered_at: Mapped[datetime | None]
     cancelled_reason: Mapped[str]
 
+    @property
+    def was_announced(self) -> bool:
+        """False if it had been held before it was typed. Nobody then stated how its participants were chosen."""
+        return self.called_at < self.starts_at
+
 
 class ForumPart(Base):
     """A publicly named organiser of a forum: host, note-taker, expert or speaker."""

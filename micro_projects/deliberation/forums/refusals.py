@@ -56,6 +56,11 @@ TOO_EARLY = Refusal(
     "forum_too_early", N_("尚未到规定时间。"), N_("协商会于%(starts)s开始，会前2小时起可签到。")
 )
 NOT_OPEN = Refusal("forum_not_open", N_("协商会尚未开始或已结束。"), N_("请返回页面，查看最新进展。"))
+NOT_RECORDABLE = Refusal(
+    "forum_not_recordable",
+    N_("本场协商会尚未举行、已有记录或已经取消，无法补录。"),
+    N_("请返回页面，查看最新进展。"),
+)
 NO_TEXT = Refusal("forum_no_text", N_("未填写意见内容。"), N_("请简要记录意见。"), 422)
 NOT_RESPONSIBLE = Refusal(
     "forum_not_responsible", N_("本场协商会由%(who)s负责反馈。"), N_("请由责任方办理。"), 403

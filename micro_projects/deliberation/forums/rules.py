@@ -59,6 +59,7 @@ FORMS = {
     "consultation": N_("征询会"),
     "open_space": N_("开放空间"),
 }
+UNANNOUNCED_FORMS = ("talk", "consultation", "open_space")
 WHAT = {
     "talk": N_("居民与有关单位面对面坦诚交流。"),
     "hearing": N_("作出决定前，当面听取受影响人员和专业人员的意见。"),

@@ -8,7 +8,7 @@ from flask.typing import ResponseReturnValue
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycle_queries
-from micro_projects.deliberation.forums import actions, participation_actions, queries, rules
+from micro_projects.deliberation.forums import actions, late_actions, participation_actions, queries, rules
 from micro_projects.deliberation.forums.blueprint import bp
 from micro_projects.deliberation.forums.forms import Call, SignUp
 from micro_projects.kernel.refusal import require
@@ -134,7 +134,8 @@ def forum_page(code: str, form: SignUp, extra: list[str] | None = None) -> str:
         rows=rows,
         cancelled_reason=translate_reason(details.cancelled_reason),
         inside=len(confirmed),
-        came=queries.count_attendees(rows),
+        came=forum_row.stated_attendance or queries.count_attendees(rows),
+        is_recordable=late_actions.may_be_recorded(forum_row, now()),
         mine=own_participation,
         listed=is_on_roll,
         begun=forum_row.starts_at <= now(),

@@ -2,21 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
-from datetime import UTC, datetime
+from collections import defaultdict
+from collections.abc import Iterable, Mapping, Sequence
+from datetime import UTC, date, datetime
 
-from sqlalchemy import Select, case, exists, func, select
+from sqlalchemy import Select, case, exists, func, literal, select, union_all
 
 from micro_projects.deliberation.council.paper_records.queries import NOTICE_BEFORE
 from micro_projects.deliberation.council.paper_records.timing_rules import Readiness
-from micro_projects.deliberation.council.sessions.models import AgendaItem
+from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
+from micro_projects.deliberation.discussion.opinions.models import Opinion
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.log.rules import gate_at
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
+from micro_projects.kernel.clock import midnight
+from micro_projects.proposals.conditions.models import RiskAssessment, WrittenPromise
 from micro_projects.proposals.conditions.queries import load_conditions
 from micro_projects.proposals.conditions.rules import ConditionStatus
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.web.formatting import ZONE
 
 _NOT_YET = datetime.max.replace(tzinfo=UTC)
 _STAGES = {"proposal.advance": ("screened_in", "deliberating"), "proposal.resolve": ("advanced", "on_ballot")}
@@ -28,8 +33,9 @@ def load_readiness(items: Iterable[AgendaItem], state: str = "waiting") -> dict[
     item_ids = [item.id for item in items if item.purpose in _STAGES and item.state == state]
     rows = db.session.execute(_select_notices(item_ids)).all() if item_ids else []
     conditions = load_conditions({row[1] for row in rows if row[0].purpose == "proposal.resolve"})
+    real_days = _load_real_days([row[1].id for row in rows if row.announced_on and row[1].id in conditions])
     readiness = {}
-    for item, proposal, notice, released_at, is_objected, objected_until in rows:
+    for item, proposal, notice, released_at, is_objected, objected_until, _announced_on in rows:
         on_notice, due = _STAGES[item.purpose]
         is_checked = notice.letter_box_at is not None
         effective_at = released_at or gate_at(
@@ -43,7 +49,7 @@ def load_readiness(items: Iterable[AgendaItem], state: str = "waiting") -> dict[
                 is_released=released_at is not None,
                 is_box_unchecked=notice.has_box and not is_checked,
                 objected_until=_NOT_YET if is_objected else objected_until,
-                complete_at=_find_completion(conditions.get(proposal.id, ())),
+                complete_at=_find_completion(conditions.get(proposal.id, ()), real_days[proposal.id]),
                 listed_at=proposal.state_since if proposal.state == due else None,
             )
     return readiness
@@ -51,7 +57,7 @@ def load_readiness(items: Iterable[AgendaItem], state: str = "waiting") -> dict[
 
 def _select_notices(
     item_ids: Sequence[int],
-) -> Select[AgendaItem, Proposal, Notice, datetime | None, bool, datetime]:
+) -> Select[AgendaItem, Proposal, Notice, datetime | None, bool, datetime, date | None]:
     """Select each item's binding notices, the newest last."""
     of_notice = Objection.notice_id == Notice.id
     last_closed = select(func.max(Objection.state_since)).where(of_notice, Objection.concerns(Proposal.id))
@@ -63,8 +69,10 @@ def _select_notices(
             NoticeSubject.released_at,
             exists().where(of_notice, Objection.holds(Proposal.id)),
             last_closed.scalar_subquery(),
+            CouncilSession.announced_on,
         )
         .join_from(AgendaItem, Proposal, Proposal.id == AgendaItem.subject_id)
+        .join(CouncilSession, CouncilSession.id == AgendaItem.session_id)
         .join(NoticeSubject, NoticeSubject.subject_id == Proposal.id)
         .join(Notice, Notice.id == NoticeSubject.notice_id)
         .where(AgendaItem.id.in_(item_ids), NoticeSubject.gated)
@@ -73,10 +81,36 @@ def _select_notices(
     )
 
 
-def _find_completion(statuses: Sequence[ConditionStatus]) -> datetime | None:
+def _load_real_days(proposal_ids: Sequence[int]) -> dict[int, dict[tuple[str, datetime], datetime]]:
+    """Return the start of each condition's own day, by proposal id and by the condition's kind and time of typing.
+
+    A meeting that was announced on paper had these papers before it, although they were typed as late as it was.
+    """
+    query = union_all(
+        *(
+            select(table.proposal_id, kind, table.at, day).where(
+                table.proposal_id.in_(proposal_ids), day.is_not(None)
+            )
+            for table, kind, day in (
+                (WrittenPromise, WrittenPromise.kind, WrittenPromise.signed_on),
+                (RiskAssessment, literal("risk"), RiskAssessment.assessed_on),
+                (Opinion, Opinion.kind, Opinion.happened_on),
+            )
+        )
+    )
+    real_days: dict[int, dict[tuple[str, datetime], datetime]] = defaultdict(dict)
+    for proposal_id, kind, typed_at, day in db.session.execute(query) if proposal_ids else ():
+        real_days[proposal_id][kind, typed_at] = midnight(day, ZONE)
+    return real_days
+
+
+def _find_completion(
+    statuses: Sequence[ConditionStatus], real_days: Mapping[tuple[str, datetime], datetime]
+) -> datetime | None:
     if not all(status.met for status in statuses):
         return _NOT_YET
-    return max((status.standing.at for status in statuses if status.standing), default=None)
+    records = (status.standing for status in statuses if status.standing)
+    return max((real_days.get((record.kind, record.at), record.at) for record in records), default=None)
 
 
 def find_recordable_time(starts_at: datetime, agenda: Iterable[Readiness]) -> datetime:

@@ -27,6 +27,7 @@ from micro_projects.disclosure.facts.redactable_parts import mark_person_name, m
 from micro_projects.disclosure.log import writer
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.real_day import check_real_day
 from micro_projects.kernel.refusal import N_, Refused, require, require_found
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
@@ -149,11 +150,14 @@ def count(
     votes: Mapping[int, int],
     number: str,
     now: datetime,
+    *,
+    happened_on: date | None = None,
 ) -> bool:
     """Return False if nobody wins, voiding it. `votes` is by candidate number; a draw uses `number`."""
     permit(by, "seat.count", place.id, place.path)
     require(now.astimezone(ZONE).date() >= row.held_on, seat_rules.NOT_HELD_YET)
     require(row.state == "announced", seat_rules.NOT_ITS_TURN)
+    row.happened_on = check_real_day(happened_on or row.held_on, now.astimezone(ZONE).date(), row.held_on)
     nominees = queries.candidates(row.id)
     if row.how == "lot":
         require(seat_rules.is_six_dice(number), seat_rules.NOT_SIX_DICE)
@@ -286,7 +290,7 @@ def _build_result_facts(row: ByElection, nominees: Sequence[NamedCandidate]) -> 
             for nominee in nominees
         ],
         "entitled": row.entitled,
-        "held_on": row.held_on.isoformat(),
+        "held_on": (row.happened_on or row.held_on).isoformat(),
         "log_root": row.log_root.hex() if row.log_root else None,
         "lot_number": row.lot_number,
         "took_part": row.took_part,

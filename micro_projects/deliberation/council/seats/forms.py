@@ -22,7 +22,7 @@ from micro_projects.deliberation.council.recusals import interest_rules
 from micro_projects.deliberation.council.seats import rules
 from micro_projects.deliberation.council.sessions.rules import CHOSEN
 from micro_projects.kernel.text import adds_nothing
-from micro_projects.web.forms import Form, ValidationError, at_most, required, to_half_width
+from micro_projects.web.forms import Form, RealDayField, ValidationError, at_most, required, to_half_width
 
 
 def _blank_if_placeholder(typed: str | None) -> str | None:
@@ -104,6 +104,7 @@ class Announce(Form):
 class Count(Form):
     """Form for a by-election's result. Candidates' votes are submitted as separate ``votes-<number>`` fields."""
 
+    happened_on = RealDayField(_l("举行日期"))
     entitled = IntegerField(_l("有权参加的人数"), [Optional(), NumberRange(0, 100_000)])
     took_part = IntegerField(_l("实际参加的人数"), [Optional(), NumberRange(0, 100_000)])
     lot_number = StringField(

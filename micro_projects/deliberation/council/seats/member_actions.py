@@ -119,10 +119,14 @@ def end_member(
 ) -> None:
     """End a member's term early, as of `on`, because they resigned in writing, left the roll or died.
 
-    It takes effect at once. For a death, pages use `deaths`, which asks a second person and ends every role.
+    It is never backdated, which would change a past quorum. For a death, pages use `deaths`, which asks a second
+    person and ends every role.
     """
     permit(by, "council.end_member", place.id, place.path)
     require(why in rules.LEFT, refusals.WRONG_CHOICE)
+    require(
+        on >= now.astimezone(ZONE).date(), rules.RESIGNED_IN_PAST if why == "resigned" else rules.LEFT_IN_PAST
+    )
     if why == "off_roll":
         entry = people_queries.entry_of(person_id)
         require(entry is None or entry.place_id != place.id, rules.NOT_OFF_ROLL)

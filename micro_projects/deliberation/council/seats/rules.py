@@ -104,6 +104,7 @@ OWN_VOID = replace(
 RESIGNED_IN_PAST = Refusal(
     "resigned_in_past", N_("辞任日期不得早于今天。"), N_("请填写今天或以后的日期。"), 422
 )
+LEFT_IN_PAST = Refusal("left_in_past", N_("离任日期不得早于今天。"), RESIGNED_IN_PAST.next, 422)
 LEFT_BEFORE_SESSION = Refusal(
     "left_before_session",
     N_("该成员曾出席会议%(session)s，开会当日仍在任。"),

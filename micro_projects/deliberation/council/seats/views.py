@@ -61,7 +61,12 @@ def _render_seat_page(place: Place, number: int, **overrides: Any) -> str:
         may_certify=may(actor, "seat.certify", place.id, place.path)
         and latest is not None
         and (actor is not None and actor.person_id not in (latest.counted_by, latest.winner_id)),
-        **{"count": Count(None), "void": Void(None), "extra": None} | overrides,
+        **{
+            "count": Count(None, data={"happened_on": latest.held_on if latest else None}),
+            "void": Void(None),
+            "extra": None,
+        }
+        | overrides,
     )
 
 
@@ -175,6 +180,7 @@ def count(place: str, number: int) -> ResponseReturnValue:
             _read_votes(),
             form.lot_number.data or "",
             at,
+            happened_on=form.happened_on.data if form.happened_on.raw_data else None,
         ),
         lambda refused: _render_seat_page(community, number, count=form, extra=format_refusal_lines(refused)),
         lambda _: _redirect_to_seat(place, number),

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from datetime import datetime
+from datetime import date, datetime
 
 from flask_babel import gettext as _
 
@@ -16,6 +16,7 @@ from micro_projects.deliberation.discussion.opinions import queries
 from micro_projects.deliberation.discussion.opinions import rules as opinion_rules
 from micro_projects.deliberation.discussion.opinions.models import Opinion, OpinionFile, OpinionItem
 from micro_projects.deliberation.discussion.opinions.price_rows import Item
+from micro_projects.deliberation.discussion.real_days import check_day
 from micro_projects.disclosure.facts.redactable_parts import mark_person_name, mark_user_text
 from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
@@ -29,7 +30,7 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.transitions import require_no_vote
 from micro_projects.web import preview, slips
 from micro_projects.web.access import permit
-from micro_projects.web.formatting import format_yuan
+from micro_projects.web.formatting import ZONE, format_yuan
 from micro_projects.web.i18n.messages import Sentence, build_message
 from micro_projects.web.pending_disclosure import PublicPage
 
@@ -70,6 +71,7 @@ class OpinionInput:
     given_by: str = ""
     items: Sequence[Item] = ()
     file_ids: Sequence[int] = ()
+    happened_on: date | None = None
 
 
 def give_opinion(by: Actor, proposal: Proposal, given: OpinionInput, now: datetime) -> Opinion:
@@ -110,7 +112,13 @@ def give_opinion(by: Actor, proposal: Proposal, given: OpinionInput, now: dateti
 
 
 def commission_quotation(
-    by: Actor, proposal: Proposal, who: str, items: Sequence[Item], words: str, now: datetime
+    by: Actor,
+    proposal: Proposal,
+    who: str,
+    items: Sequence[Item],
+    words: str,
+    now: datetime,
+    happened_on: date | None = None,
 ) -> Opinion:
     """The council's quotation serves as the price opinion when the officer's are overdue (P7)."""
     permit(by, "deliberation.quotation", proposal.place_id, proposal.path)
@@ -121,7 +129,9 @@ def commission_quotation(
     require(now >= until, rules.OPINION_NOT_DUE, until=until)
     require(clean_line(who), opinion_rules.NAME_NEEDED)
     _require_items(items)
-    opinion_input = OpinionInput("price", explanation=words, capacity="quoted", given_by=who, items=items)
+    opinion_input = OpinionInput(
+        "price", explanation=words, capacity="quoted", given_by=who, items=items, happened_on=happened_on
+    )
     row = _store_opinion(by, proposal, opinion_input, now)
     audit_trail.write_audit_entry(by, "deliberation.quotation", proposal.ref, now, version=proposal.version)
     message_facts = {**_build_message_facts(row, proposal), "who": row.given_by}
@@ -179,12 +189,14 @@ def _require_items(items: Sequence[Item]) -> None:
 
 def _store_opinion(by: Actor, proposal: Proposal, opinion_input: OpinionInput, now: datetime) -> Opinion:
     """Store and return a professional opinion with its line items and files, and warn the author of bad news."""
+    happened_on = check_day(proposal, opinion_input.happened_on, now) if opinion_input.happened_on else None
     row = Opinion(
         proposal_id=proposal.id,
         version=proposal.version,
         kind=opinion_input.kind,
         by_id=by.id,
         at=now,
+        happened_on=None if happened_on == now.astimezone(ZONE).date() else happened_on,
         favourable=opinion_input.favourable,
         capacity=opinion_input.capacity,
         given_by="" if opinion_input.capacity == "officer" else clean_line(opinion_input.given_by)[:80],
@@ -249,6 +261,7 @@ def _disclose_opinion(row: Opinion, proposal: Proposal, sentence: Sentence, now:
         facts={
             "proposal": proposal.code,
             "version": row.version,
+            **({"happened_on": row.happened_on.isoformat()} if row.happened_on else {}),
             **facts(row, queries.items([row.id])[row.id], queries.files([row.id])[row.id]),
         },
     )

@@ -19,6 +19,7 @@ from micro_projects.deliberation.discussion.opinions import actions, queries, ru
 from micro_projects.deliberation.discussion.opinions.actions import OpinionInput
 from micro_projects.deliberation.discussion.opinions.price_rows import Item
 from micro_projects.deliberation.discussion.opinions.review_actions import LUMP_SUM, PRICE_NEEDED
+from micro_projects.deliberation.discussion.real_days import check_day
 from micro_projects.deliberation.discussion.rules import LONGEST_ANSWER
 from micro_projects.disclosure.corrections.queries import load_new_values
 from micro_projects.disclosure.corrections.rebuilding import list_subjects
@@ -45,6 +46,7 @@ from micro_projects.proposals.proposal.redacted_text import redact_version_and_r
 from micro_projects.proposals.proposal.rules import OVER_CAP
 from micro_projects.proposals.proposal.transitions import require_no_interest, require_no_vote
 from micro_projects.web import slips
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import Sentence, build_message
 
 OPEN_STATES = ("screened_in", "deliberating", "deferred", "advanced")
@@ -394,6 +396,8 @@ class _Opinion(RowRecord):
     def list_cells(self) -> Sequence[Cell]:
         row = self.row
         cells = [build_cell(row, "given_by", N_("出具方"), "line", max_length=80, names=[row.given_by])]
+        given_on = row.happened_on or row.at.astimezone(ZONE).date()
+        cells.append(build_cell(row, "happened_on", N_("出具日期"), "date", value=given_on))
         screening = proposal_queries.screening(row.proposal_id)
         if screening is None or screening.reason != row.explanation:
             cells.append(build_cell(row, "explanation", N_("说明"), "text", max_length=LONGEST_ANSWER))
@@ -408,6 +412,8 @@ class _Opinion(RowRecord):
 
     def assess(self, edit: Edit, now: datetime) -> Assessment:
         require(not adds_outcome(self.row.explanation, edit.values.get("explanation", "")), _OUTCOME_FIXED)
+        if "happened_on" in edit.values:
+            check_day(proposal_queries.by_id(self.row.proposal_id), edit.values["happened_on"], self.row.at)
         return Assessment()
 
 

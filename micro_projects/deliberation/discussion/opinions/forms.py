@@ -26,6 +26,7 @@ from micro_projects.web.context import get_actor
 from micro_projects.web.errors import format_refusal
 from micro_projects.web.forms import (
     Form,
+    RealDayField,
     RowsField,
     at_most,
     reject_personal_numbers,
@@ -89,6 +90,7 @@ class BaseOpinionForm(Form):
         [Optional(), at_most(80), reject_personal_numbers],
         description=_l("此项将公开，专员本人出具时无需填写。"),
     )
+    happened_on = RealDayField(_l("出具日期"))
     document = UploadField(_l("附件"), [Optional()])
 
     def validate_given_by(self, field: StringField) -> None:
@@ -132,5 +134,6 @@ FORMS = {"legality": LegalityForm, "feasibility": FeasibilityForm, "price": Pric
 
 class QuotationForm(Form):
     who = StringField(_l("报价方"), [required(), at_most(80)])
+    happened_on = RealDayField(_l("报价日期"))
     items = ItemsField(_l("分项"), [required(_l("请至少填写一项。"))])
     text = TextAreaField(_l("说明"), [Optional(), at_most(rules.LONGEST_ANSWER)])

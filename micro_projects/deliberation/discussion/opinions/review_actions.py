@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 
 from micro_projects.deliberation.discussion.opinions import actions, rules
@@ -102,6 +102,9 @@ def assess_screened(
     opinions = [OpinionInput("legality"), OpinionInput("feasibility", feasible, reason)]
     if feasible:
         opinions.append(OpinionInput("price", items=items or [Item(*LUMP_SUM, 1000, price)]))
+    screening = proposal_queries.screening(proposal.id)
     for opinion in opinions:
-        actions.give_opinion(by, proposal, opinion, now)
+        actions.give_opinion(
+            by, proposal, replace(opinion, happened_on=screening.decided_on if screening else None), now
+        )
     waive_maintenance(by, proposal, now)

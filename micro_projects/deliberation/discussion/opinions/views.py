@@ -151,6 +151,7 @@ def _read_opinion_input(kind: str, form: Any, proposal: Proposal, at: datetime) 
         (form.given_by.data or "") if "given_by" in form else get_actor().name,
         form.items.items if kind == "price" else (),
         file_ids,
+        form.happened_on.data,
     )
 
 
@@ -177,7 +178,9 @@ def quotation_post(code: str) -> ResponseReturnValue:
         items = form.items.items
         text = form.text.data or ""
         with _guard_opinion(form, proposal, "price"):
-            actions.commission_quotation(get_actor(), proposal, quoted_by, items, text, at)
+            actions.commission_quotation(
+                get_actor(), proposal, quoted_by, items, text, at, form.happened_on.data
+            )
 
     return handle_form(
         form,

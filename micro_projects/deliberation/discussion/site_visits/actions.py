@@ -5,7 +5,7 @@ from __future__ import annotations
 import secrets
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import date, datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.files.actions import attach_file
@@ -19,6 +19,7 @@ from micro_projects.deliberation.discussion.contributions import (
     get_author_id,
     get_on_behalf_of,
 )
+from micro_projects.deliberation.discussion.real_days import check_day
 from micro_projects.deliberation.discussion.site_visits import queries
 from micro_projects.deliberation.discussion.site_visits import rules as site_visit_rules
 from micro_projects.deliberation.discussion.site_visits.models import (
@@ -34,12 +35,14 @@ from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel import pii
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.text import clean_line
 from micro_projects.proposals.proposal import endings
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.page_queries import authors
 from micro_projects.web.access import permit
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 
 REPORTED = N_("提案%(code)s《%(title)s》已经现场踏勘：%(came)d人参加，照片%(photos)d张。")
@@ -62,6 +65,8 @@ class VisitFindings:
     """Names of other participants."""
     photos: Sequence[tuple[StoredUpload, str]] = ()
     """Prepared photos, each with its alt text."""
+    happened_on: date | None = None
+    """The day of the visit, if it was not the planned one."""
 
 
 def plan(by: Actor, proposal: Proposal, what: Plan, now: datetime) -> SiteVisit:
@@ -70,9 +75,30 @@ def plan(by: Actor, proposal: Proposal, what: Plan, now: datetime) -> SiteVisit:
     require(queries.may_plan(by, proposal), site_visit_rules.NOT_PLANNER)
     require(rules.may_speak(proposal.state), rules.NOT_DELIBERATING)
     require(now < what.starts_at, site_visit_rules.IN_THE_PAST)
+    visit = _add_visit(by, proposal, what, secrets.token_urlsafe(9), now)
+    recipients = authors(proposal.id) - {by.id}
+    notifications.visit(
+        recipients, notifications.VISIT_PLANNED, proposal, now, token=visit.token, at=visit.starts_at
+    )
+    return visit
+
+
+def record_past_visit(
+    by: Actor, proposal: Proposal, meeting: str, leader: str, findings: VisitFindings, now: datetime
+) -> None:
+    """Publish a visit that was not announced here, together with its report. Only its day is known."""
+    permit(by, "deliberation.report_visit", proposal.place_id, proposal.path)
+    require(queries.may_record(by, proposal), site_visit_rules.NOT_PLANNER)
+    starts_at = midnight(check_day(proposal, findings.happened_on, now), ZONE)
+    token = f"{proposal.code}-V{queries.count_visits(proposal.id) + 1}"  # a random one would differ from the preview's
+    visit = _add_visit(by, proposal, Plan(starts_at, meeting, leader), token, now)
+    report(by, visit, proposal, findings, now)
+
+
+def _add_visit(by: Actor, proposal: Proposal, what: Plan, token: str, now: datetime) -> SiteVisit:
     pii.require_no_personal_numbers(what.look_at)
     visit = SiteVisit(
-        token=secrets.token_urlsafe(9),
+        token=token,
         proposal_id=proposal.id,
         starts_at=what.starts_at,
         meeting=clean_contribution(what.meeting, site_visit_rules.LONGEST),
@@ -85,10 +111,6 @@ def plan(by: Actor, proposal: Proposal, what: Plan, now: datetime) -> SiteVisit:
     db.session.add(visit)
     db.session.flush()
     audit_trail.write_audit_entry(by, "deliberation.plan_visit", proposal.ref, now, visit=visit.token)
-    recipients = authors(proposal.id) - {by.id}
-    notifications.visit(
-        recipients, notifications.VISIT_PLANNED, proposal, now, token=visit.token, at=visit.starts_at
-    )
     return visit
 
 
@@ -164,6 +186,7 @@ def report(by: Actor, visit: SiteVisit, proposal: Proposal, what: VisitFindings,
     _require_open(visit)
     require(visit.starts_at <= now, site_visit_rules.NOT_YET)
     text = clean_contribution(what.text, site_visit_rules.LONGEST)
+    happened_on = check_day(proposal, what.happened_on or visit.planned_on, now)
     signed_up = queries.coming(visit.id)
     others = [name for name in map(clean_line, what.others) if name]
     require(
@@ -179,7 +202,11 @@ def report(by: Actor, visit: SiteVisit, proposal: Proposal, what: VisitFindings,
     present += [VisitPresent(visit_id=visit.id, person_id=None, name=name) for name in others]
     for number, row in enumerate(present, 1):
         row.number = number
-    db.session.add(VisitReport(visit_id=visit.id, by_id=by.id, at=now, found=text, count=len(present)))
+    db.session.add(
+        VisitReport(
+            visit_id=visit.id, by_id=by.id, at=now, happened_on=happened_on, found=text, count=len(present)
+        )
+    )
     db.session.flush()
     files = [
         attach_file(by, upload, proposal.ref, proposal.place_id, proposal.path, alt, now)
@@ -194,17 +221,21 @@ def report(by: Actor, visit: SiteVisit, proposal: Proposal, what: VisitFindings,
     notifications.visit(
         recipients - {by.person_id}, notifications.VISIT_REPORTED, proposal, now, token=visit.token
     )
-    _disclose_report(visit, proposal, text, [*(name for _, name in attended), *others], files, now)
+    _disclose_report(
+        visit, proposal, happened_on, text, [*(name for _, name in attended), *others], files, now
+    )
 
 
 def _disclose_report(
     visit: SiteVisit,
     proposal: Proposal,
+    happened_on: date,
     text: str,
     names: Sequence[str],
     photos: Sequence[File],
     now: datetime,
 ) -> None:
+    is_hour_known = visit.at < visit.starts_at and happened_on == visit.planned_on
     disclose_about(
         proposal,
         "visit.reported",
@@ -216,7 +247,8 @@ def _disclose_report(
             "proposal": proposal.code,
             "version": proposal.version,
             "site_visit": visit.token,
-            "visited_at": visit.starts_at.isoformat(),
+            "happened_on": happened_on.isoformat(),
+            **({"visited_at": visit.starts_at.isoformat()} if is_hour_known else {}),
             "led_by": mark_person_name(visit.leader),
             "took_part": [mark_person_name(name) for name in names],
             "seen_there": mark_user_text(text),

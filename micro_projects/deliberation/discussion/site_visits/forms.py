@@ -14,7 +14,14 @@ from wtforms.validators import Optional
 from micro_projects.community.files.forms import AltField, PhotoField
 from micro_projects.deliberation.discussion.site_visits import rules
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.forms import Form, at_most, required, to_half_width
+from micro_projects.web.forms import (
+    Form,
+    RealDayField,
+    at_most,
+    reject_personal_numbers,
+    required,
+    to_half_width,
+)
 
 
 class PlanForm(Form):
@@ -58,6 +65,7 @@ class CancelForm(Form):
 
 
 class ReportForm(Form):
+    happened_on = RealDayField(_l("踏勘日期"))
     came = SelectMultipleField(
         _l("已报名且到场的人员"),
         [Optional()],
@@ -104,3 +112,12 @@ class ReportForm(Form):
         """Return the uploaded photos as (prepared image, alt text) pairs."""
         pairs = ((self.photo1, self.alt1), (self.photo2, self.alt2), (self.photo3, self.alt3))
         return [(photo.prepared, alt.data) for photo, alt in pairs if photo.prepared]
+
+
+class HeldVisitForm(ReportForm):
+    """The report of a visit that was not announced here."""
+
+    meeting = StringField(_l("地点"), [required(), at_most(120), reject_personal_numbers])
+    leader = StringField(
+        _l("带队人"), [required(), at_most(60)], description=_l("请填写姓名和身份，此项将公开。")
+    )

@@ -9,6 +9,7 @@ from micro_projects.db.triggers import add_check_trigger, append_only, never_del
 from micro_projects.db.user_text import UserText
 from micro_projects.disclosure.corrections.models import correct_only
 from micro_projects.extensions import Base
+from micro_projects.web.formatting import ZONE
 
 
 class SiteVisit(Base):
@@ -23,7 +24,7 @@ class SiteVisit(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     token: Mapped[str] = mapped_column(unique=True)
-    """Random identifier used in URLs."""
+    """Identifier used in URLs."""
     proposal_id: Mapped[int] = mapped_column(ForeignKey("proposal.id"))
     starts_at: Mapped[datetime]
     meeting: Mapped[UserText]
@@ -36,6 +37,10 @@ class SiteVisit(Base):
     at: Mapped[datetime]
     report_due_at: Mapped[datetime] = mapped_column(index=True)
     """Deadline for the visit's report."""
+
+    @property
+    def planned_on(self) -> date:
+        return self.starts_at.astimezone(ZONE).date()
 
 
 class VisitJoin(Base):

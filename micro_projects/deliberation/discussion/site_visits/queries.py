@@ -12,6 +12,7 @@ from sqlalchemy import ColumnElement, Select, String, cast, exists, func, select
 from micro_projects.community.files.models import File
 from micro_projects.community.people.models import Person
 from micro_projects.db.query_cache import built_once
+from micro_projects.deliberation.discussion.rules import may_speak
 from micro_projects.deliberation.discussion.site_visits import rules
 from micro_projects.deliberation.discussion.site_visits.models import (
     SiteVisit,
@@ -128,9 +129,21 @@ def _select_sign_ups(ids: Sequence[int]) -> Any:
     return query.where(VisitJoin.visit_id.in_(ids), VisitJoin.left_at.is_(None)).order_by(VisitJoin.id)
 
 
+def count_visits(proposal_id: int) -> int:
+    return db.session.scalar(select(func.count()).where(SiteVisit.proposal_id == proposal_id)) or 0
+
+
 def may_plan(by: Actor, proposal: Proposal) -> bool:
     """The author, a community worker, an officer or the moderator may manage site visits."""
     return authorship.is_author(by, proposal) or by.holds(rules.PLANNERS, proposal.path)
+
+
+def may_record(by: Actor, proposal: Proposal) -> bool:
+    """Staff can record a past visit at any stage, the author only while visits can be planned."""
+    is_staff = by.holds(rules.PLANNERS, proposal.path)
+    return proposal.number is not None and (
+        is_staff or (may_speak(proposal.state) and may_plan(by, proposal))
+    )
 
 
 def visit(token: str) -> tuple[SiteVisit, Proposal]:

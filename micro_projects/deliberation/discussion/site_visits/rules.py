@@ -35,7 +35,12 @@ NOT_PLANNER = Refusal(
     N_("如需查看现场，请报名参加已安排的踏勘，或在讨论中提出建议。"),
     403,
 )
-IN_THE_PAST = Refusal("visit_in_past", N_("踏勘时间已过。"), N_("请填写晚于当前的时间。"), 422)
+IN_THE_PAST = Refusal(
+    "visit_in_past",
+    N_("踏勘时间已过。"),
+    N_("请填写晚于当前的时间；已经去过现场的，请选择“补录已进行的踏勘”。"),
+    422,
+)
 STARTED = Refusal("visit_started", N_("已到踏勘时间，无法报名或取消报名。"), N_("踏勘结果将在本页公开。"))
 NOT_YET = Refusal(
     "visit_not_yet",

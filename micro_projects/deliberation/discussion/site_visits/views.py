@@ -15,6 +15,7 @@ from micro_projects.deliberation.discussion.site_visits import actions, queries
 from micro_projects.deliberation.discussion.site_visits import rules as site_visit_rules
 from micro_projects.deliberation.discussion.site_visits.forms import (
     CancelForm,
+    HeldVisitForm,
     JoinForm,
     PlanForm,
     ReportForm,
@@ -60,6 +61,7 @@ def visits(code: str) -> str:
         translate_reason=translate_reason,
         planner=planner,
         may_plan=planner and rules.may_speak(proposal.state),
+        may_record=actor is not None and queries.may_record(actor, proposal),
         listed=actor is not None and actor.roll_entry(proposal.place_id) is not None,
         worker=actor is not None and is_worker(actor, proposal.path),
         viewer=actor.person_id if actor else None,
@@ -100,6 +102,7 @@ def _render_plan_page(code: str, form: PlanForm, extra: Any = ()) -> str:
         proposal=proposal_page.proposal,
         open=rules.may_speak(proposal_page.proposal.state),
         form=form,
+        may_record=queries.may_record(get_actor(), proposal_page.proposal),
         days=site_visit_rules.REPORT_DAYS,
         extra=list(extra),
     )
@@ -186,8 +189,7 @@ def report_visit(token: str) -> ResponseReturnValue:
     form = _build_report_form(visit)
 
     def save_report(at: datetime) -> None:
-        findings = actions.VisitFindings(form.found.data, form.who_came(), form.names(), form.photos())
-        actions.report(get_actor(), visit, proposal, findings, at)
+        actions.report(get_actor(), visit, proposal, _read_findings(form), at)
 
     return handle_form(
         form,
@@ -200,8 +202,37 @@ def report_visit(token: str) -> ResponseReturnValue:
     )
 
 
+@bp.route("/proposals/<code>/visits/held", methods=["GET", "POST"])
+@allow("deliberation.report_visit")
+def record_visit(code: str) -> ResponseReturnValue:
+    proposal = proposal_queries.by_code(code)
+    require(queries.may_record(get_actor(), proposal), site_visit_rules.NOT_PLANNER)
+    form = HeldVisitForm(coming={})
+    return handle_form(
+        form,
+        lambda at: actions.record_past_visit(
+            get_actor(), proposal, form.meeting.data, form.leader.data, _read_findings(form), at
+        ),
+        lambda refused: render_template(
+            "deliberation/discussion/visits/visit_held.html",
+            sheet=proposal_page_queries.load_proposal_page(code),
+            proposal=proposal,
+            form=form,
+            extra=format_refusal_lines(refused),
+        ),
+        _build_visits_url(code),
+        within=publish,
+    )
+
+
+def _read_findings(form: ReportForm) -> actions.VisitFindings:
+    return actions.VisitFindings(
+        form.found.data, form.who_came(), form.names(), form.photos(), form.happened_on.data
+    )
+
+
 def _build_report_form(visit: SiteVisit) -> ReportForm:
-    return ReportForm(coming=queries.coming(visit.id))
+    return ReportForm(coming=queries.coming(visit.id), data={"happened_on": visit.planned_on})
 
 
 def _render_planner_page(template: str, token: str, form: Any, extra: Any = ()) -> str:

@@ -1,6 +1,7 @@
 """A meeting that was announced on paper and is typed a week later is recorded under its own days."""
 
 import re
+from dataclasses import replace
 from datetime import timedelta
 from io import BytesIO
 
@@ -14,11 +15,13 @@ from builders.open_discussion import DiscussedBatch
 from builders.page_navigation import Person
 from builders.paper_meetings import Meeting
 from builders.pictures import picture
+from builders.proposals import TEXT
 from micro_projects.cycles.presets import build_ruleset
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.disclosure.departures.queries import list_departures
 from micro_projects.extensions import db
+from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.ops.doctor import examine
 from micro_projects.web.formatting import ZONE, day
@@ -130,6 +133,28 @@ def test_small_proposal_is_funded_under_the_true_days_and_an_absent_members_disp
     assert [finding for finding in examine(batch.app) if finding not in known_findings] == []
 
 
+def test_consent_that_was_signed_before_the_meeting_counts_although_it_is_typed_after(batch):
+    proposal = batch.begin(build_ruleset()).review(replace(TEXT, estimate=Money.yuan(6_000)))
+    batch.close_window()
+    batch.clear_notice(proposal, "D1")
+    with begin_write() as now:
+        conditions.meet(batch.as_("officer"), proposal, now, ["risk", "maintainer"])
+    batch.go_to(batch.now + 5 * DAY)
+    batch.summarise()
+    batch.clear_notice(proposal, "D2")
+    held_at = batch.now + DAY
+    batch.go_to(held_at + 7 * DAY)
+    assert proposal.state == "advanced"
+    with begin_write() as now:
+        conditions.meet(batch.as_("officer"), proposal, now, ["consent"])
+    batch.council.tick()
+    meeting = HeldMeeting(batch)
+    meeting.register(held_at, motions=[f"proposal.resolve:{proposal.code}"])
+    meeting.enter(held_at)
+    meeting.confirm()
+    assert proposal.state == "selected"
+
+
 def test_short_notice_is_marked_and_the_mark_follows_corrections(batch):
     proposal = batch.begin(Ruleset()).deliberating()
     unpriced_at = batch.now + HOUR
@@ -157,7 +182,7 @@ def test_short_notice_is_marked_and_the_mark_follows_corrections(batch):
         forms.correct("moderator", meeting.session.code, "meeting", {"happened_on": str(announced_on)})
         forms.confirm("officer", meeting.session.code)
         assert meeting.list_marks() == [str(announced_on)] * is_marked
-    assert f"会议于{day(announced_on)}以纸面方式通知" in forms.read(f"{meeting.url}/minutes")
+    assert f"会议于{day(announced_on)}以纸面方式通知" in forms.read(f"{meeting.url}/minutes").text
 
 
 def test_past_time_leads_to_the_form_which_refuses_impossible_days(batch):

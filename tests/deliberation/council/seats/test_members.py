@@ -24,7 +24,7 @@ from micro_projects.deliberation.council.sessions import queries
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.formatting import ZONE
+from micro_projects.web.formatting import ZONE, day
 from micro_projects.web.transactions import begin_write
 from support.task_lists import find_task_lines, list_package_tasks
 from support.terms import takes_office
@@ -154,6 +154,19 @@ def test_a_by_election_stays_on_its_seats_page_however_many_follow_it(council: C
     visits, at = Visits(council.app, council.clock), "/c/FT-LH/council/seats/5"
     assert "党群服务中心" in visits.sees("", at)
     visits.sends("worker1", f"{at}/void", reason="台风")
+
+
+def test_by_election_is_counted_under_its_real_day_but_not_an_earlier_one(council: Council) -> None:
+    leave(council, 5)
+    council.pass_days(2)
+    held_on = announce(council, 5, "resident05").held_on
+    council.clock.forward(timedelta(days=10))
+    visits, at = Visits(council.app, council.clock), "/c/FT-LH/council/seats/5"
+    assert f'value="{held_on}"' in visits.browser("worker1").get(at).text
+    counts = {"entitled": "100", "took_part": "60", "votes-1": "55"}
+    visits.sends("worker1", f"{at}/count", 422, happened_on=str(held_on - timedelta(days=1)), **counts)
+    visits.sends("worker1", f"{at}/count", happened_on=str(held_on + timedelta(days=2)), **counts)
+    assert day(held_on + timedelta(days=2)) in visits.sees("", at)
 
 
 def test_tied_by_election_is_void_and_draw_needs_six_dice(council: Council) -> None:

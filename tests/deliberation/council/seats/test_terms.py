@@ -84,9 +84,11 @@ def test_departure_cannot_be_backdated_before_held_session(council: Council) -> 
         == "resigned_in_past"
     )
     ending = (member_actions.end_member, council.as_("admin"), place, council.member(5).id)
-    with refused("left_before_session"):
-        run_action(*ending, held - timedelta(days=1))
-    run_action(*ending, held + timedelta(days=1))
+    with refused("resigned_in_past"):
+        run_action(*ending, held + timedelta(days=1))
+    with refused("left_in_past"):
+        run_action(*ending, held + timedelta(days=1), why="off_roll")
+    run_action(*ending, today(council))
     assert len(council.hall.members) == 21
 
 
