@@ -37,6 +37,7 @@ nav:
           - procedure/simplified.md
           - procedure/papers.md
           - procedure/matching.md
+          - procedure/claims.md
           - procedure/execution.md
           - procedure/kinds.md
           - procedure/activities.md
@@ -72,6 +73,7 @@ nav:
           - procedure/simplified.zh-CN.md
           - procedure/papers.zh-CN.md
           - procedure/matching.zh-CN.md
+          - procedure/claims.zh-CN.md
           - procedure/execution.zh-CN.md
           - procedure/kinds.zh-CN.md
           - procedure/activities.zh-CN.md

@@ -134,7 +134,7 @@ def _list_unclaimed(
     earned_on = _find_earned_day(balance, standing)
     ends_on = find_warranty_end(standing, balance)
     to_withhold = min(balance.to_withhold, earned) if earned_on and today < (ends_on or date.max) else ZERO
-    party = balance.payees[-1]
+    party = balance.party
     if earned > to_withhold:
         billed_on = max((line.day or fact.day for fact, line in balance.iter_receipts()), default=today)
         since = earned_on if earned_on and (balance.contract or not balance.invoiced) else billed_on
