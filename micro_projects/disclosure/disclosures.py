@@ -287,6 +287,7 @@ CODES = {
         "answer": N_("异议答复"),
         "explanation": N_("书面说明"),
         "fault": N_("须整改的问题"),
+        "update": N_("项目进展"),
         "finding": N_("发现事项"),
         "leaving_reason": N_("离任原因"),
         "void_reason": N_("无效原因"),

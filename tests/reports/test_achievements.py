@@ -10,7 +10,8 @@ from builders.pictures import picture
 from builders.projects import Works
 from micro_projects.community.files.actions import prepare
 from micro_projects.kernel.money import Money
-from micro_projects.supervision.oversight.visits.actions import post_photo
+from micro_projects.supervision.oversight.visits.actions import post_update
+from micro_projects.supervision.oversight.visits.update_rules import Progress
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 
@@ -35,7 +36,7 @@ def test_finished_purchase_shows_its_cost_and_photos_and_its_shop_only_as_payee(
     for shows in ("before", "after"):
         photo = prepare(BytesIO(picture()))
         with begin_write() as now:
-            post_photo(works.as_("worker1"), works.project, works.today(), shows, "楼下", photo, now)
+            post_update(works.as_("worker1"), works.project, Progress("楼下"), now, photo=photo, shows=shows)
     page = client.get(f"/projects/{works.code}").text
     assert "收款方：街口五金店" in page
     assert 'class="party"' not in page

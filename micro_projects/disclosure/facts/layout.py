@@ -169,7 +169,8 @@ def _format_changed_value(change: Mapping[str, Any], key: str) -> FormattedFact 
         return FormattedFact(_("原文件") if key == "old_value" else _("已换为新文件"))
     last = str(name).rpartition("-")[2]
     fact = _format_cell(
-        last if last in ("kind", "cast", "party", "level", "choice", "left_why") else key, change.get(key)
+        last if last in ("kind", "cast", "party", "level", "choice", "left_why", "work_status") else key,
+        change.get(key),
     )
     return FormattedFact(fact.text) if fact and fact.kind == "hash" else fact
 

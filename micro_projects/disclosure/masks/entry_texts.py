@@ -62,7 +62,9 @@ class EntryTexts:
         """Return which parts belong to other records."""
         foreign = source.list_foreign_parts(self.first.facts, self.entry.subject_code or "")
         # Only notices and minutes quote posts: one that imitates a receipt must not blank its history.
-        may_quote = source.is_titled or self.first.facts.get("corrected_record") in ("notice", "minutes")
+        corrected = self.first.facts.get("corrected_record")
+        is_own = (corrected, source.table_name) == ("update", "inspection")
+        may_quote = source.is_titled or is_own or corrected in ("notice", "minutes")
         for change in self.list_changes():
             if not may_quote or source.is_foreign_field(
                 change.field, self.first.bodies.get(change.about, "")

@@ -24,7 +24,7 @@ _KEY_FACTS = {
     "D2": ("held_on", "present", "discussion_summary", "summarised_by"),
     "D3": ("differences",),
     "E1": ("withdrawn_awards", "reason", "method", "quotations", "independent", "winner_written_off"),
-    "E2": ("month", "paid", "late", "last_entered_on"),
+    "E2": ("month", "updates", "paid", "late", "last_entered_on"),
     "E3": ("reason", "accepted_on", "done_on", "entered_on", "days_late"),
     "E4": (
         "contracted",

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any, NamedTuple
 
 from micro_projects.community.audit_trail import actions as audit_trail
@@ -23,6 +23,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
+from micro_projects.kernel.real_day import check_real_day
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.text import clean_paragraphs
 from micro_projects.neighbourhood.problem_reports.rules import ME_TOO
@@ -31,7 +32,7 @@ from micro_projects.neighbourhood.service_requests.dispatching import add_histor
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.service_requests.rules import MACHINE
 from micro_projects.proposals.proposal import queries as proposal_queries
-from micro_projects.web.access import permit
+from micro_projects.web.access import may, permit
 from micro_projects.web.formatting import ZONE
 
 VISITOR = Actor(None, "没有账号的居民")  # zh only
@@ -55,10 +56,18 @@ def report(
     photo: StoredUpload | None = None,
     stranger: GuestReporter | None = None,
     resident: RollEntry | None = None,
+    found_on: date | None = None,
 ) -> ServiceRequest:
-    """`stranger` is a reporter without an account; `resident` is a roll entry a worker reports for."""
+    """`stranger` is a reporter without an account; `resident` is a roll entry a worker reports for.
+
+    Every deadline runs from now, however early `found_on` is.
+    """
+    found_on = check_real_day(found_on, now.astimezone(ZONE).date(), about.born_at.astimezone(ZONE).date())
     require(topic in rules.TOPICS, rules.NO_TOPIC)
     text = clean_public_text(text)
+    is_own = stranger is None and resident is None
+    if is_own and topic == "work" and may(by, "matter.help", about.place_id, about.path):
+        stranger = GuestReporter()  # as its reporter, a worker would be barred from recording the repair
     reporting = resolve_reporter(by, about.place_id, about.path, pack_of(about), now, stranger, resident)
     contractor_id = _find_warranty_contractor_id(about, now)
     service_request = _register_project_request(
@@ -69,8 +78,8 @@ def report(
         contractor_id=contractor_id,
         now=now,
     )
-    record_report(service_request, reporting, text, photo, now)
-    _dispatch_by_topic(service_request, now)
+    record_report(service_request, reporting, text, photo, now, found_on)
+    dispatch(service_request, rules.get_initial_office(service_request.kind, topic), now, found_on)
     return service_request
 
 
@@ -110,7 +119,12 @@ def resolve_reporter(
 
 
 def record_report(
-    made: ServiceRequest, who: ReporterContext, text: str, photo: StoredUpload | None, now: datetime
+    made: ServiceRequest,
+    who: ReporterContext,
+    text: str,
+    photo: StoredUpload | None,
+    now: datetime,
+    found_on: date | None = None,
 ) -> None:
     """Store the text and photo as the first history entry, register it for moderation and audit it."""
     reporter, helper, is_public = who
@@ -124,7 +138,15 @@ def record_report(
         else None
     )
     entry = add_history_entry(
-        made, "report", reporter, now, text, file_id=file.id if file else None, helper=helper, shown=is_public
+        made,
+        "report",
+        reporter,
+        now,
+        text,
+        file_id=file.id if file else None,
+        helper=helper,
+        shown=is_public,
+        day=found_on,
     )
     moderation_actions.register_contribution(
         "matter", entry.id, reporter.id, made.place_id, now, may_hold=is_held
@@ -149,7 +171,7 @@ def open_unsolved(project: Project, by: Actor, now: datetime) -> None:
     )
     add_history_entry(service_request, "report", CLOCK_ACTOR, now)
     audit_trail.write_audit_entry(by, "matter.report", service_request.ref, now, kind=service_request.kind)
-    _dispatch_by_topic(service_request, now)
+    dispatch(service_request, rules.get_initial_office(service_request.kind, service_request.topic), now)
     notifications.notify_about_request(
         [service_request.reporter_id], notifications.UNSOLVED, service_request, now
     )
@@ -238,12 +260,8 @@ def register(subject: SubjectRow, now: datetime, **known: Any) -> ServiceRequest
     return service_request
 
 
-def _dispatch_by_topic(service_request: ServiceRequest, now: datetime) -> None:
-    dispatch(service_request, rules.get_initial_office(service_request.kind, service_request.topic), now)
-
-
-def dispatch(matter: ServiceRequest, office: str, now: datetime) -> None:
+def dispatch(matter: ServiceRequest, office: str, now: datetime, found_on: date | None = None) -> None:
     """Assign a new service request to the role `office`, mark it dispatched (派遣) and publish its opening."""
     assign(matter, office, now)
     apply_transition(matter, MACHINE, "dispatch", by=CLOCK_ACTOR, at=now, office=matter.office)
-    log_entries.opened(matter, now)
+    log_entries.opened(matter, now, found_on)

@@ -21,7 +21,7 @@ from micro_projects.community.files.forms import AltField, PhotoField
 from micro_projects.execution.project.forms import RealDay
 from micro_projects.neighbourhood.service_requests import rules
 from micro_projects.neighbourhood.service_requests.actions import GuestReporter
-from micro_projects.web.forms import Form, ValidationError, at_most, require_choice, required
+from micro_projects.web.forms import Form, RealDayField, ValidationError, at_most, require_choice, required
 
 
 def choices(named: Iterable[tuple[str, str]]) -> list[SelectChoice]:
@@ -68,6 +68,10 @@ class Report(Form):
         return GuestReporter(self.name.data or "", self.contact.data or "")
 
 
+class ProjectReport(Report):
+    found_on = RealDayField(_l("发现日期"))
+
+
 class TrackingCodeForm(Form):
     code = StringField(
         _l("查询码"),
@@ -89,7 +93,7 @@ class Answer(Form):
 
 
 class RepairAnswer(Answer, RealDay):
-    """Form for answering a warranty defect, with the real day of its repair."""
+    """Form for answering a fault, with the real day of its repair."""
 
 
 class Reason(Form):

@@ -36,6 +36,7 @@ from micro_projects.neighbourhood.service_requests.merge_queries import is_joina
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.service_requests.rules import MACHINE
 from micro_projects.web.access import permit
+from micro_projects.web.formatting import ZONE
 
 
 def answer(
@@ -53,9 +54,11 @@ def answer(
     require(handles(by, matter), rules.NOT_YOURS)
     MACHINE.target(matter.state, "answer")
     if done_on is not None:
-        require(matter.kind == "defect", rules.NO_FIRM)
+        require(matter.is_fault, rules.NO_FIRM)
         # The report may have been typed late too, so its date is no limit.
-        validate_day(done_on, db.session.get_one(Project, matter.about_id).in_use_on or done_on, now)
+        project = db.session.get_one(Project, matter.about_id)
+        first = project.in_use_on if matter.kind == "defect" else None
+        validate_day(done_on, first or project.born_at.astimezone(ZONE).date(), now)
     text = clean_public_text(text)
     file = attach_file(by, photo, matter.ref, matter.place_id, matter.path, alt, now) if photo else None
     if matter.office != "contractor":  # answering counts as review, except by a contractor

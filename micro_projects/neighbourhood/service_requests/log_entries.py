@@ -47,11 +47,14 @@ assert set(OVERDUE) == set(OFFICES)
 assert set(CLOSED) == MACHINE.finals
 
 
-def opened(matter: ServiceRequest, now: datetime) -> None:
+def opened(matter: ServiceRequest, now: datetime, found_on: date | None = None) -> None:
     params = {"about": matter.about_code} if matter.about_id else {}
     message = build_message(OPENED[matter.kind], **params, matter=matter.code, due=matter.due_at)
     project = {"project": matter.about_code} if matter.about_id else {}
-    _disclose_request("matter.opened", matter, message, now, **project, until=_format_deadline(matter))
+    found = {"happened_on": found_on.isoformat()} if found_on else {}
+    _disclose_request(
+        "matter.opened", matter, message, now, **project, **found, until=_format_deadline(matter)
+    )
 
 
 def answered(matter: ServiceRequest, now: datetime, done_on: date | None = None) -> None:

@@ -13,6 +13,7 @@ from micro_projects.db.user_text import CopiedText, UserText
 from micro_projects.extensions import Base
 from micro_projects.neighbourhood.service_requests.rules import (
     ACTS,
+    FAULT_TOPICS,
     HOLDING,
     KINDS,
     MACHINE,
@@ -93,6 +94,11 @@ class ServiceRequest(IsSubject, HasState, Base):
     """The proposal made from it, even if that failed."""
 
     @property
+    def is_fault(self) -> bool:
+        """Whether it reports damage or danger in a project, in or out of warranty."""
+        return self.about_id is not None and self.topic in FAULT_TOPICS
+
+    @property
     def home(self) -> str:
         """The area path of the request's community, even if it lies in a grid."""
         return self.path if self.grid_id is None else f"{self.path.rstrip('/').rpartition('/')[0]}/"
@@ -122,7 +128,7 @@ class ServiceRequestEvent(Base):
     helper_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     """Who entered it for the reporter or, if also `by_id`, for a contractor on paper."""
     day: Mapped[date | None]
-    """For an answer, the real day of a warranty repair; for an overdue entry, the last day allowed."""
+    """The real day of a project's report or of a repair; for an overdue entry, the last day allowed."""
     text: Mapped[UserText]
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
     at: Mapped[datetime]

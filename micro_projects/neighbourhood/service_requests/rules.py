@@ -30,6 +30,7 @@ TOPICS = {
     "other": N_("其他问题"),
 }
 """Topics the reporter chooses from; the kind and handling role are derived from them."""
+FAULT_TOPICS = ("work", "danger")
 OFFICES = {
     **{office: ROLES[office] for office in ("contractor", "worker", "affairs", "officer", "district")},
     "grid": N_("网格员"),
@@ -265,7 +266,7 @@ def in_warranty(in_use_on: date | None, until: date | None, today: date) -> bool
 
 def kind_of(topic: str, warranty: bool) -> str:
     """Return the kind of a project report: ``defect`` for damage or danger under warranty, otherwise ``concern``."""
-    return "defect" if warranty and topic in ("work", "danger") else "concern"
+    return "defect" if warranty and topic in FAULT_TOPICS else "concern"
 
 
 def get_initial_office(kind: str, topic: str) -> str:

@@ -106,7 +106,7 @@ def report_post() -> ResponseReturnValue:
     return _submit_report(project.code, _build_report_form(project))
 
 
-def _submit_report(project_code: str, form: forms.Report) -> ResponseReturnValue:
+def _submit_report(project_code: str, form: forms.ProjectReport) -> ResponseReturnValue:
     by = get_actor_or_none()
     guest = form.stranger(get_actor_or_none() is not None)
 
@@ -122,6 +122,7 @@ def _submit_report(project_code: str, form: forms.Report) -> ResponseReturnValue
             photo=form.photo.prepared,
             stranger=None if resident else guest,
             resident=resident.entry if resident else None,
+            found_on=form.found_on.data,
         )
         return service_request, guest is not None and resident is None
 
@@ -148,13 +149,13 @@ def _get_requested_project() -> Project:
     return project_queries.project(code)
 
 
-def _build_report_form(project: Project, **kwargs: Any) -> forms.Report:
+def _build_report_form(project: Project, **kwargs: Any) -> forms.ProjectReport:
     actor = get_actor_or_none()
     worker = may(actor, "matter.help", project.place_id, project.path)
-    return forms.Report(signed_in=actor is not None, worker=worker, **kwargs)
+    return forms.ProjectReport(signed_in=actor is not None, worker=worker, **kwargs)
 
 
-def _render_report_page(project: Project, form: forms.Report, extra: Any = ()) -> str:
+def _render_report_page(project: Project, form: forms.ProjectReport, extra: Any = ()) -> str:
     lines = page_queries.of_subject(project.id, "open", 0, 5)
     return render_template(
         "neighbourhood/report.html", project=project, form=form, extra=extra, lines=lines, rules=rules

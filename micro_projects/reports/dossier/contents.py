@@ -22,6 +22,7 @@ from micro_projects.reports.dossier.inspections import describe_inspections
 from micro_projects.reports.dossier.records import Records, load_records
 from micro_projects.reports.dossier.rules import CHAPTERS
 from micro_projects.reports.dossier.sheets import format_day
+from micro_projects.reports.dossier.site_sheets import list_site_documents
 from micro_projects.reports.scope import Scope
 from micro_projects.supervision.oversight.outside.display import name_inspection
 from micro_projects.supervision.oversight.outside.queries import load_scans
@@ -106,11 +107,16 @@ def load_folder(
 def list_items(records: Records, *, with_scans: bool) -> list[Item]:
     """Return the filed documents, without reading their pages."""
     shelf = _Shelf(records, with_scans)
+    on_site = [
+        Item("papers", document.title, note=note, document=document)
+        for document, note in list_site_documents(records.project)
+    ]
     return [
         *shelf.list_meetings(),
         *shelf.list_notices(),
         *shelf.list_papers(),
         *shelf.list_inspections(),
+        *on_site,
         *shelf.list_others(),
     ]
 

@@ -50,7 +50,7 @@ AUDIT_LABELS = {
     "finding.record_recovery": N_("登记追回款项"),
     "finding.record_send_back": N_("登记继续整改的要求"),
     "finding.send_back": N_("答复被退回"),
-    "inspection.post_photo": N_("发布现场照片"),
+    "inspection.post_photo": N_("发布进展"),
     "inspection.record": N_("记录现场查看情况"),
     "outside_inspection.confirm": N_("确认上级检查记录"),
     "outside_inspection.delete": N_("删除未确认的上级检查记录"),

@@ -86,10 +86,11 @@ KINDS = (
     ),
     DisclosureKind(
         "inspection.photo",
-        N_("现场照片"),
-        N_("社区工作者或居民监督员发布一张现场照片和一句话。"),
+        N_("项目进展"),
+        N_("社区工作者或居民监督员用一句话发布进展，可附照片；不改变合同期限。"),
         facts={
             "by_staff": Fact(N_("由工作人员发布")),
+            "repair_of": Fact(N_("已确认修复的报修事项")),
             "taken_on": Fact(N_("拍摄日期")),
             "visit": Fact(N_("现场查看编号")),
         },

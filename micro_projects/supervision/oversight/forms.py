@@ -113,23 +113,6 @@ for _item, _text in rules.ALL_CHECKS.items():
     )
 
 
-class PhotoForm(Form):
-    """One dated photo and one line."""
-
-    photo = PhotoField(_l("照片"), [required(_l("请选择一张照片。"))])
-    text = StringField(
-        _l("一句话说明"),
-        [required(), at_most(80), reject_personal_numbers],
-        description=_l("例如：坡道已浇好，下周装扶手。"),
-    )
-    shows = RadioField(
-        _l("照片拍的是"),
-        [required()],
-        choices=[SelectChoice(key, _l(label)) for key, label in rules.STAGES.items()],
-    )
-    taken_on = DateField(_l("拍摄日期"), [required(_l("请填写日期。"))])
-
-
 class OfflineSubmissionForm(Form):
     """The metadata of an offline submission: its idempotency key and when it was written."""
 

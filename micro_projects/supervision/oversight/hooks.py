@@ -51,7 +51,8 @@ from micro_projects.supervision.oversight.outside.display import (
 from micro_projects.supervision.oversight.panel import actions as panel_actions
 from micro_projects.supervision.oversight.panel.rules import FINISHED
 from micro_projects.supervision.oversight.supervisors import seat_actions, supervision_actions
-from micro_projects.supervision.oversight.visits import photo_queries
+from micro_projects.supervision.oversight.visits import photo_queries, update_queries
+from micro_projects.supervision.oversight.visits.correctable import list_update_records
 from micro_projects.voting import hookspecs as voting_hookspecs
 from micro_projects.web.context import now
 from micro_projects.web.formatting import ZONE, last_minute
@@ -256,6 +257,8 @@ def list_project_links(project: Project, actor: Actor | None) -> list[tuple[str,
 
 BINDINGS = (
     execution_hookspecs.select_posted_photo.bind(photo_queries.select_posted_photo),
+    execution_hookspecs.select_updates.bind(update_queries.select_updates),
+    disclosure_hookspecs.list_correctable.bind("project", list_update_records),
     execution_hookspecs.list_unrecovered.bind(unrecovered_queries.list_unrecovered),
     execution_hookspecs.select_unrecovered_sum.bind(unrecovered_queries.select_unrecovered_sum),
     execution_hookspecs.can_volunteer.bind(task_queries.can_volunteer),

@@ -184,9 +184,6 @@ FUTURE_VISIT = Refusal(
 )
 STAGES = {"before": N_("开始之前"), "progress": N_("正在进行"), "after": N_("已经完成")}
 """What a posted photo shows."""
-WRONG_PHOTO_DAY = Refusal(
-    "wrong_photo_day", N_("拍摄日期不能晚于今天，也不能早于立项前一年。"), N_("请核对日期。"), 422
-)
 NOTHING_SEEN = Refusal(
     "nothing_seen", N_("尚未填写本次查看的情况。"), N_("请至少勾选一项，或简要填写现场情况。"), 422
 )

@@ -27,7 +27,7 @@ def sign_in(client, login: str) -> None:
 
 def post(works: SupervisionScenario, client, **values):
     data = {"photo": (BytesIO(picture()), "a.jpg"), "text": LINE, "shows": "progress"}
-    data |= {"taken_on": works.today().isoformat(), **values}
+    data |= {"happened_on": works.today().isoformat(), **values}
     return client.post(f"/projects/{works.code}/photos/new", data=data, content_type="multipart/form-data")
 
 
@@ -63,9 +63,9 @@ def test_photo_with_impossible_day_is_refused_and_hidden_one_leaves_every_page(
 ) -> None:
     works.born()
     sign_in(client, "worker1")
-    assert post(works, client, taken_on="2031-01-01").refusal == "wrong_photo_day"
-    assert post(works, client, taken_on="2006-03-02").refusal == "wrong_photo_day"
-    assert post(works, client, photo="").status_code == 422
+    assert post(works, client, happened_on="2031-01-01").refusal == "real_day_ahead"
+    assert post(works, client, happened_on="2006-03-02").refusal == "real_day_early"
+    assert post(works, client, text="").status_code == 422
     post(works, client, shows="after")
     [photo] = list_dated_photos(works.project.id)
     token = photo.file.token

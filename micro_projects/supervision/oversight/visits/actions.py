@@ -1,22 +1,26 @@
-"""The commands that publish a supervisor's site visit, or one dated photo."""
+"""The commands that publish a supervisor's site visit, or an update."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from datetime import date, datetime, timedelta
+from datetime import date, datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.actions import attach_file
 from micro_projects.community.files.models import File
 from micro_projects.community.files.uploads import StoredUpload
 from micro_projects.disclosure.log.writer import disclose_about
+from micro_projects.execution.project.disclosure_actions import to_date_argument
 from micro_projects.execution.project.models import Project
+from micro_projects.execution.project.updates.rules import STATUSES
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.supervision.oversight import queries, rules
 from micro_projects.supervision.oversight.supervisors.supervision_actions import related
 from micro_projects.supervision.oversight.visits.models import Inspection, InspectionItem, InspectionPhoto
+from micro_projects.supervision.oversight.visits.update_rules import Progress, check_progress
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
@@ -24,7 +28,8 @@ from micro_projects.web.i18n.messages import build_message
 VISITED = N_(
     "居民监督员到项目%(code)s“%(title)s”现场查看：%(seen)d项看过，%(wrong)d项不符合，照片%(photos)d张。"
 )
-POSTED = N_("项目%(code)s“%(title)s”有一张新的现场照片。")
+_POSTED = N_("项目%(code)s“%(title)s”%(day)s的进展：%(status)s。")
+_POSTED_PLAIN = N_("项目%(code)s“%(title)s”发布了%(day)s的进展。")
 _POSTING_STAFF = frozenset({"worker", "officer"})
 
 
@@ -82,31 +87,57 @@ def require_poster(by: Actor, project: Project) -> None:
     require(may_post_photo(by, project, queries.serving(project.id)), rules.NOT_SERVING)
 
 
-def post_photo(
-    by: Actor, project: Project, taken_on: date, shows: str, text: str, photo: StoredUpload, now: datetime
+def post_update(
+    by: Actor,
+    project: Project,
+    progress: Progress,
+    now: datetime,
+    *,
+    photo: StoredUpload | None = None,
+    shows: str = "progress",
+    repair_of: SubjectRow | None = None,
 ) -> Inspection:
-    """Publish one photo and one line at any stage of a project. It counts as no inspection and moves nothing."""
+    """Publish one sentence at any stage of a project. It counts as no inspection and moves nothing."""
     require_poster(by, project)
-    earliest = project.born_at.astimezone(ZONE).date() - timedelta(days=366)
-    require(earliest <= taken_on <= now.astimezone(ZONE).date(), rules.WRONG_PHOTO_DAY)
-    require(text.strip() and shows in rules.STAGES, rules.NOTHING_SEEN)
-    by_staff = by.id not in queries.serving(project.id)
-    post = Inspection(visited_on=taken_on, text=text, shows=shows, by_staff=by_staff)
+    day = check_progress(progress, project.born_at.astimezone(ZONE).date(), now.astimezone(ZONE).date())
+    require(shows in rules.STAGES and progress.status in ("", *STATUSES), rules.NOTHING_SEEN)
+    post = Inspection(
+        visited_on=day,
+        text=progress.text,
+        status=progress.status,
+        resumes_on=progress.resumes_on,
+        finishes_on=progress.finishes_on,
+        shows=shows,
+        by_staff=by.id not in queries.serving(project.id),
+        fault_id=repair_of.id if repair_of else None,
+    )
     # The line is not copied into the file's description, where its redaction would miss it.
-    [file] = _store(by, project, post, [(photo, project.title)], now)
+    files = _store(by, project, post, [(photo, project.title)] if photo else [], now)
     audit_trail.write_audit_entry(by, "inspection.post_photo", project.ref, now, visit=post.code)
+    days = {"taken_on": day if files else None, "resume_on": post.resumes_on, "finish_on": post.finishes_on}
     disclose_about(
         project,
         "inspection.photo",
-        build_message(POSTED, code=project.code, title=project.title),
+        build_message(
+            _POSTED,
+            code=project.code,
+            title=project.title,
+            day=to_date_argument(day),
+            status=build_message(STATUSES[post.status]),
+        )
+        if post.status
+        else build_message(_POSTED_PLAIN, code=project.code, title=project.title, day=to_date_argument(day)),
         at=now,
         facts={
-            "by_staff": by_staff,
-            "photos": [file.sha256.hex()],
-            "taken_on": taken_on.isoformat(),
+            "by_staff": post.by_staff,
+            "happened_on": day.isoformat(),
+            "photos": [file.sha256.hex() for file in files],
             "visit": post.code,
+            **{key: on.isoformat() for key, on in days.items() if on},
+            **({"work_status": post.status} if post.status else {}),
+            **({"repair_of": repair_of.code} if repair_of else {}),
         },
-        attachments={"visit": ("text/plain", text.encode())},
+        attachments={"visit": ("text/plain", post.text.encode())},
     )
     return post
 
