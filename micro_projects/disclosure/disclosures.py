@@ -289,6 +289,7 @@ CODES = {
         "fault": N_("须整改的问题"),
         "update": N_("项目进展"),
         "finding": N_("发现事项"),
+        "outside_inspection": N_("上级检查"),
         "leaving_reason": N_("离任原因"),
         "void_reason": N_("无效原因"),
         "reply": N_("对提问的答复"),

@@ -38,6 +38,7 @@ _WATCHING_ACTS = (
     "supervis",
     "inspection.",
     "finding.",
+    "outside_inspection.",
     "audit.",
     "evaluation.",
     "library.",
@@ -88,7 +89,7 @@ def _list_oversight(entry: LogEntry, file_tokens: Collection[str], now: datetime
 
 
 def _describe_entry(entry: LogEntry, now: datetime) -> Oversight | None:
-    if entry.kind.startswith("audit."):
+    if entry.kind.startswith(("audit.", "outside_inspection")):
         return _describe_audit(entry.path, now)
     if entry.kind.startswith(("inspection", "supervision.report")) and entry.subject_code:
         by_staff = json.loads(load_bodies(entry).get("facts") or b"{}").get("by_staff")

@@ -29,7 +29,8 @@ from micro_projects.reports.scope import Scope
 from micro_projects.reports.word_document import Draft
 from micro_projects.supervision.audits.exceptions import queries as exception_queries
 from micro_projects.supervision.oversight.findings.models import Finding
-from micro_projects.supervision.oversight.rules import RAISED_AS, SEVERITIES
+from micro_projects.supervision.oversight.outside.display import name_raiser
+from micro_projects.supervision.oversight.rules import SEVERITIES
 from micro_projects.web.formatting import day, get_place_name, money
 
 
@@ -378,8 +379,8 @@ class FindingSections:
         draft.add_text(
             _(
                 "%(day)s，%(who)s提出（%(severity)s，编号%(code)s）：%(text)s",
-                day=day(finding.raised_at, weekday=False),
-                who=_(RAISED_AS[finding.raised_as]),
+                day=day(finding.raised_on, weekday=False),
+                who=name_raiser(finding),
                 severity=_(SEVERITIES[finding.severity]),
                 code=finding.code,
                 text=finding.told,

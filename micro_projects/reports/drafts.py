@@ -11,6 +11,7 @@ from flask_babel import gettext as _
 from micro_projects.kernel.actor import Actor
 from micro_projects.reports import queries
 from micro_projects.reports.draft_sections import FindingSections, YearSections
+from micro_projects.reports.inspection_section import add_outside_inspections
 from micro_projects.reports.scope import Scope
 from micro_projects.reports.word_document import Draft
 from micro_projects.supervision.audits import queries as audit_queries
@@ -35,6 +36,7 @@ def write_annual_report(scope: Scope, now: datetime) -> bytes:
     )
     years[0].add_achievements(draft)
     years[0].add_chapter(draft)
+    add_outside_inspections(draft, scope)
     findings.add_chapter(draft)
     draft.add_heading(_("经验和下一步工作"))
     draft.add_prompt(_("请填写主要做法、存在的不足和下一年度的安排。"))

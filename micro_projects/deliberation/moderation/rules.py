@@ -26,7 +26,7 @@ COUNTED_KINDS = {
 }
 """Kinds of post that count towards the hourly limit and the public statistics."""
 OVERSIGHT_KINDS = (
-    *("finding", "finding_answer", "finding_review", "audit_response"),
+    *("finding", "finding_answer", "finding_review", "audit_response", "outside_inspection"),
     *("inspection", "supervisor_report", "milestone_check", "file"),
 )
 """Kinds of post that may examine an office's work."""

@@ -99,6 +99,9 @@ def list_optional_links(
         and may(by, "project.invite_provider", project.place_id, project.path)
     ):
         links[url_for("projects.invite_provider")] = _("邀请承接单位")
+    if may(by, "outside_inspection.enter", project.place_id, project.path):
+        url = url_for("oversight.enter_outside_inspection", place=page.place_code, project=project.code)
+        links[url] = _("登记上级检查或整改通知")
     required = {line.url for line in lines if not line.step.optional}
     return {url: label for url, label in links.items() if url not in required}
 
