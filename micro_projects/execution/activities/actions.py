@@ -18,6 +18,7 @@ from micro_projects.execution.project.disclosure_actions import to_date_argument
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.real_day import check_real_day
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web import slips
 from micro_projects.web.access import NOT_ALLOWED, permit
@@ -25,7 +26,7 @@ from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 
 AT_NIGHT = N_("活动时间%(at)s为夜间时段。如需填写下午三点，请输入15:00。")
-IN_THE_PAST = N_("%(at)s早于当前时间。除更正已举办活动的时间外，请勿填写过去的时间。")
+IN_THE_PAST = N_("%(at)s早于当前时间。仅在补录已举办的活动时填写过去的时间，录入日期会一并公开。")
 AFTER_CONTRACT = N_("合同于%(day)s到期，部分活动晚于该日期，请核对。")
 OVERBOOKED = N_(
     "已有%(taken)d人报名，超过%(capacity)d个名额，已有报名仍然有效。如需减少人数，请与报名人协商后在名单中取消。"
@@ -48,11 +49,11 @@ def require_organiser(by: Actor, project: Project) -> None:
 def schedule_activities(
     by: Actor, project: Project, plan: Plan, now: datetime, weeks: int = 1
 ) -> list[Activity]:
-    """Announce an activity, or one a week for several `weeks`."""
+    """Announce an activity or record one that was held; or one a week for several `weeks`."""
     require_organiser(by, project)
     rules.validate_plan(plan, now)
     rules.require_between(weeks, 1, rules.MAX_WEEKS)
-    require(now < plan.starts_at, rules.PASSED)
+    _check_past(project, plan.starts_at, now)
     plans = [
         replace(plan, starts_at=plan.starts_at + shift, ends_at=plan.ends_at + shift)
         for shift in (timedelta(weeks=week) for week in range(weeks))
@@ -64,13 +65,16 @@ def schedule_activities(
         Activity(project=project, place_id=project.place_id, number=number, series=series, **asdict(weekly))
         for number, weekly in enumerate(plans, first)
     ]
+    for activity in activities:
+        activity.backdated_at = now if activity.starts_at <= now else None
     db.session.add_all(activities)
     db.session.flush()
     _update_planned_day(project)
     audit_trail.write_audit_entry(
         by, "project.schedule_activity", project.ref, now, number=activities[0].number, count=weeks
     )
-    notifications.announce_activities(activities, notifications.LOG_SCHEDULED, now, edited=True)
+    text = notifications.LOG_HELD if activities[0].backdated_at else notifications.LOG_SCHEDULED
+    notifications.announce_activities(activities, text, now, edited=True)
     return activities
 
 
@@ -119,6 +123,7 @@ def _apply_plan(activity: Activity, plan: Plan, now: datetime) -> None:
     if plan.starts_at != activity.starts_at:
         _check_move(activity, plan.starts_at, now)
         activity.moved_from = activity.starts_at
+        activity.backdated_at = now if plan.starts_at <= now else None
     if plan.capacity and plan.capacity < (taken := queries.count_participants(activity)):
         slips.warn(build_message(OVERBOOKED, taken=taken, capacity=plan.capacity))
     for name, value in asdict(plan).items():
@@ -171,13 +176,17 @@ def _is_recorded(activity: Activity) -> bool:
     return activity.cancelled_at is None and activity not in delivery_record.list_unrecorded(activity.project)
 
 
-def _check_move(activity: Activity, starts_at: datetime, now: datetime) -> None:
-    """Refuse to postpone what was held. Moving into the past is allowed, to correct a mistyped day."""
-    require(activity.project.born_at <= starts_at, rules.PASSED)
-    require(starts_at.astimezone(ZONE).date() == activity.day or not _is_recorded(activity), rules.HELD)
+def _check_past(project: Project, starts_at: datetime, now: datetime) -> None:
     if starts_at <= now:
+        check_real_day(*(at.astimezone(ZONE).date() for at in (starts_at, now, project.born_at)))
         slips.warn(build_message(IN_THE_PAST, at=starts_at))
-    elif now < starts_at - rules.DOORS_OPEN:
+
+
+def _check_move(activity: Activity, starts_at: datetime, now: datetime) -> None:
+    """Refuse to postpone what was held. Moving into the past is allowed, to record when it was really held."""
+    _check_past(activity.project, starts_at, now)
+    require(starts_at.astimezone(ZONE).date() == activity.day or not _is_recorded(activity), rules.HELD)
+    if now < starts_at - rules.DOORS_OPEN:
         require(not activity.attendance, rules.HELD)
         activity.attendance = None
         for participant in queries.list_participants(activity):

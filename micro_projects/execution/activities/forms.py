@@ -17,7 +17,7 @@ from micro_projects.web.forms import Form, at_most, reject_personal_numbers, req
 
 
 class PlanForm(Form):
-    day = DateField(_l("日期"), [required()])
+    day = DateField(_l("日期"), [required()], description=_l("补录的，请改为实际日期。录入日期会一并公开。"))
     starts = TimeField(_l("开始时间"), [required()])
     ends = TimeField(_l("结束时间"), [required()])
     venue = StringField(_l("地点"), [required(), at_most(MAX_TEXT), reject_personal_numbers])

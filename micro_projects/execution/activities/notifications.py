@@ -16,6 +16,7 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.web.i18n.messages import build_message
 
 LOG_SCHEDULED = N_("项目%(code)s“%(title)s”安排活动%(count)d场，%(at)s开始。")
+LOG_HELD = N_("项目%(code)s“%(title)s”补录活动%(count)d场，%(at)s开始。")
 LOG_CHANGED = N_("项目%(code)s“%(title)s”调整活动%(count)d场，现定于%(at)s开始。")
 LOG_CANCELLED = N_("项目%(code)s“%(title)s”取消活动%(count)d场，原定%(at)s开始。")
 MOVED = N_(

@@ -42,7 +42,6 @@ INCOMPLETE = Refusal(
 WRONG_END = Refusal(
     "activity_wrong_end", N_("结束时间须晚于开始时间。"), N_("请按24小时制填写，如下午三点填写15:00。"), 422
 )
-PASSED = Refusal("activity_passed", N_("所填活动时间已过。"), N_("请核对日期和开始时间。"), 422)
 TOO_FAR = Refusal("activity_too_far", N_("只能安排一年以内的活动。"), N_("请核对日期和开始时间。"), 422)
 WRONG_NUMBER = Refusal(
     "activity_wrong_number", N_("人数或周数超出范围。"), N_("请填写%(least)d至%(most)d之间的整数。"), 422

@@ -1,5 +1,6 @@
 """The steps on screen, as facts."""
 
+from datetime import date
 from typing import Any
 
 from sqlalchemy import ColumnElement, Select, case, exists, func, select
@@ -11,7 +12,7 @@ from micro_projects.db.expressions import inline_literal
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.facts.sources import Source, select_row, to_money
 from micro_projects.execution.money.funds.models import LedgerAccount, Posting
-from micro_projects.execution.on_screen.acceptance.models import Acceptance
+from micro_projects.execution.on_screen.acceptance.models import Acceptance, CheckItem, CheckItemEvent
 from micro_projects.execution.on_screen.contracts.models import Contract, Variation
 from micro_projects.execution.on_screen.debts.models import Repayment
 from micro_projects.execution.on_screen.external_awards.models import ExternalAward
@@ -97,21 +98,31 @@ def _list_work() -> list[Source]:
         Milestone.project_id, "delivery", at=func.coalesce(Milestone.done_at, Milestone.delivered_at)
     )
     visit = select_row(
-        Milestone.project_id, "inspection", at=MilestoneCheck.at, is_passed=MilestoneCheck.passed
+        Milestone.project_id,
+        "inspection",
+        day=MilestoneCheck.checked_on,
+        at=MilestoneCheck.at,
+        is_passed=MilestoneCheck.passed,
     )
     visit = visit.join(MilestoneCheck, MilestoneCheck.milestone_id == Milestone.id)
     cosigned = select_row(
-        Acceptance.project_id, "inspection", at=Acceptance.cosigned_at, is_passed=is_cosigned
+        Acceptance.project_id,
+        "inspection",
+        day=_select_checked_on(CheckItemEvent.id.desc(), "passed", "not_applicable"),
+        at=Acceptance.cosigned_at,
+        is_passed=is_cosigned,
     )
     failed = select_row(
         Acceptance.project_id,
         "acceptance",
+        day=_select_checked_on(CheckItemEvent.id, "failed"),
         at=func.coalesce(Acceptance.failed_at, Acceptance.requested_at),
         is_passed=~Acceptance.did_not_pass(),
     )
     passed = select_row(
         Acceptance.project_id,
         "acceptance",
+        day=Acceptance.accepted_on,
         at=Acceptance.confirmed_at,
         is_passed=is_confirmed,
         in_use_on=Acceptance.in_use_on,
@@ -123,6 +134,15 @@ def _list_work() -> list[Source]:
         Source(["acceptance"], failed.where(Acceptance.did_not_pass())),
         Source(["acceptance"], passed.where(is_confirmed, is_latest)),
     ]
+
+
+def _select_checked_on(order: Any, *kinds: str) -> ColumnElement[date | None]:
+    """Select the real day of the outer acceptance's first or last inspection with one of these results."""
+    query = select(CheckItemEvent.checked_on).join(CheckItem, CheckItem.id == CheckItemEvent.item_id)
+    query = query.where(
+        CheckItem.acceptance_id == Acceptance.id, CheckItemEvent.kind.in_([*map(inline_literal, kinds)])
+    )
+    return query.order_by(order).limit(1).correlate(Acceptance).scalar_subquery()
 
 
 def _list_money() -> list[Source]:
@@ -170,7 +190,7 @@ def _select_refunds() -> Select[*tuple[Any, ...]]:
         first.id <= original.id,
     )
 
-    def select_own(column: Any) -> ColumnElement[int]:
+    def select_own(column: Any) -> ColumnElement[Any]:
         posting_id = column.class_.posting_id
         own = select(column).where(posting_id.in_(together.correlate(Posting, LedgerAccount)))
         return own.order_by(posting_id.desc()).limit(1).scalar_subquery()
@@ -185,6 +205,7 @@ def _select_refunds() -> Select[*tuple[Any, ...]]:
     refund = select_row(
         LedgerAccount.owner_id,
         "refund",
+        day=case((is_refund, select_own(Repayment.received_on))),
         at=Posting.at,
         amount=to_money(case((is_refund, Posting.amount), else_=-Posting.amount)),
         deal=-contract_id,

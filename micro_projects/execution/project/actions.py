@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import datetime
+from datetime import date, datetime
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.audit_trail.actions import apply_transition
@@ -16,7 +16,7 @@ from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.money.funds import project_actions
 from micro_projects.execution.money.funds import queries as funds_queries
 from micro_projects.execution.on_screen.services_and_goods import rules as goods_rules
-from micro_projects.execution.project import queries, size_rules, task_actions
+from micro_projects.execution.project import queries, size_rules, step_days, task_actions
 from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
@@ -111,7 +111,7 @@ def create_project(
     return project
 
 
-def start(by: Actor, project: Project, now: datetime) -> None:
+def start(by: Actor, project: Project, now: datetime, day: date | None = None) -> None:
     """Mark a contracted project's work as started and publish that (X5)."""
     permit_step(by, "project.start", project)
     if project.stopped_at and (contract := queries.contract(project.id)):
@@ -119,7 +119,15 @@ def start(by: Actor, project: Project, now: datetime) -> None:
             urgent_rules.is_before_stop(contract.starts_on, project.stopped_at, ZONE), urgent_rules.STOPPED
         )
     require_unblocked(project, "start")
+    signed = queries.contract(project.id)
+    day = step_days.check_earlier_day(day, now, signed.signed_on if signed else project.born_at)
     apply_transition(project, MACHINE, "start", by=by, at=now)
     task_actions.complete_task(project, "start", now)
     text = STARTED if project.kind == "works" else BEGUN
-    disclose(project, "start", build_message(text, code=project.code, title=project.title), now)
+    disclose(
+        project,
+        "start",
+        build_message(text, code=project.code, title=project.title),
+        now,
+        step_days.to_facts(day),
+    )

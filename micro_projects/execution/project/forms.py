@@ -35,6 +35,7 @@ from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import (
     Form,
     MoneyField,
+    RealDayField,
     at_most,
     reject_personal_numbers,
     require_choice,
@@ -179,7 +180,16 @@ class RepresentativeForm(Form):
     )
 
 
+class Start(Form):
+    happened_on = RealDayField()
+
+
+class Resume(Reason):
+    happened_on = RealDayField(_l("恢复日期"))
+
+
 class Suspend(Form):
+    happened_on = RealDayField(_l("暂停日期"))
     reason = TextAreaField(_l("理由"), [required(), at_most(1000)], description=_l("理由将公开。"))
     until_on = DateField(_l("预计恢复日期"), [required()], description=_l("到期未恢复的，将公开逾期情况。"))
 
@@ -251,6 +261,7 @@ class Check(Form):
         [at_most(1000), reject_personal_numbers],
         description=_l("如不合格，须写明原因，原因将公开。"),
     )
+    checked_on = RealDayField(_l("查看日期"))
     untrue = BooleanField(
         _l("提交的照片或材料造假"),
         description=_l("仅在退回时勾选。勾选后，先由该单位说明情况，再由街道决定是否暂停其承接项目。"),
@@ -308,11 +319,12 @@ class Reverse(Form):
             SelectChoice("mistake", _l("错付，对方已退回")),
         ],
     )
+    returned_on = RealDayField(_l("款项退回日期"))
     reason = TextAreaField(
         _l("说明"),
         [required(), at_most(1000), reject_personal_numbers],
         description=_l(
-            "款项退回的，请写明日期和来源；金额有误的，请写明正确金额，以及多付或少付的差额如何结清。内容将公开。"
+            "款项退回的，请写明来源；金额有误的，请写明正确金额，以及多付或少付的差额如何结清。内容将公开。"
         ),
     )
 
@@ -326,6 +338,7 @@ class RequestAcceptance(Form):
 
 
 class Accept(Form):
+    accepted_on = RealDayField(_l("验收日期"))
     maintainer = StringField(_l("管养单位"), [required(), at_most(80)])
     signed_by = StringField(
         _l("管养单位签收人"), [required(), at_most(40)], description=_l("填写移交单上的签字人，不公开。")
@@ -334,5 +347,7 @@ class Accept(Form):
     in_use_on = DateField(
         _l("启用日期"),
         [Optional()],
-        description=_l("如早于申请验收的录入日，或不清楚，请留空：届时不公开启用日期，质保期从今天起算。"),
+        description=_l(
+            "如早于验收日期和申请验收的录入日，或不清楚，请留空：届时不公开启用日期，质保期从今天起算。"
+        ),
     )

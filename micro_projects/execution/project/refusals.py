@@ -203,7 +203,7 @@ ENOUGH_FILES = Refusal(
 NOT_RUNNING = Refusal("not_running", N_("项目当前阶段无法办理此事项。"), N_("请查看项目页上的最新进展。"))
 RESUMES_TOO_SOON = Refusal(
     "resumes_too_soon",
-    N_("预计恢复日期须晚于今天。"),
+    N_("预计恢复日期须晚于暂停日期。"),
     N_("请填写预计恢复日期；到期未恢复的，将公开逾期情况。"),
     422,
 )

@@ -17,7 +17,7 @@ from micro_projects.execution.activities.project_changes import cancel_coming_ac
 from micro_projects.execution.on_screen.acceptance import checklist_actions
 from micro_projects.execution.on_screen.acceptance import rules as acceptance_rules
 from micro_projects.execution.on_screen.acceptance.models import Acceptance
-from micro_projects.execution.on_screen.acceptance.queries import find_skip_reasons
+from micro_projects.execution.on_screen.acceptance.queries import find_last_check, find_skip_reasons
 from micro_projects.execution.on_screen.contracts.models import Contract
 from micro_projects.execution.on_screen.milestones import actions as milestone_actions
 from micro_projects.execution.on_screen.services_and_goods import rules as goods_rules
@@ -25,7 +25,7 @@ from micro_projects.execution.on_screen.services_and_goods.actions import valida
 from micro_projects.execution.on_screen.services_and_goods.queries import list_lines
 from micro_projects.execution.on_screen.services_and_goods.rules import Feedback
 from micro_projects.execution.on_screen.settlement import queries as settlement_queries
-from micro_projects.execution.project import parties, queries, refusals, rules, task_actions
+from micro_projects.execution.project import parties, queries, refusals, rules, step_days, task_actions
 from micro_projects.execution.project.actions import get_ruleset, get_warranty_months
 from micro_projects.execution.project.disclosure_actions import (
     disclose,
@@ -83,6 +83,7 @@ class HandOver:
     """If None, none is published, and the warranty and evaluations count from the acceptance."""
     reason: str = ""
     """Why a service is accepted; required if too few participants were satisfied."""
+    accepted_on: date | None = None
 
 
 def request_acceptance(
@@ -164,12 +165,19 @@ def accept(by: Actor, project: Project, hand_over: HandOver, now: datetime) -> A
     # The retention period starts on the first day of use, so that date is bounded.
     requested_at = queries.get_first_acceptance_request_time(project.id)
     first, today = (at.astimezone(ZONE).date() for at in (requested_at, now))
-    require(first <= counts_from <= today, acceptance_rules.IN_USE_WHEN, asked=requested_at)
+    last_check = find_last_check(acceptance.id)
+    accepted_on = step_days.check_earlier_day(hand_over.accepted_on, now, last_check or requested_at)
+    require(
+        min(first, accepted_on or first) <= counts_from <= today,
+        acceptance_rules.IN_USE_WHEN,
+        asked=requested_at,
+    )
     only_delivery = queries.milestone(project.id, 1)
     if is_unverified := only_delivery.state == "inspected":
-        milestone_actions.mark_verified(by, project, only_delivery, "", now)
+        milestone_actions.mark_verified(by, project, only_delivery, "", now, accepted_on)
     acceptance.confirmed_by = by.id
     acceptance.confirmed_at = now
+    acceptance.accepted_on = accepted_on
     acceptance.maintainer = hand_over.maintainer
     acceptance.signed_by = hand_over.signed_by
     acceptance.signed_on = hand_over.signed_on
@@ -244,6 +252,7 @@ def _post_acceptance_notice(
         "days_late": figures["days_late"],
         **settlement_queries.build_completion_facts(parties.contract_in_force(project), now),
         **({"in_use_on": acceptance.in_use_on.isoformat()} if acceptance.in_use_on else {}),
+        **({"accepted_on": acceptance.accepted_on.isoformat()} if acceptance.accepted_on else {}),
         "maintainer": acceptance.maintainer,
         "number": acceptance.number,
     }

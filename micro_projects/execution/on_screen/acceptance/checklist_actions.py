@@ -24,6 +24,7 @@ from micro_projects.execution.project import (
     queries,
     real_days,
     refusals,
+    step_days,
     task_actions,
 )
 from micro_projects.execution.project.actions import get_ruleset
@@ -50,6 +51,7 @@ class Fault:
     text: str
     file_id: int | None = None
     days: int | None = None
+    found_on: date | None = None
 
 
 def add_items(acceptance: Acceptance, looks: Sequence[CheckDefinition], now: datetime) -> list[CheckItem]:
@@ -71,7 +73,14 @@ def add_items(acceptance: Acceptance, looks: Sequence[CheckDefinition], now: dat
     return items
 
 
-def tick(by: Actor, project: Project, ticks: Mapping[int, str], now: datetime, reason: str = "") -> None:
+def tick(
+    by: Actor,
+    project: Project,
+    ticks: Mapping[int, str],
+    now: datetime,
+    reason: str = "",
+    day: date | None = None,
+) -> None:
     """Record a supervisor's results for checklist items.
 
     `ticks` maps item numbers to `passed` or `not_applicable`. The acceptance is co-signed once no item is left
@@ -89,7 +98,9 @@ def tick(by: Actor, project: Project, ticks: Mapping[int, str], now: datetime, r
         )
         skipped = kind == "not_applicable"
         require(reason.strip() or not (skipped and project.by_kind), SKIP_REASON_NEEDED)
-        _record_item_event(by, project, item, kind, text=reason if skipped else "", file_id=None, now=now)
+        _record_item_event(
+            by, project, item, kind, text=reason if skipped else "", file_id=None, now=now, day=day
+        )
     _advance_acceptance(by, project, acceptance, [], now)
 
 
@@ -102,12 +113,18 @@ def fail(by: Actor, project: Project, number: int, fault: Fault, now: datetime) 
 
 
 def pass_again(
-    by: Actor, project: Project, number: int, text: str, file_id: int | None, now: datetime
+    by: Actor,
+    project: Project,
+    number: int,
+    text: str,
+    file_id: int | None,
+    now: datetime,
+    day: date | None = None,
 ) -> None:
     """Pass a rectified checklist item after a supervisor has reinspected it."""
     acceptance = _require_inspectable_acceptance(by, project)
     item = acceptance_queries.item(acceptance.id, number)
-    _record_item_event(by, project, item, kind="passed", text=text, file_id=file_id, now=now)
+    _record_item_event(by, project, item, kind="passed", text=text, file_id=file_id, now=now, day=day)
     _advance_acceptance(by, project, acceptance, [], now)
 
 
@@ -192,18 +209,41 @@ def _require_inspectable_acceptance(by: Actor, project: Project) -> Acceptance:
 
 
 def _record_item_event(
-    by: Actor, project: Project, item: CheckItem, kind: str, text: str, file_id: int | None, now: datetime
+    by: Actor,
+    project: Project,
+    item: CheckItem,
+    kind: str,
+    text: str,
+    file_id: int | None,
+    now: datetime,
+    day: date | None = None,
 ) -> None:
     """Add an inspection result or a rectification to the item's history, and update its state."""
     has_required_photo = kind not in ("failed", "answered") or file_id is not None or not item.pictured
     require(has_required_photo, rules.PHOTO_NEEDED)
     step = {**rules.TICKS, "failed": "fail", "answered": "answer"}[kind]
+    day = day and step_days.check_earlier_day(day, now, *_list_earlier_days(project, item))
     apply_transition(item, ITEM, step, by=by, at=now, project=project.id)
     db.session.add(
-        CheckItemEvent(item_id=item.id, kind=kind, text=text, file_id=file_id, by_id=by.id, at=now)
+        CheckItemEvent(
+            item_id=item.id, kind=kind, text=text, file_id=file_id, by_id=by.id, at=now, checked_on=day
+        )
     )
     if kind != "answered":
         task_actions.complete_task(project, "reinspect", now, item.id)
+
+
+def _list_earlier_days(project: Project, item: CheckItem) -> list[date | datetime | None]:
+    """Return what an inspection of this item must follow: the deliveries, its rectification and earlier checks."""
+    contract = parties.contract_in_force(project)
+    rectified_at = (item.done_at or item.state_since) if item.state == "answered" else None
+    checks = (entry.turn for entry in acceptance_queries.history(item.id) if entry.turn.kind != "answered")
+    return [
+        contract.signed_on,
+        *(milestone.completed_at for milestone in queries.milestones(contract.id)),
+        rectified_at,
+        *(check.checked_on or check.at for check in checks),
+    ]
 
 
 def _fail_item(by: Actor, project: Project, item: CheckItem, fault: Fault, now: datetime) -> None:
@@ -212,7 +252,9 @@ def _fail_item(by: Actor, project: Project, item: CheckItem, fault: Fault, now: 
     max_days = get_ruleset(project).rectify_days
     days = max_days if fault.days is None else fault.days
     require(1 <= days <= max_days, rules.DAYS_OVER, most=max_days)
-    _record_item_event(by, project, item, kind="failed", text=fault.text, file_id=fault.file_id, now=now)
+    _record_item_event(
+        by, project, item, kind="failed", text=fault.text, file_id=fault.file_id, now=now, day=fault.found_on
+    )
     item.due_at = place_queries.due_after(now, days)
     task_actions.open_task(
         project, "rectify", "contractor", now, due=item.due_at, ref_id=item.id, title=item.text
@@ -240,8 +282,9 @@ def _advance_acceptance(
         if failed:
             _disclose_faults(project, acceptance, failed, now)
         return
+    day = _find_earlier_check(acceptance, now)
     if (milestone := queries.milestone(project.id, 1)).state == "delivered":
-        mark_inspected(by, project, milestone, text="", file_id=None, now=now)
+        mark_inspected(by, project, milestone, text="", file_id=None, now=now, day=day)
     acceptance.cosigned_by = by.id
     acceptance.cosigned_at = now
     db.session.flush()
@@ -252,7 +295,18 @@ def _advance_acceptance(
         apply_transition(project, MACHINE, "rectified", by=by, at=now)
         message = build_message(RECTIFIED, code=project.code, title=project.title)
         days = build_completion_facts(parties.contract_in_force(project), now)
-        disclose(project, "rectified", message, now, {"number": acceptance.number, **days})
+        disclose(
+            project,
+            "rectified",
+            message,
+            now,
+            {"number": acceptance.number, **days, **step_days.to_facts(day)},
+        )
+
+
+def _find_earlier_check(acceptance: Acceptance, now: datetime) -> date | None:
+    day = acceptance_queries.find_last_check(acceptance.id)
+    return day if day != now.astimezone(ZONE).date() else None
 
 
 def _disclose_faults(
@@ -284,5 +338,6 @@ def _disclose_faults(
             for item in failed
         ],
         "number": acceptance.number,
+        **step_days.to_facts(_find_earlier_check(acceptance, now)),
     }
     disclose(project, "rectify", message, now, facts)

@@ -18,6 +18,7 @@ from micro_projects.execution.on_screen.acceptance.models import CheckItem
 from micro_projects.execution.project.forms import RealDay
 from micro_projects.web.forms import (
     Form,
+    RealDayField,
     at_most,
     reject_personal_numbers,
     require_choice,
@@ -46,6 +47,8 @@ def build_checklist_form(items: Sequence[CheckItem], *, with_reason: bool = Fals
             [at_most(200), reject_personal_numbers],
             description=_l("仅在选择“不适用”时填写，内容将公开。"),
         )
+    if items:
+        fields["checked_on"] = RealDayField(_l("查看日期"))
     return type("Ticks", (RealDay,), fields)()
 
 
@@ -87,6 +90,7 @@ class RejectForm(Form):
     )
     photo = PhotoField(_l("照片"))
     alt = AltField(of="photo")
+    checked_on = RealDayField(_l("查看日期"))
     days = _build_deadline_field()
 
 
@@ -117,6 +121,7 @@ class ReinspectionForm(RealDay):
     )
     photo = PhotoField(_l("照片"))
     alt = AltField(of="photo")
+    checked_on = RealDayField(_l("查看日期"))
     days = _build_deadline_field(_l("再次整改期限（工作日，仍不合格时填写）"))
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import date
 from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, Executable, Select, func, select
@@ -26,6 +27,7 @@ from micro_projects.execution.on_screen.acceptance.rules import OPEN
 from micro_projects.execution.project.refusals import NO_SUCH_PART
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
+from micro_projects.web.formatting import ZONE
 
 
 class ItemHistoryEntry(NamedTuple):
@@ -248,3 +250,14 @@ def load_feedback_texts(ids: Sequence[int]) -> dict[int, ContributionText]:
         )
         for feedback, subject in db.session.execute(query)
     }
+
+
+def find_last_check(acceptance_id: int) -> date | None:
+    """Return the real day of the latest inspection of any item."""
+    query = select(CheckItemEvent.checked_on, CheckItemEvent.at).join(
+        CheckItem, CheckItem.id == CheckItemEvent.item_id
+    )
+    rows = db.session.execute(
+        query.where(CheckItem.acceptance_id == acceptance_id, CheckItemEvent.kind != "answered")
+    )
+    return max((checked_on or at.astimezone(ZONE).date() for checked_on, at in rows), default=None)

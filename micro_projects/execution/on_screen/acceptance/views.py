@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import datetime
 from typing import Any
 
@@ -149,7 +150,9 @@ def cosign(code: str) -> ResponseReturnValue:
         if overruled and newest.cosigned_at is None:
             raise Refused(rules.TICKED_MEANWHILE, number=overruled[0])
         real_days.confirm_day(get_actor(), project, delivery, form.data.get("done_on"), at)
-        checklist_actions.tick(get_actor(), project, passed, at, form.data.get("reason") or "")
+        checklist_actions.tick(
+            get_actor(), project, passed, at, form.data.get("reason") or "", form.data.get("checked_on")
+        )
 
     return handle_project_form(
         project,
@@ -190,7 +193,7 @@ def fail_item(code: str, number: int) -> ResponseReturnValue:
 
 def _read_fault(project: Project, form: Any, at: datetime) -> Fault:
     photo = attach_project_file(project, form.photo.prepared, form.alt.data or "", at)
-    return Fault(form.text.data or "", photo, form.days.data)
+    return Fault(form.text.data or "", photo, form.days.data, form.checked_on.data)
 
 
 @bp.route("/projects/<code>/acceptance/items/<int:number>/again", methods=["GET", "POST"])
@@ -211,7 +214,9 @@ def look_again(code: str, number: int) -> ResponseReturnValue:
         fault = _read_fault(project, form, at)
         real_days.confirm_day(get_actor(), project, item, form.data.get("done_on"), at)
         if form.passed.data == "yes":
-            checklist_actions.pass_again(get_actor(), project, number, fault.text, fault.file_id, at)
+            checklist_actions.pass_again(
+                get_actor(), project, number, fault.text, fault.file_id, at, fault.found_on
+            )
         else:
             checklist_actions.fail(get_actor(), project, number, fault, at)
 
@@ -281,7 +286,7 @@ def accept(code: str) -> ResponseReturnValue:
             hand_over = HandOver(
                 form.maintainer.data, form.signed_by.data, form.signed_on.data, form.in_use_on.data
             )
-        actions.accept(get_actor(), project, hand_over, at)
+        actions.accept(get_actor(), project, replace(hand_over, accepted_on=form.accepted_on.data), at)
 
     return handle_project_form(
         project,

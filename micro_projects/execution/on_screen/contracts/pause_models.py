@@ -1,6 +1,6 @@
 """The model for pauses of work, with their reasons and expected and actual ends (X5)."""
 
-from datetime import date, datetime
+from datetime import date, datetime, time
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, case, text
 from sqlalchemy.orm import Mapped, column_property, mapped_column
@@ -9,6 +9,7 @@ from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.execution.on_screen.settlement.models import reason_withheld
 from micro_projects.extensions import Base
+from micro_projects.web.formatting import ZONE
 
 
 class Pause(Base):
@@ -41,7 +42,7 @@ class Pause(Base):
     """The number of days by which unfinished deadlines were extended."""
     paused_on: Mapped[date | None] = mapped_column(default=None)
     resumed_on: Mapped[date | None] = mapped_column(default=None)
-    """The real days; None in older rows, which count from their entry."""
+    """The real days. Without one, the entry's own day counts."""
     reason_told: Mapped[str] = column_property(
         redacted_columns.redact_column(reason, "project", project_id, "project.suspend", "facts", at=at)
     )
@@ -54,6 +55,11 @@ class Pause(Base):
         ),
         deferred=True,
     )
+
+    @property
+    def began_at(self) -> datetime:
+        """When work stopped, and with it the contractor's delay."""
+        return datetime.combine(self.paused_on, time(), ZONE) if self.paused_on else self.at
 
 
 never_deleted("project_pause")

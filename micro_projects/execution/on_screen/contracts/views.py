@@ -18,7 +18,7 @@ from micro_projects.execution.project import actions, award_queries, parties, qu
 from micro_projects.execution.project.actions import get_contract_rules
 from micro_projects.execution.project.description_queries import apply_description
 from micro_projects.execution.project.form_handling import handle_project_form
-from micro_projects.execution.project.forms import Confirm, Reason, Suspend
+from micro_projects.execution.project.forms import Resume, Start, Suspend
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.size_rules import is_small_repair
 from micro_projects.kernel.refusal import require, require_found
@@ -117,12 +117,12 @@ def contract_text(code: str) -> ResponseReturnValue:
 @allow("project.start")
 def start(code: str) -> ResponseReturnValue:
     project = queries.project(code)
-    form = Confirm()
+    form = Start()
     return handle_project_form(
         project,
         "project.start",
         form,
-        lambda at: actions.start(get_actor(), project, at),
+        lambda at: actions.start(get_actor(), project, at, form.happened_on.data),
         title=_("登记开工") if project.kind == "works" else _("登记开始实施"),
         step="start",
         lede=_("请确认承接单位已进场，登记后将公开。") if project.kind == "works" else "",
@@ -140,7 +140,7 @@ def suspend(code: str) -> ResponseReturnValue:
         "project.suspend",
         form,
         lambda at: pause_actions.suspend(
-            get_actor(), project, form.reason.data or "", form.until_on.data, at
+            get_actor(), project, form.reason.data or "", form.until_on.data, at, form.happened_on.data
         ),
         title=_("暂停项目"),
         step="suspend",
@@ -153,12 +153,14 @@ def suspend(code: str) -> ResponseReturnValue:
 @allow("project.resume")
 def resume(code: str) -> ResponseReturnValue:
     project = queries.project(code)
-    form = Reason()
+    form = Resume()
     return handle_project_form(
         project,
         "project.resume",
         form,
-        lambda at: pause_actions.resume(get_actor(), project, form.reason.data or "", at),
+        lambda at: pause_actions.resume(
+            get_actor(), project, form.reason.data or "", at, form.happened_on.data
+        ),
         title=_("恢复实施"),
         step="resume",
         lede=_("恢复后承接单位可以继续提交节点。"),

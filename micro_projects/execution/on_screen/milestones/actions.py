@@ -33,6 +33,7 @@ from micro_projects.execution.project import (
     real_days,
     refusals,
     rules,
+    step_days,
     task_actions,
 )
 from micro_projects.execution.project.actions import get_ruleset
@@ -42,6 +43,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import DELIVERED, INSPECTED, MAY_ASK, RETURNED, url
 from micro_projects.execution.project.on_screen import permit_step
 from micro_projects.execution.project.recusal import require_unbarred
+from micro_projects.execution.project.updates.monthly_notice import MonthUpdates
 from micro_projects.execution.project.urgent import rules as urgent_rules
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -135,6 +137,7 @@ def inspect(
     file_id: int | None = None,
     *,
     untrue: bool = False,
+    day: date | None = None,
 ) -> None:
     """Record a supervisor's inspection: pass the milestone on for verification or return it with a reason.
 
@@ -146,12 +149,15 @@ def inspect(
     require_unbarred(by, project, "inspect", milestone)
     MILESTONE.target(milestone.state, "inspect")
     require(passed or text.strip(), refusals.REASON_NEEDED)
+    day = step_days.check_earlier_day(day, now, milestone.completed_at)
     task_actions.complete_task(project, "inspect", now, milestone.id)
     if not passed:
-        _record_check(by, milestone, kind="inspection", passed=False, text=text, file_id=file_id, now=now)
-        _return_for_rework(by, project, milestone, text, untrue, now)
+        _record_check(
+            by, milestone, kind="inspection", passed=False, text=text, file_id=file_id, now=now, day=day
+        )
+        _return_for_rework(by, project, milestone, text, untrue, now, day)
         return
-    mark_inspected(by, project, milestone, text, file_id, now)
+    mark_inspected(by, project, milestone, text, file_id, now, day)
     due = place_queries.due_after(now, get_ruleset(project).verify_days)
     role = _choose_verifying_role(project, milestone, now)
     task_actions.open_task(project, "verify", role, now, due=due, ref_id=milestone.id, title=milestone.title)
@@ -171,10 +177,16 @@ def _build_step_url(project: Project, milestone: Milestone, step: str) -> str:
 
 
 def mark_inspected(
-    by: Actor, project: Project, milestone: Milestone, text: str, file_id: int | None, now: datetime
+    by: Actor,
+    project: Project,
+    milestone: Milestone,
+    text: str,
+    file_id: int | None,
+    now: datetime,
+    day: date | None = None,
 ) -> None:
     """Record that a milestone passed inspection. The caller checks permissions."""
-    _record_check(by, milestone, kind="inspection", passed=True, text=text, file_id=file_id, now=now)
+    _record_check(by, milestone, kind="inspection", passed=True, text=text, file_id=file_id, now=now, day=day)
     milestone.inspected_at = now
     milestone.inspected_by = by.id
     apply_transition(milestone, MILESTONE, "inspect", by=by, at=now, project=project.id)
@@ -189,6 +201,7 @@ def verify(
     now: datetime,
     *,
     untrue: bool = False,
+    day: date | None = None,
 ) -> None:
     """Record a community worker's verification: mark the milestone verified or return it with a reason.
 
@@ -199,12 +212,15 @@ def verify(
     require(passed or project.state not in rules.BEING_ACCEPTED, refusals.NOT_RUNNING)
     require(passed or text.strip(), refusals.REASON_NEEDED)
     MILESTONE.target(milestone.state, "verify")
+    day = step_days.check_earlier_day(day, now, milestone.completed_at)
     task_actions.complete_task(project, "verify", now, milestone.id)
     if not passed:
-        _record_check(by, milestone, kind="verification", passed=False, text=text, file_id=None, now=now)
-        _return_for_rework(by, project, milestone, text, untrue, now)
+        _record_check(
+            by, milestone, kind="verification", passed=False, text=text, file_id=None, now=now, day=day
+        )
+        _return_for_rework(by, project, milestone, text, untrue, now, day)
         return
-    mark_verified(by, project, milestone, text, now)
+    mark_verified(by, project, milestone, text, now, day)
     notify_payment_available(project, milestone, now)
     if queries.progress(milestone.contract_id) == 100:  # only now can acceptance be requested
         for task in queries.list_open_tasks(project.id):
@@ -224,10 +240,12 @@ def _is_entered_by_staff(milestone: Milestone) -> bool:
     return db.session.scalar(papers.limit(1)) is not None
 
 
-def mark_verified(by: Actor, project: Project, milestone: Milestone, text: str, now: datetime) -> None:
+def mark_verified(
+    by: Actor, project: Project, milestone: Milestone, text: str, now: datetime, day: date | None = None
+) -> None:
     """Record and publish that an inspected milestone is verified. The caller checks permissions."""
     require_unbarred(by, project, "verify", milestone)
-    _record_check(by, milestone, kind="verification", passed=True, text=text, file_id=None, now=now)
+    _record_check(by, milestone, kind="verification", passed=True, text=text, file_id=None, now=now, day=day)
     milestone.verified_at = now
     milestone.verified_by = by.id
     apply_transition(milestone, MILESTONE, "verify", by=by, at=now, project=project.id)
@@ -240,6 +258,7 @@ def mark_verified(by: Actor, project: Project, milestone: Milestone, text: str, 
         "percent": percent,
         "weight": milestone.weight,
         **milestone_queries.fingerprints(milestone.id),
+        **step_days.to_facts(day),
     }
     disclose(project, "milestone", message, now, facts)
 
@@ -255,7 +274,14 @@ def notify_payment_available(project: Project, milestone: Milestone, now: dateti
 
 
 def _record_check(
-    by: Actor, milestone: Milestone, kind: str, passed: bool, text: str, file_id: int | None, now: datetime
+    by: Actor,
+    milestone: Milestone,
+    kind: str,
+    passed: bool,
+    text: str,
+    file_id: int | None,
+    now: datetime,
+    day: date | None,
 ) -> None:
     db.session.add(
         MilestoneCheck(
@@ -266,12 +292,19 @@ def _record_check(
             by_id=by.id,
             at=now,
             file_id=file_id,
+            checked_on=day,
         )
     )
 
 
 def _return_for_rework(
-    by: Actor, project: Project, milestone: Milestone, reason: str, untrue: bool, now: datetime
+    by: Actor,
+    project: Project,
+    milestone: Milestone,
+    reason: str,
+    untrue: bool,
+    now: datetime,
+    day: date | None,
 ) -> None:
     """Send a milestone back to the contractor for rework, with the days that the check took, and publish why.
 
@@ -296,7 +329,7 @@ def _return_for_rework(
         NOT_PASSED, code=project.code, title=project.title, milestone=milestone.title, reason=reason
     )
     facts = {"milestone": milestone.number, **({"due_at": due.isoformat()} if waited else {})}
-    disclose(project, "milestone_returned", message, now, facts)
+    disclose(project, "milestone_returned", message, now, facts | step_days.to_facts(day))
     if untrue:
         open_hearing(by, project, "false_evidence", now)
 
@@ -309,6 +342,7 @@ def disclose_progress(by: Actor, project: Project, start: datetime, end: datetim
         return
     balances = funds_queries.balances(project.id)
     paid = balances.get("paid", ZERO) + balances.get("retention", ZERO)
+    updates = MonthUpdates(project, start, end)
     month = MonthProgress(
         project=project,
         contract=contract,
@@ -322,8 +356,8 @@ def disclose_progress(by: Actor, project: Project, start: datetime, end: datetim
                 project, task, deadline_actions.find_step(project, task, now), now
             )
         ],
-        reported=queries.reported_in(contract.id, start, end),
-        pause=queries.pause(project.id),
+        reported=bool(updates.to_facts()) or queries.reported_in(contract.id, start, end),
+        pause=None if updates.is_told else queries.pause(project.id),
         paid_now=payment_queries.paid_between(project.id, start, end),
         paid=paid,
         bound=paid + balances.get("contracted", ZERO),
@@ -346,5 +380,7 @@ def disclose_progress(by: Actor, project: Project, start: datetime, end: datetim
         "paid": month.paid.fen,
         "paid_this_month": month.paid_now.fen,
         "percent": month.percent,
+        **updates.to_facts(),
     }
-    notice_actions.post_notice(by, "E2", project.subject, [project.ref], report(month), now, facts=facts)
+    message = updates.add_status(report(month))
+    notice_actions.post_notice(by, "E2", project.subject, [project.ref], message, now, facts=facts)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
-from datetime import datetime
+from datetime import date, datetime
 from typing import NamedTuple
 
 from sqlalchemy import Select, func, select
@@ -42,6 +42,7 @@ class HistoryEntry(NamedTuple):
     """The photo taken at an inspection."""
     files: Sequence[AttachedFile] = ()
     """The files of a submission."""
+    checked_on: date | None = None
 
 
 def draft_files(milestone_id: int) -> Sequence[AttachedFile]:
@@ -67,7 +68,7 @@ def history(milestone_id: int) -> Sequence[HistoryEntry]:
         for evidence, name in db.session.execute(*_select_submissions(milestone_id))
     ]
     rows += [
-        HistoryEntry(check.at, check.kind, check.passed, check.text, name, photo)
+        HistoryEntry(check.at, check.kind, check.passed, check.text, name, photo, checked_on=check.checked_on)
         for check, name, photo in db.session.execute(*_select_checks(milestone_id))
     ]
     return sorted(rows, key=lambda row: row.at)

@@ -49,7 +49,7 @@ class MonthProgress:
     until: datetime
     late: Sequence[ProjectTask]
     reported: bool
-    """Whether the contractor submitted anything during the month."""
+    """Whether anything was submitted or posted during the month."""
     pause: Pause | None
     paid_now: Money
     paid: Money
@@ -98,7 +98,7 @@ def _describe_work(month: MonthProgress) -> Iterator[Sentence]:
     if submitted:
         yield build_message(SHOWN, names=_quote_titles(submitted))
     if month.pause:
-        since = month.pause.at.astimezone(month.since.tzinfo).date()
+        since = month.pause.began_at.astimezone(month.since.tzinfo).date()
         text = STANDS if month.project.kind == "works" else PAUSED
         yield build_message(text, since=to_date_argument(since), until=to_date_argument(month.pause.until_on))
     elif not month.reported and month.percent < 100:

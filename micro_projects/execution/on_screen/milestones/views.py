@@ -58,7 +58,7 @@ def plan(code: str) -> ResponseReturnValue:
         "execution/milestones/plan.html",
         project_page=page,
         project=project,
-        plan=timeline.plan(contract, milestones, page.pause.at if page.pause else at, held)
+        plan=timeline.plan(contract, milestones, page.pause.began_at if page.pause else at, held)
         if contract
         else None,
         percent_done=rules.progress([(item.weight, item.state) for item in milestones]),
@@ -157,11 +157,26 @@ def _handle_check_form(code: str, number: int, step: str) -> ResponseReturnValue
         require_unchanged(milestone_queries.count_submissions(milestone_row.id))
         arguments = (form.passed.data == "yes", form.text.data or "", at)
         if step == "verify":
-            actions.verify(get_actor(), project, milestone_row, *arguments, untrue=form.untrue.data)
+            actions.verify(
+                get_actor(),
+                project,
+                milestone_row,
+                *arguments,
+                untrue=form.untrue.data,
+                day=form.checked_on.data,
+            )
             return
         photo = attach_project_file(project, form.photo.prepared, form.alt.data or "", at)
         real_days.confirm_day(get_actor(), project, milestone_row, form.data.get("done_on"), at)
-        actions.inspect(get_actor(), project, milestone_row, *arguments, photo, untrue=form.untrue.data)
+        actions.inspect(
+            get_actor(),
+            project,
+            milestone_row,
+            *arguments,
+            photo,
+            untrue=form.untrue.data,
+            day=form.checked_on.data,
+        )
 
     title = _("查验节点“%(title)s”") if step == "inspect" else _("核实节点“%(title)s”")
     return handle_project_form(

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 
 from sqlalchemy import func, select
 
@@ -21,7 +21,7 @@ from micro_projects.execution.on_screen.debts.rules import NEVER_SENT, OVER_OWED
 from micro_projects.execution.on_screen.payments import queries as payment_queries
 from micro_projects.execution.on_screen.payments.models import AdvanceOwed
 from micro_projects.execution.on_screen.payments.rules import AFTER_SETTLEMENT
-from micro_projects.execution.project import award_queries, queries, refusals, rules, task_actions
+from micro_projects.execution.project import award_queries, queries, refusals, rules, step_days, task_actions
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.notifications import url
@@ -102,21 +102,32 @@ def ask_back(project: Project, contract: Contract, now: datetime) -> None:
 
 
 def record_advance(
-    by: Actor, project: Project, now: datetime, contract_id: int | None = None, amount: Money | None = None
+    by: Actor,
+    project: Project,
+    now: datetime,
+    contract_id: int | None = None,
+    amount: Money | None = None,
+    day: date | None = None,
 ) -> None:
     """Record that a replaced contractor repaid `amount` of its unearned advance; by default, all that is left."""
     permit_step(by, "project.record_reclaim", project)
     owed = require_found(payment_queries.advance_owed(project.id, contract_id), refusals.NOTHING_TO_RECLAIM)
-    post_repayment(by, project, db.session.get_one(Contract, owed.contract_id), amount, now)
+    post_repayment(by, project, db.session.get_one(Contract, owed.contract_id), amount, now, day)
 
 
 def post_repayment(
-    by: Actor, project: Project, contract: Contract, amount: Money | None, now: datetime
+    by: Actor,
+    project: Project,
+    contract: Contract,
+    amount: Money | None,
+    now: datetime,
+    day: date | None = None,
 ) -> None:
     """Post a repayment: to the project while it is running, afterwards to its sources."""
     require_untied(by.id, contract.contractor_id, now)
     require_no_reversal(contract)
     debt = require_found(debt_queries.find_debt(contract.id), refusals.NOTHING_TO_RECLAIM)
+    day = step_days.check_earlier_day(day, now, contract.signed_on)
     left = debt.remaining
     amount = (debt.owed or left) if amount is None else amount
     require(amount > ZERO, NOTHING_TO_MOVE)
@@ -131,14 +142,19 @@ def post_repayment(
     else:
         message = build_message(RECLAIMED, **params)
     # Contract numbers are entered by hand and may repeat.
-    facts = {"contract": queries.contracts(project.id).index(contract) + 1}
+    facts = {"contract": queries.contracts(project.id).index(contract) + 1, **step_days.to_facts(day)}
     assert project.cycle_id is not None
     number = funds_queries.next_number(project.cycle_id)
     is_running = project.state not in AFTER_SETTLEMENT
     project_actions.reclaim(by, project.subject, amount, message, now, facts, to_project=is_running)
     first_posting = select(Posting.id).where(Posting.cycle_id == project.cycle_id, Posting.number == number)
     db.session.add(
-        Repayment(posting_id=db.session.scalars(first_posting).one(), contract_id=contract.id, amount=amount)
+        Repayment(
+            posting_id=db.session.scalars(first_posting).one(),
+            contract_id=contract.id,
+            amount=amount,
+            received_on=day,
+        )
     )
     db.session.flush()
     lessen(by, project, contract, now)

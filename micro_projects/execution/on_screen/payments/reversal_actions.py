@@ -7,7 +7,7 @@ stays there; the rest returns to its sources. A replaced contractor's unearned a
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 from typing import Any
 
 from micro_projects.community.audit_trail import actions as audit_trail
@@ -36,6 +36,7 @@ from micro_projects.execution.project import (
     parties,
     queries,
     refusals,
+    step_days,
     task_actions,
 )
 from micro_projects.execution.project.actions import get_ruleset
@@ -101,7 +102,13 @@ _CLAIM_NEEDS_RETURN = replace(
 
 
 def propose_reversal(
-    by: Actor, project: Project, request: PaymentRequest, cause: str, reason: str, now: datetime
+    by: Actor,
+    project: Project,
+    request: PaymentRequest,
+    cause: str,
+    reason: str,
+    now: datetime,
+    day: date | None = None,
 ) -> Reversal:
     """Finance staff propose the reversal, and a second person confirms it."""
     permit_step(by, "project.propose_reversal", project)
@@ -110,7 +117,9 @@ def propose_reversal(
     require(previous is None or previous.decided_at is not None, refusals.REVERSAL_OPEN)
     require(reason.strip(), refusals.REASON_NEEDED)
     _require_reversible(project, request, cause, now)
+    has_come_back = cause in REVERSED
     reversal = Reversal(
+        returned_on=step_days.check_earlier_day(day, now, request.released_at) if has_come_back else None,
         request_id=request.id,
         cause=cause,
         reason=reason,
@@ -355,4 +364,5 @@ def _build_log_facts(project: Project, request: PaymentRequest, reversal: Revers
         "number": request.number,
         "proposed_by": mark_person_name(names.get(reversal.proposed_by, "")),
         "reason": mark_user_text(reversal.reason),
+        **step_days.to_facts(reversal.returned_on),
     }

@@ -43,7 +43,7 @@ def reverse(code: str, number: int) -> ResponseReturnValue:
         "project.propose_reversal",
         form,
         lambda at: reversal_actions.propose_reversal(
-            get_actor(), project, payment, form.cause.data, form.reason.data or "", at
+            get_actor(), project, payment, form.cause.data, form.reason.data or "", at, form.returned_on.data
         ),
         title=_("冲回第%(n)d号付款", n=number),
         lede=_("经另一人核对账户并确认后，方可冲回账目并公开。"),

@@ -24,6 +24,7 @@ from micro_projects.execution.project.forms import Accept, Deliver, DeliverMiles
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.web.forms import (
     Form,
+    RealDayField,
     at_most,
     reject_personal_numbers,
     required,
@@ -121,6 +122,7 @@ class RequestServiceAcceptance(Deliver, FeedbackFields):
 class AcceptService(Form):
     """The acceptance of a service, which has nothing to hand over."""
 
+    accepted_on = RealDayField(_l("验收日期"))
     reason = TextAreaField(
         _l("验收意见"),
         [at_most(500), reject_personal_numbers],

@@ -10,7 +10,7 @@ from wtforms.fields import SelectChoice
 from wtforms.validators import Optional
 
 from micro_projects.execution.on_screen.settlement import rules
-from micro_projects.web.forms import Form, MoneyField, at_most, require_choice, required
+from micro_projects.web.forms import Form, MoneyField, RealDayField, at_most, require_choice, required
 
 PUBLIC = _l("此项内容将公开。")
 LEFT = _l("仅在减免违约金时填写，须低于现有金额；全部免除请填0。")
@@ -133,6 +133,7 @@ class RepaidAdvanceForm(Form):
     amount = MoneyField(
         _l("本次到账金额"), [Optional()], description=_l("仅部分退回时填写，全额退回请留空。")
     )
+    received_on = RealDayField(_l("到账日期"))
 
 
 class RepairOrderForm(Form):

@@ -94,7 +94,7 @@ def delay(contract: Contract, now: datetime) -> Delay:
     if last_session := _find_last_session(contract):
         return Delay(*dates, _get_service_end(last_session, tasks), finished=True, entered_on=entered_on)
     if by_id(contract.project_id).state == "suspended" and (current_pause := pause(contract.project_id)):
-        now = current_pause.at
+        now = current_pause.began_at
     if not tasks:  # an account that an earlier release drafted keeps its published figures
         presented_at = rules.find_completion_time(_list_acceptance_attempts(contract.project_id))
         return Delay(*dates, (presented_at or now).astimezone(ZONE).date(), finished=presented_at is not None)

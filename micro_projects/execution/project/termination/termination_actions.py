@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 
 from sqlalchemy import select
 
@@ -339,9 +339,11 @@ def clear_up(by: Actor, project: Project, now: datetime) -> None:
     )
 
 
-def record_reclaim(by: Actor, project: Project, now: datetime, amount: Money | None = None) -> None:
+def record_reclaim(
+    by: Actor, project: Project, now: datetime, amount: Money | None = None, day: date | None = None
+) -> None:
     """Record that the contractor repaid `amount` of the unearned advance after termination; by default, all."""
     permit_step(by, "project.record_reclaim", project)
     termination = require_found(queries.termination(project.id), refusals.NOTHING_TO_RECLAIM)
     require(termination.reclaim and termination.reclaimed_at is None, refusals.NOTHING_TO_RECLAIM)
-    advance_actions.post_repayment(by, project, parties.contract_in_force(project), amount, now)
+    advance_actions.post_repayment(by, project, parties.contract_in_force(project), amount, now, day)

@@ -232,9 +232,13 @@ def record_reclaim(code: str) -> ResponseReturnValue:
         require_unchanged(_build_debts_version(debt_queries.list_project_debts(project.id)))
         contract_id = form.contract.data if len(owed) > 1 else next(iter(owed), 0)
         if payment_queries.advance_owed(project.id, contract_id):
-            advance_actions.record_advance(get_actor(), project, at, contract_id, form.amount.data)
+            advance_actions.record_advance(
+                get_actor(), project, at, contract_id, form.amount.data, form.received_on.data
+            )
         else:
-            termination_actions.record_reclaim(get_actor(), project, at, form.amount.data)
+            termination_actions.record_reclaim(
+                get_actor(), project, at, form.amount.data, form.received_on.data
+            )
 
     return handle_project_form(
         project,
