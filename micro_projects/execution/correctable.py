@@ -16,6 +16,7 @@ from micro_projects.execution.on_screen.milestones.correctable import list_deliv
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.correctable import list_description_records
 from micro_projects.execution.project.models import Project
+from micro_projects.execution.project.updates.monthly_notice import rebuild_updates
 from micro_projects.extensions import db
 from micro_projects.proposals.correctable import list_shared_records
 from micro_projects.proposals.proposal.models import Proposal
@@ -32,12 +33,14 @@ def list_project_records(subject: SubjectRow) -> list[Correctable]:
 
 
 def rebuild_project_notice(notice: Notice, facts: dict[str, Any], arguments: dict[str, Any]) -> None:
-    """Build again the title in a project's notice, and the figures in its latest acceptance notice."""
+    """Build again the title and updates in a project's notice, and the figures in its latest acceptance notice."""
     entry = log_queries.entry_of(notice)
     project = db.session.get(Project, entry.subject_id) if entry.subject_kind == "project" else None
     if project is None or not project.subject.is_corrected:
         return
     _rename(arguments, project)
+    if "updates" in facts and correction_queries.list_published(project.code, "update"):
+        rebuild_updates(project, facts, arguments)
     newest = log_queries.newest(project.id, "E3")
     contract = project_queries.newest_contract(project.id)
     if newest and newest[0] is notice and contract and "days_late" in facts:

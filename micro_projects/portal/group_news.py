@@ -16,21 +16,25 @@ from sqlalchemy import (
     Select,
     SQLColumnExpression,
     case,
+    exists,
     func,
     literal,
     null,
     select,
+    tuple_,
     union_all,
 )
+from sqlalchemy.orm import aliased
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.models import Cycle, Phase
-from micro_projects.db.expressions import in_or_below
+from micro_projects.db.expressions import in_or_below, inline_literal
 from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.disclosure.log.models import Notice
+from micro_projects.disclosure.masks.rules import PLACEHOLDERS
 from micro_projects.execution.on_screen.acceptance.models import Acceptance
 from micro_projects.execution.papers.facts import STANDS
 from micro_projects.execution.papers.models import Paper
@@ -39,6 +43,7 @@ from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
+from micro_projects.supervision.oversight.visits.models import Inspection
 from micro_projects.voting.freezing.queries import find_join_deadline
 from micro_projects.voting.rounds.models import Round
 
@@ -52,6 +57,7 @@ _OCCASIONS = {
     "result": ("round", N_("表决结果")),
     "finished": ("proposal", N_("已办成：%(title)s")),
     "rating": ("proposal", N_("请评价：%(title)s")),
+    "update": ("photo", N_("进展：%(title)s")),
     "week": ("week", N_("一周动态")),
 }
 """The share page's kind and the heading, by occasion."""
@@ -117,6 +123,20 @@ def _select_news(below: Sequence[str], now: datetime, week_ago: datetime) -> Exe
         & Project.stopped_at.is_(None)
         & Project.proposal_id.is_not(None)
     )
+    later = aliased(Inspection)
+    is_superseded = exists().where(
+        later.project_id == Inspection.project_id,
+        later.shows != inline_literal(""),
+        tuple_(later.visited_on, later.id) > tuple_(Inspection.visited_on, Inspection.id),
+    )
+    update = select(literal("update"), Inspection.code, Inspection.at, Project.title, Project.id).where(
+        (Inspection.project_id == Project.id) & (Project.id == SubjectRow.id),
+        in_or_below(SubjectRow.path, below),
+        (Inspection.shows != inline_literal("")) & (Inspection.at > week_ago),
+        Inspection.told.not_in([*map(inline_literal, PLACEHOLDERS)]),
+        Project.state != inline_literal("terminated"),
+        ~is_superseded,
+    )
     news = union_all(
         select_occasion(
             "call",
@@ -172,6 +192,7 @@ def _select_news(below: Sequence[str], now: datetime, week_ago: datetime) -> Exe
             Evaluation.closes_at > now,
             title=Project.title,
         ),
+        update,
         select(literal("week"), Place.code, null(), literal(""), Place.id).where(
             in_or_below(Place.path, below), Place.level == "community"
         ),

@@ -30,11 +30,13 @@ from micro_projects.disclosure.notices.digest import build_digest
 from micro_projects.disclosure.objections import holds
 from micro_projects.execution.activities import queries as activity_queries
 from micro_projects.execution.project import queries as project_queries
-from micro_projects.execution.project.photo_queries import load_photos
+from micro_projects.execution.project.page_queries import load_project_page
+from micro_projects.execution.project.updates import wording
+from micro_projects.execution.project.updates.rules import Update
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, require, require_found
-from micro_projects.portal import group_news
+from micro_projects.portal import group_news, weekly_projects
 from micro_projects.portal import queries as portal_queries
 from micro_projects.portal.progress import progress
 from micro_projects.proposals.listing.queries import IS_URGENT_ORDER
@@ -55,7 +57,6 @@ from micro_projects.voting.rounds.corrected_costs import mark_cost
 from micro_projects.web.converters import parse_integer
 from micro_projects.web.formatting import (
     ZONE,
-    day,
     format_yuan,
     get_place_name,
     last_minute,
@@ -117,26 +118,28 @@ def _summarize_proposal(code: str, now: datetime) -> ShareContent:
         return content._replace(projects=ending.figures, photos=photos, deadline=invitation)
     hold_sentence = proposal_display.held_sentence(page, holds.of_subject(proposal.id))
     summary = hold_sentence or proposal_display.first_sentence(page, until, now, history)
+    if delivery and delivery.tone == "held" and delivery.outlook and not hold_sentence:
+        summary = delivery.outlook[0]  # why it is paused
     if page.version:
         summary = f"{_truncate(redact_version(page.version).problem)}\n{summary}"
     return _build_share_content(proposal.title, page.place, summary, address, proposal.state_since)
 
 
-def _summarize_photo(code: str, now: datetime) -> ShareContent:
-    """Build the news of a posted photo. One of the result stands beside the photo before the work."""
+def _summarize_update(code: str, now: datetime) -> ShareContent:
+    """Build the news of an update: all that holds now, if it is the latest, and otherwise only its dated line."""
     post = oversight_queries.inspection(code)
-    project = project_queries.by_id(post.project_id)
-    require(post.shows, NO_SUCH_KIND)
-    [photo] = oversight_queries.photos(post.id)
-    require(not photo.is_withheld, NO_SUCH_KIND)
-    before = load_photos([project.id])[project.id].before if post.shows == "after" else None
-    return _build_share_content(
-        project.title,
-        db.session.get_one(Place, project.place_id),
-        day(post.visited_on, weekday=False) + _("：") + post.told,
-        url_for("projects.project", code=project.code),
-        post.at,
-    )._replace(photos=(before, photo))
+    require(post.shows and not post.is_hidden, NO_SUCH_KIND)
+    project_code = project_queries.by_id(post.project_id).code
+    page = load_project_page(project_code, brief=True, with_background=True)
+    today = now.astimezone(ZONE).date()
+    lines = [wording.describe_update(Update(post.visited_on, post.at, post.status, post.told), today)]
+    if page.situation.latest and page.situation.latest.code == code:
+        lines = wording.list_lines(page.situation, page.agreed_end, today)
+    photos = list(oversight_queries.photos(post.id))
+    before = page.background.before if photos and post.shows == "after" else None
+    address = url_for("projects.project", code=project_code)
+    content = _build_share_content(page.project.title, page.place, "\n".join(lines), address, post.at)
+    return content._replace(photos=(before, *photos))
 
 
 def _summarize_activity(code: str, now: datetime) -> ShareContent:
@@ -314,7 +317,7 @@ def _summarize_meeting(code: str, now: datetime) -> ShareContent:
 
 
 def _summarize_week(code: str, now: datetime) -> ShareContent:
-    """Build the summary of a community's last seven days: what concerns residents now, and the new proposals."""
+    """Build the summary of a community's last seven days: what concerns residents, projects and new proposals."""
     place = place_queries.community(code)
     query = (
         select(Proposal.title)
@@ -325,19 +328,20 @@ def _summarize_week(code: str, now: datetime) -> ShareContent:
         .order_by(ProposalVersion.made_at.desc())
     )
     new_titles = db.session.scalars(query).all()
-    lines = [news.heading for news in group_news.list_news([place.path], now) if news.kind != "week"]
+    current = group_news.list_news([place.path], now)
+    lines = [news.heading for news in current if news.kind not in ("week", "photo")]
+    projects = weekly_projects.list_lines(place.id, now)
+    lines += projects
     lines += [_("新提案：%(title)s", title=title) for title in new_titles]
     running = [
         shown.notice.ends_at
         for shown in portal_queries.notices([], place.path, now)
         if shown.notice.ends_at and now < shown.notice.ends_at
     ]
-    summary = _(
-        "%(start)s至%(end)s，收到新提案%(count)d件。",
-        start=short_day(now - group_news.WEEK),
-        end=short_day(now),
-        count=len(new_titles),
-    )
+    week = {"start": short_day(now - group_news.WEEK), "end": short_day(now)}
+    summary = _("%(start)s至%(end)s，收到新提案%(count)d件。", **week, count=len(new_titles))
+    if projects and not new_titles:
+        summary = _("%(start)s至%(end)s，各项目的情况如下。", **week)
     today = datetime.combine(now.astimezone(ZONE).date(), time(), ZONE)
     address = url_for("front.community", place=place.code)
     return _build_share_content(_("一周动态"), place, summary, address, today)._replace(
@@ -357,7 +361,7 @@ def _build_share_content(title: str, place: Place, summary: str, path: str, sinc
 KINDS: Mapping[str, Callable[[str, datetime], ShareContent]] = {
     "proposal": _summarize_proposal,
     "activity": _summarize_activity,
-    "photo": _summarize_photo,
+    "photo": _summarize_update,
     "notice": _summarize_notice,
     "round": _summarize_round,
     "call": _summarize_call,

@@ -21,6 +21,7 @@ from micro_projects.execution.papers.publishing import to_log_facts
 from micro_projects.execution.project.disclosure_actions import to_date_argument
 from micro_projects.execution.project.machine import STATES
 from micro_projects.execution.project.models import Project
+from micro_projects.execution.project.updates.monthly_notice import MonthUpdates
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_
@@ -41,6 +42,9 @@ _INCOMPLETE = N_("%(notice)s发布时尚有%(count)d项材料未登记，详见�
 _PROGRESS = N_(
     "项目%(code)s“%(title)s”：按已登记的单据，截至%(day)s的进展为“%(stage)s”，已付%(paid)s。"
     "最近一次录入单据是在%(entered)s，此后的情况尚未登记。"
+)
+_PAID = N_(
+    "项目%(code)s“%(title)s”：按已登记的单据，截至%(day)s已付%(paid)s。最近一次录入单据是在%(entered)s。"
 )
 
 
@@ -194,8 +198,9 @@ def disclose_progress(by: Actor, project: Project, start: datetime, end: datetim
     before, after = rules.add_up(known, eve), rules.add_up(known, last_day)
     confirmed = queries.list_papers(Paper.project_id == project.id, Paper.confirmed_at.is_not(None))
     entered_on = max(filter(None, (paper.entered_at for paper in confirmed))).astimezone(ZONE).date()
+    updates = MonthUpdates(project, start, end)
     message = build_message(
-        _PROGRESS,
+        _PAID if updates.is_told else _PROGRESS,
         code=project.code,
         title=project.title,
         day=to_date_argument(last_day),
@@ -211,4 +216,5 @@ def disclose_progress(by: Actor, project: Project, start: datetime, end: datetim
         "paid_this_month": (after.paid - before.paid).fen,
         "paper_number": len(confirmed),
     }
-    post_notice(by, "E2", project.subject, [project.ref], message, now, facts=to_log_facts(values))
+    log_facts = to_log_facts(values) | updates.to_facts()
+    post_notice(by, "E2", project.subject, [project.ref], updates.add_status(message), now, facts=log_facts)

@@ -19,6 +19,7 @@ from micro_projects.execution.on_screen.procurement.models import Withdrawal
 from micro_projects.execution.on_screen.settlement.models import SettlementDraft
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.photo_queries import add_photos
+from micro_projects.execution.project.updates.queries import has_updates
 from micro_projects.extensions import db
 from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
@@ -39,6 +40,7 @@ class Background(NamedTuple):
     """When a supervisor last inspected a milestone on screen, and an item of the acceptance."""
     has_withdrawn_award: bool = False
     has_dated_photos: bool = False
+    has_updates: bool = False
     before: File | None = None
     after: File | None = None
     latest: File | None = None
@@ -77,6 +79,7 @@ def add_background(query: Select[*tuple[Any, ...]]) -> Select[*tuple[Any, ...]]:
             checked_at.correlate(Acceptance).scalar_subquery(),
             withdrawn.correlate(Project).exists(),
             hookspecs.select_posted_photo(Project.id, None).is_not(None),
+            has_updates(),
         )
         .outerjoin(
             ProposalVersion,

@@ -37,10 +37,12 @@ from micro_projects.execution.on_screen.contracts.models import Contract
 from micro_projects.execution.on_screen.milestones.models import Milestone
 from micro_projects.execution.on_screen.payments.models import PaymentRequest
 from micro_projects.execution.on_screen.purchases.models import PurchaseReceipt
+from micro_projects.execution.on_screen.settlement.models import Termination
 from micro_projects.execution.papers.facts import PUBLIC_PARTY, STANDS, select_latest
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.project import photo_queries
 from micro_projects.execution.project.models import Project, ProjectTask
+from micro_projects.execution.project.updates.queries import has_updates
 from micro_projects.extensions import db
 from micro_projects.proposals.photos.queries import first as select_proposal_photo
 from micro_projects.web.converters import parse_integer
@@ -76,6 +78,14 @@ SPENT = case(
     )
 )
 """What a settled project cost; NULL until then."""
+TERMINATION_REASON = (
+    select(Termination.reason_told)
+    .where(Termination.project_id == Project.id, Termination.contract_id.is_(None))
+    .where(Termination.confirmed_at.is_not(None))
+    .correlate(Project)
+    .limit(1)
+    .scalar_subquery()
+)
 _ON_PAPER = {
     "contractor": func.coalesce(
         select_latest(PUBLIC_PARTY, "comparison", "contract"),
@@ -168,6 +178,7 @@ def select_cards(place_id: int, now: datetime) -> Select[*tuple[Any, ...]]:
             overdue_count.correlate(Project).scalar_subquery().label("late"),
             case((photo_queries.select_after().is_not(None), photo_queries.select_before())).label("before"),
             select_photo().label("photo"),
+            has_updates().label("has_updates"),
         )
         .select_from(SubjectRow)
         .join(Project, Project.id == SubjectRow.id)

@@ -39,7 +39,7 @@ def describe_delivery(proposal: Proposal, now: datetime) -> Delivery:
     page = page_queries.load_project_page(proposal.code, brief=True, with_background=True)
     project = page.project
     is_unfinished = bool(page.standing and page.standing.final is not None and not page.standing.done_on)
-    state = "unfinished" if is_unfinished else project.state
+    state = "unfinished" if is_unfinished else page.situation.get_shown_state(project.state)
     label, tone = get_resident_status("stopped" if project.is_unfinished else state)
     is_finished = project.state in FINISHED and not (project.stopped_at or is_unfinished)
     evaluation = page.evaluation
@@ -85,6 +85,8 @@ def _count_days(page: ProjectPage, proposal: Proposal) -> int:
     started = proposal.submitted_at or page.project.born_at
     accepted = (page.acceptance.confirmed_at if page.acceptance else None) or page.project.state_since
     ended_on = accepted.astimezone(ZONE).date()
+    if page.acceptance and page.acceptance.accepted_on:
+        ended_on = page.acceptance.accepted_on
     if page.standing:
         ended_on = page.standing.accepted_on or page.standing.days.get("account", ended_on)
     return max(1, (ended_on - started.astimezone(ZONE).date()).days)

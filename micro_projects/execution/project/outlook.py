@@ -9,6 +9,7 @@ from flask_babel import gettext as _
 
 from micro_projects.community.next_steps.outlook import describe_next_date
 from micro_projects.execution.project.page_queries import ProjectPage
+from micro_projects.execution.project.updates.wording import join_lines, list_lines
 from micro_projects.kernel.next_steps import NextStep
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.formatting import ZONE, day, last_minute
@@ -32,6 +33,8 @@ def describe_outlook(page: ProjectPage, now: datetime, steps: Iterable[NextStep]
     project = page.project
     if project.state not in _COMING or project.stopped_at or project.is_unfinished:
         return []
+    if page.situation.status:
+        return [join_lines(list_lines(page.situation, page.agreed_end, now.astimezone(ZONE).date()))]
     noticeable = (step for step in steps if step.get_form(now).endpoint not in _UNSEEN_PAGES)
     when = _describe_planned_date(page, now) or describe_next_date(noticeable, now)
     return [_(_COMING[project.state]), *filter(None, [when])]

@@ -15,6 +15,7 @@ from micro_projects.execution.project.card_queries import FINISHED
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.page_queries import ProjectPage
+from micro_projects.execution.project.updates.wording import describe_status
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_
@@ -67,14 +68,10 @@ def build_headline(page: ProjectPage, percent_done: int, today: date) -> str:
     headline = ""
     if project.stopped_at:
         headline = _("该应急项目已叫停")
+    elif page.situation.status:
+        headline = describe_status(page.situation, today)
     elif page.standing:
         headline = _describe_papers(page.standing)
-    elif page.pause:
-        headline = _(
-            "已完成%(done)d%%，预计%(day)s恢复",
-            done=percent_done,
-            day=day(page.pause.until_on, weekday=False),
-        )
     elif project.state == "funded" and project.planned_on:
         headline = _("已立项，定于%(day)s实施", day=day(project.planned_on))
     elif project.state == "funded":

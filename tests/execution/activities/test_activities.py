@@ -3,9 +3,11 @@
 from dataclasses import replace
 from datetime import timedelta
 from functools import partial
+from io import BytesIO
 
 import icalendar
 import pytest
+from docx import Document
 from sqlalchemy.exc import DBAPIError
 
 from builders import papers
@@ -31,6 +33,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.portal.personal_data import build_export
 from micro_projects.server import scheduler
+from micro_projects.web.formatting import day, short_day
 from micro_projects.web.transactions import begin_write
 from support.concurrency import outcome_codes, reset_session, run_concurrently
 from support.integrity_checks import findings
@@ -149,7 +152,7 @@ def test_mistyped_schedule_is_refused_or_questioned(works, forms):
     for changes, message in (
         ({}, "已安排活动"),
         ({"ends": "04:30"}, "结束时间须晚于"),
-        ({"day": format_day(works, -1)}, "活动时间已过"),
+        ({"day": format_day(works, -400)}, "实际日期不能早于"),
         ({"day": format_day(works, 370)}, "一年以内"),
         ({"takes_sign_ups": "", "capacity": "5"}, "不能限制名额"),
         ({"contact": "11010519491231002X"}, "请勿填写证件号码"),
@@ -437,3 +440,20 @@ def test_activity_leads_home_has_a_poster_and_is_rated_without_ticks(works, form
     forms.submit(ANNA, FIRST, action="/satisfied")
     assert queries.list_for_project(works.project, None, works.now)[0].rated == 1
     assert "请评价：长者手机课" not in forms.sign_in(ANNA).get("/").text
+
+
+def test_activity_recorded_afterwards_is_what_the_annual_report_tells(works, forms):
+    works.pass_days(10)
+    held_on = works.today() - timedelta(days=7)
+    worker, page = forms.sign_in("worker1"), f"/projects/{works.code}"
+    with pytest.raises(Stuck, match="实际日期不能早于"):
+        worker.submit(f"{page}/activities/new", day=str(held_on - timedelta(days=30)), **PLAN_FIELDS)
+    worker.submit(f"{page}/activities/new", day=str(held_on), **PLAN_FIELDS)
+    worker.submit(page + LIST, walk_ins="86")
+    assert f"{day(held_on)}（{day(works.today())}录入）" in worker.get(page + FIRST).text
+    db.session.rollback()
+    papers.reimburse(works)
+    report = Document(BytesIO(forms.sign_in("officer").get("/reports/FT-LH/2026/annual.docx").file))
+    text = "\n".join(paragraph.text for paragraph in report.paragraphs)
+    assert f"实际情况：{short_day(held_on)}举办活动，86人参加。" in text
+    assert "议定内容" not in text
