@@ -77,7 +77,7 @@ def test_a_pile_for_two_projects_is_entered_with_only_days_and_signers(approved)
     approved.born(Money.yuan(3_000), "service", "resident02", title="中秋游园")
     acceptance, accepted = print_draft(approved, "acceptance")
     steps = next_steps.list_steps(Scope({approved.project.place_id: approved.project.path}, now()))
-    assert {step.page.endpoint for step in steps} == {"projects.show_pile"}
+    assert {step.page.endpoint for step in steps} == {"projects.show_pile", "projects.list_payables"}
 
     desk = Desk(approved)
     scanned = scan_to_pdf(draw_sheet(paid), draw_sheet(seed=1), draw_sheet(paid, seed=2).rotate(180))
