@@ -193,7 +193,7 @@ def _describe_inspection(inspected: outside_queries.Inspected) -> dict[str, Any]
         "text": _("：").join(
             filter(None, (describe_days(inspection.happened_on, inspection.entered_at), inspected.text))
         ),
-        "url": f"/findings/{finding.code}" if finding else f"/inspections/{inspection.code}",
+        "url": f"/findings/{finding.code}" if finding else f"/outside-inspections/{inspection.code}",
         "at": midnight(inspection.happened_on, ZONE),
         "by": inspection.office_name_told,
         "state": state,

@@ -54,7 +54,7 @@ def enter_outside_inspection(place: str) -> ResponseReturnValue:
     return _handle_copy(place_queries.community(place), None)
 
 
-@bp.route("/inspections/<code>/edit", methods=["GET", "POST"])
+@bp.route("/outside-inspections/<code>/edit", methods=["GET", "POST"])
 @allow("outside_inspection.enter")
 def edit_outside_inspection(code: str) -> ResponseReturnValue:
     draft = _get_visible(code).inspection
@@ -124,7 +124,7 @@ def _get_visible(code: str) -> queries.Inspected:
     return inspected
 
 
-@bp.get("/inspections/<code>")
+@bp.get("/outside-inspections/<code>")
 @allow("oversight.read")
 def show_outside_inspection(code: str) -> str:
     return _render_inspection(code)
@@ -168,7 +168,7 @@ def _handle_decision(
     return handle_form(form, save, lambda refused: _render_inspection(code, form, refused), then, **options)
 
 
-@bp.post("/inspections/<code>/confirm")
+@bp.post("/outside-inspections/<code>/confirm")
 @allow("outside_inspection.confirm")
 def confirm_outside_inspection(code: str) -> ResponseReturnValue:
     return _handle_decision(
@@ -180,7 +180,7 @@ def confirm_outside_inspection(code: str) -> ResponseReturnValue:
     )
 
 
-@bp.post("/inspections/<code>/return")
+@bp.post("/outside-inspections/<code>/return")
 @allow("outside_inspection.confirm")
 def return_outside_inspection(code: str) -> ResponseReturnValue:
     form = forms.ReturnForm()
@@ -192,7 +192,7 @@ def return_outside_inspection(code: str) -> ResponseReturnValue:
     )
 
 
-@bp.post("/inspections/<code>/delete")
+@bp.post("/outside-inspections/<code>/delete")
 @allow("outside_inspection.enter")
 def delete_outside_inspection(code: str) -> ResponseReturnValue:
     listing = url_for("oversight.list_outside_inspections", place=_get_visible(code).inspection.place_code)
