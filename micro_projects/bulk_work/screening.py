@@ -56,6 +56,7 @@ class SharedScreeningForm(Form):
         description=_l("此内容将公开。如提案初审不通过或不可行，请在对应行单独填写理由。"),
         default=USUAL_REASON,
     )
+    decided_on = ScreenForm.decided_on
 
 
 class ScreeningRow(ConditionRow):
@@ -262,7 +263,14 @@ class ScreeningTable(BaseConditionTable):
         price = data.get("price", data.get("estimate"))
         items = form["items"].items if "items" in form and _goes_on(form) else ()
         review = Review(
-            passed, reason or "", price, feasible, data["ground"] or None, data.get("kind") or "", items
+            passed,
+            reason or "",
+            price,
+            feasible,
+            data["ground"] or None,
+            data.get("kind") or "",
+            items,
+            self.shared.decided_on.data,
         )
         review_proposal(self.by, record, review, now)
         if not (self.has_conditions and feasible and can_record(record.state)):

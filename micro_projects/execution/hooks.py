@@ -77,6 +77,7 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Subject, SubjectLink
 from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.queries import find_approval_time
 from micro_projects.proposals.proposal.status_labels import ANSWERS_NOW
 from micro_projects.web import context
 from micro_projects.web import hookspecs as web_hookspecs
@@ -117,7 +118,15 @@ def vary_amounts(ids: Sequence[int]) -> dict[int, Money]:
 def proposal_approved(proposal: Proposal, by: Actor, now: datetime) -> None:
     cost = hook_queries.find_cost(proposal)
     location = hook_queries.location(proposal.id, proposal.version)
-    actions.create_project(proposal, cost, location, by, now, asked=hook_queries.find_asked_cost(proposal.id))
+    asked, approved_at = hook_queries.find_asked_cost(proposal.id), find_approval_time(proposal.id)
+    actions.create_project(proposal, cost, location, by, now, asked=asked, approved_at=approved_at)
+
+
+def approval_redated(proposal: Proposal, now: datetime) -> None:
+    project = queries.project(proposal.code)
+    project.born_at = find_approval_time(proposal.id) or project.born_at
+    if project.on_paper:
+        disclose_outcomes(project, now)
 
 
 def waits_for(subject_id: int, notice: Any) -> bool:
@@ -367,6 +376,7 @@ BINDINGS = (
     hookspecs.collect_payment_holds.bind(list_payment_holds),
     proposal_hookspecs.urgent_order_overturned.bind(urgent_project_actions.stop_ordered_project),
     proposal_hookspecs.proposal_approved.bind(proposal_approved),
+    proposal_hookspecs.approval_redated.bind(approval_redated),
     disclosure_hookspecs.notice_released.bind("project", gate_opened),
     disclosure_hookspecs.entry_disclosed.bind("project", disclosed),
     disclosure_hookspecs.entry_disclosed.bind("cycle", disclosed_of_cycle),

@@ -59,7 +59,7 @@ _STAGE_WORDS = (
     # The remaining states in the ledger that this system exports.
     ("approved", "资金已预留|正在选定?承接单位"),  # zh only
     ("executing", "暂停实施"),  # zh only
-    ("acceptance", "正在整改|验收合格公示中"),  # zh only
+    ("acceptance", "正在整改|验收合格(公示中|待决算)"),  # zh only
     ("finished", "居民正在评价|保留意见结项"),  # zh only
 )
 

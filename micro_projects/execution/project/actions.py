@@ -68,8 +68,12 @@ def create_project(
     *,
     urgent: bool = False,
     asked: Money | None = None,
+    approved_at: datetime | None = None,
 ) -> Project:
-    """Create and return the project for an approved proposal and commit its `cost` in the ledger (P14, X1)."""
+    """Create and return the project for an approved proposal and commit its `cost` in the ledger (P14, X1).
+
+    Its deadlines run from now, however long ago it was approved.
+    """
     subject = audit_trail.new_subject(
         "project", proposal.code, proposal.place_id, proposal.path, proposal.cycle_id
     )
@@ -91,7 +95,7 @@ def create_project(
         by_kind=ruleset.by_kind,
         small_repair=size_rules.is_small_repair(proposal.kind, asked or cost, ruleset),
         urgent_start=urgent and ruleset.urgent_start,
-        born_at=now,
+        born_at=approved_at or now,
         in_use_on=None,
         retention_until=None,
         state=MACHINE.start,

@@ -82,7 +82,7 @@ STATES = {
     "suspended": N_("暂停实施"),
     "acceptance": N_("正在验收"),
     "rectifying": N_("正在整改"),
-    "accepted": N_("验收合格，公示中"),
+    "accepted": N_("验收合格，待决算"),
     "settling": N_("正在决算"),
     "settled": N_("已决算"),
     "evaluating": N_("居民正在评价"),
@@ -195,7 +195,7 @@ SUSPENSION = Machine(
 VARIATION_STATES = {
     "proposed": N_("已提出"),
     "moved": N_("动议已通过，待街道确认"),
-    "noticed": N_("公示中"),
+    "noticed": N_("已公示，尚未生效"),
     "effective": N_("已生效"),
     "lost": N_("动议未通过"),
     "refused": N_("街道未确认"),

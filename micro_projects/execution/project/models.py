@@ -41,6 +41,7 @@ class Project(IsSubject, HasState, Base):
     simplified: Mapped[bool] = mapped_column(default=False, server_default=false())
     """Whether it follows the simplified procedure."""
     born_at: Mapped[datetime]
+    """When it was really approved: the start of that day, if it was entered later."""
     in_use_on: Mapped[date | None]
     retention_until: Mapped[date | None]
     """The first day on which the retention may be released (X11)."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Collection, Sequence
 from dataclasses import replace
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any, NamedTuple
 
 from flask import url_for
@@ -21,7 +21,9 @@ from micro_projects.execution.facts.outcomes import Outcome
 from micro_projects.execution.on_screen.held_steps import select_first_times
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
-from micro_projects.proposals.proposal.models import Proposal, Screening
+from micro_projects.kernel.clock import midnight
+from micro_projects.proposals.prior_review.models import PriorReview
+from micro_projects.proposals.proposal.models import Decision, Proposal, Screening
 from micro_projects.reports.compliance import rules
 from micro_projects.reports.compliance.departure_queries import group_by_project, load_departures
 from micro_projects.reports.compliance.log_queries import verify_entries
@@ -31,6 +33,7 @@ from micro_projects.reports.queries import list_imported
 from micro_projects.reports.scope import Scope
 from micro_projects.supervision.audits.queue.lapse_queries import IS_ACCEPTED, REQUIRED_IN_STATES
 from micro_projects.voting.rounds.models import Round, RoundProject
+from micro_projects.web.formatting import ZONE
 
 NOTICES = ("D1", "D2", "D3", "E8")
 
@@ -186,35 +189,48 @@ def _check_project(
             waiting if project.state == "urgent" else rules.check_discussion(session, url),
             rules.check_disclosure(notices[key, "E8"], held_step_at, url, now),
         ]
-    screening = project.decided_at and Discussion(
-        f"/proposals/{project.code}", project.decided_at, project.late
+    screened_at = midnight(project.decided_on, ZONE) if project.decided_on else project.decided_at
+    is_late = _was_late(project.overdue_at, project.decided_on) or _was_late(
+        project.review_overdue_at, project.reviewed_on
     )
+    screening = screened_at and Discussion(f"/proposals/{project.code}", screened_at, is_late)
+    # Its real day may lie between a notice's end and its release, which is allowed.
+    approval_entered_at = project.approval_entered_at or project.born_at
     deliberation = rules.check_deliberation(session, notices[key, "D2"], url)
     effective_at = session.effective_at if session and deliberation.form == rules.BY_SESSION else None
     return [
         rules.check_discussion(screening, url),
-        check_notices("D1", effective_at or deliberation.at or project.born_at),
+        check_notices("D1", effective_at or deliberation.at or approval_entered_at),
         deliberation,
-        check_notices("D2", vote.effective_at or vote.at if vote else project.born_at),
+        check_notices("D2", vote.effective_at or vote.at if vote else approval_entered_at),
         rules.check_discussion(vote, url),
-        check_notices("D3", project.born_at),
+        check_notices("D3", approval_entered_at),
     ]
+
+
+def _was_late(overdue_at: datetime | None, done_on: date | None) -> bool:
+    """A step that was published as overdue may only have been entered late."""
+    return overdue_at is not None and (done_on is None or done_on >= overdue_at.astimezone(ZONE).date())
 
 
 def _select_projects(scope: Scope) -> Select[*tuple[Any, ...]]:
     """Build the query for the year's projects with their screening, which a late prior review also makes late."""
     late = _select_overdue("proposal", Proposal.id).where(LogEntry.issued_at <= Screening.decided_at)
     late_review = _select_overdue("cycle", SubjectRow.cycle_id).where(LogEntry.kind == "prior_review.overdue")
+    first_at = func.min(LogEntry.issued_at)
+    entered_at = select(func.max(Decision.at)).where(Decision.proposal_id == Proposal.id).scalar_subquery()
     return (
         select(SubjectRow.code, SubjectRow.place_id, Project.title, Project.proposal_id, Project.born_at)
-        .add_columns(
-            Proposal.state, Screening.decided_at, (late.exists() | late_review.exists()).label("late")
-        )
+        .add_columns(Proposal.state, Screening.decided_at, Screening.decided_on)
+        .add_columns(late.with_only_columns(first_at).scalar_subquery().label("overdue_at"))
+        .add_columns(late_review.with_only_columns(first_at).scalar_subquery().label("review_overdue_at"))
+        .add_columns(PriorReview.held_on.label("reviewed_on"), entered_at.label("approval_entered_at"))
         .add_columns(Project.urgent_start, IS_ACCEPTED.label("is_accepted"), *select_first_times())
         .add_columns(Project.id, Project.state.label("project_state"), Project.stopped_at, Project.on_paper)
         .join_from(Project, SubjectRow, SubjectRow.id == Project.id)
         .outerjoin(Proposal, Proposal.id == Project.proposal_id)
         .outerjoin(Screening, Screening.proposal_id == Proposal.id)
+        .outerjoin(PriorReview, PriorReview.proposal_id == Proposal.id)
         .where(Project.id.in_(scope.select_subjects("project")))
     )
 

@@ -42,6 +42,7 @@ from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.actions import add_version
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.page_queries import authors
+from micro_projects.proposals.proposal.real_days import check_earlier_day
 from micro_projects.proposals.proposal.redacted_text import redact_version_and_reason
 from micro_projects.proposals.proposal.rules import OVER_CAP
 from micro_projects.proposals.proposal.transitions import require_no_interest, require_no_vote
@@ -381,10 +382,13 @@ class _Screening(RowRecord):
         _text, shown = redact_version_and_reason(version, self.row)
         cell = build_cell(self.row, "reason", N_("理由"), "text", value=shown, max_length=LONGEST_ANSWER)
         copies = [row for row in queries.list_all(proposal.id) if row.explanation == self.row.reason]
-        return [cell, *(Cell(row, "explanation", cell.field) for row in copies)]
+        day = build_cell(self.row, "decided_on", N_("初审日期"), "date")
+        return [cell, day, *(Cell(row, "explanation", cell.field) for row in copies)]
 
     def assess(self, edit: Edit, now: datetime) -> Assessment:
-        require(not adds_outcome(self.row.reason, edit.values["reason"]), _OUTCOME_FIXED)
+        require(not adds_outcome(self.row.reason, edit.values.get("reason", self.row.reason)), _OUTCOME_FIXED)
+        proposal = db.session.get_one(Proposal, self.record_id)
+        check_earlier_day(proposal, edit.values.get("decided_on"), self.row.decided_at)
         return Assessment()
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from datetime import datetime
+from datetime import date, datetime
 
 from micro_projects.deliberation.discussion.opinions import actions, rules
 from micro_projects.deliberation.discussion.opinions.actions import OpinionInput
@@ -43,6 +43,8 @@ class Review:
     """The category, if the author left it open."""
     items: Sequence[Item] = ()
     """An itemised price, which replaces `price`."""
+    day: date | None = None
+    """The real day of the decision; None for today."""
 
 
 def review_proposal(by: Actor, proposal: Proposal, review: Review, now: datetime) -> None:
@@ -57,6 +59,7 @@ def review_proposal(by: Actor, proposal: Proposal, review: Review, now: datetime
         now,
         kind=review.kind,
         estimate=review.price,
+        day=review.day,
     )
     if review.passed:
         price = rules.total(review.items) if review.items else review.price

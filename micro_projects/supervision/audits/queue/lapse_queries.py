@@ -19,9 +19,11 @@ from micro_projects.execution.facts.queries import select_facts
 from micro_projects.execution.on_screen.held_steps import select_first_times
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
+from micro_projects.kernel.clock import end_of_day
 from micro_projects.proposals.proposal.models import Proposal, Screening
 from micro_projects.supervision.audits.flags.scope import within
 from micro_projects.supervision.audits.queue.lapses import Lapse
+from micro_projects.web.formatting import ZONE
 
 _CLOSED = ("closed", "closed_with_reservations")
 _SETTLED = ("settled", "evaluating", *_CLOSED)
@@ -87,7 +89,7 @@ def _find_overdue_steps(paths: Sequence[str]) -> list[Lapse]:
     )
     query = (
         select(SubjectRow.code, SubjectRow.kind, AuditEntry.facts)
-        .add_columns(func.coalesce(Screening.decided_at, reviewed_at.scalar_subquery()))
+        .add_columns(func.coalesce(Screening.decided_at, reviewed_at.scalar_subquery()), Screening.decided_on)
         .join_from(AuditEntry, SubjectRow, SubjectRow.id == AuditEntry.subject_id)
         .outerjoin(Screening, Screening.proposal_id == SubjectRow.id)
         .where(AuditEntry.subject_id.in_(published), within(SubjectRow.path, paths))
@@ -95,9 +97,12 @@ def _find_overdue_steps(paths: Sequence[str]) -> list[Lapse]:
         .order_by(AuditEntry.id)
     )
     lapses: dict[tuple[str, str], Lapse] = {}
-    for code, kind, stored, done_at in db.session.execute(query):
+    for code, kind, stored, done_at, done_on in db.session.execute(query):
         facts = json.loads(stored)
         step = facts.get("step", "prior_review")
+        done_at = end_of_day(done_on, ZONE) if done_on else done_at
+        if done_on and done_at < datetime.fromisoformat(facts["until"]):
+            continue  # it was only entered late
         if kind != "proposal" or step == "screening":
             url = f"/audit/journal?code={code}"
             office = "officer" if kind == "proposal" else "worker"

@@ -49,7 +49,7 @@ class _Register:
         self.withdrawn: set[tuple[str, int]] = set()
         self.lent: Counter[str] = Counter()
         approvals = case.of("money.commit", "money.opening")
-        self.approved_on = {entry.code: str(local_day(entry.issued_at)) for entry in approvals}
+        self.funded_on = {entry.code: str(local_day(entry.issued_at)) for entry in approvals}
         self.hidden = {entry.code for entry in case.untold(*_PAPERS, "money.paper", "money.redate")}
 
     def _report_missing(self, entry: Entry, finding: ReportLine) -> ReportLine:
@@ -85,7 +85,8 @@ class _Register:
             return
         day = strict_json.text(self.papers[key].facts, "happened_on")
         counted_on = strict_json.text(entry.facts, "happened_on")
-        if counted_on != max(day, self.approved_on.get(entry.code, counted_on)):
+        # An early paper counts from the approval, which may have been entered, and so funded, days later.
+        if not day <= counted_on <= max(day, self.funded_on.get(entry.code, counted_on)):
             yield fault(entry.where, "paper_other", number=key[1])
         for posting in _list_postings(entry):
             self.unposted[key][posting.gives, posting.receives] -= posting.fen
