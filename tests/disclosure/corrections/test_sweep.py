@@ -61,6 +61,8 @@ OF_ANSWERS = {"answer", "reply", "price", "location"}
 OF_CONTRACTS = {"title", "contract", "photos", "quantities"}
 NOTHING_FORMER = {"note", "description", "rebuilding"}
 """They add to a record, or replace hidden text."""
+UPDATES = {"update"}
+"""See execution/project/test_updates.py."""
 ONLY_IN_OLD_DATA = {"year_account"}
 OF_FUNDS = {"instalment", "money_day"}
 """See test_cashbook.py."""
@@ -100,6 +102,7 @@ def test_every_kind_of_record_is_swept(app):
         | OF_CONTRACTS
         | AFTER_THE_VOTE
         | REASONS
+        | UPDATES
         | NOTHING_FORMER
         | ONLY_IN_OLD_DATA
         | OF_FUNDS

@@ -7,6 +7,7 @@ from sqlalchemy import select
 
 from builders import papers
 from builders.papers import FIRM, line, load_marks, paper, record
+from builders.projects import SUPERVISOR
 from builders.visitors import Visits
 from micro_projects.community.files.models import File
 from micro_projects.community.files.queries import openable
@@ -17,6 +18,7 @@ from micro_projects.community.inbox.models import Notification
 from micro_projects.community.next_steps.scope import Scope
 from micro_projects.community.people.activation.queries import logins
 from micro_projects.community.people.queries import account, holders
+from micro_projects.community.people.sign_in.tokens import issue_token
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution.facts.queries import load_standing
 from micro_projects.execution.facts.recovery_queries import sum_for_finding
@@ -251,6 +253,15 @@ def test_a_signer_who_cannot_sign_in_is_asked_about_the_largest_paper(approved):
     record(approved, paper(approved, "payment", yuan=50, signers=("officer",)))
     asked = db.session.scalars(select(Dispute)).one()
     assert (asked.paper_id, asked.is_unreached) == (signed[1].id, True)
+
+
+def test_a_supervisor_whose_phone_shows_him_the_paper_is_nobodys_task(approved):
+    with begin_write():
+        signer = account(SUPERVISOR)
+        signer.password_hash = ""  # as when a resident without a password takes a role
+        issue_token(signer.person_id, signer.epoch, b"phone")
+    record(approved, paper(approved, "acceptance"))
+    assert db.session.scalars(select(Dispute)).all() == []
 
 
 def test_a_finding_for_the_supplier_is_answered_by_staff_under_its_real_day(approved):

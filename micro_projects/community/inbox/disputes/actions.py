@@ -21,6 +21,7 @@ from micro_projects.community.next_steps.scope import Scope
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.own_records import mark_disputable
 from micro_projects.community.people.roll.flat_queries import list_housemates
+from micro_projects.community.people.sign_in.resident_queries import is_on_a_phone
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -88,13 +89,15 @@ def dispute_flat(by: Actor, now: datetime) -> None:
 def ask_in_person(person_id: int, now: datetime) -> None:
     """Have the examiners ask somebody who cannot sign in about the loss of their seat, role or roll entry.
 
-    Of the papers that have just named them, the largest is the sample, unless they are still to be asked about one.
+    Of the papers that have just named them, the largest is the sample, unless they are still to be asked about one,
+    or their phone shows them each paper with the button that disputes it.
     """
     records = queries.list_recent_records(Notification.person_id == person_id, now)
     asked = [record for record in records if record.kind in rules.LOSSES]
     papers = [record for record in records if record.kind == "paper"]
     new = [record for record in papers if record.letter.at == now]
-    if new and not any(record.dispute and not record.dispute.outcome for record in papers):
+    is_awaited = any(record.dispute and not record.dispute.outcome for record in papers)
+    if new and not is_awaited and not is_on_a_phone(person_id):
         asked.append(max(new, key=lambda record: record.facts["fen"]))
     for record in asked:
         dispute_record(record, now, is_unreached=True)

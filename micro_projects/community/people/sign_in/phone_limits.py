@@ -15,7 +15,7 @@ from micro_projects.web.context import now
 _TAKING_PART = frozenset(
     {
         *("people.sign_in", "people.sign_out", "people.activate", "people.register", "people.accept_policy"),
-        "letters.dispute",
+        *("letters.dispute", "project.read", "project.join_activity", "project.say_impression"),
         *("front.read", "front.preferences", "site.read", "cycle.read", "notice.read", "places.map"),
         *("proposal.read", "proposal.second", "proposal.read_draft", "proposal.draft", "proposal.edit"),
         *("proposal.show_similar", "proposal.set_point", "proposal.add_photo", "proposal.remove_photo"),
@@ -33,7 +33,7 @@ _TAKING_PART = frozenset(
 )
 _PUBLIC_LIFE = frozenset(
     {
-        *("council.read", "session.read", "forum.read", "viewpoint.read", "project.read"),
+        *("council.read", "session.read", "forum.read", "viewpoint.read"),
         *("disclosure.read", "lot.read", "funds.read", "reports.read", "audits.read", "library.read"),
         *("list.read", "list.rate", "library.copy", "proposal.appeal", "notice.tell_down", "sample.answer"),
         *("deliberation.ask", "deliberation.answer", "deliberation.amend"),
@@ -43,7 +43,7 @@ _PUBLIC_LIFE = frozenset(
         *("conversation.answer", "conversation.say", "forum.sign_up"),
         *("argument.write", "argument.pick", "argument.mark"),
         *("observer.sign_up", "observer.cancel", "requirement.start", "requirement.sign"),
-        *("project.join_activity", "project.say_impression", "supervision.consent", "supervision.withdraw"),
+        *("supervision.consent", "supervision.withdraw"),
         *("letters.follow", "letters.unfollow", "people.roll_check", "counter.disown"),
         *("people.holders", "evidence.read", "open_data.read", "indicators.read", "uptime.read"),
     }
@@ -77,7 +77,7 @@ SHARED = Limit(
 NEW_ROLE = Limit(
     Refusal(
         "role_not_activated",
-        N_("您已担任职务。激活前，本机只能附议、评论、提案、投票和评价。"),
+        N_("您已担任职务。激活前，本机只能附议、评论、提案、投票、评价和报名活动。"),
         N_("请向管理员领取激活单，设置密码。此前用激活单设置过密码的，请用密码登录。"),
         403,
     ),

@@ -9,6 +9,7 @@ from micro_projects.community.people.models import Account
 from micro_projects.community.people.requests.join_models import JoinApplication
 from micro_projects.community.people.rules import SET_BY_OTHERS
 from micro_projects.community.people.sign_in.resident_rules import NO_PASSWORD
+from micro_projects.community.people.sign_in.token_models import SignInToken
 from micro_projects.extensions import db
 
 
@@ -43,3 +44,11 @@ def rests_on_phone(person_id: int) -> bool:
     )
     activated = last_id.where(AuditEntry.on_behalf_of == person_id, AuditEntry.act.in_(SET_BY_OTHERS))
     return bool(db.session.scalar(select(chosen.scalar_subquery() > activated.scalar_subquery())))
+
+
+def is_on_a_phone(person_id: int) -> bool:
+    """Return whether a phone remembers the person, and so shows them what is recorded in their name."""
+    query = select(SignInToken.id).join(Account, Account.person_id == SignInToken.person_id)
+    is_live = (SignInToken.epoch == Account.epoch) & Account.closed_at.is_(None)
+    query = query.where(SignInToken.person_id == person_id, SignInToken.phone.is_not(None), is_live)
+    return bool(db.session.scalar(select(query.exists())))

@@ -155,9 +155,9 @@ def test_role_that_ends_unactivated_frees_the_phone_but_leaves_it_no_power(insid
         place = place_queries.community("FT-LH")
         until_on = at.date() + timedelta(days=3)
         actions.add_role_holding(CLOCK_ACTOR, place.id, family[0], "moderator", at.date(), until_on, at)
-    assert find_reader(phone, "/c/FT-LH/projects") is None
+    assert find_reader(phone, "/c/FT-LH/sessions") is None
     clock.forward(timedelta(days=5))
-    assert find_reader(phone, "/c/FT-LH/projects").id == family[0]
+    assert find_reader(phone, "/c/FT-LH/sessions").id == family[0]
     assert "您已担任职务" not in phone.get("/").text
     assert phone.get("/account/password").refusal == "role_never_activated"
     assert (
@@ -165,11 +165,11 @@ def test_role_that_ends_unactivated_frees_the_phone_but_leaves_it_no_power(insid
     )
 
 
-def test_new_role_holders_phone_keeps_the_five_ways_of_taking_part_and_no_other(inside):
+def test_new_role_holders_phone_keeps_the_ordinary_ways_of_taking_part_and_no_other(inside):
     with inside.test_request_context():
         for endpoint in (
             *("proposals.second", "deliberation.comment", "proposals.new_post", "proposals.submit"),
-            *("voting.cast", "evaluations.answer"),
+            *("voting.cast", "evaluations.answer", "projects.show_activity", "projects.respond_to_activity"),
         ):
             assert phone_limits.NEW_ROLE.admits(endpoint), endpoint
         for endpoint in (
