@@ -130,5 +130,6 @@ class OpinionTable(ProposalTable):
                 shared.get("given_by") or "",
                 form["items"].items if kind == "price" else (),
                 [file_id] if file_id else [],
+                happened_on=shared["happened_on"],
             )
             give_opinion(self.by, record, opinion, now)

@@ -12,6 +12,7 @@ from builders.resolving import read_open_data_table
 from micro_projects.disclosure.log import queries
 from micro_projects.disclosure.printouts.pdf_generation import make_due
 from micro_projects.extensions import db
+from micro_projects.neighbourhood.indicators import queries as indicator_queries
 from micro_projects.verification.evidence import bundle
 from micro_projects.web.formatting import ZONE
 
@@ -46,6 +47,11 @@ def read_end() -> str:
     return f"{queries.notice(CODE).ends_at.astimezone(ZONE):%m-%d}"
 
 
+def count_punctual() -> int:
+    db.session.rollback()
+    return indicator_queries.of_year(2026)[0].figures.counts["notices_in_time"]
+
+
 def is_released() -> bool:
     db.session.rollback()
     return all(subject.released_at for subject in queries.subjects(queries.notice(CODE).id))
@@ -63,8 +69,10 @@ def test_a_punctual_posting_registered_a_week_late_restarts_nothing_once_confirm
     assert not is_released()
     colleague = Person(story.app, "finance")
     assert "证明公示已按时张贴" in colleague.open("/desk").text
-    page = colleague.press(PAGE, CONFIRM)
+    assert count_punctual() == 0
+    colleague.press(PAGE, CONFIRM)
     story.tick()
+    assert count_punctual() == 1
     assert (read_end(), is_released(), published_facts("notice.extended")) == ("03-10", True, [])
     assert read_open_data_table("notices.csv")[0]["board_posted_at"].startswith("2026-03-02")
     assert "证明公示已按时张贴" not in colleague.open("/desk").text
