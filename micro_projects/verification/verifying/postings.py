@@ -108,6 +108,8 @@ def ledgers(case: VerificationRun, found: dict[str, Ledger]) -> Iterator[ReportL
 
 def _find_last_counted(ledger: Ledger, facts: Any) -> int:
     """A month's balances are those at its end. Release 2.0 and earlier gave those at its publication."""
+    if "balances_at" not in facts:
+        return ledger.last
     until = strict_json.instant(facts, "until")
     if strict_json.instant(facts, "balances_at") >= until:
         return ledger.last

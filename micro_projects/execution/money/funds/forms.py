@@ -24,7 +24,9 @@ class RecordTopUp(Form):
     amount = MoneyField(
         _l("追加金额"),
         [require_choice(_l("请填写金额。"))],
-        description=_l("如需减少资金，请返回并选择“登记资金调减或收回”。"),
+        description=_l(
+            "只填预算以外新增的资金。已核定的资金分批拨来的，请返回并选择“登记拨款到账”；减少的，选择“登记资金调减或收回”。"
+        ),
     )
     happened_on = RealDayField(_l("批准追加的日期"))
     document = StringField(

@@ -61,6 +61,7 @@ def money(place: str, year: Slug) -> str:
         may_cut=cycle.state in ("open", "ended")
         and may(actor, "funds.record_top_up", cycle.place_id, cycle.path),
         may_top_up=cycle.state == "open" and may(actor, "funds.record_top_up", cycle.place_id, cycle.path),
+        may_record_instalment=may(actor, "funds.record_instalment", cycle.place_id, cycle.path),
         may_freeze=may(actor, "funds.ask_freeze", cycle.place_id, cycle.path),
         lines=queries.postings(cycle.id, limit=NEWEST),
         month_name=formatting.month,

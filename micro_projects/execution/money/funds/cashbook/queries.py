@@ -2,7 +2,7 @@
 
 import json
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import date
 from typing import Any
 
@@ -28,7 +28,7 @@ from micro_projects.execution.on_screen.sending.models import RefundSending
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
-from micro_projects.kernel.money import Money
+from micro_projects.kernel.money import ZERO, Money
 
 _SOURCES = ("grant", "brought", "contributed", "finished")
 _SINKS = ("grant", "carried", "returned", "finished")
@@ -58,8 +58,8 @@ def list_entries(first_batch: Cycle) -> list[Entry]:
     return [*instalments, *(entry._replace(**projects.get(key, {})) for key, entry in about)]
 
 
-def _list_booked(cycle_ids: Select[int]) -> Iterator[tuple[int, Entry]]:
-    """Yield the postings by which money enters or leaves the year, other than through a project's payees."""
+def _list_booked(cycle_ids: Select[int]) -> Iterable[tuple[int, Entry]]:
+    """Return the postings by which money enters or leaves the year, other than through a project's payees."""
     credit, debit = aliased(LedgerAccount), aliased(LedgerAccount)
     comes_in = credit.kind.in_(_SOURCES)
     query = (
@@ -76,15 +76,18 @@ def _list_booked(cycle_ids: Select[int]) -> Iterator[tuple[int, Entry]]:
     rows = db.session.execute(query).all()
     has_older_return = any(row[0].act == "remit" and not row[0].happened_at for row in rows)
     logged_days = _load_return_days(cycle_ids) if has_older_return else {}
+    entries: dict[object, tuple[int, Entry]] = {}
     for posting, is_receipt, recorded_at, party in rows:
         day = to_day(posting.happened_at or posting.at)
         if not posting.happened_at:
             day = logged_days.get((posting.cycle_id, posting.number), day)
+        # One return or carry-over is booked in parts, from each batch and account.
+        key = (posting.act, posting.at, day) if posting.act in ("remit", "carry") else posting.id
         amount = posting.amount if is_receipt else -posting.amount
-        yield (
-            posting.subject_id,
-            Entry(day, posting.act, amount, to_day(recorded_at or posting.at), party or ""),
-        )
+        amount += entries[key][1].amount if key in entries else ZERO
+        entered_on = to_day(recorded_at or posting.at)
+        entries[key] = posting.subject_id, Entry(day, posting.act, amount, entered_on, party or "")
+    return entries.values()
 
 
 def _load_return_days(cycle_ids: Select[int]) -> dict[tuple[int | None, int], date]:

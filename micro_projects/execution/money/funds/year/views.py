@@ -50,6 +50,9 @@ def year_budget(place: str, year: int) -> str:
         states=STATES,
         is_closed=is_closed,
         may_compare=may(get_actor_or_none(), "bank.compare", community.id, community.path),
+        may_record_instalment=may(
+            get_actor_or_none(), "funds.record_instalment", community.id, community.path
+        ),
         may_return=may(get_actor_or_none(), "funds.record_return", community.id, community.path),
         is_ending=finished or context.now().astimezone(ZONE).date() >= date(year, 12, 1),
         positions=positions,
