@@ -4,6 +4,7 @@ from dataclasses import replace
 from datetime import timedelta
 
 import pytest
+from execution.money.funds.test_cashbook import read_book
 from execution.money.funds.test_closing import load_latest_facts
 from execution.money.funds.test_year_account import YEAR, add_batch, end_batches, leave_debt, read
 from sqlalchemy import select
@@ -81,6 +82,7 @@ def test_one_record_returns_what_all_batches_left(works, tmp_path):
     assert list_steps(works, "finance", "funds.") == []
     outgoing = [row.amount for row in ledger_queries.movements(works.cycle.path) if row.amount < ZERO]
     assert outgoing == [Money.yuan(-200_000)]
+    assert read_book(works)[1:] == [(f"{works.today():%m-%d}", "remit", -200_000)]
     works.pass_days(35)
     assert_records_are_sound(works, tmp_path)
 
@@ -94,6 +96,11 @@ def test_late_money_and_a_reversed_return_are_unspent_again(works, tmp_path):
     assert load_totals(works).unspent == Money.yuan(500)
     ProjectPages(works).press("finance", "/reclaim", amount="700")
     assert load_totals(works).unspent == Money.yuan(1_200)
+    assert [row[1:] for row in read_book(works)[1:]] == [
+        ("payment", -16_500),
+        ("refund", 700),
+        ("remit", -183_000),
+    ]
 
     visits = Visits(works.app, works.clock)
     visits.presses("officer", f"{reverse(works, 'reclaim')}/confirm", "/confirm")
@@ -103,6 +110,7 @@ def test_late_money_and_a_reversed_return_are_unspent_again(works, tmp_path):
     visits.presses("district", f"{path}/confirm", "/confirm")
     assert (load_totals(works).unspent, load_totals(works).returned) == (Money.yuan(183_500), ZERO)
     assert list_steps(works, "finance", "funds.") == ["funds.record_return"]
+    assert [kind for _day, kind, _yuan in read_book(works)] == ["open", "payment"]
     works.pass_days(0.01)
     assert_records_are_sound(works, tmp_path)
 
