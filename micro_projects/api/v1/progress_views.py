@@ -148,7 +148,7 @@ def get_project_progress(code: str) -> dict[str, Any]:
     return {
         "status": shown["headline"] or shown["state_label"],
         "cost": shown["cost_sentence"],
-        "pause_reason": page.pause.reason_told if page.pause and page.project.state == "suspended" else None,
+        "pause_reason": page.situation.explanation.text if page.situation.is_paused else None,
         "next_steps": shown["steps"],
         "milestones": [
             row._asdict() | {"photo": shown["milestone_photos"][row.milestone.id]} for row in rows

@@ -91,8 +91,11 @@ _ON_PAPER = {
         select_latest(PUBLIC_PARTY, "comparison", "contract"),
         case((Project.purchase == "", Contractor.name)),
     ),
-    "ends_on": func.coalesce(
-        select_latest(Paper.until, "contract", "change"), case((Project.purchase == "", Contract.ends_on))
+    "ends_on": case(
+        (select_latest(Paper.kind, "contract", "ending") == "ending", null()),
+        else_=func.coalesce(
+            select_latest(Paper.until, "contract", "change"), case((Project.purchase == "", Contract.ends_on))
+        ),
     ),
 }
 _FIRMS = select(func.count(Paper.party.distinct())).where(
