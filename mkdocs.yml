@@ -41,6 +41,7 @@ nav:
           - procedure/execution.md
           - procedure/kinds.md
           - procedure/activities.md
+          - procedure/updates.md
           - procedure/receipts.md
           - procedure/money.md
           - procedure/supervision.md
@@ -77,6 +78,7 @@ nav:
           - procedure/execution.zh-CN.md
           - procedure/kinds.zh-CN.md
           - procedure/activities.zh-CN.md
+          - procedure/updates.zh-CN.md
           - procedure/receipts.zh-CN.md
           - procedure/money.zh-CN.md
           - procedure/supervision.zh-CN.md
