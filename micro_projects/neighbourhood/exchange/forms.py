@@ -14,7 +14,7 @@ from wtforms.validators import NumberRange, Optional
 from micro_projects.neighbourhood.exchange import rules
 from micro_projects.neighbourhood.exchange.queries import OfferWithPartner
 from micro_projects.web.converters import LARGEST
-from micro_projects.web.forms import Form, ValidationError, at_most, require_choice, required
+from micro_projects.web.forms import Form, RealDayField, ValidationError, at_most, require_choice, required
 
 
 def _build_category_choices() -> list[SelectChoice]:
@@ -101,6 +101,7 @@ class CompletionForm(Form):
         [required(_l("请用一句话简要填写。")), at_most(200)],
         description=_l("内容将公开，请勿填写居民姓名和住址。"),
     )
+    happened_on = RealDayField(_l("实际完成日期"))
 
 
 class ReasonForm(Form):

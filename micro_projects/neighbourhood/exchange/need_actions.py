@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import date, datetime
 
 from sqlalchemy import select
 
@@ -19,6 +19,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel import pii
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.money import ZERO
+from micro_projects.kernel.real_day import check_real_day
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.kernel.text import clean_line, clean_paragraphs
@@ -163,12 +164,14 @@ def put_back(by: Actor, need: Need, turn: str, reason: str, now: datetime) -> No
     notifications.about_need([need.person_id], notifications.BACK, need, now)
 
 
-def finish(by: Actor, need: Need, text: str, now: datetime) -> None:
+def finish(by: Actor, need: Need, text: str, now: datetime, day: date | None = None) -> None:
+    """The resident's time to confirm runs from now, however early the real `day` is."""
     permit(by, "need.take", need.place_id, need.path)
     _require_partner(by, need)
     require(clean_line(text), rules.SAYS_NOTHING)
     pii.require_no_personal_numbers(text)
-    _transition_need(by, need, "finish", now, now + rules.TO_CONFIRM, text=clean_line(text))
+    day = check_real_day(day, now.astimezone(ZONE).date(), need.state_since.astimezone(ZONE).date())
+    _transition_need(by, need, "finish", now, now + rules.TO_CONFIRM, text=clean_line(text), day=day)
     notifications.about_need([need.person_id], notifications.DONE, need, now)
 
 
@@ -309,6 +312,7 @@ def _transition_need(
     history_act: str = "",
     text: str = "",
     on_behalf_of: int | None = None,
+    day: date | None = None,
 ) -> None:
     """Apply state transition `act` to a resident's need, set its next deadline and add a history entry.
 
@@ -319,12 +323,18 @@ def _transition_need(
     need.by_staff = on_behalf_of is not None
     if need.by_staff:
         notifications.about_need([need.person_id], notifications.ANSWERED_FOR_YOU, need, now)
-    _add_history_entry(need, history_act or act, now, text)
+    _add_history_entry(need, history_act or act, now, text, day)
 
 
-def _add_history_entry(need: Need, act: str, now: datetime, text: str = "") -> None:
+def _add_history_entry(need: Need, act: str, now: datetime, text: str = "", day: date | None = None) -> None:
     entry = NeedTurn(
-        need_id=need.id, act=act, partner_id=need.partner_id, text=text, at=now, by_staff=need.by_staff
+        need_id=need.id,
+        act=act,
+        partner_id=need.partner_id,
+        text=text,
+        at=now,
+        by_staff=need.by_staff,
+        happened_on=day,
     )
     db.session.add(entry)
     db.session.flush()

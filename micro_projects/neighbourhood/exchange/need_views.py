@@ -252,7 +252,10 @@ def give_up_need(code: str) -> ResponseReturnValue:
 def finish_need(code: str) -> ResponseReturnValue:
     form = forms.CompletionForm()
     return _handle_need_form(
-        code, lambda row, at: need_actions.finish(get_actor(), row, form.text.data, at), form, "finishing"
+        code,
+        lambda row, at: need_actions.finish(get_actor(), row, form.text.data, at, form.happened_on.data),
+        form,
+        "finishing",
     )
 
 

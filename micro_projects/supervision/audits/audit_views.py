@@ -328,6 +328,7 @@ def look(code: str, look: int) -> ResponseReturnValue:
             form.outcome.data,
             form.text.data,
             at,
+            form.checked_on.data,
         )
 
     return _handle_audit_form(code, form, record_result)

@@ -8,6 +8,7 @@ from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import midnight
+from micro_projects.kernel.real_day import check_real_day
 from micro_projects.kernel.refusal import require
 from micro_projects.supervision.audits import log_entries, notifications, queries, rules
 from micro_projects.supervision.audits.actions import require_independent
@@ -53,13 +54,22 @@ def set_follow_up(by: Actor, audit: Audit, finding: Finding, due: date, now: dat
     return row
 
 
-def follow_up(by: Actor, audit: Audit, look: FollowUp, outcome: str, text: str, now: datetime) -> None:
+def follow_up(
+    by: Actor,
+    audit: Audit,
+    look: FollowUp,
+    outcome: str,
+    text: str,
+    now: datetime,
+    checked_on: date | None = None,
+) -> None:
     """Publish whether the fix still holds (`kept`) or not (`relapsed`)."""
     permit(by, "audit.follow_up", audit.place_id, audit.path)
     require_independent(by, audit.path)
     require(look.done_at is None, rules.FOLLOWED)
     require(now.astimezone(ZONE).date() >= look.due_on, rules.FOLLOW_EARLY, due=midnight(look.due_on, ZONE))
     require(text.strip(), rules.SAYS_NOTHING)
+    look.checked_on = check_real_day(checked_on, now.astimezone(ZONE).date(), look.due_on)
     look.outcome = outcome
     look.text = text
     look.done_by = by.id
@@ -67,7 +77,7 @@ def follow_up(by: Actor, audit: Audit, look: FollowUp, outcome: str, text: str, 
     db.session.flush()
     finding = db.session.get_one(Finding, look.finding_id)
     audit_trail.write_audit_entry(by, "audit.follow_up", finding.ref, now, outcome=outcome)
-    log_entries.followed_up(audit, finding, outcome, text, now)
+    log_entries.followed_up(audit, finding, outcome, text, look.checked_on, now)
 
 
 def remind_follow_up(by: Actor, look: FollowUp, now: datetime) -> None:

@@ -17,6 +17,7 @@ from micro_projects.supervision.audits.population_queries import POPULATIONS
 from micro_projects.web.converters import LARGEST
 from micro_projects.web.forms import (
     Form,
+    RealDayField,
     at_most,
     reject_personal_numbers,
     require_choice,
@@ -123,6 +124,7 @@ class FollowUpResultForm(Form):
         [require_choice()],
         choices=[SelectChoice(key, _l(label)) for key, label in rules.KEPT.items()],
     )
+    checked_on = RealDayField(_l("检查日期"))
     text = TextAreaField(
         _l("检查情况"),
         [required(), at_most(3000), reject_personal_numbers],

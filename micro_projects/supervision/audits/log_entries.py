@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import date, datetime
 from hashlib import sha256
 from typing import Any
 
@@ -136,9 +136,11 @@ def ended(audit: Audit, reason: str, now: datetime) -> None:
     _disclose_audit(audit, "audit.ended", message, now, {"unmasked": unmasked}, {"reason": reason})
 
 
-def followed_up(audit: Audit, finding: Finding, outcome: str, text: str, now: datetime) -> None:
+def followed_up(
+    audit: Audit, finding: Finding, outcome: str, text: str, checked_on: date, now: datetime
+) -> None:
     message = build_message(KEPT if outcome == "kept" else RELAPSED, code=audit.code, finding=finding.code)
-    facts = {"finding": finding.code, "outcome": outcome}
+    facts = {"finding": finding.code, "happened_on": checked_on.isoformat(), "outcome": outcome}
     _disclose_audit(audit, "audit.followed_up", message, now, facts, {"words": text})
 
 
