@@ -70,6 +70,8 @@ TERM_OF_NO_DAY = replace(WRONG_TERM, why=N_("任期的结束日期须晚于开�
 FORM_INCOMPLETE = Refusal("form_incomplete", N_("部分内容填写有误。"), N_("请按提示修改后重新提交。"), 422)
 HOLDS_ALREADY = Refusal("holds_already", N_("此人已在本辖区担任该职务。"), N_("请先结束原任期，或核对账号。"))
 NO_HOLDING = Refusal("no_holding", N_("该任职记录不存在。"), N_("请刷新页面后再试。"), 404)
+ENDED_IN_PAST = Refusal("left_in_past", N_("离任日期不得早于今天。"), N_("请填写今天或以后的日期。"), 422)
+"""An earlier day would change who was entitled to act."""
 ENDED_ALREADY = Refusal(
     "ended_already", N_("该任期已设有更早的结束日期。"), N_("如需延长任期，请重新授予角色。")
 )

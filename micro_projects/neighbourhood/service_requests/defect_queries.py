@@ -62,7 +62,7 @@ def count_contractor_defects(firm_id: int) -> tuple[int, int, int]:
 
 @built_once
 def _select_contractor_defects(firm_id: int) -> Select[int, int, int]:
-    late = _was_overdue_with("contractor")
+    late = was_overdue(ServiceRequestEvent.office == "contractor")
     repaired = and_(
         ServiceRequest.answered_at.is_not(None),
         ServiceRequest.state.in_(("answered", "solved", "closed", "silent")),
@@ -72,8 +72,8 @@ def _select_contractor_defects(firm_id: int) -> Select[int, int, int]:
     )
 
 
-def _was_overdue_with(office: str) -> ColumnElement[bool]:
-    """Build the SQL condition that a request went overdue with `office`, and no timely repair was entered later."""
+def was_overdue(*conditions: ColumnElement[bool]) -> ColumnElement[bool]:
+    """Match a request that went overdue, unless timely work was entered later. `conditions` select such events."""
     answer = get_alias(ServiceRequestEvent, "answer")
     repaired_in_time = exists().where(
         answer.matter_id == ServiceRequestEvent.matter_id,
@@ -84,7 +84,7 @@ def _was_overdue_with(office: str) -> ColumnElement[bool]:
     return exists().where(
         ServiceRequestEvent.matter_id == ServiceRequest.id,
         ServiceRequestEvent.act == "overdue",
-        ServiceRequestEvent.office == office,
+        *conditions,
         ~repaired_in_time.correlate(ServiceRequestEvent),
     )
 

@@ -18,7 +18,6 @@ from wtforms import (
 from wtforms.fields import SelectChoice
 
 from micro_projects.community.files.forms import AltField, PhotoField
-from micro_projects.execution.project.forms import RealDay
 from micro_projects.neighbourhood.service_requests import rules
 from micro_projects.neighbourhood.service_requests.actions import GuestReporter
 from micro_projects.web.forms import Form, RealDayField, ValidationError, at_most, require_choice, required
@@ -87,13 +86,10 @@ class Answer(Form):
         id="answer-text",
         description=_l("请写明办理情况；如无法办理，请说明原因。内容将公开。"),
     )
+    done_on = RealDayField(_l("实际完成日期"))
     photo = PhotoField(_l("处理后的照片"))
     alt = AltField(of="photo")
     progress = SubmitField(_l("仍在办理，发布进展"))
-
-
-class RepairAnswer(Answer, RealDay):
-    """Form for answering a fault, with the real day of its repair."""
 
 
 class Reason(Form):

@@ -16,9 +16,9 @@ from micro_projects.deliberation.moderation import queries as moderation_queries
 from micro_projects.execution.contractors.providers.actions import enter_statement
 from micro_projects.execution.project import award_queries
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.project.real_days import validate_day
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.real_day import check_real_day
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.neighbourhood.problem_reports import clusters
 from micro_projects.neighbourhood.problem_reports.urgent_actions import close_requests
@@ -49,16 +49,11 @@ def answer(
     alt: str = "",
     done_on: date | None = None,
 ) -> None:
-    """Record the handler's answer and ask the reporters whether it is solved. `done_on` is a repair's real day."""
+    """Record the handler's answer and ask the reporters whether it is solved. `done_on` is the work's real day."""
     permit(by, "matter.answer", matter.place_id, matter.path)
     require(handles(by, matter), rules.NOT_YOURS)
     MACHINE.target(matter.state, "answer")
-    if done_on is not None:
-        require(matter.is_fault, rules.NO_FIRM)
-        # The report may have been typed late too, so its date is no limit.
-        project = db.session.get_one(Project, matter.about_id)
-        first = project.in_use_on if matter.kind == "defect" else None
-        validate_day(done_on, first or project.born_at.astimezone(ZONE).date(), now)
+    done_on = _check_earlier_day(matter, done_on, now)
     text = clean_public_text(text)
     file = attach_file(by, photo, matter.ref, matter.place_id, matter.path, alt, now) if photo else None
     if matter.office != "contractor":  # answering counts as review, except by a contractor
@@ -74,6 +69,19 @@ def answer(
         queries.get_reporters_to_ask(matter), notifications.ANSWERED, matter, now
     )
     log_entries.answered(matter, now, done_on)
+
+
+def _check_earlier_day(matter: ServiceRequest, done_on: date | None, now: datetime) -> date | None:
+    """Return the real day of the work, or None if that is today."""
+    today = now.astimezone(ZONE).date()
+    if done_on in (None, today):
+        return None
+    first = matter.reported_at.astimezone(ZONE).date()
+    if matter.about_id:  # a project's report may have been typed late too, so its date is no limit
+        project = db.session.get_one(Project, matter.about_id)
+        in_use_on = project.in_use_on if matter.kind == "defect" else None
+        first = in_use_on or project.born_at.astimezone(ZONE).date()
+    return check_real_day(done_on, today, first)
 
 
 def _record_step(

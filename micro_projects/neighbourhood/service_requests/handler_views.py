@@ -14,7 +14,7 @@ from flask_babel import gettext as _
 from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.problem_reports import urgent_queries
 from micro_projects.neighbourhood.service_requests import handler_actions, queries
-from micro_projects.neighbourhood.service_requests.forms import Join, Reason, RepairAnswer
+from micro_projects.neighbourhood.service_requests.forms import Answer, Join, Reason
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.service_requests.pages import build_request_page
 from micro_projects.web.access import allow
@@ -29,7 +29,7 @@ from micro_projects.web.transactions import begin_form_write, begin_write
 @bp.post("/matters/<code>/answer")
 @allow("matter.answer")
 def answer(code: str) -> ResponseReturnValue:
-    form = RepairAnswer()
+    form = Answer()
 
     def save_answer(service_request: ServiceRequest, at: datetime) -> None:
         show_text(form.text.data)

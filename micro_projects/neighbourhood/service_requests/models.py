@@ -128,7 +128,7 @@ class ServiceRequestEvent(Base):
     helper_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     """Who entered it for the reporter or, if also `by_id`, for a contractor on paper."""
     day: Mapped[date | None]
-    """The real day of a project's report or of a repair; for an overdue entry, the last day allowed."""
+    """The real day of a project's report or of an answer's work; for an overdue entry, the last day allowed."""
     text: Mapped[UserText]
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
     at: Mapped[datetime]

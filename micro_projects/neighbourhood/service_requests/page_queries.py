@@ -16,6 +16,7 @@ from micro_projects.deliberation.moderation import queries as moderation_queries
 from micro_projects.execution.money.funds.models import LedgerAccount
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
+from micro_projects.neighbourhood.service_requests.defect_queries import was_overdue
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest, ServiceRequestEvent
 from micro_projects.neighbourhood.service_requests.queries import OPEN, has_unreviewed_text, is_not_hidden
 from micro_projects.neighbourhood.service_requests.rules import HOLDING
@@ -71,9 +72,7 @@ def _select_figures(place_id: int) -> Select[str, int, int, int, int, int, int, 
         select(
             ServiceRequest.kind,
             func.count(),
-            count_matching(
-                and_(ServiceRequest.answered_at.is_not(None), ServiceRequest.overdue_at.is_(None))
-            ),
+            count_matching(and_(ServiceRequest.answered_at.is_not(None), ~was_overdue())),
             count_matching(SHOWN["solved"]),
             count_matching(ServiceRequest.reopened > 0),
             count_matching(ServiceRequest.state == "silent"),

@@ -133,7 +133,7 @@ def build_request_page(matter: ServiceRequest, now: datetime, **sent: Any) -> di
     )
     if viewer.handles:
         available_forms |= {
-            "answer": forms.RepairAnswer(formdata=None),
+            "answer": forms.Answer(formdata=None),
             "join": forms.Join(formdata=None, others=others),
         }
         if not matter.returned and rules.ABOVE[matter.office] != matter.office:

@@ -18,6 +18,7 @@ from micro_projects.execution.contractors.providers.actions import enter_stateme
 from micro_projects.execution.facts import recovery_queries
 from micro_projects.execution.money.funds.rules import NOTHING_TO_MOVE
 from micro_projects.execution.project import page_queries
+from micro_projects.execution.project.disclosure_actions import to_date_argument
 from micro_projects.execution.project.hook_queries import list_recused_people
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
@@ -333,7 +334,7 @@ def _await_verdict(finding: Finding, text: str, facts: dict[str, Any], day: date
     """Publish the answer to an outside office, which has no deadline here."""
     words = _ANSWERED_IN_TIME if finding.last_day and day <= finding.last_day else _ANSWERED_OUTSIDE
     finding.due_at = finding.grace_until = finding.overdue_at = None
-    message = build_message(words, finding=finding.code, day={"day": day.isoformat()})
+    message = build_message(words, finding=finding.code, day=to_date_argument(day))
     disclose_finding(finding, "finding.answered", message, now, text, **facts)
 
 

@@ -15,6 +15,7 @@ from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.facts.redactable_parts import mark_person_name, mark_user_text
 from micro_projects.disclosure.log.writer import disclose
+from micro_projects.execution.project.disclosure_actions import to_date_argument
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel import pii
@@ -154,7 +155,7 @@ def _disclose(by: Actor, inspection: OutsideInspection, now: datetime) -> None:
     files = file_queries.by_ids(scan.file_id for scan in inspection.scans)
     words = {
         "office": inspection.office_name,
-        "day": {"day": inspection.happened_on.isoformat()},
+        "day": to_date_argument(inspection.happened_on),
         "result": build_message(rules.RESULTS[inspection.result]),
         "code": inspection.code,
     }

@@ -53,7 +53,7 @@ def list_copy_steps(scope: Scope) -> list[NextStep]:
 def adapt_answer_step(scope: Scope, step: NextStep, finding: Finding) -> NextStep:
     """Between the office's deadline and the end of the grace, the task is to type, and nobody is late."""
     if finding.due_at and finding.due_at <= scope.now and not finding.is_late(scope.now):
-        return replace(step, what=_ANSWER_SOON, facts={"due": finding.due_at}, due=finding.late_from)
+        return replace(step, what=_ANSWER_SOON, facts={"due": finding.due_at}, due=None)
     return replace(step, what=_ANSWER)
 
 
