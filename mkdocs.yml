@@ -46,6 +46,7 @@ nav:
           - procedure/money.md
           - procedure/supervision.md
           - procedure/notices.md
+          - procedure/real-days.md
           - procedure/departures.md
           - procedure/corrections.md
           - procedure/moderation.md
@@ -83,6 +84,7 @@ nav:
           - procedure/money.zh-CN.md
           - procedure/supervision.zh-CN.md
           - procedure/notices.zh-CN.md
+          - procedure/real-days.zh-CN.md
           - procedure/departures.zh-CN.md
           - procedure/corrections.zh-CN.md
           - procedure/moderation.zh-CN.md
