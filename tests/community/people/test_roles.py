@@ -49,6 +49,7 @@ def test_role_can_be_granted_used_and_ended(client, app, founded, clock):
     end = {"ending-holding": str(number)}
     assert client.post(f"{AT}/end", data={**end, "ending-on": "2026-02-01"}).status_code == 422
     assert client.post("/people/FT-XM/end", data={**end, "ending-on": "2026-03-02"}).status_code == 422
+    assert "不得早于今天" in client.post(f"{AT}/end", data={**end, "ending-on": "2026-03-01"}).text
     assert client.post(f"{AT}/end", data={**end, "ending-on": "2026-03-02"}).status_code == 303
     assert client.post(f"{AT}/end", data={**end, "ending-on": "2026-04-02"}).status_code == 422
     with app.app_context():

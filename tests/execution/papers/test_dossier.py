@@ -150,3 +150,15 @@ def test_photos_on_an_acceptance_are_its_site_photos_and_stay_private(approved):
     internal, public = (download(approved, tail, "worker1").data for tail in (".pdf?scans=1", ".pdf"))
     assert "照片1张" in read_pages(internal)[1]
     assert (count_pictures(internal), count_pictures(public)) == (2, 0)
+
+
+def test_a_bounced_transfer_is_not_called_a_refund(approved):
+    papers.record(
+        approved,
+        papers.paper(approved, "contract", yuan=8_800),
+        papers.paper(approved, "payment", yuan=100),
+        papers.paper(approved, "refund", yuan=100, is_bounced=True),
+    )
+    text = "".join(read_pages(download(approved, ".pdf").data))
+    assert text.count("第3号单据转账被退回，仍须支付") == 2  # in the contents and in the register
+    assert "退款凭证" not in text

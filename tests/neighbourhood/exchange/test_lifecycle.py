@@ -149,7 +149,10 @@ def test_need_is_relisted_when_given_up_overdue_or_rejected(visits: Visits) -> N
     visits.sends("resident05", f"{url}/reply", done="0")
     assert "居民反馈未办好，退回列表" in visits.sees("", url)
     visits.sends("contractor1", f"{url}/take")
-    visits.sends("contractor1", f"{url}/finish", text="这次理好了")
+    taken_on = visits.clock.now().date()
+    visits.days(2)
+    visits.sends("contractor1", f"{url}/finish", text="这次理好了", happened_on=taken_on)
+    assert "录入）" in visits.sees("", url)
     visits.days(14)
     assert "居民未回复" in visits.sees("", url)
 

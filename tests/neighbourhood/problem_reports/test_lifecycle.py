@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from contextlib import contextmanager
+from datetime import timedelta
 
 import pytest
 
@@ -12,7 +13,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.neighbourhood.problem_reports import actions, clusters, joint_handling_actions
 from micro_projects.neighbourhood.problem_reports.rules import Spot
-from micro_projects.neighbourhood.service_requests import handler_actions, queries
+from micro_projects.neighbourhood.service_requests import handler_actions, page_queries, queries
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.web.transactions import begin_write
 from support import integrity_checks
@@ -71,6 +72,18 @@ def test_grid_worker_handles_only_grid_level_reports_in_own_grid(here: Neighbour
         with refused("matter_not_yours" if report is above else "not_allowed"), begin_write() as now:
             handler_actions.answer(here.as_("resident40"), report, "好了", now)
     assert here.says(here.answer(mine, "resident40"), True).state == "solved"
+
+
+def test_work_done_in_time_and_typed_late_counts_as_in_time(here: Neighbourhood) -> None:
+    report, day = here.trouble("垃圾没人收"), here.now.date()
+    here.pass_days(5)
+    report = here.read(report)
+    assert report.overdue_at is not None
+    with refused("real_day_early"), begin_write() as now:
+        handler_actions.answer(here.as_("worker1"), report, "已清运", now, done_on=day - timedelta(1))
+    with begin_write() as now:
+        handler_actions.answer(here.as_("worker1"), report, "已清运", now, done_on=day)
+    assert page_queries.total(page_queries.figures(report.place_id)).in_time == 1
 
 
 @pytest.mark.each_database

@@ -221,8 +221,9 @@ def _check_follow_up(works: SupervisionScenario, code: str, raised: str) -> None
     (follow_up,) = queries.follow_ups(audit.id)
     assert follow_up.reminded_at is not None
     with begin_write() as now:
-        follow_up_actions.follow_up(who, audit, follow_up, "relapsed", "附件又不见了", now)
-    assert json.loads(read_latest_log_part("audit.followed_up", "facts"))["outcome"] == "relapsed"
+        follow_up_actions.follow_up(who, audit, follow_up, "relapsed", "附件又不见了", now, soon)
+    facts = json.loads(read_latest_log_part("audit.followed_up", "facts"))
+    assert (facts["outcome"], facts["happened_on"]) == ("relapsed", soon.isoformat())
     assert (
         refusal_code(follow_up_actions.follow_up, who, audit, queries.follow_ups(audit.id)[0], "kept", "x")
         == "followed"
