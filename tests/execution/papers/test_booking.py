@@ -40,7 +40,7 @@ def changes_by_day(works):
     """Return each account's net change in yuan by (account, days ago), from the postings of papers."""
     sums = Counter()
     for line in queries.all_of(works.project.id):
-        if line.happened_at:
+        if line.follows_papers:
             days = (works.today() - line.happened_at.astimezone(ZONE).date()).days
             sums[line.credit, days] -= line.amount.fen / 100
             sums[line.debit, days] += line.amount.fen / 100
