@@ -6,6 +6,7 @@ import re
 from datetime import date, timedelta
 
 import pytest
+from execution.money.funds.test_cashbook import read_book
 
 from builders import papers
 from builders.ledgers import RUNNING, import_rows
@@ -146,6 +147,7 @@ def test_imported_project_with_a_signed_contract_continues_before_the_start_of_w
     standing = load_paper_standing(works.project.id)
     assert (standing.contracted, standing.paid) == (Money.yuan(50_000), Money.yuan(15_000))
     assert funds_queries.balance(works.cycle_id, "pool") == pool - Money.yuan(50_000)
+    assert read_book(works)[-1][1:] == ("imported", -15_000)
     assert_records_and_pages_valid(works, tmp_path)
 
 

@@ -1,6 +1,7 @@
 """A project that ended this year before its import asks which money paid for it."""
 
 import pytest
+from execution.money.funds.test_cashbook import read_book
 
 from builders.ledgers import FINISHED, import_rows
 from builders.money_checks import assert_records_are_sound, list_steps
@@ -40,6 +41,7 @@ def test_second_person_says_which_money_paid_and_withdrawal_undoes_it(works, tmp
 
     visits.presses("officer", URL, "/withdraw", reason="金额有误")
     assert load_totals(works).unallocated == before
+    assert [kind for _day, kind, _yuan in read_book(works)] == ["open"]
     works.pass_days(35)
     assert_records_are_sound(works, tmp_path)
 
@@ -54,6 +56,7 @@ def test_project_approved_after_joining_is_charged_only_after_review_and_notice(
     works.pass_days(20)
     Visits(works.app, works.clock).presses("finance", URL, "/confirm", source="budget")
     assert load_totals(works).finished == Money.yuan(800)
+    assert read_book(works)[-1][1:] == ("charge", -800)
     for _ in range(2):
         works.pass_days(200)
     assert load_totals(works).unspent == Money(Ruleset().pool) - Money.yuan(800)

@@ -81,13 +81,23 @@ def _list_booked(cycle_ids: Select[int]) -> Iterable[tuple[int, Entry]]:
         day = to_day(posting.happened_at or posting.at)
         if not posting.happened_at:
             day = logged_days.get((posting.cycle_id, posting.number), day)
-        # One return or carry-over is booked in parts, from each batch and account.
-        key = (posting.act, posting.at, day) if posting.act in ("remit", "carry") else posting.id
+        key = _identify_transaction(posting, day)
         amount = posting.amount if is_receipt else -posting.amount
         amount += entries[key][1].amount if key in entries else ZERO
         entered_on = to_day(recorded_at or posting.at)
         entries[key] = posting.subject_id, Entry(day, posting.act, amount, entered_on, party or "")
-    return entries.values()
+    return [(subject_id, entry) for subject_id, entry in entries.values() if entry.amount]
+
+
+def _identify_transaction(posting: Posting, day: date) -> object:
+    """Return what the postings that make one line have in common."""
+    match posting.act:
+        case "remit" | "carry":  # booked in parts, from each batch and account
+            return posting.act, posting.at, day
+        case "charge":  # withdrawing its import cancels it
+            return posting.act, posting.voucher_id
+        case _:
+            return posting.id
 
 
 def _load_return_days(cycle_ids: Select[int]) -> dict[tuple[int | None, int], date]:
