@@ -24,6 +24,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.ops.doctor import examine
+from micro_projects.proposals.screening.actions import appeal
 from micro_projects.web.formatting import ZONE, day
 from micro_projects.web.transactions import begin_write
 from support.client import read_refusal
@@ -202,3 +203,18 @@ def test_past_time_leads_to_the_form_which_refuses_impossible_days(batch):
     assert meeting.refuse(held_at, 422) == "held_without_agenda"
     meeting.register(batch.now - 60 * DAY, topics="停车")
     assert "记录待确认" in Person(batch.app, "resident01").open("/c/FT-LH/sessions").text
+
+
+def test_vote_cannot_precede_its_appeal_or_override_a_later_meeting(batch):
+    proposal = batch.begin(Ruleset()).screened(passed=False)
+    batch.go_to(batch.now + DAY)
+    with begin_write() as now:
+        appeal(batch.as_("resident01"), proposal, "物业合同里没有这一项。", now)
+    appealed_at = batch.now
+    batch.go_to(appealed_at + 3 * DAY)
+    meeting, motions = HeldMeeting(batch), [f"proposal.readmit:{proposal.code}"]
+    assert meeting.refuse(appealed_at - DAY / 2, 409, motions=motions) == "held_before_due"
+    meeting.register(appealed_at + 2 * DAY, motions=motions)
+    meeting.enter(appealed_at + 2 * DAY, **{"item-1-motion": "none"})
+    meeting.confirm()
+    assert meeting.refuse(appealed_at + DAY, 409, motions=motions) == "held_before_other_vote"
