@@ -32,6 +32,7 @@ def read_text(page):
 def test_visits_and_opinions_are_published_under_their_own_day(app, clock, founded, inside):
     batch = Batch(app, clock, founded).begin()
     proposal = batch.deliberating()
+    assert "/visits/held" in Person(app, "moderator").open(f"/proposals/{proposal.code}").html
     with begin_write() as now:
         plan = visit_actions.Plan(now + DAY, "三号楼门口", "小李")
         visit = visit_actions.plan(batch.as_("worker1"), proposal, plan, now)

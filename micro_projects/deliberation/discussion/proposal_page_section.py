@@ -21,6 +21,7 @@ from micro_projects.proposals.hookspecs import DeliberationSections
 from micro_projects.proposals.proposal import authorship, procedure
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.rules import UNDER_WAY
 from micro_projects.web.access import may
 
 _URGENT = ("urgent", "ratified", "not_ratified")
@@ -96,7 +97,9 @@ def _render_assessments(
             at=now,
             is_deliberating=is_deliberating,
             visits=overview.visits,
-            may_visit=is_deliberating and actor is not None and site_visit_queries.may_plan(actor, proposal),
+            may_visit=(is_deliberating or proposal.state in UNDER_WAY)
+            and actor is not None
+            and site_visit_queries.may_record(actor, proposal),
             opinions=overview.opinions,
             conditions=overview.lines if shows_conditions else [],
             freeze_days=cycle.pack.freeze_days,
