@@ -39,7 +39,7 @@ def test_volunteering_is_offered_while_the_reader_can_apply(works):
     works.born()
     assert list_buttons(works) == list_buttons(works, "resident05") == [VOLUNTEER, REPORT]
     assert list_buttons(works, "resident01") == [REPORT]  # the author
-    assert list_buttons(works, "officer") == ["邀请报价", REPORT]
+    assert list_buttons(works, "officer") == ["邀请报价", "发布进展", REPORT]
     Visits(works.app, works.clock).sends("resident05", f"/projects/{works.code}/supervise", declared="y")
     assert list_buttons(works, "resident05") == [REPORT]
     works.seat("resident05")

@@ -49,3 +49,19 @@ def test_checks_and_acceptance_count_on_their_own_days(works, pages):
     facts = {(fact.kind, fact.day) for fact in load_project_facts(works.project.id)}
     assert facts >= {("inspection", inspected_on), ("inspection", checked_on), ("acceptance", accepted_on)}
     assert f"{day(accepted_on)}（{day(works.today())}录入）" in pages.read("", "/acceptance")
+
+
+def test_money_that_came_back_keeps_its_day(works, pages):
+    works.to_execution().paid("advance", 4_000).replaced().pass_days(3)
+    received_on = ago(works, 2)
+    pages.press("finance", "/reclaim", amount="1000", received_on=received_on)
+    refunds = [fact for fact in load_project_facts(works.project.id) if fact.kind == "refund"]
+    assert [(fact.day, fact.amount.fen) for fact in refunds] == [(received_on, 100_000)]
+
+
+def test_returned_payment_keeps_its_day(works, pages):
+    works.to_execution().paid("advance", 4_000).pass_days(3)
+    returned = {"cause": "bank", "reason": "账号有误"}
+    pages.press("finance", "/payments/1/reverse", 422, returned_on=ago(works, 4), **returned)
+    page = pages.press("finance", "/payments/1/reverse", returned_on=ago(works, 2), **returned)
+    assert f"{day(ago(works, 2))}（{day(works.today())}录入）" in page
