@@ -91,7 +91,7 @@ def _list_paper_claims(project_ids: Select[int], today: date) -> Iterator[tuple[
         followed = paper.claim
         days = [
             paper.day,
-            followed and min(followed.drafted_on, followed.step_on),
+            followed.drafted_on if followed else None,
             *(line.day for line in paper.lines),
         ]
         fact = to_fact(paper)._replace(day=min([today, *filter(None, days)]))

@@ -13,6 +13,7 @@ from micro_projects.execution.project.rules import add_months
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_
 
+type _Part = Literal["price", "retention"]
 STEPS = {
     "drafted": N_("已填好申请，尚未交上去"),
     "handed_in": N_("已交上去，等待付款"),
@@ -64,16 +65,15 @@ def list_payables(
     standing: Standing, today: date, claims: Sequence[Claim] = (), *, is_terminated: bool = False
 ) -> list[Payable]:
     """Return the claims, then what is earned and not claimed, and the retention. Work still to be done is left out."""
-    claimed: dict[tuple[Literal["price", "retention"], int | None], Money] = defaultdict(lambda: ZERO)
+    claimed: dict[tuple[_Part, int | None], Money] = defaultdict(lambda: ZERO)
     payables = []
     for claim in claims:
         fact, balance = claim.fact, _find_balance(claim.fact, standing)
         if claim.step in FOLLOWED and _is_met(fact, balance, standing):
             continue
         if claim.step != "unsent":  # the balances count that as paid already
-            claimed["retention" if fact.kind == "release" else "price", balance and balance.deal] += (
-                fact.amount
-            )
+            part: _Part = "retention" if fact.kind == "release" else "price"
+            claimed[part, balance.deal if balance else None] += fact.amount
         earned_on = _find_earned_day(balance, standing) if balance and fact.kind == "payment" else None
         payables.append(
             Payable(

@@ -21,7 +21,7 @@ def describe(project: Project, standing: Standing) -> dict[str, Any]:
         "available_wan": _in_ten_thousands(available),
         "paid_wan": _in_ten_thousands(standing.paid),
         "rate": f"{rate:.1%}",
-        "rate_score": f"{min(rate, 1) * _RATE_POINTS:.1f}",
+        "rate_score": f"{min(rate, Decimal(1)) * _RATE_POINTS:.1f}",
         "available": available,
         "cost": standing.spent if standing.final is None else standing.final,
         "done_on": standing.done_on,

@@ -74,7 +74,7 @@ def load_particulars(place_id: int, owner_id: int, paper: Paper | None = None) -
     return typed | {"delivered_on": day and date.fromisoformat(day)}
 
 
-def find_rating(project_id: int) -> Row[int, int, int] | None:
+def find_rating(project_id: int) -> Row[*tuple[Any, ...]] | None:
     """Return the latest evaluation that had enough answers for a result."""
     query = select(Evaluation.answers, Evaluation.yes, Evaluation.satisfaction).filter_by(
         project_id=project_id
