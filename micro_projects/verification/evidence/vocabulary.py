@@ -21,6 +21,7 @@ def _collect_entries() -> dict[str, str]:
     """Return the current labels, formats and sort ranks, keyed as in the bundle page's vocabulary."""
     entries = {f"kind:{kind.code}": kind.name for kind in disclosure_kinds}
     entries["requires:python"] = PYTHON
+    entries["unsigned:balances"] = "yes"  # double entry makes a source of money negative
     entries |= {f"code:{key}:{code}": name for key, code, name in disclosure_codes}
     entries |= {f"label:{key}": label for key, label in disclosure_facts.labels.items()}
     entries |= {f"keyed-by:{key}": codes for key, codes in key_types.MAPS.items()}

@@ -131,7 +131,7 @@ class FactRenderer:
         by_code = f"keyed-by:{self.parent}" in self.vocabulary
         match self._look_up("format", self.parent if by_code else key):
             case "money":
-                return format_money(abs(number) if self.parent == "balances" else number)
+                return format_money(abs(number) if f"unsigned:{self.parent}" in self.vocabulary else number)
             case "change":
                 return f"{'+' if number > 0 else ''}{format_money(number)}"
             case "percent":
