@@ -165,7 +165,7 @@ def play_followed(watch: LockTimer) -> None:
         story.wait_for("D3", chosen)
         for proposal in chosen[:TIMES]:
             with begin_write() as now:
-                ruling = decision_actions.Ruling(True, "第1次", now.date(), "")
+                ruling = decision_actions.Ruling(True, "第1次", None, "")
                 decision_actions.decide(story.actor("officer"), proposal, ruling, now)
 
 

@@ -66,5 +66,5 @@ class Batch(Story):
 
     def approve(self, proposal):
         with begin_write() as now:
-            decide(self.as_("officer"), proposal, Ruling(True, "街办〔2026〕1号", now.date(), ""), now)
+            decide(self.as_("officer"), proposal, Ruling(True, "街办〔2026〕1号", None, ""), now)
         self.council.tick()

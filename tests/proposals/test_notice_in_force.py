@@ -180,7 +180,7 @@ def test_doctor_accepts_district_review_after_correction_was_set_aside(year: Vot
     notice, wins, _ = post_result_notice(year)
     year.to(notice.gate_unconfirmed_at)
     with begin_write() as now:
-        no = decision_actions.Ruling(False, "街办〔2026〕1号", now.date(), "权属不清", ground="title")
+        no = decision_actions.Ruling(False, "街办〔2026〕1号", None, "权属不清", ground="title")
         decision_actions.decide(year.actor("officer"), queries.by_code(wins), no, now)
         decision_actions.record_referral_vote(queries.by_code(wins).id, True, year.actor("moderator"), now)
     visits = Objecting(year)
@@ -189,7 +189,7 @@ def test_doctor_accepts_district_review_after_correction_was_set_aside(year: Vot
         visits.decides(at, outcome)
     year.pass_days(1)
     with begin_write() as now:
-        yes = decision_actions.Ruling(True, "区办〔2026〕2号", now.date(), "同意")
+        yes = decision_actions.Ruling(True, "区办〔2026〕2号", None, "同意")
         decision_actions.decide_finally(year.actor("district"), queries.by_code(wins), yes, now)
     assert [*integrity.gates()] == []
 
@@ -346,7 +346,7 @@ def test_paper_objection_found_after_approval_deadline_does_not_extend_it(year: 
 
 def approved_by_district(year: VotingScenario, code: str) -> None:
     with begin_write() as now:
-        ruling = decision_actions.Ruling(True, "区办〔2026〕1号", now.date(), "同意")
+        ruling = decision_actions.Ruling(True, "区办〔2026〕1号", None, "同意")
         decision_actions.decide(year.actor("district"), queries.by_code(code), ruling, now)
 
 
@@ -361,7 +361,7 @@ def test_substitute_approver_does_not_review_their_own_refusal(year: VotingScena
         name_substitute(
             admin, place, Purpose(code, "proposal.decide"), year.actor("district").id, until_on, now
         )
-        refusal = decision_actions.Ruling(False, "街办〔2026〕1号", now.date(), "权属不清", ground="title")
+        refusal = decision_actions.Ruling(False, "街办〔2026〕1号", None, "权属不清", ground="title")
         decision_actions.decide(year.actor("district"), proposal, refusal, now)
         decision_actions.record_referral_vote(proposal.id, True, year.actor("moderator"), now)
     with pytest.raises(Refused, match="own_decision"), begin_write() as now:

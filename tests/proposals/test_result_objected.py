@@ -175,9 +175,7 @@ def test_unamended_text_with_upheld_objection_is_not_approved_despite_winning(ye
     year.pass_days(12)
     with pytest.raises(Refused, match="never_rewritten"):
         voids.approve(year, code)
-    refusal = decision_actions.Ruling(
-        False, "街办〔2026〕1号", year.clock.now().date(), "异议成立", ground="procedure"
-    )
+    refusal = decision_actions.Ruling(False, "街办〔2026〕1号", None, "异议成立", ground="procedure")
     with begin_write() as now:
         decision_actions.decide(year.actor("officer"), queries.by_code(code), refusal, now)
     assert queries.by_code(code).state == "refused"
@@ -220,7 +218,7 @@ def test_repeat_round_budget_excludes_proposal_under_district_review(year: Votin
     voids.acknowledge_at_deadline(year, objection := voids.object_to(year, notice, b))
     year.to(notice.gate_unconfirmed_at)
     with begin_write() as now:
-        no = decision_actions.Ruling(False, "街办〔2026〕1号", now.date(), "权属不清", ground="title")
+        no = decision_actions.Ruling(False, "街办〔2026〕1号", None, "权属不清", ground="title")
         decision_actions.decide(year.actor("officer"), queries.by_code(a), no, now)
         decision_actions.record_referral_vote(queries.by_code(a).id, True, year.actor("moderator"), now)
     voids.uphold(year, objection)
@@ -228,7 +226,7 @@ def test_repeat_round_budget_excludes_proposal_under_district_review(year: Votin
     assert year.round.budget.fen == 150_000_00
     year.to(voids.adopted(year, [[b]] * 20).gate_unconfirmed_at)
     with begin_write() as now:
-        yes = decision_actions.Ruling(True, "区办〔2026〕2号", now.date(), "同意")
+        yes = decision_actions.Ruling(True, "区办〔2026〕2号", None, "同意")
         decision_actions.decide_finally(year.actor("district"), queries.by_code(a), yes, now)
     assert queries.by_code(a).state == "approved"
 
@@ -257,13 +255,13 @@ def test_district_can_decide_review_after_objections_to_result_are_decided(
     notice, code = vote_and_post_result(year, 20), year.codes[0]
     year.to(notice.gate_unconfirmed_at)
     with begin_write() as now:
-        no = decision_actions.Ruling(False, "街办〔2026〕1号", now.date(), "权属不清", ground="title")
+        no = decision_actions.Ruling(False, "街办〔2026〕1号", None, "权属不清", ground="title")
         decision_actions.decide(year.actor("officer"), queries.by_code(code), no, now)
         decision_actions.record_referral_vote(queries.by_code(code).id, True, year.actor("moderator"), now)
 
     def approve() -> None:
         with begin_write() as now:
-            yes = decision_actions.Ruling(True, "区办〔2026〕2号", now.date(), "同意")
+            yes = decision_actions.Ruling(True, "区办〔2026〕2号", None, "同意")
             decision_actions.decide_finally(year.actor("district"), queries.by_code(code), yes, now)
 
     letters = [visits.takes_up(visits.letter(notice, "procedure")) for _ in outcomes]
@@ -398,7 +396,7 @@ def test_district_cannot_approve_text_with_objection_upheld_after_refusal(
     notice, code = vote_and_post_result(year, 20), year.codes[0]
     year.to(notice.gate_unconfirmed_at)
     with begin_write() as now:
-        no = decision_actions.Ruling(False, "街办〔2026〕1号", now.date(), "权属不清", ground="title")
+        no = decision_actions.Ruling(False, "街办〔2026〕1号", None, "权属不清", ground="title")
         decision_actions.decide(year.actor("officer"), queries.by_code(code), no, now)
 
     def ask() -> None:
@@ -412,7 +410,7 @@ def test_district_cannot_approve_text_with_objection_upheld_after_refusal(
 
     for step in (ask, uphold) if asked_before else (uphold, ask):
         step()
-    yes = decision_actions.Ruling(True, "区办〔2026〕2号", now.date(), "同意")
+    yes = decision_actions.Ruling(True, "区办〔2026〕2号", None, "同意")
     with pytest.raises(Refused, match="never_rewritten"), begin_write() as now:
         decision_actions.decide_finally(year.actor("district"), queries.by_code(code), yes, now)
     with begin_write() as now:
@@ -442,10 +440,10 @@ def test_timely_paper_objection_to_earlier_notice_blocks_district_review(year: V
     notice, code = vote_and_post_result(year, 20), year.codes[0]
     year.to(notice.gate_unconfirmed_at)
     with begin_write() as now:
-        no = decision_actions.Ruling(False, "街办〔2026〕1号", now.date(), "权属不清", ground="title")
+        no = decision_actions.Ruling(False, "街办〔2026〕1号", None, "权属不清", ground="title")
         decision_actions.decide(year.actor("officer"), queries.by_code(code), no, now)
         decision_actions.record_referral_vote(queries.by_code(code).id, True, year.actor("moderator"), now)
     visits.letter(d2, "procedure")
-    yes = decision_actions.Ruling(True, "区办〔2026〕2号", now.date(), "同意")
+    yes = decision_actions.Ruling(True, "区办〔2026〕2号", None, "同意")
     with pytest.raises(Refused, match="held"), begin_write() as now:
         decision_actions.decide_finally(year.actor("district"), queries.by_code(code), yes, now)

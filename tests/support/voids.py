@@ -70,6 +70,6 @@ def uphold(story: VotingScenario, made: Objection, outcome: str = "procedure") -
 def approve(story: VotingScenario, code: str) -> None:
     """Approve the selected proposal `code` as the officer and run the scheduler."""
     with begin_write() as now:
-        ruling = decision_actions.Ruling(True, "街办〔2026〕1号", now.date(), "同意")
+        ruling = decision_actions.Ruling(True, "街办〔2026〕1号", None, "同意")
         decision_actions.decide(story.actor("officer"), proposal_queries.by_code(code), ruling, now)
     story.to(story.clock.now())

@@ -616,7 +616,7 @@ def test_approval_waits_for_a_fallen_adoption_to_be_repeated(inside, clock, foun
             batch.approve(proposal)
         assert refused.value.refusal.code == "approval_vote_reversed"
         with begin_write() as now:
-            ruling = Ruling(False, "街办〔2026〕1号", now.date(), "重新表决未通过。", "procedure")
+            ruling = Ruling(False, "街办〔2026〕1号", None, "重新表决未通过。", "procedure")
             decide(batch.as_("officer"), proposal, ruling, now)
     assert proposal.state == ("approved" if carried else "refused")
     forms.assert_sound(tmp_path)

@@ -26,7 +26,7 @@ def read(works, path, xpath, who=""):
 def approve(works):
     proposal = works.selected()
     with begin_write() as now:
-        decide(works.as_("officer"), proposal, Ruling(True, "街办〔2026〕1号", now.date(), ""), now)
+        decide(works.as_("officer"), proposal, Ruling(True, "街办〔2026〕1号", None, ""), now)
     works.code = proposal.code
     works.seat(SUPERVISOR)
     return works

@@ -26,7 +26,7 @@ CYCLE, FIRST = "/c/FT-LH/2026", "/rounds/FT-LH-2026-R1"
 def refuse(story: VotingScenario, code: str, who: str) -> None:
     decide = decision_actions.decide_finally if who == "district" else decision_actions.decide
     with begin_write() as now:
-        ruling = decision_actions.Ruling(False, "〔2026〕2号", now.date(), "权属", ground="title")
+        ruling = decision_actions.Ruling(False, "〔2026〕2号", None, "权属", ground="title")
         decide(story.actor(who), proposal_queries.by_code(code), ruling, now)
 
 

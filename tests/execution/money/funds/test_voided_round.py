@@ -46,7 +46,7 @@ def get_checked_balances(year: VotingScenario, *kinds: str) -> list[int]:
 def decide_proposal(year: VotingScenario, code: str, approved: bool, who: str = "district") -> None:
     decide = decision_actions.decide_finally if who == "district" else decision_actions.decide
     with begin_write() as now:
-        ruling = decision_actions.Ruling(approved, "〔2026〕2号", now.date(), "权属", ground="title")
+        ruling = decision_actions.Ruling(approved, "〔2026〕2号", None, "权属", ground="title")
         decide(year.actor(who), proposal_queries.by_code(code), ruling, now)
 
 
