@@ -56,7 +56,7 @@ def add_achievements(draft: Draft, projects: Sequence[ProjectRow], today: date) 
         .order_by(Project.approved.desc(), Project.id)
     )
     chapters = group_rows(
-        (_Entry(*row[:5], Photos(*row[5:])) for row in db.session.execute(add_photos(query))),
+        (_Entry._make((*row[:5], Photos(*row[5:]))) for row in db.session.execute(add_photos(query))),
         lambda entry: "terminated" if entry.stage == "unfinished" else entry.stage,
     )
     if not chapters:

@@ -89,7 +89,7 @@ class YearSections:
         )
 
     def add_achievements(self, draft: Draft) -> None:
-        add_achievements(draft, self._report.projects, queries.get_local_date(self._now))
+        add_achievements(draft, self._report.projects, self._now.astimezone(ZONE).date())
 
     def add_chapter(self, draft: Draft) -> None:
         """Add the use of money, the projects' progress, exceptions, the compliance check and participation."""

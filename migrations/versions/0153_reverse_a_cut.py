@@ -1,10 +1,5 @@
 """Reverse a cut."""
 
-from __future__ import annotations
-
-import sqlalchemy as sa
-from alembic import op
-
 from micro_projects.ops.migration_triggers import TriggerFile
 
 revision = "0153"

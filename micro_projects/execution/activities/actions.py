@@ -178,7 +178,8 @@ def _is_recorded(activity: Activity) -> bool:
 
 def _check_past(project: Project, starts_at: datetime, now: datetime) -> None:
     if starts_at <= now:
-        check_real_day(*(at.astimezone(ZONE).date() for at in (starts_at, now, project.born_at)))
+        day, today, earliest = (at.astimezone(ZONE).date() for at in (starts_at, now, project.born_at))
+        check_real_day(day, today, earliest)
         slips.warn(build_message(IN_THE_PAST, at=starts_at))
 
 

@@ -196,7 +196,7 @@ def _plan_funding(
     for line in lines:
         for kind, amount in ((line.credit, line.amount), (line.debit, -line.amount)):
             if line.follows_papers and kind in drawn and line.act != "redate":
-                posted[kind, _to_day(line.happened_at)] += amount
+                posted[kind, _to_day(line.counted_at)] += amount
                 drawn[kind] += amount
     supplements = [line for line in lines if line.act == "supplement"]
     rule = cycle.pack.share(cycle.pack.variation, rules.add_up(known).contracted or project.approved)

@@ -193,7 +193,7 @@ def _check_project(
     is_late = _was_late(project.overdue_at, project.decided_on) or _was_late(
         project.review_overdue_at, project.reviewed_on
     )
-    screening = screened_at and Discussion(f"/proposals/{project.code}", screened_at, is_late)
+    screening = Discussion(f"/proposals/{project.code}", screened_at, is_late) if screened_at else None
     # Its real day may lie between a notice's end and its release, which is allowed.
     approval_entered_at = project.approval_entered_at or project.born_at
     deliberation = rules.check_deliberation(session, notices[key, "D2"], url)

@@ -100,6 +100,7 @@ def _load_real_days(proposal_ids: Sequence[int]) -> dict[int, dict[tuple[str, da
     )
     real_days: dict[int, dict[tuple[str, datetime], datetime]] = defaultdict(dict)
     for proposal_id, kind, typed_at, day in db.session.execute(query) if proposal_ids else ():
+        assert day is not None
         real_days[proposal_id][kind, typed_at] = midnight(day, ZONE)
     return real_days
 

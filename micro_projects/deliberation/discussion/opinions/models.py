@@ -90,7 +90,9 @@ class OpinionFile(Base):
     file_id: Mapped[int] = mapped_column(ForeignKey("file.id"), primary_key=True)
 
 
-correct_only("opinion", {"opinion": "OLD.id", "screening": "OLD.proposal_id"}, "given_by explanation", "happened_on")
+correct_only(
+    "opinion", {"opinion": "OLD.id", "screening": "OLD.proposal_id"}, "given_by explanation", "happened_on"
+)
 correct_only("opinion_item", {"opinion": "OLD.opinion_id"}, "item unit")
 append_only("opinion_file")
 add_check_trigger(

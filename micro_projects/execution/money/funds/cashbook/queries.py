@@ -84,7 +84,7 @@ def _list_booked(cycle_ids: Select[int]) -> Iterable[tuple[int, Entry]]:
         key = _identify_transaction(posting, day)
         amount = posting.amount if is_receipt else -posting.amount
         amount += entries[key][1].amount if key in entries else ZERO
-        entered_on = to_day(recorded_at or posting.at)
+        entered_on = to_day(posting.at if recorded_at is None else recorded_at)
         entries[key] = posting.subject_id, Entry(day, posting.act, amount, entered_on, party or "")
     return [(subject_id, entry) for subject_id, entry in entries.values() if entry.amount]
 
@@ -177,5 +177,5 @@ def _list_sent_refunds(project_ids: Select[int]) -> Iterator[tuple[int, Entry]]:
     )
     amount: Money
     for project_id, name, amount, by_hand, at_bank, handed_at in db.session.execute(query):
-        if day := by_hand or at_bank or (handed_at and to_day(handed_at)):
+        if day := by_hand or at_bank or (None if handed_at is None else to_day(handed_at)):
             yield project_id, Entry(day, "refund_sent", -amount, party=name)

@@ -29,7 +29,7 @@ def list_instalments(cycle_id: int) -> Sequence[Instalment]:
 
 def sum_received(cycle_id: int) -> Money:
     query = select(func.sum(Instalment.amount)).where(Instalment.cycle_id == cycle_id, _IS_LIVE)
-    return db.session.scalar(query.where(Instalment.confirmed)) or ZERO
+    return db.session.scalar(query.where(Instalment.confirmed.is_(True))) or ZERO
 
 
 def find_same(cycle_id: int, amount: Money, day: date) -> Instalment | None:
