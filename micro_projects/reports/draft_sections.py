@@ -31,7 +31,7 @@ from micro_projects.supervision.audits.exceptions import queries as exception_qu
 from micro_projects.supervision.oversight.findings.models import Finding
 from micro_projects.supervision.oversight.outside.display import name_raiser
 from micro_projects.supervision.oversight.rules import SEVERITIES
-from micro_projects.web.formatting import day, get_place_name, money
+from micro_projects.web.formatting import ZONE, day, get_place_name, money
 
 
 def _format_amount(amount: Money | None) -> str:
