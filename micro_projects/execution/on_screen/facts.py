@@ -205,7 +205,9 @@ def _select_refunds() -> Select[*tuple[Any, ...]]:
     refund = select_row(
         LedgerAccount.owner_id,
         "refund",
-        day=case((is_refund, select_own(Repayment.received_on))),
+        day=case(
+            (is_refund, func.coalesce(select_own(Recovery.received_on), select_own(Repayment.received_on)))
+        ),
         at=Posting.at,
         amount=to_money(case((is_refund, Posting.amount), else_=-Posting.amount)),
         deal=-contract_id,

@@ -207,6 +207,7 @@ class Answer(AttachmentForm):
 class RecoveryForm(Form):
     contract = SelectField(_l("退款单位"), [require_choice()], choices=[], coerce=int, validate_choice=False)
     amount = MoneyField(_l("到账金额"), [required()])
+    received_on = RealDayField(_l("到账日期"))
     reference = StringField(
         _l("银行回单号"),
         [required(_l("请按银行回单填写。")), at_most(80)],

@@ -358,6 +358,8 @@ class Recovery(Base):
     amount: Mapped[Money]
     reference: Mapped[str]
     """The normalised number of the bank receipt."""
+    received_on: Mapped[date | None] = mapped_column(default=None)
+    """The day on which it arrived, if it was entered later."""
 
 
 append_only("recovery")

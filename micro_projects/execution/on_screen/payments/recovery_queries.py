@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import date
 
 from sqlalchemy import (
     Row,
@@ -61,9 +62,11 @@ def compute_recoverable(contract: Contract) -> Money:
     return max(paid - unearned(contract) - sum_for_contract(contract.id), ZERO)
 
 
-def list_recoveries(finding_id: int) -> Sequence[Row[Money, Posting, bool]]:
-    """Return (amount, first posting, whether it stands) for a finding's recoveries, oldest first."""
-    query = select(Recovery.amount, Posting, is_not_reversed().label("stands")).join_from(Recovery, Posting)
+def list_recoveries(finding_id: int) -> Sequence[Row[Money, Posting, bool, date | None]]:
+    """Return (amount, first posting, whether it stands, earlier real day) for a finding's recoveries, oldest first."""
+    query = select(
+        Recovery.amount, Posting, is_not_reversed().label("stands"), Recovery.received_on
+    ).join_from(Recovery, Posting)
     return db.session.execute(query.where(Recovery.finding_id == finding_id).order_by(Posting.id)).all()
 
 

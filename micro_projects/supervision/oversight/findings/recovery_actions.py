@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime
+from datetime import date, datetime
 
 from sqlalchemy import select
 
@@ -19,6 +19,7 @@ from micro_projects.execution.on_screen.payments import recovery_queries as paym
 from micro_projects.execution.on_screen.payments.models import Recovery
 from micro_projects.execution.papers.refusals import ON_PAPER
 from micro_projects.execution.project import queries as project_queries
+from micro_projects.execution.project import step_days
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
@@ -32,7 +33,13 @@ RECOVERED = N_("项目%(code)s按发现事项%(finding)s追回%(amount)s，已�
 
 
 def record_recovery(
-    by: Actor, finding: Finding, contract_number: int, amount: Money, reference: str, now: datetime
+    by: Actor,
+    finding: Finding,
+    contract_number: int,
+    amount: Money,
+    reference: str,
+    now: datetime,
+    day: date | None = None,
 ) -> None:
     """Post one bank receipt back to the project's sources. Contracts are numbered from 1 in order of signing."""
     permit(by, "finding.record_recovery", finding.place_id, finding.path)
@@ -43,12 +50,18 @@ def record_recovery(
     receipt = bank_reference(reference)
     require_untied(by.id, contract.contractor_id, now)
     _check_receipt(finding, contract, amount, receipt)
+    day = step_days.check_earlier_day(day, now, contract.signed_on)
 
     project = project_queries.by_id(finding.about_id).subject
     assert project.cycle_id is not None
     number = funds_queries.next_number(project.cycle_id)
     message = build_message(RECOVERED, code=project.code, finding=finding.code, amount=amount)
-    facts = {"contract": contract_number, "finding": finding.code, "reference": reference}
+    facts = {
+        "contract": contract_number,
+        "finding": finding.code,
+        "reference": reference,
+        **step_days.to_facts(day),
+    }
     project_actions.reclaim(by, project, amount, message, now, facts)
     first = select(Posting.id).where(Posting.cycle_id == project.cycle_id, Posting.number == number)
     db.session.add(
@@ -58,6 +71,7 @@ def record_recovery(
             contract_id=contract.id,
             amount=amount,
             reference=receipt,
+            received_on=day,
         )
     )
     db.session.flush()

@@ -312,7 +312,13 @@ def record_recovery(code: str) -> ResponseReturnValue:
         code,
         form,
         lambda finding, at: recovery_actions.record_recovery(
-            get_actor(), finding, form.contract.data, form.amount.data or ZERO, form.reference.data, at
+            get_actor(),
+            finding,
+            form.contract.data,
+            form.amount.data or ZERO,
+            form.reference.data,
+            at,
+            form.received_on.data,
         ),
     )
 

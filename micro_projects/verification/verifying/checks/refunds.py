@@ -19,6 +19,8 @@ from micro_projects.verification.verifying.report import Checked, ReportLine, fa
 BACK = ("pool", "contributed")
 WITHIN = frozenset({"pay", "reverse", "replace", "release_retention"})
 """Posting types that do not change the funders' shares of a project."""
+_DATED_ON_SCREEN = ("money.reclaim", "money.reverse")
+"""They may give a real day, as entries that follow papers do, but are shared out in the order of the log."""
 
 
 @dataclass(slots=True)
@@ -49,7 +51,7 @@ def returned(
     if entry.kind == "money.strike":
         for number in strict_json.numbers(facts, "struck"):
             sources.pledged.subtract(sources.moved.pop(number, {}))
-    elif "happened_on" in facts:
+    elif "happened_on" in facts and entry.kind not in _DATED_ON_SCREEN:
         if "given_back" in facts:  # a share depends on later papers, and on which refunds were already sent
             yield report_unchecked(entry.where, "paper_refund")
     elif entry.kind == "money.penalty":

@@ -11,6 +11,7 @@ from execution.on_screen.payments.test_returned_advance import assert_bundle_ver
 from builders.bank import name
 from builders.project_pages import ProjectPages
 from builders.visitors import Visits
+from micro_projects.execution.facts.queries import load_project_facts
 from micro_projects.execution.money.bank.vouchers import queries as voucher_queries
 from micro_projects.execution.money.funds import queries as funds_queries
 from micro_projects.execution.on_screen.payments import reversal_actions
@@ -55,7 +56,13 @@ def test_finance_keeps_finding_task_after_contractor_answers(bank):
 def test_recovery_instalments_are_booked_reconciled_and_reversible(bank, tmp_path):
     visits, url = raise_finding(pay_part(bank), "1500")
     paid = get_paid(bank)
-    visits.presses("finance", url, "/recovery", amount="1000", reference="HD-1")
+    received_on = bank.today()
+    visits.days(1)
+    typed = {"amount": "1000", "reference": "HD-1", "received_on": received_on}
+    assert "录入）" in visits.presses("finance", url, "/recovery", **typed).text
+    assert {fact.day for fact in load_project_facts(bank.project.id) if fact.kind == "refund"} == {
+        received_on
+    }
     for amount, reference, status in (("1000", "hd 1", 409), ("500.01", "HD-2", 422), ("1", "--", 422)):
         visits.presses("finance", url, "/recovery", status, amount=amount, reference=reference)
     visits.sends("worker1", f"{url}/recovery", 403, contract=1, amount="1", reference="HD-2")
