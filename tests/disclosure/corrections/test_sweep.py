@@ -63,6 +63,8 @@ NOTHING_FORMER = {"note", "description", "rebuilding"}
 """They add to a record, or replace hidden text."""
 UPDATES = {"update"}
 """See execution/project/test_updates.py."""
+INSPECTIONS = {"outside_inspection"}
+"""See test_outside_inspections.py."""
 ONLY_IN_OLD_DATA = {"year_account"}
 OF_FUNDS = {"instalment", "money_day"}
 """See test_cashbook.py."""
@@ -100,6 +102,7 @@ def test_every_kind_of_record_is_swept(app):
         | ON_PAPER
         | OF_ANSWERS
         | OF_CONTRACTS
+        | INSPECTIONS
         | AFTER_THE_VOTE
         | REASONS
         | UPDATES
@@ -166,6 +169,8 @@ class Sweep:
             typed, files = {}, {}
             for field in (row for row in fields if re.search(only, row.name)):
                 rule = (values or {}).get(field.name.partition(":")[0].rpartition("-")[2])
+                if field.name == "happened_on" and not rule:  # a day is not distinctive enough to trace
+                    continue
                 new, old = (rule(field), ()) if rule else self._change(field)
                 (files if isinstance(new, tuple) else typed)[f"new-{field.name}"] = new
                 self.traces |= dict.fromkeys(old, f"{kind} {field.name}")
