@@ -10,6 +10,7 @@ from micro_projects.demo import by_code, on_paper
 from micro_projects.demo.ideas import Idea
 from micro_projects.demo.stage import Stage
 from micro_projects.voting.rounds import queries as round_queries
+from micro_projects.web.formatting import ZONE
 
 VOTERS = [f"resident{n:02d}" for n in range(1, 61)] + [f"council{n:02d}" for n in range(1, 22)]
 
@@ -67,7 +68,7 @@ def approve(stage: Stage, code: str, number: int, *, ground: str = "", reason: s
         f"/proposals/{code}/decision",
         approved="no" if ground else "yes",
         meeting_number=f"福街办会纪〔{stage.clock.at.year}〕{number} 号",
-        meeting_on=f"{stage.clock.at:%Y-%m-%d}",
+        meeting_on=stage.clock.at.astimezone(ZONE).date().isoformat(),
         ground=ground,
         reason=reason,
     )

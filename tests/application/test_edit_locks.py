@@ -23,17 +23,19 @@ EXEMPT = {
         neighbourhood.follow_up_question neighbourhood.propose people.correct_household people.correct_name
         people.join people.name_substitute people.register_address projects.procure projects.reinvite
         projects.request_acceptance projects.schedule_activity proposals.new_post voting.paper_hand_in
-        projects.deliver people.add_resident_post
+        projects.deliver people.add_resident_post oversight.enter_outside_inspection
     """,
     "It is a step taken once: the action refuses a second.": """
         audits.look bank.review_explanations council.decide_suggestion council.end_member council.give_word
         council.rule_on_point founding.show_deaths funds.end_pledge neighbourhood.answer_question neighbourhood.sort
         projects.cancel_activity projects.complete_invoice projects.review_import voting.paper_count
-        projects.answer_hearing
+        projects.answer_hearing council.certify council.count council.not_certified council.void_before
+        deliberation.report_visit forums.record_announced
     """,
     "It answers what its page shows, and checks that with require_unchanged.": """
         bank.undo_match council.return_record funds.decline_strike letters.answer_dispute
         neighbourhood.change_category projects.decline_reversal projects.say_its_side proposals.screen voting.explain
+        oversight.edit_outside_inspection oversight.return_outside_inspection
     """,
     "It edits several records at once, and checks the version of each.": "projects.papers projects.show_pile",
     "It checks the version of its draft, as the papers page does.": "projects.prepare_form",
@@ -41,7 +43,7 @@ EXEMPT = {
         people.account people.mend_resident people.show_leave people.sign_in_post
         projects.take_attendance viewpoints.mark council.ask_secret voting.sheet voting.take
         viewpoints.answer viewpoints.counter_post oversight.lot
-        projects.delete_form_template projects.edit_form_template
+        projects.delete_form_template projects.edit_form_template projects.mark_claims
     """,
 }
 """Why a form that looks like an edit cannot undo a newer save, and the endpoints to which that applies."""

@@ -8,7 +8,6 @@ from micro_projects.execution.blueprint import bp
 from micro_projects.execution.money.funds.queries import LedgerLine
 from micro_projects.execution.money.invoices.contents import load_contents
 from micro_projects.execution.papers import queries
-from micro_projects.execution.project.queries import project as get_project
 
 bp.add_app_template_global(load_contents, "read_invoice")
 
@@ -21,8 +20,3 @@ def describe_withdrawals(lines: Collection[LedgerLine]) -> dict[int, str]:
         posting: _("撤回登记有误的第%(number)d号单据（冲销，无实际收付）", number=paper)
         for posting, paper in (queries.list_mirrors(keys) if keys else ())
     }
-
-
-@bp.app_template_global()
-def is_on_paper(code: str) -> bool:
-    return get_project(code).on_paper

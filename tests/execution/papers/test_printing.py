@@ -76,8 +76,7 @@ def test_the_balance_and_the_final_account_follow_from_earlier_papers(approved, 
     assert "|此前已付|26,400.00|付后累计|91,180.00|" in text
 
     text = word.read_text(staff.print("account"))
-    assert "64,780.00" not in text
-    assert "|付款合计|26,400.00|尚未支付|67,600.00|质保金|0.00|" in text
+    assert "|付款合计|26,400.00|尚未支付|64,780.00|质保金|2,820.00|" in text
     assert "玖万肆仟元整|¥94,000.00" in text
 
 

@@ -54,11 +54,12 @@ class Account(Kind):
     label = N_("决算表")
     purpose = N_("项目做完、停止或取消后，总共花了多少；结余随之退回")
     needed = ("amount",)
-    usual = ("lines", "is_partial")
-    folded = ("penalty", "text")
+    usual = ("lines", "is_partial", "text")
+    folded = ("penalty",)
     labels = {
         "day": N_("决算日期"),
         "amount": N_("决算总额（含质保金）"),
+        "text": N_("说明（停止或取消的，请写原因）"),
         "lines": N_("其中各合同的结算金额"),
         "is_partial": N_("项目已停止，未完成（含未开工就取消的）"),
     }

@@ -1,6 +1,8 @@
 """Print a proposal's application before it is approved, since the office asks for it in order to approve."""
 
+import json
 from datetime import datetime
+from typing import Any
 
 from flask import Response, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
@@ -20,6 +22,7 @@ from micro_projects.web.access import allow, may, permit
 from micro_projects.web.context import get_actor
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
+from micro_projects.web.optimistic_lock import guard_edit, record_values
 
 
 @bp.route("/proposals/<code>/application", methods=["GET", "POST"])
@@ -34,7 +37,16 @@ def prepare_application(code: str) -> ResponseReturnValue:
     form = ApplicationForm(data={"breakdown": descriptions.describe_prices(proposal.id)} | typed)
     form.keep([name for name in rules.PARTICULARS["application"] if not described.get(name)])
 
+    def read_typed() -> dict[str, Any]:
+        stored = queries.find_early_sheet(proposal.id)
+        return json.loads(stored.particulars) if stored else {}
+
+    @guard_edit(form, read_typed)
+    def save(now: datetime) -> None:
+        actions.save_early_application(get_actor(), proposal, form.dump(), now)
+
     def render(refused: Refused | None) -> str:
+        record_values(read_typed())
         return render_template(
             "execution/papers/printing/application.html",
             proposal=proposal,
@@ -45,7 +57,7 @@ def prepare_application(code: str) -> ResponseReturnValue:
 
     return handle_form(
         form,
-        lambda now: actions.save_early_application(get_actor(), proposal, form.dump(), now),
+        save,
         render,
         url_for("projects.prepare_application", code=code, ready=1),
     )

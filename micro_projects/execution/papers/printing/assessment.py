@@ -4,7 +4,6 @@ from decimal import Decimal
 from typing import Any
 
 from micro_projects.execution.facts.balances import Standing
-from micro_projects.execution.money.funds.pledges.queries import sum_available
 from micro_projects.execution.papers.printing import queries
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.money import Money
@@ -12,8 +11,7 @@ from micro_projects.kernel.money import Money
 _RATE_POINTS = 10
 
 
-def describe(project: Project, standing: Standing) -> dict[str, Any]:
-    available = sum_available(project.id, project.approved)
+def describe(project: Project, standing: Standing, available: Money) -> dict[str, Any]:
     rate = Decimal(standing.paid.fen) / available.fen
     rating = queries.find_rating(project.id)
     return {

@@ -18,6 +18,7 @@ from micro_projects.execution.facts.rules import KINDS, add_up, sort_facts
 from micro_projects.execution.money.funds.pledges.queries import sum_available
 from micro_projects.execution.money.funds.queries import total
 from micro_projects.execution.papers import deals
+from micro_projects.execution.papers.facts import to_fact
 from micro_projects.execution.papers.forms import list_typed_lines
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.printing import assessment, descriptions, queries, rules
@@ -146,8 +147,12 @@ def gather(register: Register, paper: Paper) -> dict[str, Any]:
     supplement = total(project.id, "supplement")
     is_account, is_paying = paper.kind == "account", KINDS[paper.kind].pays
     final = paper.amount if is_account else standing.final
+    available, to_withhold = sum_available(project.id, project.approved), ZERO
+    if is_account:  # the last payment has yet to keep it back
+        settled = add_up([*register.entered, to_fact(paper)._replace(day=date.max)])
+        to_withhold = Money.sum(min(balance.to_withhold, balance.owed) for balance in settled.in_force)
     receipts = paper.lines if is_paying else []
-    described = descriptions.describe_project(project) | assessment.describe(project, standing)
+    described = descriptions.describe_project(project) | assessment.describe(project, standing, available)
     described |= _describe_work(register, standing, paper) | _describe_terms(standing, paper)
     typed = queries.load_particulars(project.place_id, project.id, paper=paper) | register.load_known(
         paper.kind
@@ -169,11 +174,12 @@ def gather(register: Register, paper: Paper) -> dict[str, Any]:
         "withheld": paper.withheld,
         "penalty": paper.penalty,
         "supplement": supplement,
+        "contributed": available - project.approved - supplement,
         "paid": standing.paid,
         "paid_after": standing.paid + paper.amount if is_paying else standing.paid,
-        "retention": standing.retention,
-        "owed": None if final is None else final - standing.spent,
-        "remainder": None if final is None else sum_available(project.id, project.approved) - final,
+        "retention": standing.retention + to_withhold,
+        "owed": None if final is None else final - standing.spent - to_withhold,
+        "remainder": None if final is None else available - final,
         "receipt_count": len(receipts) or None,
         "receipt_total": Money.sum(line.share or line.amount for line in receipts) or None,
         "receipts": [

@@ -65,9 +65,12 @@ def describe_prices(proposal_id: int | None) -> str:
     opinion = current and current.of.get("price")
     if not opinion:
         return ""
+    items = opinion_queries.items([opinion.id])[opinion.id]
+    is_lump_sum = len(items) == 1 and items[0].amount == items[0].unit_price
     return "；".join(  # zh only
         f"{row.item}{Decimal(row.quantity) / 1000:f}{row.unit}，每{row.unit}{row.unit_price.plain()}元"  # zh only
-        for row in opinion_queries.items([opinion.id])[opinion.id]
+        for row in items
+        if not is_lump_sum
     )
 
 

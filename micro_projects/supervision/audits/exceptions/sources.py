@@ -162,7 +162,7 @@ def _select_money() -> list[_Source]:
         ),
         _select_source(
             "budget_cut",
-            TopUp.state_since,
+            func.coalesce(TopUp.happened_at, TopUp.state_since),
             subject=TopUp.cycle_id,
             asker=TopUp.recorded_by,
             approver=TopUp.decided_by,
