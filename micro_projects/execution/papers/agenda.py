@@ -42,7 +42,7 @@ _PAPER_TASKS = {
     "contract": (N_("签订合同后，录入合同"), NC_("task", "签订合同")),
     "delivery": (N_("做完或到货后，录入完工或送货单"), NC_("task", "记录完成情况")),
     "acceptance": (N_("做完后组织验收，录入验收单"), NC_("task", "组织验收")),
-    "reimbursement": (N_("付款或报销后，录入凭证"), NC_("task", "付款或报销")),
+    "reimbursement": (N_("付款或报销后，录入凭证"), NC_("task", "采购或开展活动")),
     "account": (N_("算清总共花了多少，录入决算表"), NC_("task", "办理决算")),
 }
 _RETAINED = (N_("质保期满后退还质保金%(amount)s"), NC_("task", "退还质保金"))
@@ -127,6 +127,6 @@ class Agenda:
         likely = list_likely(
             standing, self._kinds[row.id], (), is_small=is_minor, is_petty=row.approved <= PETTY
         )
-        # A payment comes first only where nothing has been paid and no contract says how much.
-        what, _title = _PAPER_TASKS.get(likely[0] if likely else "account", _PAPER_TASKS["reimbursement"])
-        return what
+        return next((_PAPER_TASKS[kind] for kind in likely if kind in _PAPER_TASKS), _PAPER_TASKS["account"])[
+            0
+        ]

@@ -143,7 +143,9 @@ class Entry:
             elif not standing.contracts:
                 values["party"] = standing.party
         elif code == "handover":
-            values["maintainer"] = queries.find_maintainer(self.project.id)
+            values["maintainer"] = queries.find_maintainer(
+                self.project.id
+            ) or queries.find_promised_maintainer(self.project)
         elif len(standing.in_force) == 1:
             values["deal"] = standing.in_force[0].deal
         part = self._keep(self._build(code, formdata=None, data=values | kind.propose(standing)))

@@ -34,6 +34,8 @@ def _list_before_account(standing: Standing, *, is_small: bool, is_petty: bool) 
         return [completion, "payment", "change"]
     if standing.contracts:
         return ["contract", "refund", "account"]
-    if is_small or standing.spent:
+    if standing.spent:
         return [completion, *paying]
+    if is_small and "comparison" not in standing.days:
+        return [*paying, completion if is_petty else "contract"]
     return ["contract", "payment"] if "comparison" in standing.days else ["comparison", "contract", "reply"]

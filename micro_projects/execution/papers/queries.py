@@ -17,6 +17,7 @@ from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require_found
+from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.web.optimistic_lock import hash_version
 
 WAITING = Paper.entered_at.is_not(None) & Paper.confirmed_at.is_(None)
@@ -86,6 +87,11 @@ def find_maintainer(project_id: int) -> str:
         Paper.project_id == project_id, Paper.maintainer != "", facts.STANDS
     )
     return db.session.scalar(query.order_by(Paper.day.desc(), Paper.kind.desc()).limit(1)) or ""
+
+
+def find_promised_maintainer(project: Project) -> str:
+    """Return who undertook the upkeep before approval."""
+    return condition_queries.maintainer(project.proposal_id) if project.proposal_id else ""
 
 
 def find_latest_payer(place_id: int) -> str:

@@ -24,11 +24,10 @@ from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.printing import assessment, descriptions, queries, rules
 from micro_projects.execution.papers.printing.filling import Picture
 from micro_projects.execution.papers.printing.placeholders import PHOTO_MM, spell
-from micro_projects.execution.papers.queries import list_papers
+from micro_projects.execution.papers.queries import find_promised_maintainer, list_papers
 from micro_projects.execution.project import photo_queries
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.redacted_text import redact_version
 from micro_projects.web import context
@@ -63,8 +62,7 @@ class Register:
     def find_maintainer(self) -> str:
         """Return who was last named for the upkeep, at a handover, an acceptance or else at screening."""
         named = self.find_latest("handover", "maintainer") or self.find_latest("acceptance", "maintainer")
-        proposal_id = self.project.proposal_id
-        return named or (condition_queries.maintainer(proposal_id) if proposal_id else "")
+        return named or find_promised_maintainer(self.project)
 
     def load_known(self, kind: str) -> dict[str, Any]:
         """Return the `rules.PARTICULARS` that the site knows, and so does not ask for."""
