@@ -85,13 +85,14 @@ KINDS = (
         N_("决算后公开合同、已付金额、质保金、结余及该项目的每笔账目。"),
         facts={
             "paid": Fact(N_("已拨付")),
+            "retention_to_withhold": Fact(N_("质保金中待付尾款时扣留的部分"), "money"),
             "signing_savings": Fact(N_("签约时已退回的财政资金"), "money"),
             "supplements": Fact(N_("追加金额"), "money"),
             "text": Fact(N_("决算说明")),
         },
         order=(
             *("contracted", "supplements", "done_on", "entered_on", "days_late", "penalty"),
-            *("paid", "retention", "owed", "remainder", "signing_savings", "reply"),
+            *("paid", "retention", "retention_to_withhold", "owed", "remainder", "signing_savings", "reply"),
             *("text",),
         ),
     ),

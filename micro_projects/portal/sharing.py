@@ -36,7 +36,7 @@ from micro_projects.execution.project.updates.rules import Update
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, require, require_found
-from micro_projects.portal import group_news, weekly_projects
+from micro_projects.portal import group_news, weekly_money, weekly_projects
 from micro_projects.portal import queries as portal_queries
 from micro_projects.portal.progress import progress
 from micro_projects.proposals.listing.queries import IS_URGENT_ORDER
@@ -330,7 +330,7 @@ def _summarize_week(code: str, now: datetime) -> ShareContent:
     new_titles = db.session.scalars(query).all()
     current = group_news.list_news([place.path], now)
     lines = [news.heading for news in current if news.kind not in ("week", "photo")]
-    projects = weekly_projects.list_lines(place.id, now)
+    projects = [*weekly_money.list_lines(place.id, now), *weekly_projects.list_lines(place.id, now)]
     lines += projects
     lines += [_("新提案：%(title)s", title=title) for title in new_titles]
     running = [

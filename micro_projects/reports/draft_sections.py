@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from datetime import datetime
 from itertools import zip_longest
 
@@ -10,6 +10,8 @@ from flask_babel import gettext as _
 
 from micro_projects.disclosure.corrections.links import build_history_url
 from micro_projects.disclosure.masks.rules import has_placeholder
+from micro_projects.execution.money.funds.pledges.queries import Contribution, list_contributions
+from micro_projects.execution.money.funds.top_ups.queries import Gift, list_gifts
 from micro_projects.execution.on_screen.sending import queries as sending_queries
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.reports import overview, queries, reconciliation, rules
@@ -42,6 +44,14 @@ def _format_amount(amount: Money | None) -> str:
 def _format_yuan(amount: Money) -> str:
     """Format an amount for a sentence: official documents spell out the unit."""
     return str(_("%(yuan)s元", yuan=_format_amount(amount)))
+
+
+def _name_gift(gift: Gift | Contribution) -> dict[str, str]:
+    return {
+        "day": day(gift.happened_at, weekday=False),
+        "donor": gift.donor,
+        "amount": _format_yuan(gift.amount),
+    }
 
 
 class YearSections:
@@ -192,6 +202,7 @@ class YearSections:
                 rest=_format_yuan(year.total - year.allocated),
             ),
         )
+        draft.add_sentences(*self._describe_gifts())
         sides = [[(_(label), _format_amount(amount)) for label, amount in side] for side in (sources, uses)]
         rows = [[*source, *use] for source, use in zip_longest(*sides, fillvalue=("", ""))]
         received, used = (
@@ -206,6 +217,13 @@ class YearSections:
             totals=(len(rows),),
             note=_("金额单位：元。"),
         )
+
+    def _describe_gifts(self) -> Iterator[str]:
+        cycle_ids = self._scope.select_cycles()
+        for gift in list_gifts(cycle_ids):
+            yield _("%(day)s，%(donor)s捐赠%(amount)s，计入年度资金。", **_name_gift(gift))
+        for row in list_contributions(cycle_ids):
+            yield _("%(day)s，%(donor)s为“%(title)s”出资%(amount)s。", **_name_gift(row), title=row.title)
 
     def _add_comparisons(self, draft: Draft) -> None:
         """Add each community's latest comparison with the finance office's list of payments."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Container, Mapping, Sequence
+from dataclasses import replace
 from datetime import datetime
 
 from flask_babel import gettext as _
@@ -11,6 +12,7 @@ from micro_projects.cycles.ruleset.definition import KINDS, PROCEDURES
 from micro_projects.execution.money.funds.statement.calculation import ProjectTotals
 from micro_projects.execution.on_screen.sending import queries as sending_queries
 from micro_projects.execution.project.machine import STATES
+from micro_projects.execution.project.updates.queries import load_histories
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.reports import queries, rules
@@ -19,7 +21,7 @@ from micro_projects.reports.scope import Scope
 from micro_projects.reports.spreadsheet import Row, Sheet, build_history_link
 from micro_projects.supervision.audits.exceptions.queries import list_exceptions
 from micro_projects.supervision.audits.exceptions.rows import ExceptionRecord
-from micro_projects.web.formatting import day, get_place_name
+from micro_projects.web.formatting import ZONE, day, get_place_name
 from micro_projects.web.i18n.locale import translate_for_export
 
 Amounts = list[Money | None]
@@ -54,7 +56,7 @@ def build_ledger(scope: Scope, at: datetime) -> list[Sheet]:
     exceptions = [row for row in list_exceptions(cycle_ids=scope.select_cycles()) if row.at <= at]
     urgent = {row.code for row in exceptions if row.kind == "urgent"}
     headings = [translate_for_export(heading) for heading in AMOUNT_HEADINGS]
-    table = _build_table(scope, booked[True], headings, amounts, urgent)
+    table = _build_table(scope, _apply_updates(booked[True], at), headings, amounts, urgent)
     sheets = [Sheet(_("项目台账"), title, note, *table)]
     if booked[False]:
         note = _("金额单位：元。以下数据来自导入的台账，未经本系统核实，不计入资金账目。")
@@ -68,6 +70,18 @@ def build_ledger(scope: Scope, at: datetime) -> list[Sheet]:
     if exceptions:
         sheets.append(_build_exception_sheet(title, exceptions))
     return sheets
+
+
+def _apply_updates(projects: Sequence[rules.ProjectRow], at: datetime) -> list[rules.ProjectRow]:
+    """Give running projects the state that their page shows: an update can start or pause one."""
+    histories = load_histories(
+        [row.id for row in projects if row.id and row.stage not in ("finished", "terminated")]
+    )
+    day = at.astimezone(ZONE).date()
+    return [
+        replace(row, state=histories[row.id or 0].find_situation(row.state, day).get_shown_state(row.state))
+        for row in projects
+    ]
 
 
 def _build_exception_sheet(title: str, exceptions: Sequence[ExceptionRecord]) -> Sheet:
@@ -183,4 +197,7 @@ def _build_table(
             rows.append(Row([*names, *progress, *amounts[project_row.code], project_row.claimant, history]))
         if name:
             rows.append(build_total(name, _("小计"), group))
-    return columns, [*rows, build_total(_("合计"), "", projects)]
+    if any(area.level == "subdistrict" for area in scope.areas.values()) or scope.place.level != "community":
+        return columns, [*rows, build_total(_("合计"), "", projects)]
+    rows.append(build_total("", _("合计"), projects))  # a standalone council has no sub-district to name
+    return columns[1:], [row._replace(values=row.values[1:]) for row in rows]

@@ -24,6 +24,7 @@ def list_sources(year: Totals) -> list[tuple[str, Money]]:
         (N_("上年结转"), year.brought),
         (N_("随导入项目转入的资金"), year.imported),
         (N_("居民和单位出资"), year.contributed),
+        (N_("社会捐赠"), year.donated),
     )
     return [(label, amount) for label, amount in sources if amount]
 

@@ -20,6 +20,7 @@ from builders.sole_community import PLACE
 from builders.word_files import read_text
 from micro_projects.disclosure.printouts.pdf_generation import make_due
 from micro_projects.execution.project import queries as project_queries
+from micro_projects.execution.project.machine import STATES
 from micro_projects.ops.doctor import examine
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import verify
@@ -222,6 +223,8 @@ def check_june(office):
     for line in (f"坡道：{pause}", "长椅：6月1日签订合同", "邻里节：6月8日举办活动，86人参加"):
         assert line in news
     assert read_ledger(office, BENCHES, "2026-05")["状态"] == "正在选定承接单位"
+    may = read_ledger(office, RAMP, "2026-05")
+    assert (next(iter(may)), may["状态"]) == ("社区", STATES["suspended"])
 
 
 def resume_and_change_ramp(office):

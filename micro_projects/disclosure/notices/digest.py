@@ -33,6 +33,7 @@ _KEY_FACTS = {
         "supplements",
         "penalty",
         "retention",
+        "retention_to_withhold",
         "owed",
         "remainder",
         "signing_savings",

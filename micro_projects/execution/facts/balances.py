@@ -188,6 +188,11 @@ class Standing:
         return max(owed, ZERO)
 
     @property
+    def to_withhold(self) -> Money:
+        """The part of `owed` that the last payments have yet to keep back as retention."""
+        return min(Money.sum(min(row.to_withhold, row.owed) for row in self.in_force), self.owed)
+
+    @property
     def cost(self) -> Money:
         """What the project has spent or is bound to spend."""
         return self.spent + self.owed

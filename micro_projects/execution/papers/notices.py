@@ -63,7 +63,7 @@ def load_sources(project: Project) -> dict[str, Source]:
         if paper.kind == "account" and paper.day:
             known = load_project_facts(project.id)
             then = rules.add_up(known, paper.day)
-            sums = (then.contracted + then.changes, then.paid, then.retention)
+            sums = (then.contracted + then.changes, then.paid, then.retention, then.to_withhold)
             sources["E4"] = Source(paper, sums, tuple(_list_days(rules.add_up(known)).values()))
         elif paper.kind == "comparison" or paper.is_passed:
             sources[_SOURCES[paper.kind]] = Source(paper)
@@ -164,11 +164,12 @@ def _list_facts(project: Project, paper: Paper, standing: Standing) -> dict[str,
         **_list_contract_sums(standing),
         "entered_on": entered_on,
         "is_stopped": standing.is_stopped or None,
-        "owed": standing.owed,
+        "owed": standing.owed - standing.to_withhold,
         "paid": standing.paid.fen,
         "penalty": paper.penalty,
         "remainder": max(sum_available(project.id, project.approved) - standing.cost, ZERO).fen,
-        "retention": standing.retention.fen,
+        "retention": (standing.retention + standing.to_withhold).fen,
+        "retention_to_withhold": standing.to_withhold,
         "supplements": supplements,
         "text": mark_user_text(paper.text),
     }

@@ -9,6 +9,7 @@ from flask_babel import pgettext
 from sqlalchemy import select
 
 from micro_projects.execution.facts.balances import Balance, Standing
+from micro_projects.execution.money.funds import queries as funds_queries
 from micro_projects.execution.on_screen.purchases.rules import METHODS
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.card_queries import FINISHED
@@ -211,15 +212,28 @@ def describe_excess(page: ProjectPage, overspent: Money) -> str:
     contributed = min(page.contributed, excess - unfunded)
     added = excess - unfunded - contributed
     sources = (
-        (contributed, _("%(amount)s来自居民和单位出资", amount=format_yuan(contributed))),
+        (contributed, _("%(amount)s由居民和单位出资补足", amount=format_yuan(contributed))),
         (added, _("%(amount)s从本批次的资金中追加", amount=format_yuan(added))),
         (unfunded, _("%(amount)s尚无资金安排", amount=format_yuan(unfunded))),
     )
+    sentence = _(
+        "费用比立项金额多%(excess)s：%(sources)s。",
+        excess=format_yuan(excess),
+        sources=_("、").join(words for amount, words in sources if amount),
+    )
+    return f"{sentence} {_describe_sharing(page)}" if ZERO < contributed < page.contributed else str(sentence)
+
+
+def _describe_sharing(page: ProjectPage) -> str:
+    """A remainder returns to all sources in proportion, so more of a gift is used than the gap that it closed."""
+    given, used = page.contributed, -funds_queries.balance(page.project.id, "contributed")
+    if used == given:
+        return str(_("出资共%(given)s，剩余资金将按各方出资比例退回。", given=format_yuan(given)))
+    amounts = {"given": format_yuan(given), "used": format_yuan(used), "back": format_yuan(given - used)}
     return str(
         _(
-            "费用比立项金额多%(excess)s：%(sources)s。",
-            excess=format_yuan(excess),
-            sources=_("、").join(words for amount, words in sources if amount),
+            "剩余资金按各方出资比例退回，因此出资%(given)s中实际使用%(used)s，其余%(back)s归还出资人。",
+            **amounts,
         )
     )
 

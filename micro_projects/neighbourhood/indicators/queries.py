@@ -123,7 +123,7 @@ def _name_totals(totals: Totals) -> dict[str, int]:
     """Return a budget cycle's financial totals in fen, keyed by performance indicator code."""
     amounts = {
         "granted": totals.public - totals.from_batches,
-        "contributed": totals.contributed,
+        "contributed": totals.contributed + totals.donated,
         "total": totals.total - totals.from_batches,
         "unallocated": totals.unallocated,
         "committed": totals.committed,

@@ -65,7 +65,12 @@ INDICATORS = (
         N_("已有最终答复的异议中，认定成立的比例。不含已撤回的异议。"),
     ),
     Indicator("granted", "money", N_("财政资金"), N_("年初拨款、追加拨款和上年结转，以账面金额为准。")),
-    Indicator("contributed", "money", N_("居民和单位出资"), N_("居民和单位对项目的出资，含此后退回的部分。")),
+    Indicator(
+        "contributed",
+        "money",
+        N_("居民和单位出资"),
+        N_("居民和单位给项目的出资和给年度资金的捐赠，含此后退回的部分。"),
+    ),
     Indicator("total", "money", N_("资金合计"), N_("财政资金与居民和单位出资之和。")),
     Indicator(
         "unallocated", "money", N_("未安排"), N_("尚未安排给项目的资金，含投票预算和两项预备金的余额。")

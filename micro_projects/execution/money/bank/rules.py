@@ -65,7 +65,7 @@ SAID_GROUNDS = GROUNDS | {
 }
 """`GROUNDS` plus the two derived reasons: paid and returned, and equal to a cancelled posting."""
 
-OUTSIDE = frozenset({"grant", "contributed", "paid", "returned"})
+OUTSIDE = frozenset({"grant", "contributed", "donated", "paid", "returned"})
 """Ledger account kinds outside the bank account. Transfers to or from them must appear on a statement."""
 SHOWN_WITHIN = timedelta(days=7)
 """How long a ledger movement may take to appear on a statement before it counts as late."""

@@ -40,6 +40,7 @@ AUDIT_LABELS = {
     "funds.decline_strike": N_("退回冲销申请"),
     "funds.disclose_month": N_("公开当月账目"),
     "funds.end_pledge": N_("撤销出资约定"),
+    "funds.gift": N_("捐赠到账"),
     "funds.open": N_("设立年度资金"),
     "funds.opening": N_("导入项目的期初余额"),
     "funds.overshoot": N_("超出投票预算的部分入账"),

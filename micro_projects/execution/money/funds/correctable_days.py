@@ -1,4 +1,4 @@
-"""Correcting the real day of a top-up, cut, contribution or return. A wrong amount is reversed instead."""
+"""Correcting the real day of a top-up, gift, cut, contribution or return. A wrong amount is reversed instead."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -22,6 +22,16 @@ KINDS = (
         N_("区里追加的拨款经确认后，公开金额、文号、理由、经办的两个部门和账目。"),
     ),
     DisclosureKind(
+        "money.gift",
+        N_("捐赠到账"),
+        N_("给年度资金的捐赠经两人登记、确认后，公开捐赠方、金额、日期和账目。"),
+        facts={
+            "donor": Fact(N_("捐赠方")),
+            "reason": Fact(N_("捐赠说明"), "prose"),
+            "reference": Fact(N_("银行回单号或收据号")),
+        },
+    ),
+    DisclosureKind(
         "money.cut",
         N_("资金调减"),
         N_("调减年度资金时，公开金额、依据、理由、经办双方和账目。"),

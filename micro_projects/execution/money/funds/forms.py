@@ -1,9 +1,10 @@
-"""Forms for top-ups, instalments, pledges, reversals and freezes."""
+"""Forms for top-ups, gifts, instalments, pledges, reversals and freezes."""
 
 from __future__ import annotations
 
 from flask_babel import lazy_gettext as _l
-from wtforms import RadioField, SelectChoice, SelectField, StringField, TextAreaField
+from wtforms import DateField, RadioField, SelectChoice, SelectField, StringField, TextAreaField
+from wtforms.validators import Optional
 
 from micro_projects.community.files.forms import UploadField
 from micro_projects.execution.money.funds.freezes.rules import GROUNDS
@@ -25,7 +26,7 @@ class RecordTopUp(Form):
         _l("追加金额"),
         [require_choice(_l("请填写金额。"))],
         description=_l(
-            "只填预算以外新增的资金。已核定的资金分批拨来的，请返回并选择“登记拨款到账”；减少的，选择“登记资金调减或收回”。"
+            "只填预算以外新增的资金。已核定的资金分批拨来的，请返回并选择“登记拨款到账”；减少的，选择“登记资金调减或收回”；单位或居民给的钱，选择“登记捐赠或出资”。"
         ),
     )
     happened_on = RealDayField(_l("批准追加的日期"))
@@ -39,6 +40,29 @@ class RecordTopUp(Form):
         [required(_l("请简要填写理由。")), at_most(500), reject_personal_numbers],
         description=_l("此项内容将公开。"),
         render_kw={"rows": 3},
+    )
+
+
+class RecordGift(Form):
+    donor = StringField(
+        _l("捐赠方公开名称"),
+        [required(), at_most(60), reject_personal_numbers],
+        description=_l(
+            "此项将公开。单位填全称；多位居民可填“3号楼住户”等；个人填本人愿意公开的称呼，如“一位居民”。"
+        ),
+    )
+    amount = MoneyField(_l("到账金额"), [require_choice(_l("请填写金额。"))])
+    happened_on = RealDayField(_l("到账日期"))
+    document = StringField(
+        _l("银行回单号或收据号"),
+        [required(), at_most(80), reject_personal_numbers],
+        description=_l("此项内容将公开。"),
+    )
+    reason = TextAreaField(
+        _l("捐赠说明"),
+        [required(), at_most(500), reject_personal_numbers],
+        description=_l("例如：支持社区公益，不指定项目。此项将公开。"),
+        render_kw={"rows": 2},
     )
 
 
@@ -101,6 +125,14 @@ class AgreePledge(Form):
         _l("出资协议的编号"),
         [required(), at_most(80)],
         description=_l("出资人的真实姓名和联系方式仅在纸质协议中载明，不在此登记。"),
+    )
+    arrived_on = DateField(
+        _l("全部到账的日期"),
+        [Optional()],
+        description=_l("款项已全部到账的，填写此项和下一项，财务核对后即入账。尚未到账或分次到账的不填。"),
+    )
+    reference = StringField(
+        _l("银行回单号或收据号"), [at_most(80), reject_personal_numbers], description=_l("此项内容将公开。")
     )
 
 

@@ -16,7 +16,7 @@ from micro_projects.execution.money.funds import queries
 from micro_projects.execution.money.funds.income_reversals.models import IncomeReversal
 from micro_projects.execution.money.funds.models import LedgerAccount, Posting
 from micro_projects.execution.money.funds.pledges.models import Pledge, PledgeMove
-from micro_projects.execution.money.funds.rules import FLOWS
+from micro_projects.execution.money.funds.rules import FLOWS, TOP_UP_ACTS
 from micro_projects.execution.money.funds.top_ups.models import TopUp
 from micro_projects.execution.money.funds.year.integrity import check_shared_budget
 from micro_projects.extensions import db
@@ -127,7 +127,7 @@ def vouchers() -> Iterator[Finding]:
     for number, code in db.session.execute(
         select(TopUp.number, SubjectRow.code)
         .join(SubjectRow, SubjectRow.id == TopUp.cycle_id)
-        .where(TopUp.state == "posted", ~_has_posting("top_up", TopUp.id), ~_has_posting("cut", TopUp.id))
+        .where(TopUp.state == "posted", *(~_has_posting(act, TopUp.id) for act in TOP_UP_ACTS))
     ):
         yield Finding(CHECK, f"cycle {code}: the further grant {number} is not in the ledger")
     for number, code in db.session.execute(

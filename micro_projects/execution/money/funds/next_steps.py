@@ -20,6 +20,7 @@ from micro_projects.execution.money.funds.income_reversals.models import IncomeR
 from micro_projects.execution.money.funds.income_reversals.queries import NEAREST
 from micro_projects.execution.money.funds.instalments.queries import list_waiting
 from micro_projects.execution.money.funds.models import Posting
+from micro_projects.execution.money.funds.pledges.queries import list_reported
 from micro_projects.execution.money.funds.step_people import Assigner, is_wanted
 from micro_projects.execution.money.funds.top_ups.models import TopUp
 from micro_projects.execution.money.funds.two_person_rule import OFFICES
@@ -38,18 +39,24 @@ from micro_projects.kernel.refusal import N_, NC_
 from micro_projects.kernel.task_labels import Button, label_task
 
 TOP_UP = N_("核对并确认追加拨款%(amount)s（%(document)s）")
-_CUT = N_("核对资金调减%(amount)s（%(document)s），确认或退回")
+_CHECKS = {
+    "top_up": TOP_UP,
+    "gift": N_("核对捐赠%(amount)s（%(document)s），确认或退回"),
+    "cut": N_("核对资金调减%(amount)s（%(document)s），确认或退回"),
+}
+_ARRIVAL = N_("对照回单核对到账的出资%(amount)s，登记入账")
 STRIKE = N_("核对追加拨款%(amount)s（%(document)s）的冲销申请，予以确认或退回")
 PROJECT_STRIKE = N_("核对第%(number)d号账目的冲销申请，予以确认或退回")
 FREEZE = N_("核对并确认冻结资金（%(document)s）")
 THAW = N_("核对并确认解冻资金（%(document)s）")
 _RETURN = N_("未使用结余%(amount)s退回财政后，登记日期和凭证号")
 _INSTALMENT = N_("对照凭证核对到账的拨款%(amount)s，确认或退回")
-_REVERSED_TITLES = {"top_up": N_("追加拨款"), "cut": N_("资金调减"), "remit": N_("退回财政")}
+_TITLES = {"top_up": N_("追加拨款"), "gift": N_("捐赠到账"), "cut": N_("资金调减"), "remit": N_("退回财政")}
 _STAGE = N_("待第二人确认")
 
 label_task("funds.confirm_top_up", NC_("task", "确认资金调整"), Button.CHECK)
 label_task("funds.confirm_instalment", NC_("task", "确认拨款到账"), Button.CHECK)
+label_task("funds.contribute", NC_("task", "核对出资到账"), Button.CHECK)
 label_task("funds.record_return", NC_("task", "登记结余退回"), Button.RECORD)
 label_task("funds.confirm_thaw", NC_("task", "确认解冻资金"), Button.CHECK)
 label_task("funds.confirm_freeze", NC_("task", "确认冻结资金"), Button.CHECK)
@@ -63,6 +70,7 @@ def list_funds_steps(scope: Scope) -> list[NextStep]:
     return [
         *_list_top_up_steps(scope),
         *_list_instalment_steps(scope),
+        *_list_arrival_steps(scope),
         *_list_freeze_steps(scope),
         *_list_reversal_steps(scope),
         *list_account_steps(scope),
@@ -89,13 +97,11 @@ def _list_top_up_steps(scope: Scope) -> Iterator[NextStep]:
             cycle_code=code,
             cycle_id=top_up.cycle_id,
             place_id=place_id,
-            title=_("资金调减") if top_up.is_cut else _("追加拨款"),
+            title=_(_TITLES[top_up.act]),
         )
         facts = {"amount": top_up.amount, "document": top_up.document}
         roles = frozenset(OFFICES) - {top_up.office}
-        step = NextStep(
-            "funds.confirm_top_up", record, _CUT if top_up.is_cut else TOP_UP, facts=facts, roles=roles
-        )
+        step = NextStep("funds.confirm_top_up", record, _CHECKS[top_up.act], facts=facts, roles=roles)
         yield Assigner(scope).assign(step, step.name, second_to=[top_up.recorded_by])
 
 
@@ -111,6 +117,16 @@ def _list_instalment_steps(scope: Scope) -> Iterator[NextStep]:
         )
         step = NextStep("funds.confirm_instalment", record, _INSTALMENT, facts={"amount": instalment.amount})
         yield Assigner(scope).assign(step, step.name, second_to=[instalment.recorded_by])
+
+
+def _list_arrival_steps(scope: Scope) -> Iterator[NextStep]:
+    for row in list_reported(scope.place_ids):
+        page = Link("funds.sources", {"code": row.code})
+        code = f"{row.code}-G{row.number}"
+        record = OpenRecord("pledge", code, row.title, _STAGE, row.place_id, page, row.cycle_id)
+        form = Link("funds.contribute", {"code": row.code, "number": row.number})
+        step = NextStep("funds.contribute", record, _ARRIVAL, form, {"amount": row.amount})
+        yield Assigner(scope).assign(step, step.name, signs=True)
 
 
 def _list_return_steps(scope: Scope) -> Iterator[NextStep]:
@@ -159,7 +175,7 @@ def _list_reversal_steps(scope: Scope) -> Iterator[NextStep]:
             cycle_code=row.code,
             cycle_id=row.cycle_id,
             place_id=row.place_id,
-            title=row.title or _(_REVERSED_TITLES[row.act]),
+            title=row.title or _(_TITLES[row.act]),
         )
         facts = {"amount": row.amount, "document": row.document or "", "number": row.number}
         step = NextStep(

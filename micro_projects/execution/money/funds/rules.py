@@ -30,20 +30,23 @@ ACCOUNTS = {
     "brought": N_("上年结转"),
     "carried": N_("结转下年"),
     "contributed": N_("居民和社会出资"),
+    "donated": N_("社会捐赠"),
     "batch_in": N_("其他批次转入"),
     "batch_out": N_("转给其他批次"),
 }
 """Labels for the account kinds."""
 OF_PROJECT = frozenset({"committed", "contracted", "retention", "paid", "contributed"})
 """Account kinds that each project has separately, so that none can spend another's money."""
-SOURCES = frozenset({"grant", "brought", "contributed", "batch_in"})
+SOURCES = frozenset({"grant", "brought", "contributed", "donated", "batch_in"})
 """Accounts for money from outside; their balance is the negated total received."""
 SHARED = ("pool", "variation_reserve", "urgent_reserve")
 """Account kinds whose money any batch of the year may use."""
 _ON_PAPER = ("committed", "paid", "retention")
 PAPER_ACTS = ("paper", "cover", "overspend", "redate")
 """The transaction kinds that only a project on paper causes."""
-DATED_ACTS = ("top_up", "cut", "contribute", "remit")
+TOP_UP_ACTS = ("top_up", "gift", "cut")
+"""The transaction kinds whose voucher is a `TopUp`."""
+DATED_ACTS = (*TOP_UP_ACTS, "contribute", "remit")
 """The transaction kinds that staff record under their real day, without a project's paper."""
 
 FLOWS: tuple[tuple[str, str, str], ...] = (
@@ -52,6 +55,7 @@ FLOWS: tuple[tuple[str, str, str], ...] = (
     ("open", "pool", "variation_reserve"),
     ("open", "pool", "urgent_reserve"),
     ("top_up", "grant", "pool"),
+    ("gift", "donated", "pool"),
     ("cut", "variation_reserve", "pool"),
     ("cut", "urgent_reserve", "pool"),
     ("cut", "pool", "grant"),
@@ -123,6 +127,7 @@ FLOWS: tuple[tuple[str, str, str], ...] = (
     ("strike", "unspent", "pool"),
     ("strike", "pool", "grant"),
     ("strike", "grant", "pool"),
+    ("strike", "pool", "donated"),
 )
 """Every allowed flow of money (invariant 8)."""
 STRUCK = {
@@ -134,6 +139,7 @@ STRUCK = {
     ("returned", "unspent"): "remit",
     ("unspent", "pool"): "unspent",
     ("pool", "grant"): "top_up",
+    ("pool", "donated"): "gift",
     ("grant", "pool"): "cut",
 }
 """The transaction kind that a reversal undoes, keyed by the reversal's (source, destination) accounts."""
@@ -164,6 +170,7 @@ ACT_WORDS = {
     "remit": N_("登记结余退回财政"),
     "return": N_("旧版本自动记为退回"),
     "top_up": N_("追加拨款"),
+    "gift": N_("捐赠到账"),
     "cut": N_("资金调减"),
     "bring": N_("上年结转转入"),
     "transfer_in": N_("其他批次转入"),

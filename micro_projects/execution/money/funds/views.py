@@ -119,3 +119,4 @@ def find_later_bookings_url(entry: LogEntry) -> str:
 
 
 bp.add_app_template_global(translate_figure_label, "figure_label")
+bp.add_app_template_global(top_up_queries.name_donors)

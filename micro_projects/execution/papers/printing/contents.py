@@ -147,8 +147,7 @@ def gather(register: Register, paper: Paper) -> dict[str, Any]:
     final = paper.amount if is_account else standing.final
     available, to_withhold = sum_available(project.id, project.approved), ZERO
     if is_account:  # the last payment has yet to keep it back
-        settled = add_up([*register.entered, to_fact(paper)._replace(day=date.max)])
-        to_withhold = Money.sum(min(balance.to_withhold, balance.owed) for balance in settled.in_force)
+        to_withhold = add_up([*register.entered, to_fact(paper)._replace(day=date.max)]).to_withhold
     receipts = paper.lines if is_paying else []
     described = descriptions.describe_project(project) | assessment.describe(project, standing, available)
     described |= _describe_work(register, standing, paper) | _describe_terms(standing, paper)

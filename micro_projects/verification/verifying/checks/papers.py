@@ -135,8 +135,11 @@ def _check_final_accounts(case: VerificationRun) -> Iterator[ReportLine]:
             if code in hidden or not _is_whole(case):
                 yield report_unchecked(entry.where, "rests_withheld")
                 return
-            for name in ("paid", "retention"):
-                if (fen := strict_json.number(facts, name)) != balances[code, name]:
+            said = {name: strict_json.number(facts, name) for name in ("paid", "retention")}
+            if "retention_to_withhold" in facts:  # it is agreed, and not posted yet
+                said["retention"] -= strict_json.number(facts, "retention_to_withhold", 1)
+            for name, fen in said.items():
+                if fen != balances[code, name]:
                     yield fault(
                         entry.where, "sum_other", what=name, said=str(fen), right=balances[code, name]
                     )

@@ -219,8 +219,12 @@ def test_a_gift_typed_late_counts_under_its_day_and_leaves_one_remainder(works, 
     assert load_latest_facts("notice.E4")["remainder"] == 1_750_00
     assert read_sheet(people, ledger)[3][headings.index("结余退回")] == 1_750
     assert read_book(works, "2026-07") == [("07-02", "payment", -91_250)]
+    people = go_to(works, 7, 8)
     people.presses("finance", f"{sources}/1/sent", "/sent", sent_via="cash", sent_on="2026-07-05")
     assert read_book(works, "2026-07")[-1] == ("07-05", "refund_sent", -56.45)
+    assert CashbookSheet.load("FT-LH", 2026, "", works.now).book.lines[-1].entry.entered_on == date(
+        2026, 7, 8
+    )
     works.pass_days(0.01)
     assert_records_are_sound(works, tmp_path)
 
@@ -238,3 +242,29 @@ def test_the_ledger_calls_no_project_contracted_between_two_contracts(works):
     )
     assert "正在选定承接单位" in read_sheet(people, "/reports/FT-LH/2026/ledger.xlsx?month=2026-05")[3]
     assert read_book(works, "2026-05") == [("05-08", "payment", -7_500), ("05-27", "refund", 7_500)]
+
+
+def test_a_corrected_payment_keeps_the_day_on_which_it_was_first_typed(works):
+    works.born(Money.yuan(9_000))
+    go_to(works, 7, 12)
+    [wrong] = record(works, paper(works, "payment", date(2026, 7, 10), 750))
+    go_to(works, 7, 14)
+    papers.withdraw(works, wrong, paper(works, "payment", date(2026, 7, 10), 7_500))
+    sheet = CashbookSheet.load("FT-LH", 2026, "", works.now)
+    entry = sheet.book.lines[-1].entry
+    assert (entry.payment, entry.entered_on) == (Money.yuan(7_500), date(2026, 7, 12))
+    assert "7月14日更正" in sheet.describe(entry)
+
+
+def test_the_final_accounts_notice_counts_the_retention_still_to_be_kept_back(works, tmp_path):
+    works.born(Money.yuan(90_000))
+    record(
+        works,
+        paper(works, "contract", yuan=90_000, retention_share=300),
+        paper(works, "acceptance"),
+        paper(works, "account", yuan=90_000),
+    )
+    figures = {"retention": 2_700_00, "retention_to_withhold": 2_700_00, "owed": 87_300_00}
+    assert figures.items() <= load_latest_facts("notice.E4").items()
+    works.pass_days(0.01)
+    assert_records_are_sound(works, tmp_path)

@@ -99,4 +99,9 @@ class CashbookSheet:
 
     @staticmethod
     def describe(entry: Entry) -> str:
-        return str(_(KINDS[entry.kind]))
+        what = _(KINDS[entry.kind])
+        if entry.corrected_on:
+            return str(
+                _("%(what)s（%(day)s更正）", what=what, day=formatting.day(entry.corrected_on, weekday=False))
+            )
+        return str(what)

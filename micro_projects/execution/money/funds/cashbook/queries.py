@@ -3,13 +3,13 @@
 import json
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from datetime import date
-from typing import Any
+from datetime import date, datetime
+from typing import Any, NamedTuple
 
 from sqlalchemy import Select, func, select
 from sqlalchemy.orm import aliased
 
-from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.queries import select_year_ids
 from micro_projects.disclosure.log.models import LogEntry
@@ -23,6 +23,7 @@ from micro_projects.execution.money.funds.instalments.queries import list_instal
 from micro_projects.execution.money.funds.models import LedgerAccount, Posting
 from micro_projects.execution.money.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.money.funds.real_days import to_day
+from micro_projects.execution.money.funds.rules import TOP_UP_ACTS
 from micro_projects.execution.money.funds.top_ups.models import TopUp
 from micro_projects.execution.on_screen.sending.models import RefundSending
 from micro_projects.execution.papers.models import Paper
@@ -30,10 +31,15 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 
-_SOURCES = ("grant", "brought", "contributed", "finished")
+_SOURCES = ("grant", "brought", "contributed", "donated", "finished")
 _SINKS = ("grant", "carried", "returned", "finished")
-_ACTS = ("open", "top_up", "cut", "bring", "carry", "opening", "charge", "contribute", "remit")
+_ACTS = ("open", *TOP_UP_ACTS, "bring", "carry", "opening", "charge", "contribute", "remit")
 """Not `return`, which older releases booked although nobody had recorded a transfer."""
+
+
+class _TypingDays(NamedTuple):
+    first: date | None = None
+    corrected: date | None = None
 
 
 def list_entries(first_batch: Cycle) -> list[Entry]:
@@ -63,10 +69,10 @@ def _list_booked(cycle_ids: Select[int]) -> Iterable[tuple[int, Entry]]:
     credit, debit = aliased(LedgerAccount), aliased(LedgerAccount)
     comes_in = credit.kind.in_(_SOURCES)
     query = (
-        select(Posting, comes_in, TopUp.recorded_at, Pledge.name_told)
+        select(Posting, comes_in, TopUp.recorded_at, func.coalesce(Pledge.name_told, TopUp.donor_told))
         .join(credit, credit.id == Posting.credit_id)
         .join(debit, debit.id == Posting.debit_id)
-        .outerjoin(TopUp, (TopUp.id == Posting.voucher_id) & Posting.act.in_(("top_up", "cut")))
+        .outerjoin(TopUp, (TopUp.id == Posting.voucher_id) & Posting.act.in_(TOP_UP_ACTS))
         .outerjoin(PledgeMove, (PledgeMove.id == Posting.voucher_id) & (Posting.act == "contribute"))
         .outerjoin(Pledge, Pledge.id == PledgeMove.pledge_id)
         .where(Posting.cycle_id.in_(cycle_ids), Posting.act.in_(_ACTS), comes_in | debit.kind.in_(_SINKS))
@@ -116,15 +122,24 @@ def _load_return_days(cycle_ids: Select[int]) -> dict[tuple[int | None, int], da
 
 
 def _list_facts(project_ids: Select[int]) -> Iterator[tuple[int, Entry]]:
-    typed = select(Paper.id, Paper.entered_at).where(
-        Paper.project_id.in_(project_ids), Paper.kind.in_(MOVING_MONEY)
-    )
-    entered_on = {paper_id: to_day(at) for paper_id, at in db.session.execute(typed) if at}
+    typing_days = _load_typing_days(project_ids)
     for project_id, facts in load_facts(project_ids, *MOVING_MONEY, "contract", with_lines=False).items():
         parties = {fact.deal: fact.party for fact in facts if fact.kind == "contract"}
         for fact in sort_facts(_merge_refunds(facts)):
             if fact.kind != "contract" and fact.amount:
-                yield project_id, _build_entry(fact, parties, entered_on)
+                yield project_id, _build_entry(fact, parties, typing_days)
+
+
+def _load_typing_days(project_ids: Select[int]) -> dict[int, _TypingDays]:
+    query = select(Paper.id, Paper.replaces_id, Paper.entered_at).where(
+        Paper.project_id.in_(project_ids), Paper.kind.in_(MOVING_MONEY)
+    )
+    days: dict[int, _TypingDays] = {}
+    for paper_id, replaces_id, at in db.session.execute(query.order_by(Paper.id)):
+        if at:
+            replaced = days.get(replaces_id or 0)
+            days[paper_id] = _TypingDays(replaced.first, to_day(at)) if replaced else _TypingDays(to_day(at))
+    return days
 
 
 def _merge_refunds(facts: Sequence[ProjectFact]) -> list[ProjectFact]:
@@ -142,25 +157,29 @@ def _merge_refunds(facts: Sequence[ProjectFact]) -> list[ProjectFact]:
 
 
 def _build_entry(
-    fact: ProjectFact, parties: Mapping[int | None, str], entered_on: Mapping[int, date]
+    fact: ProjectFact, parties: Mapping[int | None, str], typing_days: Mapping[int, _TypingDays]
 ) -> Entry:
     is_imported = fact.kind == "payment" and fact.paper_id is None and fact.number is None
+    typed = typing_days.get(fact.paper_id or 0, _TypingDays())
     return Entry(
         fact.day,
         "imported" if is_imported else fact.kind,
         fact.amount if fact.kind == "refund" else -fact.amount,
-        entered_on.get(fact.paper_id or 0),
+        typed.first,
         fact.party or parties.get(fact.deal, ""),
+        corrected_on=typed.corrected,
     )
 
 
 def _list_sent_refunds(project_ids: Select[int]) -> Iterator[tuple[int, Entry]]:
     """Yield the refunds to contributors that have left: by hand, on a statement, or in an order at the bank."""
+    is_match = (BankMatch.posting_id == Posting.id) & BankMatch.undone_at.is_(None)
     booked_on = (
         select(func.min(BankLine.booked_on))
         .join_from(BankMatch, BankLine, BankLine.id == BankMatch.line_id)
-        .where(BankMatch.posting_id == Posting.id, BankMatch.undone_at.is_(None))
+        .where(is_match)
     )
+    matched_at = select(func.min(BankMatch.at)).where(is_match)
     ordered_at = (
         select(func.max(PaymentOrder.state_since))
         .join_from(OrderedPayment, PaymentOrder)
@@ -168,14 +187,27 @@ def _list_sent_refunds(project_ids: Select[int]) -> Iterator[tuple[int, Entry]]:
         .where(PaymentOrder.state == "sent")
     )
     query: Select[*tuple[Any, ...]] = (
-        select(Pledge.project_id, Pledge.name_told, PledgeMove.amount, RefundSending.sent_on)
-        .add_columns(booked_on.scalar_subquery(), ordered_at.scalar_subquery())
+        select(Pledge.project_id, Pledge.name_told, PledgeMove.id, PledgeMove.amount, RefundSending.sent_on)
+        .add_columns(*(column.scalar_subquery() for column in (booked_on, matched_at, ordered_at)))
         .join_from(PledgeMove, Pledge)
         .join(Posting, (Posting.voucher_id == PledgeMove.id) & (Posting.act == PledgeMove.act))
         .outerjoin(RefundSending, RefundSending.refund_id == PledgeMove.id)
         .where(Pledge.project_id.in_(project_ids), PledgeMove.act != "contribute", is_not_reversed())
     )
+    rows = db.session.execute(query).all()
+    recorded_at = _load_sending_times(project_ids) if any(row.sent_on for row in rows) else {}
     amount: Money
-    for project_id, name, amount, by_hand, at_bank, handed_at in db.session.execute(query):
+    for project_id, name, refund_id, amount, by_hand, at_bank, seen_at, handed_at in rows:
         if day := by_hand or at_bank or (None if handed_at is None else to_day(handed_at)):
-            yield project_id, Entry(day, "refund_sent", -amount, party=name)
+            entered_at = recorded_at.get(refund_id) or seen_at or handed_at
+            yield project_id, Entry(day, "refund_sent", -amount, entered_at and to_day(entered_at), name)
+
+
+def _load_sending_times(project_ids: Select[int]) -> dict[int | None, datetime]:
+    """Return when each refund by hand was recorded, which only the audit trail keeps."""
+    query = select(AuditEntry.facts, AuditEntry.at).where(
+        AuditEntry.subject_kind == Project.KIND,
+        AuditEntry.subject_id.in_(project_ids),
+        AuditEntry.act == "project.record_sending",
+    )
+    return {json.loads(facts).get("refund"): at for facts, at in db.session.execute(query)}

@@ -19,6 +19,7 @@ KINDS = {
     "top_up": N_("追加拨款"),
     "instalment": N_("拨款到账"),
     "contribute": N_("居民和单位出资"),
+    "gift": N_("社会捐赠"),
     "refund": N_("收到退款"),
     "payment": N_("付款"),
     "reimbursement": N_("报销"),
@@ -47,6 +48,8 @@ class Entry(NamedTuple):
     project_title: str = ""
     number: int | None = None
     """Of an instalment."""
+    corrected_on: date | None = None
+    """When its paper was last replaced. `entered_on` stays the day of the first."""
 
     @property
     def receipt(self) -> Money | None:

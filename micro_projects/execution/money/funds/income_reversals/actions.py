@@ -36,6 +36,7 @@ STRUCK = {
     "unspent": N_("%(code)s年度的未使用结余%(amount)s（第%(number)d号分录）来自一笔记错的登记，一并冲销。"),
     "remit": N_("%(code)s年度登记退回财政的%(amount)s（第%(number)d号分录）记错了，已冲销，仍为未使用结余。"),
     "cut": N_("%(code)s年度的资金调减%(amount)s（第%(number)d号分录）记错了，已冲销。"),
+    "gift": N_("%(code)s年度的捐赠%(amount)s（第%(number)d号分录）记错了，已冲销。"),
     "top_up": N_("%(code)s年度的追加拨款%(amount)s（第%(number)d号分录）记错了，已冲销。"),
 }
 RECOVERY_STRUCK = N_("项目%(code)s登记的追回款%(amount)s（第%(number)d号分录）记错了，已冲销。")

@@ -96,7 +96,7 @@ add_check_trigger(
         "NEW.act = 'strike' AND NOT EXISTS (SELECT 1 FROM posting p JOIN strike s ON s.cycle_id = p.cycle_id "
         "AND p.number BETWEEN s.number AND s.last_number "
         "JOIN posting f ON f.cycle_id = s.cycle_id AND f.number = s.number "
-        "WHERE p.id = NEW.voucher_id AND s.confirmed AND ((f.act IN ('contribute', 'top_up', 'cut', 'remit') "
+        "WHERE p.id = NEW.voucher_id AND s.confirmed AND ((f.act IN ('contribute', 'top_up', 'gift', 'cut', 'remit') "
         "AND p.id = f.id) OR (f.act = 'reclaim' AND p.act IN ('reclaim', 'return', 'unspent') AND p.at = f.at)) "
         "AND p.subject_id = NEW.subject_id "
         "AND p.amount = NEW.amount AND p.credit_id = NEW.debit_id AND (p.debit_id = NEW.credit_id "

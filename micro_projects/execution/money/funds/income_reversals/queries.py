@@ -24,6 +24,7 @@ from micro_projects.execution.money.funds.income_reversals.filter_queries import
 from micro_projects.execution.money.funds.income_reversals.models import IncomeReversal
 from micro_projects.execution.money.funds.models import LedgerAccount, Posting
 from micro_projects.execution.money.funds.pledges.models import Pledge, PledgeMove
+from micro_projects.execution.money.funds.rules import TOP_UP_ACTS
 from micro_projects.execution.money.funds.top_ups.models import TopUp
 from micro_projects.execution.money.funds.year.queries import find_available, is_closed
 from micro_projects.execution.on_screen.contracts.models import Contract
@@ -126,7 +127,7 @@ def _select_income_postings(cycle_id: int) -> Select[*tuple[Any, ...]]:
         .outerjoin(Project, Project.id == Posting.subject_id)
         .outerjoin(PledgeMove, and_(PledgeMove.id == Posting.voucher_id, PledgeMove.act == Posting.act))
         .outerjoin(Pledge, Pledge.id == PledgeMove.pledge_id)
-        .outerjoin(TopUp, and_(TopUp.id == Posting.voucher_id, Posting.act.in_(("top_up", "cut"))))
+        .outerjoin(TopUp, and_(TopUp.id == Posting.voucher_id, Posting.act.in_(TOP_UP_ACTS)))
         .where(Posting.cycle_id == cycle_id, Posting.act.in_(acts))
         .order_by(Posting.number)
     )

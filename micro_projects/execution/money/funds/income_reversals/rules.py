@@ -11,6 +11,7 @@ TYPED = (
     ("reclaim", "pool"),
     ("reclaim", "committed"),
     ("top_up", "pool"),
+    ("gift", "pool"),
     ("cut", "grant"),
     ("remit", "returned"),
 )

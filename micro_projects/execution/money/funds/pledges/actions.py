@@ -30,7 +30,7 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.real_day import check_real_day
 from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.kernel.subject import Subject
-from micro_projects.web.access import permit
+from micro_projects.web.access import may, permit
 from micro_projects.web.i18n.messages import Sentence, build_message
 
 AGREED = N_("项目%(code)s约定公共资金以外的第%(number)d笔出资%(amount)s，签合同以前到账才算数。")
@@ -49,14 +49,18 @@ class Terms:
     condition: str
     document: str
     day: date | None = None
+    arrived_on: date | None = None
+    """With `reference`, if all the money has already arrived. Finance then only checks it."""
+    reference: str = ""
 
 
 def agree(by: Actor, project: SubjectRow, terms: Terms, now: datetime) -> Pledge:
-    """Record, publish and return a pledge to contribute to a project."""
+    """Record, publish and return a pledge. Money that has arrived is posted at once only if `by` is finance too."""
     permit(by, "funds.agree", project.place_id, project.path)
     _require_open(project)
     require(terms.amount > ZERO, rules.NOTHING_TO_MOVE)
     require(terms.name.strip() and terms.document.strip(), pledge_rules.TERMS_NEEDED)
+    require(bool(terms.arrived_on) == bool(terms.reference.strip()), pledge_rules.ARRIVAL_INCOMPLETE)
     row = Pledge(
         project_id=project.id,
         number=queries.next_number(project.id),
@@ -68,6 +72,8 @@ def agree(by: Actor, project: SubjectRow, terms: Terms, now: datetime) -> Pledge
         agreed_by=by.id,
         agreed_at=now,
         agreed_on=(agreed_on := _check_day(project, terms.day, now)),
+        reported_on=terms.arrived_on and _check_day(project, terms.arrived_on, now),
+        reported_reference=terms.reference.strip(),
         ended_at=None,
         ended_reason=None,
     )
@@ -85,6 +91,8 @@ def agree(by: Actor, project: SubjectRow, terms: Terms, now: datetime) -> Pledge
         "reference": row.document,
     }
     _disclose_about_project(project, "money.pledged", message, facts | _build_contributor_facts(row), now)
+    if row.reported_on and may(by, "funds.contribute", project.place_id, project.path):
+        contribute(by, project, row.number, row.amount, row.reported_reference, now, row.reported_on)
     return row
 
 

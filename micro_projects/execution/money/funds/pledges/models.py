@@ -41,6 +41,9 @@ class Pledge(Base):
     agreed_at: Mapped[datetime] = mapped_column()
     agreed_on: Mapped[date | None] = mapped_column(default=None)
     """The real day of the agreement."""
+    reported_on: Mapped[date | None] = mapped_column(default=None)
+    """When all the money arrived, according to whoever recorded the agreement. It counts once finance records it."""
+    reported_reference: Mapped[str] = mapped_column(default="", server_default="")
     ended_at: Mapped[datetime | None]
     ended_reason: Mapped[str | None]
     name_told: Mapped[str] = column_property(

@@ -22,6 +22,12 @@ SETTLED = Refusal(
     N_("如出资在此之前已到账，请先撤回决算表，登记出资后再重新录入；否则请财务原路退回。"),
 )
 TERMS_NEEDED = Refusal("terms_needed", N_("缺少出资方公开名称或协议编号。"), N_("请按出资协议填写。"), 422)
+ARRIVAL_INCOMPLETE = Refusal(
+    "arrival_incomplete",
+    N_("到账日期和回单号只填了一项。"),
+    N_("款项已全部到账的，请两项都填；否则两项都不填。"),
+    422,
+)
 OVER_PLEDGED = Refusal(
     "over_pledged",
     N_("约定出资%(agreed)s，已到账%(arrived)s，加上本笔%(amount)s后超出了约定金额。"),

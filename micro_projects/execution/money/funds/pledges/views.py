@@ -12,6 +12,7 @@ from flask_babel import gettext as _
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.inbox import hookspecs as inbox_hookspecs
+from micro_projects.cycles import queries as cycle_queries
 from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.money.funds import queries as funds_queries
 from micro_projects.execution.money.funds.blueprint import bp
@@ -31,6 +32,8 @@ from micro_projects.web.preview import label_preview
 @allow("funds.read")
 def sources(code: str) -> str:
     project = queries.project(code)
+    assert project.cycle_id is not None
+    cycle = cycle_queries.by_id(project.cycle_id)
     balances = funds_queries.balances(project.id)
     pledges = queries.of_project(project.id)
     actor = get_actor_or_none()
@@ -47,6 +50,7 @@ def sources(code: str) -> str:
         is_open=is_open,
         arrivals=queries.list_arrivals(project.id) if pledges else (),
         parties=PARTIES,
+        gifts_url=url_for("funds.show_gifts", place=cycle.url_args["place"], year=cycle.year),
         may_agree=is_open and may(actor, "funds.agree", project.place_id, project.path),
         may_record=is_open and may(actor, "funds.contribute", project.place_id, project.path),
     )
@@ -83,7 +87,14 @@ def new_pledge(code: str) -> ResponseReturnValue:
         values = form.party.data, form.name.data, form.amount.data, form.condition.data, form.document.data
         party, name, amount, condition, document = values
         terms = actions.Terms(
-            party, name or "", amount or ZERO, condition or "", document or "", form.happened_on.data
+            party,
+            name or "",
+            amount or ZERO,
+            condition or "",
+            document or "",
+            form.happened_on.data,
+            arrived_on=form.arrived_on.data,
+            reference=form.reference.data or "",
         )
         actions.agree(get_actor(), project, terms, now)
 
@@ -93,7 +104,7 @@ def new_pledge(code: str) -> ResponseReturnValue:
         form,
         record_pledge,
         title=_("登记出资约定"),
-        lede=_("如单位或居民自愿为项目出资，请先登记出资约定，款项到账后再由财务登记到账情况。"),
+        lede=_("单位或居民为本项目捐赠、出资的，在此登记。款项已经到账的可一并填写，由财务核对后入账。"),
         label=label_preview(_("登记约定")),
     )
 
@@ -101,7 +112,14 @@ def new_pledge(code: str) -> ResponseReturnValue:
 @bp.route("/projects/<code>/sources/<int:number>/arrived", methods=["GET", "POST"])
 @allow("funds.contribute")
 def contribute(code: str, number: int) -> ResponseReturnValue:
-    form = RecordContribution()
+    pledge, arrived, _back = queries.by_number(queries.project(code).id, number)
+    is_reported = pledge.reported_on is not None and not arrived
+    reported = {
+        "amount": pledge.amount,
+        "happened_on": pledge.reported_on,
+        "reference": pledge.reported_reference,
+    }
+    form = RecordContribution(data=reported if is_reported else None)
 
     def record_contribution(project: SubjectRow, now: datetime) -> None:
         amount = form.amount.data or ZERO
@@ -114,7 +132,9 @@ def contribute(code: str, number: int) -> ResponseReturnValue:
         form,
         record_contribution,
         title=_("登记第%(n)d笔出资到账", n=number),
-        lede=_("请按银行回单登记实际到账金额，分次到账须逐笔登记。"),
+        lede=_("以下内容是登记约定时填写的。请对照银行回单或收据核对，不符的请改正。")
+        if is_reported
+        else _("请按银行回单登记实际到账金额，分次到账须逐笔登记。"),
         label=_("登记到账"),
     )
 

@@ -17,6 +17,7 @@ from micro_projects.execution.money.funds.models import LedgerAccount
 from micro_projects.execution.money.funds.statement import closing_queries
 from micro_projects.execution.money.funds.statement.calculation import add_up
 from micro_projects.execution.money.funds.statement.summaries import describe_returns
+from micro_projects.execution.money.funds.top_ups.queries import list_gifts
 from micro_projects.execution.money.funds.year import account_queries, open_items
 from micro_projects.execution.money.funds.year.next_steps import is_incomplete
 from micro_projects.extensions import db
@@ -69,6 +70,7 @@ def load_statement(cycle: Cycle, now: datetime) -> dict[str, Any]:
         "is_restated": account is not None and account.issued_at != until,
         "at": until or now,
         "statement": statement,
+        "gifts": list_gifts(cycle_ids) if statement.sum_act("gift") else [],
         "sending": sending,
         "open_items": items,
         "open_at": items_at,

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Any
 
 from flask_babel import gettext as _
@@ -10,6 +11,7 @@ from micro_projects.cycles.labels import format_period
 from micro_projects.execution.money.funds.figures import LABELS
 from micro_projects.execution.money.funds.statement.calculation import Statement
 from micro_projects.execution.money.funds.statement.totals import Totals, compute_totals
+from micro_projects.execution.money.funds.top_ups.queries import Gift
 from micro_projects.kernel.batch import Slug, split_slug
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
@@ -69,9 +71,10 @@ def describe_returns(assumed: Money, later: Money) -> str:
     return " ".join(_(note, sum=amount) for note, amount in notes.items() if amount)
 
 
-def came_in(made: Statement) -> list[tuple[str, Money]]:
-    """Return (label, amount) for each kind of income in the statement."""
+def came_in(made: Statement, gifts: Iterable[Gift]) -> list[tuple[str, Money]]:
+    """Return (label, amount) for each kind of income in the statement, and for each of its `gifts`."""
     income = [(_(INCOME[act]), Money(fen)) for act, _source, fen in made.came_in() if act in INCOME]
+    income += [(_("%(donor)s捐赠", donor=gift.donor), gift.amount) for gift in gifts]
     return income + _list_transfers(compute_totals(made))
 
 
@@ -128,5 +131,6 @@ def sources(made: Statement) -> list[tuple[str, Money]]:
         (_("上年结转"), totals.brought),
         *([(_("随导入项目转入的资金"), totals.imported)] if totals.imported else []),
         (_("居民和单位出资"), totals.contributed),
+        *([(_("社会捐赠"), totals.donated)] if totals.donated else []),
         *_list_transfers(totals),
     ]

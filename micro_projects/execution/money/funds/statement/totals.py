@@ -38,6 +38,8 @@ class Totals:
     """A use: passed to the year's other batches, net. Zero for a whole year."""
     imported: Money = ZERO
     """A source: what imported projects brought with them."""
+    donated: Money = ZERO
+    """A source: gifts to the year's money. Those to a project are `contributed`."""
     cuts: Money = ZERO
     """Taken off the grants."""
     set_aside: Money = ZERO
@@ -83,8 +85,8 @@ class Totals:
 
     @property
     def total(self) -> Money:
-        """The cycle's total income: public money and contributions."""
-        return self.public + self.contributed
+        """The cycle's total income: public money, contributions and gifts."""
+        return self.public + self.contributed + self.donated
 
 
 def compute_totals(statement: Statement) -> Totals:
@@ -100,6 +102,7 @@ def compute_totals(statement: Statement) -> Totals:
         cuts=Money(-income["cut"]),
         brought=Money(income["bring"]),
         contributed=Money(income["contribute"]),
+        donated=Money(income["gift"]),
         free=Money(sum(balances[kind] for kind in FREE)),
         committed=Money(sum(balances[kind] for kind in BOUND)),
         paid=Money(balances["paid"]),

@@ -66,7 +66,7 @@ def statement(place: str, year: Slug) -> str:
         summary=describe_use(figures, year),
         used=used(figures),
         total=received(figures),
-        income=came_in(figures),
+        income=came_in(figures, context["gifts"]),
         accounts=rules.ACCOUNTS,
         acts=rules.ACT_WORDS,
         money=Money,
@@ -132,7 +132,7 @@ def _build_statement_document(context: dict[str, Any], year: Slug) -> Document:
         *([documents.prose(_(INCOMPLETE))] if context["is_incomplete"] else []),
         *([documents.prose(describe_history(context["cycle"].code))] if context["is_restated"] else []),
         documents.facts([(_("截至"), day(at)), (_("公开记录"), log_reference)]),
-        documents.table(_("收入来源"), sums, [*came_in(figures), total]),
+        documents.table(_("收入来源"), sums, [*came_in(figures, context["gifts"]), total]),
         documents.table(_("资金现状"), sums, [*used(figures), total]),
         documents.table(
             _("拨付和支付"),

@@ -2,21 +2,28 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Iterable, Sequence
+from datetime import datetime
+from typing import NamedTuple
 
 from sqlalchemy import Select, func, select
+from sqlalchemy.orm import undefer
 
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once
-from micro_projects.execution.money.funds.income_reversals.filter_queries import unstruck
-from micro_projects.execution.money.funds.rules import paper_number
+from micro_projects.execution.money.funds.income_reversals.filter_queries import is_not_reversed, unstruck
+from micro_projects.execution.money.funds.models import Posting
+from micro_projects.execution.money.funds.queries import LedgerLine
+from micro_projects.execution.money.funds.rules import TOP_UP_ACTS, paper_number
 from micro_projects.execution.money.funds.top_ups.models import TopUp
 from micro_projects.execution.money.funds.top_ups.rules import NO_TOP_UP
 from micro_projects.extensions import db
+from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require_found
 
-STANDS = (TopUp.state == "posted") & ~TopUp.is_cut & unstruck("top_up", TopUp.id)
-"""A SQL condition that a `TopUp` adds money, is posted and is not reversed."""
+STANDS = (TopUp.state == "posted") & ~TopUp.is_cut & (TopUp.donor == "") & unstruck("top_up", TopUp.id)
+"""A SQL condition that a `TopUp` is a grant, posted and not reversed."""
 
 
 def by_number(cycle_id: int, number: int) -> TopUp:
@@ -25,14 +32,46 @@ def by_number(cycle_id: int, number: int) -> TopUp:
 
 
 def list_changes(cycle_id: int) -> Sequence[TopUp]:
-    """Return a cycle's posted and unreversed top-ups and cuts in the order of posting."""
+    """Return a cycle's posted and unreversed top-ups, gifts and cuts in the order of posting."""
     return db.session.scalars(*_select_changes(cycle_id)).all()
 
 
 @built_once
 def _select_changes(cycle_id: int) -> Select[TopUp]:
-    is_in_force = (TopUp.state == "posted") & unstruck("top_up", TopUp.id) & unstruck("cut", TopUp.id)
-    return select(TopUp).where(TopUp.cycle_id == cycle_id, is_in_force).order_by(TopUp.state_since)
+    query = select(TopUp).where(TopUp.cycle_id == cycle_id, TopUp.state == "posted")
+    query = query.where(*(unstruck(act, TopUp.id) for act in TOP_UP_ACTS))
+    return query.options(undefer(TopUp.donor_told)).order_by(TopUp.state_since)
+
+
+class Gift(NamedTuple):
+    """A gift to a year's money."""
+
+    donor: str
+    amount: Money
+    happened_at: datetime
+    booked_at: datetime
+
+
+def list_gifts(cycle_ids: Collection[int] | Select[int]) -> list[Gift]:
+    """Return the posted and unreversed gifts to these batches as they happened."""
+    query = (
+        select(TopUp.donor_told, Posting.amount, Posting.happened_at, Posting.at)
+        .join_from(Posting, TopUp, TopUp.id == Posting.voucher_id)
+        .where(Posting.cycle_id.in_(cycle_ids), Posting.act == "gift", is_not_reversed())
+    )
+    return [Gift(*row) for row in db.session.execute(query.order_by(Posting.happened_at))]
+
+
+def name_donors(lines: Iterable[LedgerLine]) -> dict[int, str]:
+    """Return the donor of each gift among one batch's ledger lines, by posting number."""
+    codes = {line.subject_code for line in lines if line.act == "gift"}
+    query = (
+        select(Posting.number, TopUp.donor_told)
+        .join_from(Posting, TopUp, TopUp.id == Posting.voucher_id)
+        .join(SubjectRow, SubjectRow.id == Posting.cycle_id)
+        .where(SubjectRow.kind == "cycle", SubjectRow.code.in_(codes), Posting.act == "gift")
+    )
+    return dict(db.session.execute(query).all()) if codes else {}
 
 
 def is_known(cycle_id: int, document: str) -> bool:

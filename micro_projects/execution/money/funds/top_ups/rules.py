@@ -29,6 +29,16 @@ KNOWN = Refusal(
     N_("文号为“%(document)s”的拨款已登记。"),
     N_("请核对文号，避免重复登记。如原登记有误，可先退回；如已冲销，重新登记时请在文号后加注“（更正）”。"),
 )
+GIFT_NOT_RUNNING = Refusal(
+    "cycle_not_running",
+    N_("本批次尚未启动或已结束，无法登记捐赠。"),
+    N_("请在进行中的批次登记，到账日期仍填实际日期。"),
+)
+GIFT_KNOWN = Refusal(
+    "document_known",
+    N_("编号为“%(document)s”的凭据已登记。"),
+    N_("请核对编号，避免重复登记。如原登记有误，可先退回；如已冲销，重新登记时请在编号后加注“（更正）”。"),
+)
 COMMITTED = Refusal(
     "cut_exceeds_free_money",
     N_("目前最多可以调减%(limit)s。"),

@@ -1,4 +1,4 @@
-"""Views to record, show, confirm and reject top-ups and budget cuts."""
+"""Views to record, show, confirm and reject top-ups, gifts and budget cuts."""
 
 from __future__ import annotations
 
@@ -14,8 +14,13 @@ from micro_projects.cycles.labels import format_period
 from micro_projects.cycles.models import Cycle
 from micro_projects.execution.money.funds import two_person_rule
 from micro_projects.execution.money.funds.blueprint import bp
-from micro_projects.execution.money.funds.form_handling import build_breadcrumbs, handle_funds_form
-from micro_projects.execution.money.funds.forms import RecordCut, RecordTopUp
+from micro_projects.execution.money.funds.form_handling import (
+    build_breadcrumbs,
+    build_year_breadcrumbs,
+    handle_funds_form,
+)
+from micro_projects.execution.money.funds.forms import RecordCut, RecordGift, RecordTopUp
+from micro_projects.execution.money.funds.pledges import queries as pledge_queries
 from micro_projects.execution.money.funds.top_ups import actions, cut_queries, queries, rules
 from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.money import ZERO
@@ -52,6 +57,56 @@ def new_top_up(place: str, year: Slug) -> ResponseReturnValue:
         lede=_("请按区里的拨款文件登记，经另一部门人员确认后计入年度资金并公开。"),
         label=_("登记并提交另一部门确认"),
         trail=build_breadcrumbs(community, year),
+    )
+
+
+@bp.get("/c/<place>/<int:year>/gifts")
+@allow("funds.read")
+def show_gifts(place: str, year: int) -> str:
+    """List a year's gifts, and lead staff to the form for either kind."""
+    community = place_queries.place(place)
+    batches = cycle_queries.list_batches(community.id, cycle_queries.cycle(place, year).year)
+    batch_ids = [batch.id for batch in batches]
+    may_agree = may(get_actor_or_none(), "funds.agree", community.id, community.path)
+    return render_template(
+        "execution/funds/gifts.html",
+        trail=build_year_breadcrumbs(community, year),
+        year=year,
+        gifts=queries.list_gifts(batch_ids),
+        contributions=pledge_queries.list_contributions(batch_ids),
+        open_batch=next((batch for batch in reversed(batches) if batch.state == "open"), None),
+        may_record=may(get_actor_or_none(), "funds.record_top_up", community.id, community.path),
+        may_agree=may_agree,
+        projects=pledge_queries.list_running_projects(batch_ids) if may_agree else [],
+    )
+
+
+@bp.route("/c/<place>/<cycle:year>/money/gifts/new", methods=["GET", "POST"])
+@allow("funds.record_top_up")
+def record_gift(place: str, year: Slug) -> ResponseReturnValue:
+    cycle = cycle_queries.cycle(place, year)
+    require(may(get_actor(), "funds.record_top_up", cycle.place_id, cycle.path), NOT_ALLOWED)
+    form = RecordGift()
+    return handle_funds_form(
+        form,
+        lambda now: (
+            actions.record(
+                get_actor(),
+                cycle,
+                form.amount.data or ZERO,
+                document=form.document.data,
+                reason=form.reason.data,
+                now=now,
+                donor=form.donor.data,
+                day=form.happened_on.data,
+            ).number
+        ),
+        url_for("funds.show_gifts", place=place, year=cycle.year),
+        then=lambda number: url_for("funds.top_up", number=number, **cycle.url_args),
+        title=_("登记给年度资金的捐赠"),
+        lede=_("已到账、不指定项目的捐赠在此登记。经另一人确认后，计入年度资金并公开。"),
+        label=_("登记并提请确认"),
+        trail=build_breadcrumbs(place_queries.place(place), year),
     )
 
 
@@ -140,3 +195,11 @@ def decline_top_up(place: str, year: Slug, number: int) -> ResponseReturnValue:
         add_warning(_(DECLINE_IS_FINAL))
         actions.decline(get_actor(), cycle, queries.by_number(cycle.id, number), at)
     return redirect(url_for("funds.top_up", place=place, year=year, number=number), 303)
+
+
+@bp.app_template_global()
+def label_gifts_link(cycle: Cycle) -> str:
+    """Name the page of gifts for what the reader can do there."""
+    acts = ("funds.agree", "funds.record_top_up")
+    may_record = any(may(get_actor_or_none(), act, cycle.place_id, cycle.path) for act in acts)
+    return str(_("登记捐赠或出资") if may_record else _("捐赠和出资"))
