@@ -15,7 +15,7 @@ from micro_projects.community.next_steps.scope import Scope
 from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution.access import OFFICE_HOLDER
-from micro_projects.execution.facts.rules import KINDS
+from micro_projects.execution.facts.rules import FILED_ONLY, KINDS
 from micro_projects.execution.next_steps.queries import build_record, is_in_scope, select_records
 from micro_projects.execution.papers import queries, signers
 from micro_projects.execution.papers.agenda import CLAIM_TASKS, ENTERING, Agenda
@@ -108,7 +108,10 @@ def _select_projects(place_ids: Sequence[int], code: str, *, by_code: bool) -> E
         | (Project.state.in_(UNSETTLED) & (Project.on_paper | IS_PURCHASE | HAS_PAPER_SUPPLIER))
         | (IS_PURCHASE & ~Project.on_paper & Project.id.in_(unconfirmed))
     )
-    printed = unconfirmed.join(PrintedSheet, PrintedSheet.paper_id == Paper.id)
+    # An application that never comes back must not hide the next real thing.
+    printed = unconfirmed.join(PrintedSheet, PrintedSheet.paper_id == Paper.id).where(
+        Paper.kind.not_in(FILED_ONLY)
+    )
     claims = select(Paper.project_id).join(PaperClaim).where(IS_CLAIM, Paper.day.is_(None))
     counts = select(Paper.project_id, func.count().label("papers")).group_by(Paper.project_id)
     missing = counts.join(PaperOutcome).where(~PaperOutcome.is_breach).subquery()
