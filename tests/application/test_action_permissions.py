@@ -30,6 +30,8 @@ WITHOUT = {
     "disclosure/objections/decision_actions.py is_handler": "a question, for showing the form",
     "supervision/oversight/visits/actions.py may_post_photo": "a question, for showing the form",
     "neighbourhood/service_requests/fault_actions.py confirm_repair": "`require_checker` and `post_update` ask",
+    "neighbourhood/service_requests/fault_actions.py require_checker": "itself a guard: who confirms a repair",
+    "supervision/oversight/outside/actions.py require_own_draft": "itself a guard: who may edit the draft",
     "supervision/oversight/findings/actions.py may_review": "a question, for showing the form",
     "supervision/oversight/visits/actions.py require_serving": "itself a guard: who serves on this project",
     "community/people/requests/actions.py require_own_number": "itself a guard: who knows the account's number",

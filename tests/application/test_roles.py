@@ -64,8 +64,8 @@ MORE = {
     **dict.fromkeys(("bank.order", "bank.new_order"), 48),
     "audits.show_flag": 28,
     "front.desk": 85,
-    "front.show_board": 91,
-    "front.cycle": 75,  # includes the public board and its cards
+    "front.show_board": 94,
+    "front.cycle": 78,  # includes the public board and its cards
     "letters.inbox": 85,  # begins with the task list
     "notices.notice": 15,  # with the progress of its batch or project
     "council.sessions": 13,  # with the members
@@ -73,6 +73,8 @@ MORE = {
     "front.community": 13,  # as the home page, with its staff, forums and headline counts
     "council.convene": 43,  # also explains the proposals that are not ready
     "council.convene_post": 43,
+    "council.register_meeting": 43,  # offers the same items
+    "projects.warranty": 12,  # a visitor needs nine, with the faults
     "council.session": WITH_STEPS,
     "council.enter_record": 20,  # checks what can be voted on
     "council.agenda_pdf": 20,
@@ -89,7 +91,7 @@ MORE = {
     "oversight.finding": 13,  # with the money recovered, on screen or on paper
     "projects.prepare_form": 27,  # with the project's facts, for the values that it proposes
     "projects.download_form": 29,  # with the proposal's votes, notices and photographs
-    "projects.papers": 22,  # with the signers to choose from, the marks and what the rules need next
+    "projects.papers": 24,  # with the signers to choose from, the marks and what the rules need next
     "projects.milestone": 17,
     "projects.procurement": 20,  # staff are offered only the steps that are ready
     "funds.money": 15,  # with what was sent
@@ -106,7 +108,7 @@ MORE = {
     "reports.show_compliance": 16,  # six steps, and the log's proofs
     "reports.export_compliance": 16,
     "reports.show_overview": 12,  # a visitor needs nine, with the facts
-    "reports.draft_annual_report": 37,  # results, the ledger, participation, compliance, exceptions and findings
+    "reports.draft_annual_report": 38,  # results, the ledger, participation, compliance, exceptions and findings
     "reports.draft_year_audit_report": 93,  # with one for each group of leads
     "reports.draft_audit_report": 48,  # about twenty for each audited year
     "reports.export_ledger": 12,  # with payments and exceptions

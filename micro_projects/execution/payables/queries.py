@@ -9,6 +9,7 @@ from sqlalchemy import Select, exists, select
 from sqlalchemy.orm import contains_eager, joinedload, selectinload
 
 from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.db.expressions import inline_literal
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.facts.fact import ProjectFact
 from micro_projects.execution.facts.queries import load_facts
@@ -17,7 +18,7 @@ from micro_projects.execution.money.funds.models import LedgerAccount
 from micro_projects.execution.on_screen.facts import PAYMENT_KIND
 from micro_projects.execution.on_screen.payments.models import PAYEE_CODE, PaymentRequest
 from micro_projects.execution.on_screen.sending.queries import NET_AMOUNT, select_state
-from micro_projects.execution.papers.facts import to_fact
+from micro_projects.execution.papers.facts import IS_NO_WITHDRAWAL, to_fact
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.settings import load_settings, to_day
 from micro_projects.execution.payables.rules import Claim, Payable, list_payables
@@ -29,14 +30,14 @@ from micro_projects.kernel.money import ZERO
 HOLDS_MONEY = exists().where(
     LedgerAccount.owner_id == Project.id,
     LedgerAccount.kind.in_(("committed", "contracted", "retention")),
-    LedgerAccount.balance > ZERO,
+    LedgerAccount.balance > inline_literal(0),
 )
 """The SQL condition without which a finished project owes nothing."""
 IS_CLAIM = (
     Paper.kind.in_(PAYING)
     & Paper.confirmed_at.is_(None)
     & Paper.replaces_id.is_(None)
-    & Paper.withdraws_id.is_(None)
+    & IS_NO_WITHDRAWAL
     & (Paper.amount > ZERO)
 )
 

@@ -13,7 +13,7 @@ from micro_projects.community.files.uploads import StoredUpload
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.deliberation.council.committee import limits as committee_limits
-from micro_projects.deliberation.council.convening import actions as convening
+from micro_projects.deliberation.council.convening import actions as convening_actions
 from micro_projects.deliberation.council.convening.agenda_additions import items_of
 from micro_projects.deliberation.council.convening.obstacles import USUAL_LENGTH
 from micro_projects.deliberation.council.live import state_updates
@@ -64,7 +64,7 @@ def register_meeting(
     if other_code := queries.find_code_on(place.id, held_on):
         slips.warn(build_message(_SAME_DAY, session=other_code))
     ruleset = cycle_queries.ruleset_of(place.id)
-    session = convening.create_session(
+    session = convening_actions.create_session(
         by,
         place,
         ruleset,
@@ -79,7 +79,7 @@ def register_meeting(
         announced_on=notice.announced_on,
         notice_days=ruleset.convene_days,
     )
-    _publish_notice(by, session, scan, convening.add_items(session, due, topics, now), now)
+    _publish_notice(by, session, scan, convening_actions.add_items(session, due, topics, now), now)
     return session
 
 
@@ -104,7 +104,7 @@ def replace_notice(
     )
     committee_limits.require_runs(session, queries.day_of(session))
     due = _pick_motions(session.place_id, keys, now)
-    added = convening.add_items(session, due, topics, now, after=len(items_of(session)))
+    added = convening_actions.add_items(session, due, topics, now, after=len(items_of(session)))
     _publish_notice(by, session, scan, added, now)
 
 
@@ -116,8 +116,8 @@ def _check_notice(place_id: int, notice: PaperNotice, now: datetime, *, typed_at
     require(queries.members(place_id, held_on), rules.NO_COUNCIL_THEN)
 
 
-def _pick_motions(place_id: int, keys: Collection[str], now: datetime) -> list[convening.DueMotion]:
-    picked = [motion for motion in convening.due_motions(place_id, now) if motion.key in keys]
+def _pick_motions(place_id: int, keys: Collection[str], now: datetime) -> list[convening_actions.DueMotion]:
+    picked = [motion for motion in convening_actions.due_motions(place_id, now) if motion.key in keys]
     require(len(picked) == len(set(keys)), rules.NOT_DUE)
     return picked
 
@@ -133,7 +133,7 @@ def _publish_notice(
     items = items_of(session)
     audit_trail.write_audit_entry(by, "session.register_notice", session.ref, now, items=len(items))
     days = confirming.describe_days(session, session.starts_at)
-    facts = convening.called_facts(session, items, len(members_of(session))) | {
+    facts = convening_actions.called_facts(session, items, len(members_of(session))) | {
         "happened_on": str(session.announced_on),
         "document": db.session.get_one(File, session.notice_scan_id).sha256.hex(),
     }
