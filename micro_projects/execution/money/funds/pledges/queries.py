@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import ColumnElement, Row, ScalarSelect, Select, exists, func, select
 
 from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once
 from micro_projects.db.types import to_money
 from micro_projects.execution.money.funds.income_reversals.filter_queries import unstruck
@@ -82,8 +83,9 @@ def find_obstacle(project_id: int) -> Refusal | None:
 
 def _is_running() -> ColumnElement[bool]:
     """Match the projects that take contributions as a rule. `find_obstacle` also admits those with debts."""
-    on_paper = Project.on_paper & Project.state.in_(FOLLOWS_PAPERS) & (Project.state != "settled")
-    return on_paper | Project.state.in_(("funded", "procuring"))
+    before_account = [inline_literal(state) for state in FOLLOWS_PAPERS if state != "settled"]
+    before_contract = [inline_literal(state) for state in ("funded", "procuring")]
+    return (Project.on_paper & Project.state.in_(before_account)) | Project.state.in_(before_contract)
 
 
 def list_running_projects(cycle_ids: Collection[int]) -> Sequence[tuple[str, str]]:
