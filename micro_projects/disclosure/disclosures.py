@@ -108,7 +108,7 @@ KINDS = (
     DisclosureKind(
         "objection.settled",
         N_("异议办结"),
-        N_("异议被认定不成立，提出人接受答复或逾期未申请复核的，予以办结并公开。"),
+        N_("异议不成立或意见已采纳，提出人接受答复或逾期未申请复核的，予以办结并公开。"),
     ),
     DisclosureKind(
         "objection.withdrawn",

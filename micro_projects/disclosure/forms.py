@@ -117,6 +117,9 @@ class DecisionForm(Form):
         [required(_l("请填写答复。")), at_most(LONGEST), reject_personal_numbers],
         description=_l("请写明事实、依据和理由。答复将全文公开，请勿写入提出人的姓名、电话和住址。"),
     )
+    given_on = RealDayField(
+        _l("答复日期"), description=_l("此前已书面或当面答复的，请改为实际日期。申请复核的期限仍从今天起算。")
+    )
     submit = SubmitField(_l("公开答复"))
 
 

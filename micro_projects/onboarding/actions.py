@@ -254,5 +254,5 @@ def _seat_members(
         elif refusal := queries.why_not_seated(seat, member):
             raise Refused(refusal)
         member_actions.seat_member(
-            by, place, known.id_of(member.who), seat, member.chosen, member.from_on, member.until_on, now
+            by, place, known.id_of(member.who), seat, "", member.from_on, member.until_on, now
         )

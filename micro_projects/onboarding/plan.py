@@ -93,7 +93,6 @@ class Member:
     kind: str
     name: str
     grid: Key | None
-    chosen: str
     from_on: date
     until_on: date | None
     dated: bool = True

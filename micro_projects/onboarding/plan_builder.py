@@ -344,9 +344,7 @@ class _PeopleReader:
             if stated_term
             else self._is_written(term)
         )
-        self.members.append(
-            Member(person, place, number, kind, seat_name, grid, "elected", *term, dated, numbered)
-        )
+        self.members.append(Member(person, place, number, kind, seat_name, grid, *term, dated, numbered))
 
     def _take_seat(self, community: Key) -> int:
         number = self._next_seat.get(community, 1)

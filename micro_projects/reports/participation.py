@@ -13,6 +13,7 @@ from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.deliberation.forums.models import Forum
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections.models import Objection
+from micro_projects.disclosure.objections.rules import HEEDED
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
 from micro_projects.proposals.listing.queries import IS_URGENT_ORDER
@@ -92,12 +93,14 @@ def _add_meetings(draft: Draft, scope: Scope) -> None:
 
 
 def _add_objections(draft: Draft, scope: Scope) -> None:
-    query = select(Objection.state, Objection.missed_at).join(Notice, Notice.id == Objection.notice_id)
+    query = select(Objection.state, Objection.outcome, Objection.missed_at).join(
+        Notice, Notice.id == Objection.notice_id
+    )
     objections = db.session.execute(query.where(Notice.cycle_id.in_(scope.select_cycles()))).all()
     if not objections:
         draft.add_text(_("各项公示均未收到异议。"))
         return
-    states = Counter(objection.state for objection in objections)
+    states = Counter(HEEDED if row.outcome == HEEDED else row.state for row in objections)
     late = sum(objection.missed_at is not None for objection in objections)
     draft.add_sentences(
         _(
@@ -108,5 +111,6 @@ def _add_objections(draft: Draft, scope: Scope) -> None:
             withdrawn=states["withdrawn"],
             open=states["received"] + states["acknowledged"],
         ),
+        _("其余%(n)d件的意见已采纳，所涉事项继续办理。", n=states[HEEDED]) if states[HEEDED] else "",
         _("有%(n)d件未按期受理或答复。", n=late) if late else "",
     )

@@ -18,7 +18,7 @@ from micro_projects.reports import overview, rules
 from micro_projects.reports.blueprint import bp
 from micro_projects.reports.compliance import rules as compliance_rules
 from micro_projects.reports.compliance.cache import load_recent_report
-from micro_projects.reports.compliance.export import summarise
+from micro_projects.reports.compliance.export import describe_days, summarise
 from micro_projects.reports.idle_batches import list_idle_batches
 from micro_projects.reports.scope import Scope, load_scope, load_years
 from micro_projects.web import paging
@@ -114,6 +114,7 @@ def show_compliance(place: str, year: int) -> str:
         limits=compliance_rules.LIMITS,
         steps=(*compliance_rules.STEPS, compliance_rules.DELIVERY),
         checks=compliance_rules.CHECKS,
+        describe_days=describe_days,
     )
 
 

@@ -1,6 +1,7 @@
 """Steps before approval that staff enter days after they were taken."""
 
 from datetime import timedelta
+from types import SimpleNamespace
 
 import pytest
 
@@ -11,6 +12,7 @@ from builders.resolving import read_open_data_table
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.proposals.conditions.queries import assessments
 from micro_projects.proposals.proposal import actions
+from micro_projects.reports.dossier.fact_sheets import describe_signers
 from micro_projects.web.formatting import ZONE, day
 from micro_projects.web.transactions import begin_write
 
@@ -67,3 +69,14 @@ def test_a_proposal_handed_in_before_the_cut_off_joins_its_batch(story, days_aft
     assert proposal.state == state
     page = Person(story.app, "worker1").open(f"/proposals/{proposal.code}")
     assert describe(story, handed_in_on) in page.text
+    if state == "pooled":
+        return
+    with story.app.test_request_context():
+        [sheet] = describe_signers(SimpleNamespace(id=0, proposal_id=proposal.id))["proposal"]
+        assert f"{day(handed_in_on, weekday=False)}（" in sheet["lines"][0][1]
+
+
+def test_a_past_visit_is_offered_before_screening(story):
+    url = f"/proposals/{story.submitted().code}"
+    assert f"{url}/visits/held" in Person(story.app, "worker1").open(url).html
+    assert "/visits/held" not in Person(story.app, "resident12").open(url).html

@@ -101,6 +101,6 @@ def test_payment_after_an_unposted_acceptance_notice_is_an_exception(inside, clo
     sql("DELETE FROM posting_report WHERE notice_id = :id", id=notice.id)
     assert f'href="/notices/{notice.code}"' in client.get("/reports/QH/2026/disclosures").text
     summary, details, *_others = read_workbook(client)
-    assert "验收公示：未张贴或张贴过晚" in summary["K4"].value
-    assert "中选公示：未张贴" not in summary["K4"].value
+    assert "验收公示：没有张贴记录（应于" in summary["K4"].value
+    assert "中选公示：没有张贴记录" not in summary["K4"].value
     assert [row[5:9] for row in details.values if row[3] == "验收公示"] == [("是", "是", "是", "否")]

@@ -10,6 +10,7 @@ from micro_projects.execution.imported.table import LEDGER
 from micro_projects.execution.project.machine import STATES
 from micro_projects.kernel.money import Money
 from micro_projects.reports import rules
+from micro_projects.reports.compliance.export import describe_cell
 from micro_projects.reports.compliance.rules import (
     Check,
     Disclosure,
@@ -43,8 +44,8 @@ NOTICE = Disclosure(
         ({"released_at": march(8)}, [("公示期不足", "/notice")]),
         ({"released_at": march(13)}, [("未按时", "/notice")]),
         ({"released_at": None}, [("未按时", "/notice")]),
-        ({"on_board_at": march(5)}, [("未张贴或张贴过晚", "/notice")]),
-        ({"on_board_at": None}, [("未张贴或张贴过晚", "/notice")]),
+        ({"on_board_at": march(5)}, [("张贴登记过晚", "/notice")]),
+        ({"on_board_at": None}, [("没有张贴记录", "/notice")]),
         ({"unanswered": "/objection"}, [("有异议未答复", "/objection")]),
         ({"verified": Check(False, "/log")}, [("日志核验未通过", "/log")]),
     ],
@@ -55,6 +56,16 @@ def test_notice_compliance_failures_link_to_evidence(change, failures):
     )
 
 
+def test_a_late_posting_is_told_from_a_missing_one_with_its_days(app):
+    def describe(**change):
+        return describe_cell(check_disclosure([NOTICE._replace(**change)], march(12), "/project", march(20)))
+
+    with app.test_request_context():
+        late = describe(on_board_at=march(8), posted_on=date(2026, 3, 2))
+        assert late == "张贴登记过晚（2026年3月2日张贴，2026年3月8日录入）"
+        assert describe(on_board_at=None).startswith("没有张贴记录（应于2026年3月4日")
+
+
 @pytest.mark.parametrize(
     ("changes", "required", "failures", "is_unchecked"),
     [
@@ -63,7 +74,7 @@ def test_notice_compliance_failures_link_to_evidence(change, failures):
         ([{}], {"E3": march(12)}, [], False),
         ([{}], {"E3": march(9)}, ["未按时"], False),
         ([{"overdue": "/objection"}], {}, ["异议办理逾期"], False),
-        ([{}, {"on_board_at": None}], {}, ["未张贴或张贴过晚"], False),
+        ([{}, {"on_board_at": None}], {}, ["没有张贴记录"], False),
         ([{"released_at": None, "unanswered": "/objection"}], {}, [], True),
         ([{"released_at": None, "on_board_at": None, "is_binding": False}, {}], {"E3": march(12)}, [], False),
     ],

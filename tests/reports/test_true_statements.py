@@ -43,6 +43,10 @@ def test_dossier_and_notices_say_only_what_was_entered(app, clock):
     year = Year(app, clock)
     year.meet(reach_meeting(year), rejected=4)
     reader = year.residents[0]
+    assert (
+        "居民选举"
+        not in reader.get(f"/c/{PLACE}/council").text + reader.get(f"/c/{PLACE}/council/seats/1").text
+    )
     result = reader.get(f"/notices/{BATCH}-D3").text
     assert "本轮预留" in result
     assert "预算" not in result

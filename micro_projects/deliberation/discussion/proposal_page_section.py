@@ -21,11 +21,12 @@ from micro_projects.proposals.hookspecs import DeliberationSections
 from micro_projects.proposals.proposal import authorship, procedure
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.rules import UNDER_WAY
+from micro_projects.proposals.proposal.rules import OPEN_TO_SUPPORT
 from micro_projects.web.access import may
 
 _URGENT = ("urgent", "ratified", "not_ratified")
 _WITH_CONDITIONS = (*condition_rules.OPEN, "on_ballot")
+_TAKES_VISITS = (*OPEN_TO_SUPPORT, "on_ballot", "selected", "reconsidering")
 
 
 def render_deliberation(proposal: Proposal, actor: Actor | None, now: datetime) -> DeliberationSections:
@@ -97,7 +98,7 @@ def _render_assessments(
             at=now,
             is_deliberating=is_deliberating,
             visits=overview.visits,
-            may_visit=(is_deliberating or proposal.state in UNDER_WAY)
+            may_visit=proposal.state in _TAKES_VISITS
             and actor is not None
             and site_visit_queries.may_record(actor, proposal),
             opinions=overview.opinions,

@@ -8,7 +8,9 @@ from datetime import date, datetime
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people import actions as people_actions
+from micro_projects.community.people import directory
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.people.identity import phone_forms
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
@@ -30,16 +32,22 @@ from micro_projects.disclosure.objections.models import Objection, ObjectionAppe
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.mentions import names_person
-from micro_projects.kernel.refusal import N_, require
+from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import may, permit
 from micro_projects.web.formatting import ZONE
 
 SHIELDED = "不公开"  # a confidential objector's public name; stored in Chinese
 WITHDRAWN = N_("异议%(code)s由提出人撤回。")
-ACCEPTED = N_("异议%(code)s的提出人接受答复，按不成立办结。")
+ACCEPTED = {
+    rules.REJECTED: N_("异议%(code)s的提出人接受答复，按不成立办结。"),
+    rules.HEEDED: N_("异议%(code)s的意见已采纳，提出人接受答复，就此办结。"),
+}
 WITHDRAWN_BY_STAFF = N_("异议%(code)s由工作人员代提出人撤回。")
-ACCEPTED_BY_STAFF = N_("异议%(code)s由工作人员代提出人接受答复，按不成立办结。")
+ACCEPTED_BY_STAFF = {
+    rules.REJECTED: N_("异议%(code)s由工作人员代提出人接受答复，按不成立办结。"),
+    rules.HEEDED: N_("异议%(code)s的意见已采纳，由工作人员代提出人接受答复，就此办结。"),
+}
 APPEALED = {
     "officer": N_("异议%(code)s的提出人申请复核，由街道另一位专员办理，最迟%(due)s受理。"),
     "district": N_("异议%(code)s的提出人申请复核，由区里办理，最迟%(due)s受理。"),
@@ -116,7 +124,7 @@ def enter_objection(
     said = replace(said, subject=_follow_merges(said.subject))
     received_at = now
     if box_on is None:
-        _require_objection_period(notice, now)
+        _require_objection_period(notice, now, rules.ENTERED_LATE)
     else:
         today = now.astimezone(ZONE).date()
         received_at = rules.in_box_at(box_on, now, ZONE)
@@ -125,17 +133,34 @@ def enter_objection(
         require(timely, rules.BOX_DATE, posted=notice.posted_at, ends=notice.ends_at)
         require(not _has_subject_advanced(notice, said.subject), rules.MOVED_ON)
     person_id = person_id or queries.with_phone_and_name(phone, name)
+    namesakes = [] if said.affected.strip() or not name else _list_residents_named(notice, name)
+    # A phone that the roll lacks gets a record of its own: it is kept, and no namesake hears of the objection.
+    confirmed = [
+        person for person in namesakes if not phone or phone_forms(phone) & phone_forms(person.phone)
+    ]
+    if person_id is None and len(confirmed) == 1:
+        person_id = confirmed[0].id
     if person_id is None:
         person_id = people_actions.add_person(by, name, now, phone=phone, objector=notice.code).id
     entry = people_queries.entry_of(person_id)
-    legal_standing = rules.standing(
-        entry is not None and entry.place_id == notice.place_id, False, said.affected
-    )
+    is_on_roll = bool(namesakes) or (entry is not None and entry.place_id == notice.place_id)
+    legal_standing = rules.standing(is_on_roll, False, said.affected)
+    require(legal_standing, rules.NAME_NOT_ON_ROLL)
     public_name = people_queries.names([person_id])[person_id]
     channel = "letter" if box_on else "phone" if by_phone else "counter"
     return _create_objection(
         by, notice, said, person_id, public_name, channel, legal_standing, received_at, now
     )
+
+
+def _list_residents_named(notice: Notice, name: str) -> list[directory.KnownPerson]:
+    place = place_queries.by_id(notice.place_id)
+    people = directory.list_namesakes(place, name) or directory.list_namesakes(place, "".join(name.split()))
+    return [
+        person
+        for person in people
+        if (entry := people_queries.entry_of(person.id)) and entry.place_id == place.id
+    ]
 
 
 def _has_subject_advanced(notice: Notice, subject: Subject | None) -> bool:
@@ -168,16 +193,15 @@ def withdraw(by: Actor, objection: Objection, now: datetime) -> None:
 
 
 def accept(by: Actor, objection: Objection, now: datetime) -> None:
-    """Record that the objector accepts a rejection, closing the objection before the appeal period ends."""
+    """Record that the objector accepts the answer, closing the objection before the appeal period ends."""
     notice = queries.notice_of(objection)
     behalf = _require_objector_or_helper(by, "objection.accept", objection, notice)
     objection.ended_by_staff = behalf is not None
     audit_trail.apply_transition(objection, rules.MACHINE, "accept", by=by, at=now, on_behalf_of=behalf)
     _notify_if_assisted(objection, behalf, now)
     objection.due_at = None
-    handler_assignment.disclose_step(
-        objection, notice, "objection.settled", ACCEPTED_BY_STAFF if behalf else ACCEPTED, now
-    )
+    msgid = (ACCEPTED_BY_STAFF if behalf else ACCEPTED)[objection.outcome or ""]
+    handler_assignment.disclose_step(objection, notice, "objection.settled", msgid, now)
 
 
 def is_renewable(objection: Objection) -> bool:
@@ -260,10 +284,10 @@ def _notify_if_assisted(objection: Objection, objector_id: int | None, now: date
         )
 
 
-def _require_objection_period(notice: Notice, now: datetime) -> None:
+def _require_objection_period(notice: Notice, now: datetime, too_late: Refusal = rules.PERIOD_OVER) -> None:
     require(notice.ends_at is not None, rules.NO_PERIOD)
     require(not awaits_extension(notice, now), DAYS_OWED)
-    require(rules.running(notice.posted_at, notice.ends_at, now), rules.PERIOD_OVER, ends=notice.ends_at)
+    require(rules.running(notice.posted_at, notice.ends_at, now), too_late, ends=notice.ends_at)
 
 
 def _is_extension_pending(notice: Notice, received_at: datetime, now: datetime) -> bool:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from datetime import datetime
+from datetime import date, datetime
 from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, and_, exists, select
@@ -29,6 +29,7 @@ class Answer(NamedTuple):
     office: str
     outcome: str
     at: datetime
+    given_on: date | None
     by_id: int
     signed: str
     """Even if redacted; never shown."""
@@ -83,7 +84,9 @@ def _load_signed(*conditions: ColumnElement[bool]) -> tuple[list[Answer], set[st
     is_corrected = exists().where(Correction.code == Notice.code, Correction.kind == KIND)
     query = (
         select(Objection.id, Objection.number, Notice.code, row.level, row.office, row.outcome, row.at)
-        .add_columns(row.by_id, row.answer, shown.label("shown"), is_corrected.label("is_corrected"))
+        .add_columns(
+            row.given_on, row.by_id, row.answer, shown.label("shown"), is_corrected.label("is_corrected")
+        )
         .join_from(row, Objection, Objection.id == row.objection_id)
         .join(Notice, Notice.id == Objection.notice_id)
         .where(*conditions)

@@ -56,9 +56,11 @@ class _Answer(AnswerText):
         return [row for row, answer in self.joint if row.state == "rejected" and row.level == answer.level]
 
     def assess(self, edit: Edit, now: datetime) -> Assessment:
-        is_rejected = self.joint[0][1].outcome == rules.REJECTED
+        outcome = self.joint[0][1].outcome
+        is_rejected = outcome == rules.REJECTED
         added = set(_VERDICT.findall(edit.values["answer"])) - set(_VERDICT.findall(self.text))
         require(all((verdict != "成立") == is_rejected for verdict in added), _OUTCOME_FIXED)  # zh only
+        require(outcome != rules.HEEDED or not added, _OUTCOME_FIXED)
         return Assessment([build_message(_RESTARTS)] if self._list_appealable() else [])
 
     def apply(self, by: Actor, edit: Edit, now: datetime) -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from datetime import datetime
+from datetime import date, datetime
 from itertools import groupby
 from typing import Any
 
@@ -35,10 +35,12 @@ from micro_projects.disclosure.objections import (
 from micro_projects.disclosure.objections.models import Objection, ObjectionDecision, ObjectionVote
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.real_day import check_real_day
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
+from micro_projects.web.formatting import ZONE
 
 DECIDED = {
     "fact": N_("异议%(code)s成立：公示写的事实有误。答复全文已公开。"),
@@ -47,6 +49,7 @@ DECIDED = {
 }
 FINAL = N_("异议%(code)s经最后一级复核不成立，就此办结。答复全文已公开。")
 LAPSED = N_("异议%(code)s到%(due)s没有申请复核的记录，按不成立办结。")
+HEEDED_LAPSED = N_("异议%(code)s的意见已采纳，到%(due)s没有申请复核的记录，就此办结。")
 OVERDUE = {
     "officer": N_("异议%(code)s由街道办理，到%(due)s尚无办结记录，转给下一个部门。"),
     "district": N_("异议%(code)s由区里办理，到%(due)s尚无办结记录，改由公开抽签的小组决定。"),
@@ -72,9 +75,11 @@ def acknowledge(by: Actor, objection: Objection, now: datetime) -> None:
     acknowledge_together(by, [objection], now)
 
 
-def decide(by: Actor, objection: Objection, outcome: str, answer: str, now: datetime) -> None:
+def decide(
+    by: Actor, objection: Objection, outcome: str, answer: str, now: datetime, *, given_on: date | None = None
+) -> None:
     """Uphold or reject an objection as its impartial handler, publishing the reply in full."""
-    decide_together(by, [objection], outcome, answer, now)
+    decide_together(by, [objection], outcome, answer, now, given_on=given_on)
 
 
 def acknowledge_together(by: Actor, chosen: Sequence[Objection], now: datetime) -> None:
@@ -104,7 +109,15 @@ def acknowledge_together(by: Actor, chosen: Sequence[Objection], now: datetime) 
                 )
 
 
-def decide_together(by: Actor, chosen: Sequence[Objection], outcome: str, answer: str, now: datetime) -> None:
+def decide_together(
+    by: Actor,
+    chosen: Sequence[Objection],
+    outcome: str,
+    answer: str,
+    now: datetime,
+    *,
+    given_on: date | None = None,
+) -> None:
     """Decide several objections to one notice with one reply.
 
     Each gets its own decision and notification, but the consequences are applied once. Raises `Refused` unless the
@@ -116,7 +129,29 @@ def decide_together(by: Actor, chosen: Sequence[Objection], outcome: str, answer
     permit(by, "objection.decide", notice.place_id, notice.path)
     require(all(objection.office != "panel" for objection in chosen), rules.PANEL_VOTES)
     subjects = _require_impartial_handler(by, chosen, notice, "uphold")
-    _finalise_decision(by, chosen, notice, subjects, outcome, answer, now)
+    _finalise_decision(
+        by, chosen, notice, subjects, outcome, answer, now, _check_answer_day(chosen, notice, given_on, now)
+    )
+
+
+def _check_answer_day(
+    objections: Sequence[Objection], notice: Notice, day: date | None, now: datetime
+) -> date | None:
+    """Return the day of an answer given before today."""
+    today = now.astimezone(ZONE).date()
+    if day in (None, today):
+        return None
+    asked_at = max(_find_first_asked(objection, notice) for objection in objections)
+    return check_real_day(day, today, asked_at.astimezone(ZONE).date())
+
+
+def _find_first_asked(objection: Objection, notice: Notice) -> datetime:
+    """Of what was said to a worker only the time of entry is known, so it may be as old as what it disputes."""
+    if objection.channel == "web":
+        return queries.appeals(objection.id)[-1].at if objection.level else objection.received_at
+    if objection.level:
+        return queries.decisions(objection.id)[-1].at
+    return objection.received_at if objection.channel == "letter" else notice.posted_at
 
 
 def vote(by: Actor, objection: Objection, outcome: str, answer: str, now: datetime) -> None:
@@ -269,7 +304,8 @@ def lapse(by: Actor, objection: Objection, now: datetime) -> None:
         return
     audit_trail.apply_transition(objection, rules.MACHINE, "lapse", by=by, at=now)
     objection.due_at = None
-    handler_assignment.disclose_step(objection, notice, "objection.settled", LAPSED, now, due=due)
+    msgid = HEEDED_LAPSED if objection.outcome == rules.HEEDED else LAPSED
+    handler_assignment.disclose_step(objection, notice, "objection.settled", msgid, now, due=due)
 
 
 def is_handler(by: Actor, objection: Objection, notice: Notice) -> bool:
@@ -329,6 +365,7 @@ def _finalise_decision(
     outcome: str,
     answer: str,
     now: datetime,
+    given_on: date | None = None,
 ) -> None:
     """Record and publish the decision on objections, notify those involved and apply any consequences."""
     _require_valid_decision(notice, outcome, answer)
@@ -340,22 +377,29 @@ def _finalise_decision(
             outcome,
             answer,
             now,
+            given_on,
         )
     with _batch_announcements(objections, subjects):
         for objection in objections:
-            _announce_decision(objection, notice, subjects[objection.subject_id], now)
+            _announce_decision(objection, notice, subjects[objection.subject_id], now, given_on)
     notifications.pass_on(objections, notice, now)
-    if outcome != rules.REJECTED:
+    if outcome not in rules.GOES_ON:
         _apply_consequences(by, objections, notice, outcome, now)
 
 
 def _store_decisions(
-    by: Actor, objections: Sequence[Objection], notice: Notice, outcome: str, answer: str, now: datetime
+    by: Actor,
+    objections: Sequence[Objection],
+    notice: Notice,
+    outcome: str,
+    answer: str,
+    now: datetime,
+    given_on: date | None,
 ) -> None:
     """Store the decision on objections at the same level, with the state transition and any appeal deadline."""
     level = objections[0].level
-    rejected = outcome == rules.REJECTED
-    act = "uphold" if not rejected else "reject_finally" if level == rules.LAST_LEVEL else "reject"
+    goes_on = outcome in rules.GOES_ON
+    act = "uphold" if not goes_on else "reject_finally" if level == rules.LAST_LEVEL else "reject"
     due = (
         place_queries.due_after(now, handler_assignment.ruleset_of(notice).appeal_days)
         if act == "reject"
@@ -363,43 +407,61 @@ def _store_decisions(
     )
     _update_objections(objections, outcome=outcome, answer=answer, decided_at=now, due_at=due)
     audit_trail.transition_all(objections, rules.MACHINE, act, by=by, at=now, outcome=outcome, level=level)
-    decision_values = by.id, outcome, answer, bulk.encode_instant(now)
+    decision_values = by.id, outcome, answer, bulk.encode_instant(now), given_on and given_on.isoformat()
     rows = [(objection.id, level, objection.office, *decision_values) for objection in objections]
-    bulk.insert_rows(ObjectionDecision, "objection_id level office by_id outcome answer at", rows)
+    bulk.insert_rows(ObjectionDecision, "objection_id level office by_id outcome answer at given_on", rows)
 
 
 def _announce_decision(
-    objection: Objection, notice: Notice, subject: handler_assignment.ObjectionSubject, now: datetime
+    objection: Objection,
+    notice: Notice,
+    subject: handler_assignment.ObjectionSubject,
+    now: datetime,
+    given_on: date | None,
 ) -> None:
     """Publish the reply to an objection and notify the objector and the interested people."""
-    final = objection.state == "settled"
-    rejected = objection.outcome == rules.REJECTED
-    msgid = FINAL if final else DECIDED.get(objection.outcome or "") or hold_messages.REJECTED.choose(notice)
+    published, to_objector, to_others = _choose_messages(objection, notice)
     handler_assignment.disclose_step(
         objection,
         notice,
         "objection.decided",
-        msgid,
+        published,
         now,
         answer=objection.answer,
+        given_on=given_on,
         row=subject.row,
         due=objection.due_at,
     )
-    final_msgid = notifications.FINAL_BY_PANEL if objection.office == "panel" else notifications.FINAL
-    notification_msgid = (
-        final_msgid if final else notifications.REJECTED if rejected else notifications.UPHELD
-    )
     notifications.notify_about_objection(
         [objection.person_id],
-        notification_msgid,
+        to_objector,
         objection.code,
         now,
         due=objection.due_at,
         private=objection.shielded,
     )
     others = subject.with_part - {objection.person_id}
-    msgid = notifications.ANSWERED.get(objection.state) or hold_messages.TELL_REJECTED.choose(notice)
-    notifications.notify_about_objection(others, msgid, objection.code, now, subject=subject.row.code)
+    notifications.notify_about_objection(
+        others, to_others, objection.code, now, subject=subject.row.code, due=objection.due_at
+    )
+
+
+def _choose_messages(objection: Objection, notice: Notice) -> tuple[str, str, str]:
+    """Return how a decision is worded for the log, for the objector and for the interested people."""
+    is_final = objection.state == "settled"
+    if objection.outcome == rules.HEEDED:
+        told = notifications.HEEDED_FINALLY if is_final else notifications.HEEDED
+        return told if is_final else hold_messages.HEEDED.choose(notice), told, told
+    if is_final:
+        told = notifications.FINAL_BY_PANEL if objection.office == "panel" else notifications.FINAL
+        return FINAL, told, notifications.ANSWERED["settled"]
+    if objection.outcome == rules.REJECTED:
+        return (
+            hold_messages.REJECTED.choose(notice),
+            notifications.REJECTED,
+            hold_messages.TELL_REJECTED.choose(notice),
+        )
+    return DECIDED[objection.outcome or ""], notifications.UPHELD, notifications.ANSWERED["upheld"]
 
 
 def _apply_consequences(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from collections.abc import Set as AbstractSet
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, exists, func, select
@@ -293,6 +293,7 @@ def disclose_step(
     now: datetime,
     *,
     answer: str | None = None,
+    given_on: date | None = None,
     row: SubjectRow | None = None,
     **params: Any,
 ) -> LogEntry:
@@ -322,6 +323,7 @@ def disclose_step(
             "outcome": objection.outcome,
             "received_at": objection.received_at.isoformat(),
             "state": objection.state,
+            **({"happened_on": given_on.isoformat()} if given_on else {}),
         },
         attachments={"answer": ("text/plain", answer.encode())} if answer else None,
     )

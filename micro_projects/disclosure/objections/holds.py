@@ -19,30 +19,32 @@ from micro_projects.web.i18n.messages import Sentence, build_message
 
 
 class SubjectHolds(NamedTuple):
-    """A subject's notices, oldest first, and the open objections that hold it."""
+    """A subject's notices, oldest first, the open objections that hold it, and the closed ones."""
 
     notices: Sequence[Notice]
     objections: Sequence[Objection]
+    closed: Sequence[Objection] = ()
 
 
 def of_subject(subject_id: int) -> SubjectHolds:
-    """Return a subject's notices and the open objections that hold it, in one query."""
+    """Return a subject's notices and the objections to it, in one query."""
     notices: dict[int, Notice] = {}
     objections: list[Objection] = []
+    closed: list[Objection] = []
     for notice, objection in db.session.execute(*_select_subject_holds(subject_id)):
         notices.setdefault(notice.id, notice)
         if objection is not None:
-            objections.append(objection)
-    return SubjectHolds(list(notices.values()), objections)
+            (objections if objection.state in rules.OPEN else closed).append(objection)
+    return SubjectHolds(list(notices.values()), objections, closed)
 
 
 @built_once
 def _select_subject_holds(subject_id: int) -> Executable:
-    holds = and_(Objection.notice_id == Notice.id, Objection.holds(subject_id))
+    concerns = and_(Objection.notice_id == Notice.id, Objection.concerns(subject_id))
     return (
         select(Notice, Objection)
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
-        .outerjoin(Objection, holds)
+        .outerjoin(Objection, concerns)
         .where(NoticeSubject.subject_id == subject_id)
         .order_by(Notice.id, Objection.number)
     )

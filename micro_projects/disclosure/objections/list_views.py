@@ -81,7 +81,9 @@ def decide_together(code: str) -> ResponseReturnValue:
         code,
         form,
         publish,
-        lambda chosen, at: decision_actions.decide_together(get_actor(), chosen, outcome, answer, at),
+        lambda chosen, at: decision_actions.decide_together(
+            get_actor(), chosen, outcome, answer, at, given_on=form.given_on.data
+        ),
     )
 
 

@@ -1,6 +1,6 @@
 """Tables and triggers for objections, appeals, decisions and panel votes."""
 
-from datetime import datetime
+from datetime import date, datetime
 
 from sqlalchemy import (
     CheckConstraint,
@@ -18,7 +18,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 from micro_projects.community.audit_trail.models import HasState
 from micro_projects.community.people.data_retention.rules import ERASED, build_is_erased_sql
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
-from micro_projects.disclosure.objections.rules import MACHINE, OPEN
+from micro_projects.disclosure.objections.rules import ANSWERED_STATES, MACHINE, OPEN, STATES
 from micro_projects.extensions import Base
 
 OPEN_STATES = OPEN
@@ -65,14 +65,16 @@ class Objection(HasState, Base):
             postgresql_where=text(f"{_IS_UNIQUE} AND subject_id IS NULL"),
         ),
         CheckConstraint(
-            "outcome IS NULL OR outcome IN ('fact','substance','procedure','rejected')", name="outcome"
+            "outcome IS NULL OR outcome IN ('fact','substance','procedure','rejected','heeded')",
+            name="outcome",
         ),
         CheckConstraint(
-            "state <> 'upheld' OR (outcome IS NOT NULL AND outcome <> 'rejected' AND answer IS NOT NULL)",
+            "state <> 'upheld' OR (outcome IS NOT NULL AND outcome NOT IN ('rejected','heeded') "
+            "AND answer IS NOT NULL)",
             name="upheld",
         ),
         CheckConstraint(
-            "state NOT IN ('rejected','settled') OR (outcome IS NOT NULL AND outcome = 'rejected')",
+            "state NOT IN ('rejected','settled') OR (outcome IS NOT NULL AND outcome IN ('rejected','heeded'))",
             name="rejected",
         ),
         CheckConstraint("level BETWEEN 0 AND 2", name="level"),
@@ -126,6 +128,10 @@ class Objection(HasState, Base):
     """The hash of the code that opens it on a shared phone."""
 
     @property
+    def state_label(self) -> str:
+        return ANSWERED_STATES.get((self.state, self.outcome or ""), STATES[self.state])
+
+    @property
     def is_late(self) -> bool:
         """Whether it still awaits the answer for which a deadline has passed."""
         return self.decided_at is None and self.state in OPEN and self.missed_level == self.level
@@ -154,6 +160,8 @@ class ObjectionDecision(Base):
     outcome: Mapped[str]
     answer: Mapped[str]
     at: Mapped[datetime]
+    given_on: Mapped[date | None]
+    """The day of an answer given earlier, in writing or in person. The time to appeal runs from `at`."""
 
 
 class ObjectionVote(Base):

@@ -33,7 +33,7 @@ TEXTS = {
     ("objector", "acknowledged"): N_("您的异议%(code)s：正在办理"),
     ("objector", "rejected"): N_("您的异议%(code)s已答复，如不同意可申请复核"),
 }
-APPEAL_PERIOD = N_("异议不成立，等待复核申请期满")
+APPEAL_PERIOD = N_("异议已答复，等待复核申请期满")
 REASSIGNMENT = N_("等待系统另行指定异议办理人")
 WITH_HANDLER = N_("等待办理人处理")
 
@@ -80,7 +80,7 @@ def _build_record(
         kind="objection",
         code=objection.code,
         title=format_objection_title(notice, target),
-        stage=rules.STATES[objection.state],
+        stage=objection.state_label,
         place_id=notice.place_id,
         page=Link("notices.objection", {"code": objection.code}),
         cycle_id=notice.cycle_id,

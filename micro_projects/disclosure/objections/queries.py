@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 from collections.abc import Set as AbstractSet
 from datetime import datetime
@@ -24,7 +25,7 @@ from micro_projects.disclosure.objections.models import (
     ObjectionDecision,
     ObjectionVote,
 )
-from micro_projects.disclosure.objections.rules import AT_ONCE, NO_OBJECTION, OPEN
+from micro_projects.disclosure.objections.rules import AT_ONCE, HEEDED, NO_OBJECTION, OPEN
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.subject import Subject
@@ -185,13 +186,17 @@ def listed(path: str, before: int, limit: int) -> Sequence[ObjectionListRow]:
 
 
 def counts(path: str) -> dict[str, int]:
+    """Count by state, except that those settled with their point accepted count as `heeded`."""
     query = (
-        select(Objection.state, func.count())
+        select(Objection.state, Objection.outcome, func.count())
         .join(Notice, Notice.id == Objection.notice_id)
         .where(Notice.path.startswith(path, autoescape=True))
-        .group_by(Objection.state)
+        .group_by(Objection.state, Objection.outcome)
     )
-    return {row[0]: row[1] for row in db.session.execute(query)}
+    totals: Counter[str] = Counter()
+    for state, outcome, count in db.session.execute(query):
+        totals[HEEDED if (state, outcome) == ("settled", HEEDED) else state] += count
+    return dict(totals)
 
 
 def objectors(notice_id: int, **only: bool) -> set[int]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence
 from collections.abc import Set as AbstractSet
+from dataclasses import replace
 from datetime import date, datetime, timedelta
 from zoneinfo import ZoneInfo
 
@@ -34,25 +35,37 @@ LAST_LEVEL = 2
 """The highest appeal level. Levels are 0 first instance, 1 sub-district and 2 district."""
 PANEL = 3
 REJECTED = "rejected"
+HEEDED = "heeded"
+GOES_ON = (HEEDED, REJECTED)
+"""The outcomes that undo nothing. Both lead to the state `rejected`, so that neither takes away the appeal."""
+LEVELS = (N_("第一次答复"), N_("街道复核"), N_("区里复核"))
 
 STATES = {
     "received": N_("已收到，等待受理"),
     "acknowledged": N_("已受理，正在办理"),
-    "rejected": N_("认定不成立，可申请复核"),
+    "rejected": N_("已答复，可申请复核"),
     "upheld": N_("成立"),
-    "settled": N_("不成立，已办结"),
+    "settled": N_("已办结"),
     "withdrawn": N_("提出人已撤回"),
 }
+ANSWERED_STATES = {
+    ("rejected", REJECTED): N_("认定不成立，可申请复核"),
+    ("settled", REJECTED): N_("不成立，已办结"),
+    ("rejected", HEEDED): N_("意见已采纳，可申请复核"),
+    ("settled", HEEDED): N_("意见已采纳，已办结"),
+}
+"""Labels by state and outcome, for where the outcome is not shown beside the state."""
 WAITS_FOR = {
     "received": N_("%(office)s应于%(due)s前受理，并按时限答复。"),
     "acknowledged": N_("%(office)s应于%(due)s前答复。"),
-    "rejected": N_("异议经认定不成立，提出人可在%(due)s前申请复核。逾期未申请的，相关事项进入下一步。"),
+    "rejected": N_("异议已答复，提出人可在%(due)s前申请复核。逾期未申请的，相关事项进入下一步。"),
 }
 """A message for each open state saying what happens next."""
 OUTCOMES = {
     "fact": N_("成立：公示所述事实有误"),
     "substance": N_("成立：实质内容有问题"),
     "procedure": N_("成立：程序不合规定"),
+    HEEDED: N_("意见已采纳，事项继续办理"),
     REJECTED: N_("不成立"),
 }
 OFFICES = {"officer": N_("街道"), "district": N_("区"), "panel": N_("议事会抽签小组")}
@@ -152,11 +165,22 @@ PERIOD_OVER = Refusal(
     N_("公示期已结束，无法再提出异议。"),
     N_("公示已于%(ends)s截止。如您在此之前提交过书面异议，请联系社区工作人员登记。"),
 )
+ENTERED_LATE = replace(
+    PERIOD_OVER,
+    next=N_(
+        "当面或来电提出的异议自登记时起算，不能补登，也请勿登记为来信。请按本页“公示期已结束”一栏的说明办理。"
+    ),
+)
 SAY_HOW = Refusal(
     "say_how_affected",
     N_("您不在本社区名册上，需说明此事对您的影响。"),
     N_("请在“此事对您的影响”一栏简要说明后重新提交。"),
     422,
+)
+NAME_NOT_ON_ROLL = replace(
+    SAY_HOW,
+    why=N_("本社区名册上没有这个姓名。"),
+    next=N_("请核对姓名。提出人不在名册上的，请填写“此事对您的影响”。"),
 )
 NOT_IN_NOTICE = Refusal(
     "not_in_notice", N_("您选择的事项不在该公示中。"), N_("请从列表中重新选择异议事项。"), 422
@@ -254,7 +278,7 @@ def standing(on_roll: bool, supplier: bool, affected: str) -> str:
 
 
 def may_uphold_as(kind: str, outcome: str) -> bool:
-    return outcome == REJECTED or outcome in CONSEQUENCES.get(kind, ())
+    return outcome in GOES_ON or outcome in CONSEQUENCES.get(kind, ())
 
 
 def chosen_handler(

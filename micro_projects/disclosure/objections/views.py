@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import AbstractContextManager
 from datetime import datetime
+from functools import partial
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
@@ -110,8 +111,13 @@ def enter_post(code: str) -> ResponseReturnValue:
         form.box_on.errors = [_("请填写交信日期。")]
         valid = False
     today = now().astimezone(ZONE).date()
-    if valid and form.channel.data != "letter" and form.box_on.data not in (None, today):
-        form.box_on.errors = [_("如填写交信日期，请在上方选择“写信提出”；否则请清空日期。")]
+    is_running = objection_rules.running(
+        notice.posted_at, notice.ends_at, now()
+    )  # otherwise the action explains
+    if valid and is_running and form.channel.data != "letter" and form.box_on.data not in (None, today):
+        form.box_on.errors = [
+            _("只有来信才填写交信日期。当面或来电提出的，请清空日期，并在内容中写明实际日期。")
+        ]
         valid = False
     if not valid:
         return _render_objection_form(notice, form), 422
@@ -192,11 +198,19 @@ def _render_objection_form(notice: Notice, form: ObjectionForm, refused: Refused
         title=display.title(notice),
         form=form,
         extra=format_refusal_lines(refused),
+        notable=_list_notable(notice) if is_assisted and notice.ends_at and notice.ends_at <= at else [],
         running=objection_rules.running(notice.posted_at, notice.ends_at, at),
         holds_nothing=holds_nothing(notice),
         owed=awaits_extension(notice, at),
         entitled=bool(actions.standing_of(get_actor(), notice)),
     )
+
+
+def _list_notable(notice: Notice) -> list[tuple[str, str]]:
+    """Return the code and label of each record of the notice that takes a note."""
+    subjects = [item for item in queries.subjects(notice.id) if item.subject.kind in ("proposal", "project")]
+    titles = page_queries.described(item.subject for item in subjects)
+    return [(item.code, _format_subject_label(item, titles.get(item.subject.id))) for item in subjects]
 
 
 # A single objection
@@ -277,7 +291,7 @@ def _describe_consequence(kind: str, outcome: str, overtaken: bool) -> str | Non
 def outcomes(kind: str, *, overtaken: bool = False) -> list[SelectChoice]:
     """Return the outcome choices for an objection to a notice of `kind`, each labelled with its consequence."""
     choices = []
-    for outcome in (*objection_rules.CONSEQUENCES.get(kind, ()), objection_rules.REJECTED):
+    for outcome in (*objection_rules.CONSEQUENCES.get(kind, ()), *objection_rules.GOES_ON):
         label = _(objection_rules.OUTCOMES[outcome])
         effect = _describe_consequence(kind, outcome, overtaken)
         if effect:
@@ -328,24 +342,27 @@ def renew_objection(code: str) -> ResponseReturnValue:
 @bp.post("/objections/<code>/decide")
 @allow("objection.decide")
 def decide(code: str) -> ResponseReturnValue:
-    return _handle_decision_form(code, decision_actions.decide, publish)
+    form = DecisionForm()
+    return _handle_decision_form(
+        code, form, partial(decision_actions.decide, given_on=form.given_on.data), publish
+    )
 
 
 @bp.post("/objections/<code>/vote")
 @allow("objection.vote")
 def vote(code: str) -> ResponseReturnValue:
     """Record a panel member's vote. There is no preview, because it would reveal how the others voted."""
-    return _handle_decision_form(code, decision_actions.vote, begin_write)
+    return _handle_decision_form(code, DecisionForm(), decision_actions.vote, begin_write)
 
 
 def _handle_decision_form(
     code: str,
+    form: DecisionForm,
     step: Callable[[Actor, Objection, str, str, datetime], None],
     within: Callable[[], AbstractContextManager[datetime]],
 ) -> ResponseReturnValue:
     """Pass the outcome and reply to `step` in the transaction `within`."""
     case = objection_queries.find(code)
-    form = DecisionForm()
     form.outcome.choices = outcomes(case.notice.kind)
 
     def apply_decision(at: datetime) -> None:

@@ -70,7 +70,7 @@ def create_community(setup: Setup, login: str, password_hash: str, now: datetime
             by, place, number, kind="group", name=EVERYBODY, grid=None, from_on=today, now=now
         )
         member_actions.seat_member(
-            by, place, persons[bare(member.name)].id, seat, "elected", from_on=today, until_on=until, now=now
+            by, place, persons[bare(member.name)].id, seat, "", from_on=today, until_on=until, now=now
         )
     _prepare_plan(by, place, setup, now)
     return people_actions.make_account(CLOCK_ACTOR, place.id, administrator, login, password_hash, now)

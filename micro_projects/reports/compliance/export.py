@@ -17,7 +17,7 @@ from micro_projects.reports.compliance.queries import ComplianceReport, Complian
 from micro_projects.reports.queries import get_local_date
 from micro_projects.reports.scope import Scope
 from micro_projects.reports.spreadsheet import Link, Row, Sheet
-from micro_projects.web.formatting import get_place_name, moment
+from micro_projects.web.formatting import day, get_place_name, last_minute, moment
 from micro_projects.web.i18n.locale import translate_for_export
 
 Translate = Callable[[str], str]
@@ -46,14 +46,33 @@ def list_exceptions(report: ComplianceReport) -> list[list[str]]:
         for row in report.rows
         for step, cell in row.steps
         if row.exceptions and cell.failures
-    ] + [[other.code, _(KINDS[other.kind].name), _(other.label)] for other in report.others]
+    ] + [
+        [other.code, _(KINDS[other.kind].name), _(other.label) + describe_days(other.days)]
+        for other in report.others
+    ]
+
+
+def describe_days(days: rules.PostingDays | None) -> str:
+    """Return what follows the label of a late or missing posting."""
+    if days is None:
+        return ""
+    if days.recorded_at is None:
+        return str(_("（应于%(due)s前张贴）", due=last_minute(days.due_at)))
+    recorded, posted = (
+        day(on or days.recorded_at, weekday=False) for on in (days.recorded_at, days.posted_on)
+    )
+    if posted == recorded:
+        return str(_("（%(day)s录入）", day=recorded))
+    return str(_("（%(posted)s张贴，%(day)s录入）", posted=posted, day=recorded))
 
 
 def describe_cell(cell: rules.Cell, translate: Translate = _) -> str:
     if cell.note:
         return translate(cell.note)
     failures = [
-        f"{translate(part.form)}{_('：')}{translate(label)}" if cell.parts else translate(label)
+        (f"{translate(part.form)}{_('：')}" if cell.parts else "")
+        + translate(label)
+        + describe_days(part.get_failure_days(label))
         for part in cell.parts or (cell,)
         for label, _url in part.failures
     ]

@@ -34,6 +34,7 @@ class NoticeFailure(NamedTuple):
     kind: str
     label: str
     url: str
+    days: rules.PostingDays | None = None
 
 
 def load_notices(
@@ -87,6 +88,7 @@ def load_notices(
                     is_binding=bool(released_at or gated),
                     has_box=bool(notice.has_box),
                     box_checked_at=notice.box_checked_at,
+                    posted_on=notice.posted_on,
                 )
             disclosures[subject_id, kind].append(variants[key])
         failures += [
@@ -98,8 +100,8 @@ def load_notices(
         ]
         if ends_at:
             failures += [
-                NoticeFailure(code, kind, label, url)
-                for label in rules.list_omissions(variants.values(), now)
+                NoticeFailure(code, kind, omission.label, url, omission.days)
+                for omission in rules.list_omissions(variants.values(), now)
             ]
     return disclosures, failures
 
@@ -119,6 +121,7 @@ def _find_objections(objections: Sequence[Any], subject_id: int) -> tuple[str, s
 
 def _select_notices(scope: Scope, now: datetime) -> Select[*tuple[Any, ...]]:
     on_board = select(func.min(PostingReport.on_board_at)).where(PostingReport.notice_id == Notice.id)
+    posted_on = select(func.min(PostingReport.happened_on)).where(PostingReport.notice_id == Notice.id)
     unanswered = Objection.state.in_(("received", "acknowledged"))
     overdue = or_(Objection.missed_at.is_not(None), unanswered & (Objection.due_at < now))
     return (
@@ -131,6 +134,7 @@ def _select_notices(scope: Scope, now: datetime) -> Select[*tuple[Any, ...]]:
             Notice.gate_unconfirmed_at,
             case((Notice.ends_at.is_not(None), Cycle.pack_json)).label("pack_json"),
             on_board.scalar_subquery().label("on_board_at"),
+            posted_on.scalar_subquery().label("posted_on"),
             DiscussionSummary.by_id.is_not(None).label("is_summary"),
             Objection.code.label("objection"),
             Objection.subject_id.label("objected_id"),

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from datetime import datetime
+from datetime import date, datetime
 from typing import NamedTuple
 
 from micro_projects.disclosure.log.notice_kinds import KINDS
@@ -13,11 +13,13 @@ from micro_projects.kernel.refusal import N_
 STEPS = (N_("提议"), N_("提议公开"), N_("商议"), N_("商议公开"), N_("决议"), N_("决议公开"))
 DELIVERY = N_("实施公开")
 DELIVERY_NOTICES = ("E1", "E2", "E3", "E4", "E5", "E6", "E7")
+NOT_POSTED = N_("没有张贴记录")
+POSTED_LATE = N_("张贴登记过晚")
 CHECKS = {
     "done": (N_("已举行或已公布"), N_("没有记录")),
     "on_time": (N_("按时"), N_("未按时")),
     "long_enough": (N_("公示期达标"), N_("公示期不足")),
-    "posted": (N_("已按时张贴"), N_("未张贴或张贴过晚")),
+    "posted": (N_("已按时张贴"), NOT_POSTED),
     "answered": (N_("异议均已答复"), N_("有异议未答复")),
     "verified": (N_("日志核验通过"), N_("日志核验未通过")),
     "answered_in_time": (N_("异议按期办理"), N_("异议办理逾期")),
@@ -40,11 +42,22 @@ STATUSES = {"exception": N_("不合规"), "unchecked": N_("未核查"), "complia
 _RANKS = {False: 0, None: 1, True: 2}
 
 
+class PostingDays(NamedTuple):
+    """Punctuality is judged by `recorded_at`; `posted_on` is only what the worker stated."""
+
+    due_at: datetime
+    recorded_at: datetime | None
+    posted_on: date | None
+
+
 class Check(NamedTuple):
     """The result of a check, with the URL of its evidence. `passed` is None while it is too early to say."""
 
     passed: bool | None
     url: str
+    label: str = ""
+    """How it failed, if the label in `CHECKS` does not say."""
+    days: PostingDays | None = None
 
 
 @dataclass(frozen=True)  # with slots, storing a district's report takes twice as long
@@ -74,7 +87,14 @@ class Cell:
         if self.parts or self.marks:
             marked = [(label, f"{self.url}#papers") for label in self.marks]
             return [*(failure for part in self.parts for failure in part.failures), *marked]
-        return [(CHECKS[name][1], check.url) for name, check in self.checks.items() if check.passed is False]
+        return [
+            (check.label or CHECKS[name][1], check.url)
+            for name, check in self.checks.items()
+            if check.passed is False
+        ]
+
+    def get_failure_days(self, label: str) -> PostingDays | None:
+        return next((check.days for check in self.checks.values() if check.label == label), None)
 
     @property
     def is_pending(self) -> bool:
@@ -126,6 +146,7 @@ class Disclosure(NamedTuple):
     """Whether it held or still holds the subject, rather than having been replaced."""
     has_box: bool = True
     box_checked_at: datetime | None = None
+    posted_on: date | None = None
 
 
 def check_discussion(discussion: Discussion | None, project_url: str) -> Cell:
@@ -169,7 +190,7 @@ def check_disclosure(
         "done": Check(True, first.url),
         "on_time": Check(on_time, first.url),
         "long_enough": find_worst([Check(_ran_long_enough(notice), notice.url) for notice in binding]),
-        "posted": find_worst([Check(_was_posted(notice, now), notice.url) for notice in binding]),
+        "posted": find_worst([_check_posting(notice, now) for notice in binding]),
         "answered": find_worst(
             [Check(not notice.unanswered, notice.unanswered or notice.url) for notice in notices]
         ),
@@ -222,7 +243,7 @@ def _check_delivery_notice(notice: Disclosure, has_period: bool, now: datetime) 
         checks["answered_in_time"] = Check(not notice.overdue, notice.overdue or url)
     if has_period and notice.is_binding:
         checks["long_enough"] = Check(_ran_long_enough(notice), url)
-        checks["posted"] = Check(_was_posted(notice, now), url)
+        checks["posted"] = _check_posting(notice, now)
         if notice.has_box:
             checks["box_checked"] = Check(notice.box_checked, url)
     return checks
@@ -235,13 +256,11 @@ def was_box_checked(checked_at: datetime | None, due_at: datetime | None, now: d
     return due_at is None or checked_at <= due_at
 
 
-def list_omissions(notices: Collection[Disclosure], now: datetime) -> list[str]:
-    """Return the labels of what was left undone at the notice board, for any subject of one notice."""
-    failed = {
-        "posted": any(notice.is_binding and _was_posted(notice, now) is False for notice in notices),
-        "box_checked": any(notice.has_box and notice.box_checked is False for notice in notices),
-    }
-    return [CHECKS[name][1] for name, has_failed in failed.items() if has_failed]
+def list_omissions(notices: Collection[Disclosure], now: datetime) -> list[Check]:
+    """Return what was left undone at the notice board, for any subject of one notice."""
+    checks = [_check_posting(notice, now) for notice in notices if notice.is_binding]
+    checks += (Check(row.box_checked, row.url, CHECKS["box_checked"][1]) for row in notices if row.has_box)
+    return [check for check in dict.fromkeys(checks) if check.passed is False]
 
 
 def find_worst(checks: Sequence[Check]) -> Check:
@@ -255,8 +274,9 @@ def _ran_long_enough(notice: Disclosure) -> bool:
     return min(notice.ends_at, notice.released_at or notice.ends_at) >= notice.required_end
 
 
-def _was_posted(notice: Disclosure, now: datetime) -> bool | None:
-    """Return whether a notice reached the board in time, or None if there is still time."""
-    if notice.on_board_at is None:
-        return None if now <= notice.board_due_at else False
-    return notice.on_board_at <= notice.board_due_at
+def _check_posting(notice: Disclosure, now: datetime) -> Check:
+    """Check that a notice reached the board in time."""
+    if (notice.on_board_at or now) <= notice.board_due_at:
+        return Check(True if notice.on_board_at else None, notice.url)
+    days = PostingDays(notice.board_due_at, notice.on_board_at, notice.posted_on)
+    return Check(False, notice.url, POSTED_LATE if notice.on_board_at else NOT_POSTED, days)

@@ -10,6 +10,7 @@ from typing import NamedTuple
 from flask_babel import gettext as _
 
 from micro_projects.community.files.models import File
+from micro_projects.community.places import queries as place_queries
 from micro_projects.deliberation.council.convening.printing_views import build_minutes
 from micro_projects.disclosure.notices import display
 from micro_projects.execution.facts.rules import ENCLOSURES
@@ -19,6 +20,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.reports.compliance.queries import ComplianceRow
 from micro_projects.reports.dossier import fact_sheets, queries, sheets
 from micro_projects.reports.dossier.inspections import describe_inspections
+from micro_projects.reports.dossier.objections import describe_objections
 from micro_projects.reports.dossier.records import Records, load_records
 from micro_projects.reports.dossier.rules import CHAPTERS
 from micro_projects.reports.dossier.sheets import format_day
@@ -114,6 +116,7 @@ def list_items(records: Records, *, with_scans: bool) -> list[Item]:
     return [
         *shelf.list_meetings(),
         *shelf.list_notices(),
+        *shelf.list_objections(),
         *shelf.list_papers(),
         *shelf.list_inspections(),
         *on_site,
@@ -165,6 +168,14 @@ class _Shelf:
                 notice=notice.code if sheet_hash else "",
                 edition=(sheet_hash, [getattr(notice, column.key) for column in notice.__table__.columns]),
                 photos=[photo for proof in proofs for photo in proof],
+            )
+
+    def list_objections(self) -> Iterator[Item]:
+        project, title = self._project, _("异议和答复")
+        if pieces := sheets.print_sheets(describe_objections(project)):
+            place = place_queries.by_id(project.place_id)
+            yield Item(
+                "notices", title, document=Document(title, place.name, project.code, project.born_at, pieces)
             )
 
     def list_papers(self) -> Iterator[Item]:

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from datetime import date, datetime
 
 from flask_babel import gettext as _
-from sqlalchemy import literal, select, union_all
+from sqlalchemy import Date, cast, literal, null, select, union_all
 
 from micro_projects.community.people.models import Person
 from micro_projects.execution.on_screen.acceptance.models import Acceptance
@@ -18,7 +19,7 @@ from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Decision, Proposal
 from micro_projects.reports.dossier.payment_queries import PaymentRecord
 from micro_projects.supervision.audits.exceptions.rows import ExceptionRecord
-from micro_projects.web.formatting import day, moment, money
+from micro_projects.web.formatting import ZONE, day, moment, money
 from micro_projects.web.pdf.documents import Data
 
 
@@ -59,16 +60,18 @@ def describe_signers(project: Project) -> dict[str, list[Data]]:
         ("acceptance", _("验收共同签署人"), Acceptance.cosigned_by, Acceptance.cosigned_at, is_acceptance),
         ("acceptance", _("验收确认人"), Acceptance.confirmed_by, Acceptance.confirmed_at, is_acceptance),
     )
+    real_days = {"proposal": Proposal.handed_in_on, "approval": Decision.meeting_on}
     selects = (
-        select(literal(index).label("role"), Person.public_name, at.label("at")).where(
-            Person.id == by, is_own
-        )
-        for index, (_chapter, _label, by, at, is_own) in enumerate(roles)
+        select(literal(index).label("role"), Person.public_name, at.label("at"))
+        .add_columns(real_days.get(chapter, cast(null(), Date)))
+        .where(Person.id == by, is_own)
+        for index, (chapter, _label, by, at, is_own) in enumerate(roles)
     )
     lines: dict[str, list[tuple[str, str]]] = {}
-    for index, name, signed_at in db.session.execute(union_all(*selects).order_by("role", "at")):
+    for index, name, signed_at, done_on in db.session.execute(union_all(*selects).order_by("role", "at")):
         chapter, label = roles[index][:2]
-        lines.setdefault(chapter, []).append((label, _join(name, moment(signed_at))))
+        when = format_real_day(done_on, signed_at) if done_on and signed_at else moment(signed_at)
+        lines.setdefault(chapter, []).append((label, _join(name, when)))
     return {chapter: [build_sheet(_("经办人"), signed)] for chapter, signed in lines.items()}
 
 
@@ -102,6 +105,14 @@ def _describe_invoices(payment: PaymentRecord, *, for_staff: bool) -> Iterator[t
     if for_staff and payment.invoice:
         yield _("开票日期"), day(payment.invoice.right_day, weekday=False)
         yield _("税额"), money(payment.invoice.right_tax)
+
+
+def format_real_day(on: date | None, entered_at: datetime) -> str:
+    """Return the day on which something happened and, if it was entered on another, that day too."""
+    entered = day(entered_at, weekday=False)
+    if on is None or on == entered_at.astimezone(ZONE).date():
+        return entered
+    return day(on, weekday=False) + str(_("（%(day)s录入）", day=entered))
 
 
 def build_sheet(title: str, lines: Iterable[tuple[str, str]]) -> Data:

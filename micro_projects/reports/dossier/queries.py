@@ -15,6 +15,7 @@ from micro_projects.deliberation.council.minutes.models import Minutes
 from micro_projects.deliberation.council.paper_records.models import PaperRecord
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.disclosure.log.models import Notice, NoticeSubject, PostingReport
+from micro_projects.disclosure.objections.models import Objection
 from micro_projects.disclosure.printouts.models import NoticeSheet
 from micro_projects.execution.on_screen.external_awards.models import ExternalAward
 from micro_projects.execution.on_screen.payments.models import PaymentRequest
@@ -95,6 +96,17 @@ def list_notices(project: Project) -> list[PostedNotice]:
     reports = select(PostingReport).where(PostingReport.notice_id.in_([row[0].id for row in rows]))
     postings = group_rows(db.session.scalars(reports.order_by(PostingReport.id)), lambda row: row.notice_id)
     return [PostedNotice(notice, postings[notice.id], sheet_hash) for notice, sheet_hash in rows]
+
+
+def list_objections(project: Project) -> list[tuple[Objection, Notice]]:
+    """Return the objections to the project, to its proposal or to the procedure of their notices, oldest first."""
+    query = (
+        select(Objection, Notice)
+        .join(Notice, Notice.id == Objection.notice_id)
+        .where(Objection.notice_id.in_(_select_notices(project)))
+        .where(or_(*map(Objection.concerns, _list_subject_ids(project)), Notice.owner_code == project.code))
+    )
+    return [(objection, notice) for objection, notice in db.session.execute(query.order_by(Objection.id))]
 
 
 def list_photos(project: Project) -> list[Photo]:

@@ -1,7 +1,5 @@
 """The dossier's sheets on what happened on site: the updates, and each reported fault with its repair."""
 
-from datetime import date, datetime
-
 from flask_babel import gettext as _
 
 from micro_projects.community.places import queries as place_queries
@@ -9,7 +7,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.updates.queries import load_histories
 from micro_projects.execution.project.updates.rules import STATUSES
 from micro_projects.neighbourhood.service_requests.fault_queries import Fault, Step, list_faults
-from micro_projects.web.formatting import ZONE, day
+from micro_projects.reports.dossier.fact_sheets import format_real_day
 from micro_projects.web.pdf import documents
 from micro_projects.web.pdf.documents import Data, Document
 
@@ -18,7 +16,7 @@ def list_site_documents(project: Project) -> list[tuple[Document, str]]:
     """Return each sheet that has any content, with its note for the table of contents."""
     updates = [
         (
-            _format_days(row.day, row.at),
+            format_real_day(row.day, row.at),
             _("：").join(filter(None, (row.status and _(STATUSES[row.status]), row.text))),
         )
         for row in load_histories([project.id])[project.id].list_visible()
@@ -49,11 +47,6 @@ def _describe_fault(fault: Fault) -> list[Data]:
     check = fault.check and Step(fault.check.visited_on, fault.check.at, fault.check.told)
     steps = ((_("发现"), fault.report), (_("答复或修复"), fault.repair), (_("现场确认"), check))
     lines = [
-        (label, f"{_format_days(step.day, step.at)} {step.text}".strip()) for label, step in steps if step
+        (label, f"{format_real_day(step.day, step.at)} {step.text}".strip()) for label, step in steps if step
     ]
     return [documents.heading(fault.request.code), documents.facts([*lines, (_("当前情况"), fault.status)])]
-
-
-def _format_days(on: date, entered_at: datetime) -> str:
-    entered = _("（%(day)s录入）", day=day(entered_at, weekday=False))
-    return day(on, weekday=False) + ("" if on == entered_at.astimezone(ZONE).date() else entered)

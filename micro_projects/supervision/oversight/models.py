@@ -110,6 +110,11 @@ class Supervisor(HasState, Base):
     """When they were asked for their report."""
     reminded_at: Mapped[datetime | None]
 
+    @property
+    def has_left_early(self) -> bool:
+        """Such a supervisor may write a report, but owes none."""
+        return self.left_for not in (None, "finished")
+
 
 enforce_transitions("supervisor", SEAT)
 for table in ("supervision", "supervision_consent", "supervisor"):

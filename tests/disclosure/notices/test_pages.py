@@ -245,7 +245,7 @@ def test_worker_reports_posting_enters_objection_and_confirms_box(story, client)
     form |= {"box_on": "2026-03-02", "affected": "住在隔壁小区，施工影响出入"}
     story.at("2026-03-03T09:00+08:00")
     in_person = client.post(f"/notices/{code}/enter", data=form | {"channel": "counter"})
-    assert (in_person.status_code, "如填写交信日期" in in_person.text) == (422, True)
+    assert (in_person.status_code, "只有来信才填写交信日期" in in_person.text) == (422, True)
     assert client.post(f"/notices/{code}/enter", data=form).status_code == 303
     assert client.post(f"/notices/{code}/letter-box").status_code == 409
     story.at("2026-03-10T09:00+08:00")

@@ -77,7 +77,7 @@ def test_supervisors_confirm_reading_guide_and_status_is_shown(works: Supervisio
 
 
 @pytest.mark.each_database
-def test_former_supervisor_is_asked_for_report_reminded_once_then_shown_missing(
+def test_supervisor_who_left_early_is_invited_to_report_but_never_shown_as_owing_it(
     works: SupervisionScenario, client
 ) -> None:
     works.drawn()
@@ -88,16 +88,31 @@ def test_former_supervisor_is_asked_for_report_reminded_once_then_shown_missing(
     works.pass_days(0.1)
     assert inbox_queries.unread(works.person(first)) == before + 1
     here = f"/projects/{works.code}/oversight"
-    assert "请监督员撰写小结（三句话" in text(client.get(here))
+    assert "请监督员撰写小结（三句话" not in text(client.get(here))
     for _ in range(3):
         works.pass_days(rules.REPORT_DAYS)
-    assert inbox_queries.unread(works.person(first)) == before + 2
+    assert inbox_queries.unread(works.person(first)) == before + 1
     assert "oversight.report" not in [job.name for job in scheduler.list_candidate_jobs()]
-    assert "未撰写" in text(client.get(here))
-    assert [report.name for report in report_queries.list_reports(works.project.id)] == [name(works, first)]
+    assert "未撰写" not in text(client.get(here))
+    assert report_queries.list_reports(works.project.id) == []
     with pytest.raises(Refused) as caught, begin_write() as now:
         report_actions.report(works.as_(second), works.project, "a", "b", "c", now)
     assert caught.value.refusal.code == "report_early"
+
+
+def test_supervisor_who_still_serves_is_reminded_then_shown_missing(
+    works: SupervisionScenario, client
+) -> None:
+    first = works.drawn().seated()[0]
+    before = inbox_queries.unread(works.person(first))
+    with begin_write() as now:
+        report_actions.ask_report(
+            CLOCK_ACTOR, report_queries.seat(works.project.id, works.person(first)), now
+        )
+    for _ in range(2):
+        works.pass_days(rules.REPORT_DAYS)
+    assert inbox_queries.unread(works.person(first)) >= before + 2
+    assert "未撰写" in text(client.get(f"/projects/{works.code}/oversight"))
 
 
 @pytest.mark.each_database

@@ -14,7 +14,9 @@ from micro_projects.extensions import db
 from micro_projects.supervision.oversight import queries, rules
 from micro_projects.supervision.oversight.findings import actions as finding_actions
 from micro_projects.supervision.oversight.findings import queries as finding_queries
+from micro_projects.supervision.oversight.supervisors import seat_actions
 from micro_projects.supervision.oversight.visits import actions as visit_actions
+from micro_projects.web.formatting import day
 from micro_projects.web.transactions import begin_write
 from support.client import read_refusal
 from support.founded import PASSWORD
@@ -307,3 +309,15 @@ def test_oversight_pages_are_translated_to_english(works: SupervisionScenario, c
         assert expected.lower() in page.lower(), address
         left = [m for m in chinese.findall(re.sub(r"<[^>]+>", " ", page)) if m not in works.project.title]
         assert not left or address == "/letters", (address, left)
+
+
+def test_project_page_names_who_made_the_visit_after_they_left(works: SupervisionScenario, client) -> None:
+    first = works.drawn().seated()[0]
+    sent = signed_in(client, first).post(f"/projects/{works.code}/visits/new", data=visit_data(works))
+    assert sent.status_code == 303
+    with begin_write() as now:
+        seat_actions.leave(works.as_(first), works.project, now)
+    visitor = works.as_(first).name
+    assert f"{visitor}于{day(works.today(), weekday=False)}查看" in text(
+        client.get(f"/projects/{works.code}")
+    )

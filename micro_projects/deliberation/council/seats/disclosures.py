@@ -25,7 +25,12 @@ KINDS = (
         "member.left",
         N_("议事会成员离任"),
         N_("成员提前离任时公开原因和日期。"),
-        facts={"last_on": Fact(N_("卸任生效日期")), "name": Fact(N_("席位")), "number": Fact(N_("席位序号"))},
+        facts={
+            "last_on": Fact(N_("卸任生效日期")),
+            "letter_on": Fact(N_("辞职信日期")),
+            "name": Fact(N_("席位")),
+            "number": Fact(N_("席位序号")),
+        },
     ),
     DisclosureKind(
         "member.reelected",
@@ -57,6 +62,7 @@ KINDS = (
         N_("补选公告"),
         N_("公告补选时公开日期、地点、方式和候选人。"),
         facts={
+            "announced_on": Fact(N_("发出通知的日期")),
             "candidates": Fact(N_("候选人")),
             "lot_code": Fact(N_("签号")),
             "name": Fact(N_("席位")),

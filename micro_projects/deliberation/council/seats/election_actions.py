@@ -9,13 +9,19 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from datetime import date, datetime
 
+from flask_babel import gettext as _
+
 from micro_projects.community.audit_trail import actions as audit_trail
+from micro_projects.community.files.actions import attach_file
+from micro_projects.community.files.models import File
+from micro_projects.community.files.uploads import StoredUpload
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.appointments.queries import load_unproven
 from micro_projects.community.people.appointments.rules import are_two_people
 from micro_projects.community.people.rules import TERM_OF_NO_DAY
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council import refusals
+from micro_projects.deliberation.council.paper_notices.rules import LONGEST_NOTICE, TIME_TO_REGISTER
 from micro_projects.deliberation.council.seats import member_actions, queries
 from micro_projects.deliberation.council.seats import rules as seat_rules
 from micro_projects.deliberation.council.seats.change_records import add_seat_subject, disclose_about_seat
@@ -31,6 +37,7 @@ from micro_projects.kernel.real_day import check_real_day
 from micro_projects.kernel.refusal import N_, Refused, require, require_found
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.locale import force_chinese
 from micro_projects.web.i18n.messages import build_message
 
 ANNOUNCED = N_(
@@ -41,6 +48,10 @@ ANNOUNCED_LOT = N_(
     "公开号码是当场掷六次骰子的点数。"
 )
 """Names the source of the draw's number before anyone can know its value."""
+_REGISTERED = N_(
+    "补录：居民议事会第%(number)d席（%(seat)s）补选于%(noticed)s以纸面方式通知，%(on)s在%(venue)s举行，"
+    "候选人%(n)d人；结果经居务监督委员会确认后生效。"
+)
 CERTIFIED = N_("居民议事会第%(number)d席（%(seat)s）补选结果：%(name)s当选，由居务监督委员会确认。")
 VOID = N_("居民议事会第%(number)d席（%(seat)s）的补选无效，须重新举行：%(reason)s")
 CALLED_OFF = N_("居民议事会第%(number)d席（%(seat)s）的补选取消：%(reason)s")
@@ -60,25 +71,37 @@ def announce(
     until_on: date,
     logins: Sequence[str],
     now: datetime,
+    *,
+    announced_on: date | None = None,
+    scan: StoredUpload | None = None,
 ) -> ByElection:
     """Create, publish and return a by-election for a vacant seat. `logins` are the candidates' account names.
 
-    Raises `Refused` if one is already running, `held_on` is not in the future or a candidate is ineligible.
+    One that was already held needs the day and the `scan` of its paper notice. It is counted and certified like
+    any other, and its winner sits from then.
     """
     permit(by, "seat.announce", place.id, place.path)
     today = now.astimezone(ZONE).date()
     vacancy = require_found(queries.open_vacancy(seat.id), seat_rules.NOT_VACANT)
     require(queries.running(vacancy.id) is None, seat_rules.BY_ELECTION_RUNS)
     require(how in rules.CHOSEN, refusals.WRONG_CHOICE)
-    require(held_on > today, seat_rules.HELD_IN_PAST)
-    require(until_on > held_on, TERM_OF_NO_DAY)
+    if held_on > today:
+        require(announced_on is None, seat_rules.NOT_YET_HELD)
+    else:
+        require(how != "lot", seat_rules.DRAWN_ELSEWHERE)
+        require(scan, seat_rules.HELD_IN_PAST)
+        _check_paper_days(seat, require_found(announced_on, seat_rules.HELD_IN_PAST), held_on, today)
+    require(until_on > max(held_on, today), TERM_OF_NO_DAY)
     candidates = _validate_candidates(place, seat, logins, today)
+    file = _attach_scan(by, place, scan, now) if scan and announced_on else None
     row = ByElection(
         place_id=place.id,
         seat_id=seat.id,
         vacancy_id=vacancy.id,
         how=how,
         held_on=held_on,
+        announced_on=announced_on,
+        notice_scan_id=file.id if file else None,
         venue=venue,
         until_on=until_on,
         announced_by=by.id,
@@ -94,11 +117,16 @@ def announce(
         by, "seat.announce", None, now, seat=seat.number, place=place.id, by_election=row.id
     )
     nominees = queries.candidates(row.id)
-    on = {"day": held_on.isoformat()}
+    days = {"on": {"day": held_on.isoformat()}}
     msgid = ANNOUNCED_LOT if how == "lot" else ANNOUNCED
+    paper_facts = {}
+    if file:
+        msgid = _REGISTERED
+        days["noticed"] = {"day": str(announced_on)}
+        paper_facts = {"announced_on": str(announced_on), "document": file.sha256.hex()}
     disclose_about_seat(
         "seat.by_election",
-        build_message(msgid, number=seat.number, seat=seat.name, on=on, venue=venue, n=len(nominees)),
+        build_message(msgid, number=seat.number, seat=seat.name, venue=venue, n=len(nominees), **days),
         place,
         seat,
         now,
@@ -114,11 +142,31 @@ def announce(
         held_on=held_on.isoformat(),
         until_on=until_on.isoformat(),
         venue=venue,
+        **paper_facts,
     )
     if how == "lot":
         row.log_root = writer.root(writer.current_log())
         db.session.flush()
     return row
+
+
+def _check_paper_days(seat: CouncilSeat, announced_on: date, held_on: date, today: date) -> None:
+    """The vacancy is no limit, since it counts only from the day on which the leaving was typed."""
+    earliest = max(
+        today - TIME_TO_REGISTER,
+        seat.from_on,
+        *(term.from_on for term in queries.terms(seat.id) if term.from_on <= today),
+    )
+    check_real_day(held_on, today, earliest, seat_rules.HELD_LONG_AGO)
+    require(announced_on <= held_on, seat_rules.NOTICE_AFTER_ELECTION)
+    check_real_day(announced_on, held_on, held_on - LONGEST_NOTICE)
+
+
+def _attach_scan(by: Actor, place: Place, scan: StoredUpload, now: datetime) -> File:
+    """Store it privately: a screenshot of a group chat shows names."""
+    with force_chinese():
+        title = _("补选的纸面通知")
+    return attach_file(by, scan, None, place.id, place.path, title, now, public=False)
 
 
 def _validate_candidates(place: Place, seat: CouncilSeat, logins: Sequence[str], on: date) -> list[int]:

@@ -17,11 +17,14 @@ from wtforms.fields import SelectChoice
 from wtforms.validators import InputRequired, NumberRange, Optional
 from wtforms.widgets import CheckboxInput, ListWidget
 
+from micro_projects.community.files.forms import UploadField
 from micro_projects.deliberation.council.committee import rules as committee_rules
 from micro_projects.deliberation.council.recusals import interest_rules
 from micro_projects.deliberation.council.seats import rules
 from micro_projects.deliberation.council.sessions.rules import CHOSEN
 from micro_projects.kernel.text import adds_nothing
+from micro_projects.web.context import now
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import Form, RealDayField, ValidationError, at_most, required, to_half_width
 
 
@@ -71,7 +74,13 @@ class EndMember(Form):
     on = DateField(
         _l("不再任职的起始日期"),
         [required()],
-        description=_l("成员去世的，任期自另一位任职人员确认之日终止。"),
+        default=lambda: now().astimezone(ZONE).date(),
+        description=_l("不得早于今天。成员去世的，任期自另一位任职人员确认之日终止。"),
+    )
+    letter_on = DateField(
+        _l("辞职信日期"),
+        [Optional()],
+        description=_l("此前已提出辞任的，请填写提出的日期。该日期一并公开，不改变任期。"),
     )
     submit = SubmitField(_l("登记离任"))
 
@@ -94,6 +103,10 @@ class Announce(Form):
         [at_most(800)],
         description=_l("每行一位，候选人全名将公开，请事先征得本人同意。"),
         render_kw={"rows": 4},
+    )
+    announced_on = DateField(_l("发出通知的日期"), [Optional()])
+    scan = UploadField(
+        _l("通知的照片或截图"), description=_l("张贴的通知、群里的通知均可。文件不公开，供确认人核对。")
     )
     submit = SubmitField(_l("公告补选"))
 

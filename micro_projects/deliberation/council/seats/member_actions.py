@@ -31,6 +31,7 @@ from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.disclosure.facts.redactable_parts import mark_person_name
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.real_day import check_real_day
 from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
@@ -106,7 +107,7 @@ def seat_member(
         place,
         seat,
         now,
-        chosen=chosen,
+        chosen=chosen or None,
         from_on=from_on.isoformat(),
         person=mark_person_name(name),
         until_on=until_on.isoformat() if until_on else None,
@@ -115,23 +116,32 @@ def seat_member(
 
 
 def end_member(
-    by: Actor, place: Place, person_id: int, on: date, now: datetime, *, why: str = "resigned"
+    by: Actor,
+    place: Place,
+    person_id: int,
+    on: date,
+    now: datetime,
+    *,
+    why: str = "resigned",
+    letter_on: date | None = None,
 ) -> None:
     """End a member's term early, as of `on`, because they resigned in writing, left the roll or died.
 
-    It is never backdated, which would change a past quorum. For a death, pages use `deaths`, which asks a second
-    person and ends every role.
+    It is never backdated, which would change a past quorum: the day of a letter is only shown beside it. For a
+    death, pages use `deaths`, which asks a second person and ends every role.
     """
     permit(by, "council.end_member", place.id, place.path)
     require(why in rules.LEFT, refusals.WRONG_CHOICE)
-    require(
-        on >= now.astimezone(ZONE).date(), rules.RESIGNED_IN_PAST if why == "resigned" else rules.LEFT_IN_PAST
-    )
+    today = now.astimezone(ZONE).date()
+    require(on >= today, rules.LETTER_IN_PAST if why == "resigned" else rules.LEFT_IN_PAST)
+    require(letter_on is None or why == "resigned", rules.LETTER_WITHOUT_RESIGNING)
     if why == "off_roll":
         entry = people_queries.entry_of(person_id)
         require(entry is None or entry.place_id != place.id, rules.NOT_OFF_ROLL)
     holding = require_found(queries.holding(place.id, person_id, on), refusals.NO_SUCH_MEMBER)
     term = {"holding_id": holding.id, "term_until": str(holding.until_on or "")}  # in case it is untrue
+    if letter_on and (member := db.session.get(CouncilMember, holding.id)):
+        member.letter_on = check_real_day(letter_on, today, holding.from_on)
     _end_term(by, place, person_id, on, why, now)
     reason = build_message(rules.LEFT[why])
     message = build_message(
@@ -202,6 +212,7 @@ def _vacate_seat(by: Actor, place: Place, holding: RoleHolding, on: date, reason
         last_on=on.isoformat(),
         person=mark_person_name(name),
         why=reason,
+        **({"letter_on": row.letter_on.isoformat()} if row.letter_on and reason == "resigned" else {}),
     )
     has_successor = seat_queries.is_occupied(seat.id, on, None)
     if (had_left or has_successor) and seat_queries.open_vacancy(seat.id) is None:

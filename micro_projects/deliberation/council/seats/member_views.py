@@ -153,7 +153,13 @@ def end_member(place: str, token: str) -> ResponseReturnValue:
             report_death(get_actor(), community, member.person_id, at)
         else:
             member_actions.end_member(
-                get_actor(), community, member.person_id, form.on.data, at, why=form.why.data
+                get_actor(),
+                community,
+                member.person_id,
+                form.on.data,
+                at,
+                why=form.why.data,
+                letter_on=form.letter_on.data,
             )
 
     return handle_form(

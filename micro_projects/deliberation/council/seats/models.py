@@ -48,9 +48,11 @@ class CouncilMember(Base):
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"), index=True)
     seat_id: Mapped[int] = mapped_column(ForeignKey("council_seat.id"), index=True)
     chosen: Mapped[str]
-    """How the member was chosen: a key of `rules.CHOSEN`."""
+    """How the member was chosen: a key of `rules.CHOSEN`, or empty if nobody was asked, as during setup."""
     left_why: Mapped[str] = mapped_column(default="")
     """Why the term ended early, as a key of `seat_rules.LEFT`; empty otherwise."""
+    letter_on: Mapped[date | None] = mapped_column(default=None)
+    """The day of their letter of resignation. It has no effect on the term."""
 
 
 class Vacancy(Base):
@@ -105,6 +107,9 @@ class ByElection(HasState, Base):
     held_on: Mapped[date]
     happened_on: Mapped[date | None]
     """The day on which it was really held, as stated with its count."""
+    announced_on: Mapped[date | None]
+    """The day of its paper notice, if it was entered only after it was held."""
+    notice_scan_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
     venue: Mapped[str]
     until_on: Mapped[date]
     """End of the new member's term, which completes the previous member's."""

@@ -99,6 +99,7 @@ class Term(NamedTuple):
     from_on: date
     until_on: date | None
     left_why: str
+    letter_on: date | None
 
 
 def terms(seat_id: int) -> list[Term]:
@@ -111,6 +112,7 @@ def terms(seat_id: int) -> list[Term]:
             RoleHolding.from_on,
             RoleHolding.until_on,
             CouncilMember.left_why,
+            CouncilMember.letter_on,
         )
         .join(Person, Person.id == CouncilMember.person_id)
         .join(RoleHolding, RoleHolding.id == CouncilMember.holding_id)

@@ -71,7 +71,27 @@ NOT_ELIGIBLE = Refusal(
     N_("网格席位的候选人须为该网格的在册居民，楼栋席位的候选人须为本社区的在册居民。在任成员不得参选。"),
     422,
 )
-HELD_IN_PAST = Refusal("held_in_past", N_("补选日期须晚于今天。"), N_("请先发布公告，再举行补选。"), 422)
+HELD_IN_PAST = Refusal(
+    "held_in_past",
+    N_("补选日期须晚于今天。"),
+    N_("已经举行的补选，请填写发出通知的日期，并上传通知的照片或截图。"),
+    422,
+)
+NOT_YET_HELD = Refusal(
+    "by_election_ahead",
+    N_("补选尚未举行，无需登记纸面通知。"),
+    N_("请核对举行日期；如日期无误，请清空发出通知的日期。"),
+    422,
+)
+HELD_LONG_AGO = Refusal(
+    "by_election_too_old", N_("只能补录%(earliest)s及以后举行的补选。"), N_("请核对日期，或重新补选。"), 422
+)
+NOTICE_AFTER_ELECTION = Refusal(
+    "notice_after_election", N_("通知日期晚于补选日期。"), N_("请按纸面通知上的日期填写。"), 422
+)
+DRAWN_ELSEWHERE = Refusal(
+    "drawn_elsewhere", N_("抽签须先在本站公告，不能补录。"), N_("请公告新的抽签日期。"), 422
+)
 NOT_HELD_YET = Refusal(
     "not_held_yet", N_("尚未到补选日期，无法录入结果。"), N_("请在公告的补选日期当天或之后录入。")
 )
@@ -103,6 +123,13 @@ OWN_VOID = replace(
 )
 RESIGNED_IN_PAST = Refusal(
     "resigned_in_past", N_("辞任日期不得早于今天。"), N_("请填写今天或以后的日期。"), 422
+)
+LETTER_IN_PAST = replace(
+    RESIGNED_IN_PAST,
+    next=N_("辞任自登记之日起生效，请填写今天。更早提出的，请把那一天填入“辞职信日期”，页面将一并显示。"),
+)
+LETTER_WITHOUT_RESIGNING = Refusal(
+    "letter_without_resigning", N_("仅本人辞任时填写辞职信日期。"), N_("请清空该日期，或更改离任原因。"), 422
 )
 LEFT_IN_PAST = Refusal("left_in_past", N_("离任日期不得早于今天。"), RESIGNED_IN_PAST.next, 422)
 LEFT_BEFORE_SESSION = Refusal(

@@ -9,6 +9,8 @@ from flask import redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from wtforms.fields import SelectChoice
 
+from micro_projects.community.files.models import File
+from micro_projects.community.files.rules import READERS, WIDTHS
 from micro_projects.community.people import directory
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
@@ -19,6 +21,7 @@ from micro_projects.deliberation.council.seats.forms import AddSeat, Announce, C
 from micro_projects.deliberation.council.seats.member_views import today
 from micro_projects.deliberation.council.seats.models import ByElection
 from micro_projects.deliberation.council.sessions import rules
+from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none
@@ -42,6 +45,7 @@ def _render_seat_page(place: Place, number: int, **overrides: Any) -> str:
     elections = queries.by_elections(place.id, seat.id)
     latest = elections[0] if elections else None
     record_version(latest.id if latest else 0)
+    scan_id = latest.notice_scan_id if latest and actor and actor.holds(READERS, place.path) else None
     return render_template(
         "deliberation/council/seats/council_seat.html",
         place=place,
@@ -51,6 +55,8 @@ def _render_seat_page(place: Place, number: int, **overrides: Any) -> str:
         vacancy=queries.open_vacancy(seat.id),
         latest=latest,
         earlier=elections[1:],
+        notice_scan=db.session.get(File, scan_id) if scan_id else None,
+        photo_width=max(WIDTHS),
         candidates=queries.candidates(latest.id) if latest else [],
         today=today(),
         kinds=seat_rules.SEAT_KINDS,
@@ -116,7 +122,15 @@ def announce(place: str, number: int) -> ResponseReturnValue:
         logins = [_find_login(community, typed) for typed in form.logins()]
         logins += [people[token].login for token in form.nominees.data or ()]
         values = (form.how.data, form.held_on.data, form.venue.data, form.until_on.data, logins)
-        election_actions.announce(get_actor(), community, seat, *values, at)
+        election_actions.announce(
+            get_actor(),
+            community,
+            seat,
+            *values,
+            at,
+            announced_on=form.announced_on.data,
+            scan=form.scan.prepared,
+        )
 
     def render_page(refused: Refused | None) -> str:
         return render_template(

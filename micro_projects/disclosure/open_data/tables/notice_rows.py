@@ -37,7 +37,8 @@ def notices(data: Dataset) -> Iterator[Row]:
         upheld = {
             event.facts["objection"]
             for event in events
-            if event.kind == "objection.decided" and event.facts.get("outcome") not in (None, "rejected")
+            if event.kind == "objection.decided"
+            and event.facts.get("outcome") not in (None, "rejected", "heeded")
         }
         period = entry.facts.get("period") or {}
         yield {

@@ -64,6 +64,8 @@ def ask_report(by: Actor, seat: Supervisor, now: datetime) -> None:
     else:
         seat.reminded_at = now
     audit_trail.write_audit_entry(by, "supervision.ask_report", project.ref, now, seat=seat.id)
+    if seat.reminded_at and seat.has_left_early:
+        return
     send_notification(
         [seat.person_id],
         build_message(text, **build_message_params(project)),

@@ -112,13 +112,18 @@ class ReportRow(NamedTuple):
 
 
 def list_reports(project_id: int) -> Sequence[ReportRow]:
-    return [ReportRow(*row) for row in db.session.execute(*_select_reports(project_id))]
+    """Return the reports written, and those still owed."""
+    return [
+        ReportRow(name, supervisor.asked_at, report)
+        for name, supervisor, report in db.session.execute(*_select_reports(project_id))
+        if report or not supervisor.has_left_early
+    ]
 
 
 @built_once
 def _select_reports(project_id: int) -> Executable:
     return (
-        select(Person.public_name, Supervisor.asked_at, SupervisorReport)
+        select(Person.public_name, Supervisor, SupervisorReport)
         .select_from(Supervisor)
         .join(Person, Person.id == Supervisor.person_id)
         .outerjoin(SupervisorReport, SupervisorReport.supervisor_id == Supervisor.id)
