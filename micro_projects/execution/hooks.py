@@ -73,7 +73,7 @@ from micro_projects.execution.project.urgent.queries import list_payment_holds
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, Refused
 from micro_projects.kernel.subject import Subject, SubjectLink
 from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.proposals.proposal.models import Proposal
@@ -149,7 +149,10 @@ def waits_for(subject_id: int, notice: Any) -> bool:
 
 
 def is_on_paper(code: str) -> bool:
-    return queries.project(code).on_paper
+    try:
+        return queries.project(code).on_paper
+    except Refused:  # the notice belongs to no project
+        return False
 
 
 def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
