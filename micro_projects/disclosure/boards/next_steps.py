@@ -46,7 +46,7 @@ def list_proof_steps(scope: Scope) -> list[NextStep]:
             N_("对照照片，证明公示已按时张贴"),
             roles=roles,
             people=scope.find_people(roles, notice.place_id),
-            due=max(report.proof_due_at, notice.ends_at) if report.defers_period and notice.ends_at else None,
+            due=max(filter(None, (report.proof_due_at, notice.ends_at))) if report.defers_period else None,
             optional=True,
         )
         steps.setdefault(report.file_id, keep_signers(scope, step, [report.by_id]))

@@ -69,7 +69,8 @@ def _list_booked(cycle_ids: Select[int]) -> Iterable[tuple[int, Entry]]:
     credit, debit = aliased(LedgerAccount), aliased(LedgerAccount)
     comes_in = credit.kind.in_(_SOURCES)
     query = (
-        select(Posting, comes_in, TopUp.recorded_at, func.coalesce(Pledge.name_told, TopUp.donor_told))
+        select(Posting, comes_in, func.coalesce(TopUp.recorded_at, Posting.at))
+        .add_columns(func.coalesce(Pledge.name_told, TopUp.donor_told))
         .join(credit, credit.id == Posting.credit_id)
         .join(debit, debit.id == Posting.debit_id)
         .outerjoin(TopUp, (TopUp.id == Posting.voucher_id) & Posting.act.in_(TOP_UP_ACTS))
@@ -90,8 +91,7 @@ def _list_booked(cycle_ids: Select[int]) -> Iterable[tuple[int, Entry]]:
         key = _identify_transaction(posting, day)
         amount = posting.amount if is_receipt else -posting.amount
         amount += entries[key][1].amount if key in entries else ZERO
-        entered_on = to_day(posting.at if recorded_at is None else recorded_at)
-        entries[key] = posting.subject_id, Entry(day, posting.act, amount, entered_on, party or "")
+        entries[key] = posting.subject_id, Entry(day, posting.act, amount, to_day(recorded_at), party or "")
     return [(subject_id, entry) for subject_id, entry in entries.values() if entry.amount]
 
 

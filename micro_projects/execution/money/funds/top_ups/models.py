@@ -10,6 +10,7 @@ from sqlalchemy import (
     case,
     false,
     func,
+    literal,
     select,
     text,
     true,
@@ -97,7 +98,7 @@ class TopUp(HasState, Base):
                 redact_column(cls.reason, "cycle", cls.cycle_id, "money.cut", "said", at=cls.state_since),
             ),
             (
-                cls.donor != "",
+                literal("") != cls.donor,
                 redact_column(cls.reason, "cycle", cls.cycle_id, "money.gift", "said", at=cls.state_since),
             ),
             else_=redact_column(

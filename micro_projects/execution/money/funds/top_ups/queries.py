@@ -59,7 +59,7 @@ def list_gifts(cycle_ids: Collection[int] | Select[int]) -> list[Gift]:
         .join_from(Posting, TopUp, TopUp.id == Posting.voucher_id)
         .where(Posting.cycle_id.in_(cycle_ids), Posting.act == "gift", is_not_reversed())
     )
-    return [Gift(*row) for row in db.session.execute(query.order_by(Posting.happened_at))]
+    return [Gift._make(row) for row in db.session.execute(query.order_by(Posting.happened_at))]
 
 
 def name_donors(lines: Iterable[LedgerLine]) -> dict[int, str]:
