@@ -51,7 +51,7 @@ def test_the_ramp_reads_as_it_happened(approved, app):
     url = f"/projects/{approved.code}"
     page = read(app, url)
     with app.test_request_context():
-        assert formatting.day(acceptance.day, weekday=False) + "查看" in page
+        assert formatting.day(acceptance.day, weekday=False) + "的检查记录" in page
         then, now = read_ledger(approved, advance.day), read_ledger(approved, approved.today())
         ending = describe_delivery(
             db.session.get(Proposal, approved.project.proposal_id), approved.clock.now()
@@ -127,7 +127,7 @@ def test_a_contract_that_moved_to_paper_is_never_overdue(works, app):
 def test_an_inspection_on_screen_is_a_visit(works, app):
     works.to_execution().delivered(1).inspected(1)
     with app.test_request_context():
-        visit = formatting.day(works.today(), weekday=False) + "查看"
+        visit = formatting.day(works.today(), weekday=False) + "的检查记录"
     assert visit in read(app, f"/projects/{works.code}")
     oversight = read(app, f"/projects/{works.code}/oversight")
     assert "查验和验收" in oversight

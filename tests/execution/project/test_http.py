@@ -191,10 +191,10 @@ def test_query_count_does_not_grow_with_milestones(works: Works, client: Client)
     client.post("/sign-out")
     insert_milestones_and_payments(works, 300, 300)
     assert {path: count_queries(lambda path=path: client.get(path)) for path in paths} == few
-    assert few[paths[0]] <= 17  # seven find who acts next; three its cycle and supervisors
+    assert few[paths[0]] <= 19  # eight find who acts next; four its cycle, supervisors and facts
     assert few[paths[1]] <= 9
     assert few[paths[2]] <= 10  # with each project's position
     people.as_("worker1")
-    assert count_queries(lambda: client.get(paths[0])) == few_worker <= 21
+    assert count_queries(lambda: client.get(paths[0])) == few_worker <= 23
     people.as_(SUPERVISOR)
-    assert count_queries(lambda: client.get(paths[0])) == few_supervisor <= 21
+    assert count_queries(lambda: client.get(paths[0])) == few_supervisor <= 23
