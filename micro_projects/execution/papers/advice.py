@@ -17,7 +17,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.web import context, formatting
 
 
-def advise(project: Project) -> list[str]:
+def advise(project: Project, supervisors: Sequence[str] = ()) -> list[str]:
     """Return what the rules need before the project's next papers are signed."""
     setting, known = load_settings([project.id])[project.id], load_project_facts(project.id)
     standing, today = rules.add_up(known), to_day(context.now())
@@ -36,7 +36,10 @@ def advise(project: Project) -> list[str]:
     if standing.final is not None and not (standing.done_on or standing.is_stopped):
         advice.append(_("项目做完了的，请补录完工或验收单据；已停止的，请更正决算表并勾选“未完成”。"))
     if standing.final is None and project.state != "terminated":
-        advice += [*_advise_award(known, standing, setting, today), *_advise_work(standing, setting)]
+        advice += [
+            *_advise_award(known, standing, setting, today),
+            *_advise_work(standing, setting, supervisors),
+        ]
     holders = (balance for balance in standing.contracts if balance.retained)
     for ends_on in sorted(set(filter(None, (find_warranty_end(standing, balance) for balance in holders)))):
         if ends_on == date.max:
@@ -81,7 +84,7 @@ def _advise_award(
         yield _("付款前须签订合同。")
 
 
-def _advise_work(standing: Standing, setting: Setting) -> Iterator[str]:
+def _advise_work(standing: Standing, setting: Setting, supervisors: Sequence[str]) -> Iterator[str]:
     if standing.accepted_on:
         yield _("决算总额按结算单填写（含质保金）；低于合同金额的，差额即为节余。")
         return
@@ -99,3 +102,5 @@ def _advise_work(standing: Standing, setting: Setting) -> Iterator[str]:
         yield _("决算前须验收合格，验收单须有居民监督员签字。")
     else:
         yield _("本项目有完工或送货单即可决算；如另有验收单，须有居民监督员签字。")
+    if supervisors:
+        yield _("本项目的居民监督员是%(names)s，验收时请其到场签字。", names=_("、").join(supervisors))

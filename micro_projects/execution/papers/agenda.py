@@ -41,7 +41,7 @@ _PAPER_TASKS = {
     "comparison": (N_("选定承接单位后，录入比价记录"), NC_("task", "比价")),
     "contract": (N_("签订合同后，录入合同"), NC_("task", "签订合同")),
     "delivery": (N_("做完或到货后，录入完工或送货单"), NC_("task", "记录完成情况")),
-    "acceptance": (N_("做完后组织验收，录入验收单"), NC_("task", "组织验收")),
+    "acceptance": (N_("做完后请居民监督员一起验收，录入验收单"), NC_("task", "组织验收")),
     "reimbursement": (N_("付款或报销后，录入凭证"), NC_("task", "采购或开展活动")),
     "account": (N_("算清总共花了多少，录入决算表"), NC_("task", "办理决算")),
 }

@@ -94,6 +94,7 @@ class Entry:
         earlier = (row.person_id for paper in self._papers.values() for row in paper.signers if not row.name)
         ids = list(dict.fromkeys([*roles, *filter(None, earlier)]))
         names = people_queries.names(ids)
+        self.supervisors = [names[key] for key, role in roles.items() if role == "supervisor"]
         self._signers = {
             key: _LABEL.format(names[key], _(ROLES[roles[key]])) if key in roles else names[key]
             for key in ids

@@ -124,6 +124,6 @@ def test_the_task_and_the_page_name_the_likely_next_paper(staff):
         named.append((leading, [task for task in list_tasks(works) if "应付" not in task]))
     assert named[:2] == [
         (["contract1", "payment1", "other-papers"], ["签订合同后，录入合同"]),
-        (["acceptance1", "payment1", "change1", "other-papers"], ["做完后组织验收，录入验收单"]),
+        (["acceptance1", "payment1", "change1", "other-papers"], ["做完后请居民监督员一起验收，录入验收单"]),
     ]
     assert named[2][0] == ["payment1", "account1", "review1", "other-papers"]

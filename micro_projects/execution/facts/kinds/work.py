@@ -28,7 +28,7 @@ class Delivery(Kind):
 class Inspection(Kind):
     code = "inspection"
     label = N_("现场查看记录")
-    purpose = N_("本单位到现场检查质量")
+    purpose = N_("本单位到现场检查质量，或返工后复查")
     needed = ("is_passed",)
     usual = ("text",)
     labels = {"day": N_("查看日期"), "text": N_("查看情况")}
