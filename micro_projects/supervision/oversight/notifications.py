@@ -17,7 +17,7 @@ NOT_SEATED = N_(
 REPORT_DUE = N_(
     "项目%(code)s“%(title)s”的监督工作即将结束，请用三句话总结查看的内容、优点和不足。小结将公开。"
 )
-REPORT_AGAIN = N_("您尚未提交项目%(code)s“%(title)s”的监督小结，写三句话即可。如不提交，页面将显示“未撰写”。")
+REPORT_AGAIN = N_("您尚未提交项目%(code)s“%(title)s”的监督小结，写三句话即可。")
 RAISED = N_("请在%(due)s前书面答复发现事项%(finding)s。")
 ANSWERED = N_("您提出的发现事项%(finding)s已有书面答复，请在%(due)s前复查。")
 TAKEN_OVER = N_("发现事项%(finding)s已有书面答复，提出人已经卸任，请您在%(due)s前复查。")

@@ -25,7 +25,7 @@ MEND_ANEW = 2
 HOLDS_EACH = 2
 """The maximum holds per supervisor and project."""
 REPORT_DAYS = 7
-"""The days until the single report reminder. After as many again, the report is shown as not written."""
+"""The days until the single report reminder."""
 REPORT_WITHIN = 90
 """The days after the end of supervision beyond which no report is requested."""
 REPORTING = (

@@ -141,7 +141,9 @@ def test_days_and_sums_go_under_their_own_names(approved):
     )
     url = f"/projects/{approved.code}"
     assert "撤回记录的序号" in read(approved, url)
-    assert all(words in read(approved, f"{url}/oversight") for words in ("垫层太薄", "验收：地砖松动"))
+    oversight = read(approved, f"{url}/oversight")
+    assert all(words in oversight for words in ("垫层太薄", "验收：地砖松动"))
+    assert "暂无人提出问题" not in oversight
     postings = read(approved, f"{url}/postings")
     assert postings.count("撤回登记有误的第7号单据") == 1
     assert "入账）" in postings

@@ -70,7 +70,7 @@ def test_supervisors_confirm_reading_guide_and_status_is_shown(works: Supervisio
     assert client.post(here).headers["Location"].endswith("/supervise")
     assert "您已阅读" in text(client.get(here))
     assert "请先阅读监督员须知" not in text(client.get("/supervise"))
-    assert "尚未确认阅读" in text(client.get(f"/projects/{works.code}/oversight"))
+    assert "阅读监督员须知" not in text(client.get(f"/projects/{works.code}/oversight"))
     signed_in(client, second).post(here)
     assert "均已阅读监督员须知" in text(client.get(f"/projects/{works.code}/oversight"))
     assert signed_in(client, works.standing_by()[0]).post(here).status_code == 403
@@ -87,20 +87,17 @@ def test_supervisor_who_left_early_is_invited_to_report_but_never_shown_as_owing
     before = inbox_queries.unread(works.person(first))
     works.pass_days(0.1)
     assert inbox_queries.unread(works.person(first)) == before + 1
-    here = f"/projects/{works.code}/oversight"
-    assert "请监督员撰写小结（三句话" not in text(client.get(here))
     for _ in range(3):
         works.pass_days(rules.REPORT_DAYS)
     assert inbox_queries.unread(works.person(first)) == before + 1
     assert "oversight.report" not in [job.name for job in scheduler.list_candidate_jobs()]
-    assert "未撰写" not in text(client.get(here))
     assert report_queries.list_reports(works.project.id) == []
     with pytest.raises(Refused) as caught, begin_write() as now:
         report_actions.report(works.as_(second), works.project, "a", "b", "c", now)
     assert caught.value.refusal.code == "report_early"
 
 
-def test_supervisor_who_still_serves_is_reminded_then_shown_missing(
+def test_supervisor_who_still_serves_is_reminded_but_never_shown_as_owing_a_report(
     works: SupervisionScenario, client
 ) -> None:
     first = works.drawn().seated()[0]
@@ -112,7 +109,7 @@ def test_supervisor_who_still_serves_is_reminded_then_shown_missing(
     for _ in range(2):
         works.pass_days(rules.REPORT_DAYS)
     assert inbox_queries.unread(works.person(first)) >= before + 2
-    assert "未撰写" in text(client.get(f"/projects/{works.code}/oversight"))
+    assert "监督员小结" not in text(client.get(f"/projects/{works.code}/oversight"))
 
 
 @pytest.mark.each_database

@@ -104,32 +104,22 @@ def visits_by(project_id: int, person_id: int) -> int:
 
 
 class ReportRow(NamedTuple):
-    """A supervisor's name and report for display; `report` is None if not written."""
-
     name: str
-    asked_at: datetime | None
-    report: SupervisorReport | None
+    report: SupervisorReport
 
 
 def list_reports(project_id: int) -> Sequence[ReportRow]:
-    """Return the reports written, and those still owed."""
-    return [
-        ReportRow(name, supervisor.asked_at, report)
-        for name, supervisor, report in db.session.execute(*_select_reports(project_id))
-        if report or not supervisor.has_left_early
-    ]
+    """Return the reports written. Writing one is voluntary, so nobody is listed for not having done so."""
+    return [ReportRow(*row) for row in db.session.execute(*_select_reports(project_id))]
 
 
 @built_once
 def _select_reports(project_id: int) -> Executable:
     return (
-        select(Person.public_name, Supervisor, SupervisorReport)
+        select(Person.public_name, SupervisorReport)
         .select_from(Supervisor)
         .join(Person, Person.id == Supervisor.person_id)
-        .outerjoin(SupervisorReport, SupervisorReport.supervisor_id == Supervisor.id)
-        .where(
-            Supervisor.project_id == project_id,
-            or_(Supervisor.asked_at.is_not(None), SupervisorReport.at.is_not(None)),
-        )
+        .join(SupervisorReport, SupervisorReport.supervisor_id == Supervisor.id)
+        .where(Supervisor.project_id == project_id)
         .order_by(Supervisor.rank)
     )
