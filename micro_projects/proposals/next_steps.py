@@ -290,13 +290,18 @@ def _iter_condition_steps(scope: Scope, row: PendingProposal, batch: OpenBatch) 
         )
     if proposal.state == "advanced":
         # Only the risk assessment needs an impartial person.
-        barred_ids = scope.load_once(load_interested_ids)[proposal.id] if kinds == ["risk"] else set()
+        interested_ids = scope.load_once(load_interested_ids)[proposal.id] if "risk" in kinds else set()
+        barred_ids = interested_ids if kinds == ["risk"] else set()
+        roles = get_roles("proposal.condition")
+        labels = condition_rules.CONDITIONS
+        if (interested_ids - barred_ids) & scope.find_people(roles, proposal.place_id):
+            labels = {**labels, "risk": N_("风险评估（由无须回避的人员填写）")}
         carry_over = Link("bulk.edit_table", {"code": batch.cycle.code, "step": "keeping"})
-        lacking = _("、").join(_(condition_rules.CONDITIONS[kind]) for kind in kinds)
+        lacking = _("、").join(_(labels[kind]) for kind in kinds)
         yield assign_step(
             scope,
             row.record,
-            get_roles("proposal.condition"),
+            roles,
             name="proposal.conditions",
             what=CONDITIONS,
             page=carry_over if proposal.id in scope.load_once(_find_keepable) else page,

@@ -12,6 +12,7 @@ from builders.resolving import read_open_data_table
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.proposals.conditions.queries import assessments
 from micro_projects.proposals.proposal import actions
+from micro_projects.proposals.screening.actions import screen
 from micro_projects.reports.dossier.fact_sheets import describe_signers
 from micro_projects.web.formatting import ZONE, day
 from micro_projects.web.transactions import begin_write
@@ -69,11 +70,28 @@ def test_a_proposal_handed_in_before_the_cut_off_joins_its_batch(story, days_aft
     assert proposal.state == state
     page = Person(story.app, "worker1").open(f"/proposals/{proposal.code}")
     assert describe(story, handed_in_on) in page.text
+    worker_pages = Person(story.app, "worker1")
+    assert describe(story, handed_in_on) in worker_pages.open(f"/proposals/{proposal.code}/receipt").text
     if state == "pooled":
         return
     with story.app.test_request_context():
         [sheet] = describe_signers(SimpleNamespace(id=0, proposal_id=proposal.id))["proposal"]
         assert f"{day(handed_in_on, weekday=False)}（" in sheet["lines"][0][1]
+
+
+def test_whoever_entered_a_proposal_is_told_why_a_colleague_assesses_its_risk(story):
+    worker = story.as_("worker1")
+    entry = actions.queries.entry_of(story.as_("resident01").id, story.cycle.place_id)
+    with begin_write() as now:
+        proposal = actions.draft(worker, story.cycle, TEXT, now, entry=entry)
+        actions.show_similar(worker, proposal, now)
+        actions.submit(worker, proposal, now)
+        for number in range(10, 10 + story.cycle.pack.seconders):
+            actions.second(story.as_(f"resident{number}"), proposal, now)
+        screen(story.as_("officer"), proposal, True, None, "形式要件齐备。", now)
+    url = f"/proposals/{proposal.code}/risk"
+    assert "请由同事评估" in Person(story.app, "worker1").open(url).text
+    assert "请由同事评估" not in Person(story.app, "officer").open(url).text
 
 
 def test_a_past_visit_is_offered_before_screening(story):

@@ -135,6 +135,7 @@ def _render_risk_page(code: str, extra: Any = ()) -> str:
         line=line,
         assessments=condition_queries.assessments(proposal.id),
         may_assess=is_open and not details.stands_aside,
+        stands_aside=is_open and details.stands_aside,
         hearing=risk_actions.hearing_of(proposal) if is_open and line.state == "hearing" else "",
         form=PlainForm(formdata=None),
         extra=list(extra),
