@@ -1,12 +1,13 @@
 """Permissions for notices, objections, redactions, the public log and random draws."""
 
+from micro_projects.disclosure.boards.rules import CONFIRMERS
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import ANYONE, SIGNED_IN, THE_CLOCK, role
 
 ACTS = {
     "notice.read": ANYONE,
     "notice.report_posted": role("worker"),
-    "notice.confirm_posting": role("worker", "officer", "finance", "moderator", "committee", "affairs"),
+    "notice.confirm_posting": role(*CONFIRMERS),
     "notice.tell_down": SIGNED_IN,
     "notice.look_down": role("worker"),
     "notice.confirm_letter_box": role("worker"),

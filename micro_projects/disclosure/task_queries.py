@@ -15,6 +15,7 @@ from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure import hookspecs
 from micro_projects.disclosure.boards import queries as board_queries
 from micro_projects.disclosure.extensions.models import NoticeExtension
+from micro_projects.disclosure.extensions.rules import BY_POSTING
 from micro_projects.disclosure.log.models import Notice, NoticeSubject, PostingReport, RandomDraw
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -66,7 +67,11 @@ def _is_printout_outdated() -> ColumnElement[bool]:
         for at in (PostingReport.at, PostingReport.on_board_at)
     )
     # An extension for want of a registration is no reason to replace a sheet that proves to have hung.
-    is_extended = exists().where(NoticeExtension.notice_id == Notice.id, NoticeExtension.at >= registered_at)
+    # Nor does one that the registration itself caused call for a second registration.
+    is_own = (NoticeExtension.at == registered_at) & NoticeExtension.reason.in_(BY_POSTING)
+    is_extended = exists().where(
+        NoticeExtension.notice_id == Notice.id, NoticeExtension.at >= registered_at, ~is_own
+    )
     changes = (Notice.corrected_at, Notice.void_changed_at, Notice.postponed_at)
     return or_(is_extended, *(changed_at > hung_at for changed_at in changes))
 

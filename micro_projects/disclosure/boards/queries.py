@@ -50,6 +50,13 @@ def is_reported_missing() -> ColumnElement[bool]:
     return is_gone.correlate(Notice) | exists().where(AbsenceReport.notice_id == Notice.id)
 
 
+def is_proof_awaited(now: datetime) -> ColumnElement[bool]:
+    """Match a `Notice` whose posting cannot be called late yet, since a second person still has time to confirm it."""
+    is_open = PostingReport.defers_period | (PostingReport.proof_due_at > now)
+    claim = exists().where(PostingReport.notice_id == Notice.id, PostingReport.awaits_proof, is_open)
+    return claim.correlate(Notice) & ~is_reported_missing()
+
+
 def was_reported_missing(notice_id: int) -> bool:
     return bool(db.session.scalar(select(is_reported_missing()).select_from(Notice).filter_by(id=notice_id)))
 

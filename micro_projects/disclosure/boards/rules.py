@@ -12,6 +12,7 @@ WHAT = {"gone": N_("已缺失"), "damaged": N_("破损或字迹不清")}
 KEEP_POSTED = timedelta(days=15)
 """The minimum under article 34 of the Residents' Committee Law. No step waits for it."""
 
+CONFIRMERS = ("worker", "officer", "finance", "moderator", "committee", "affairs")
 PROOF_DAYS = 3
 """The working days in which a second person can confirm a posting's day before the period may start again."""
 LONGEST_AHEAD = timedelta(days=60)

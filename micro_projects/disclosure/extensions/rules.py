@@ -23,6 +23,8 @@ NOT_ALONE = Refusal(
     N_("公示期内系统曾无法访问，须先顺延公示期，暂不能进入下一步。"),
     N_("系统恢复后将自动顺延，并公布新的截止时间。"),
 )
+BY_POSTING = ("posted_late", "taken_down")
+"""The reasons for which registering a posting can itself extend the period."""
 DAYS_OWED = Refusal(
     "days_owed",
     N_("系统曾无法访问，期限须相应顺延，新期限确定后方可办理。"),

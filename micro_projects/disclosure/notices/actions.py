@@ -16,6 +16,7 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.inbox import milestones
 from micro_projects.community.inbox import queries as inbox_queries
 from micro_projects.community.inbox.actions import batch_notifications, send_notification
+from micro_projects.community.people.queries import holders
 from micro_projects.community.places import calendar_rules
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
@@ -32,7 +33,6 @@ from micro_projects.disclosure.log.writer import current_log, disclose
 from micro_projects.disclosure.objections.queries import objectors
 from micro_projects.disclosure.objections.rules import AT_ONCE, NO_PERIOD
 from micro_projects.disclosure.printouts import queries as printout_queries
-from micro_projects.disclosure.printouts import rules as printout_rules
 from micro_projects.disclosure.printouts.pdf_generation import is_outdated, typeset_current
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
@@ -187,7 +187,7 @@ def report_posted(
     """Record that a worker posted the printed notice on a board on `day`, and publish the hashes of the PDF and photo.
 
     A late or repeated posting may extend the period. One that is only registered late, with a photo, first waits for
-    a second person (`boards.proof_actions`). Raises `Refused` if the PDF is missing.
+    a second person (`boards.proof_actions`).
     """
     permit(by, "notice.report_posted", notice.place_id, notice.path)
     today = now.astimezone(ZONE).date()
@@ -199,9 +199,13 @@ def report_posted(
     report = PostingReport(
         notice_id=notice.id, by_id=by.id, at=now, board=board, file_id=file_id, happened_on=day
     )
-    if file_id and _can_prove_punctual(notice, day, now):
+    is_provable = _can_prove_punctual(notice, day, now)
+    if is_provable and file_id:
         report.proof_due_at = place_queries.due_after(now, board_rules.PROOF_DAYS)
         report.defers_period = restarts
+        _ask_for_proof(by, notice, now)
+    elif is_provable:
+        slips.warn(build_message(_LACKS_PHOTO, notice=notice.code))
     elif restarts and day < today:
         slips.warn(build_message(_RESTARTS, notice=notice.code))
     db.session.add(report)
@@ -230,11 +234,18 @@ def _can_prove_punctual(notice: Notice, day: date, now: datetime) -> bool:
     )
 
 
+def _ask_for_proof(by: Actor, notice: Notice, now: datetime) -> None:
+    """Their task is optional, since they may not have seen the sheet, and so is easily overlooked."""
+    colleagues = {holder.person_id for holder in holders(notice.path, now, board_rules.CONFIRMERS)}
+    message = build_message(_PROOF_WANTED, notice=notice.code)
+    send_notification(colleagues - {by.id}, message, f"/notices/{notice.code}#postings", now)
+
+
 def _hash_sheet(notice: Notice, day: date) -> bytes | None:
     """Return the hash of today's sheet, or None if it did not exist on `day`, so that another must have hung."""
-    stored = require_found(printout_queries.hash_of(notice.id), printout_rules.NO_SHEET_YET)
+    stored = printout_queries.hash_of(notice.id)
     issued = (notice.posted_at, notice.corrected_at, notice.void_changed_at, notice.postponed_at)
-    if day < max(filter(None, issued)).astimezone(ZONE).date():
+    if stored is None or day < max(filter(None, issued)).astimezone(ZONE).date():
         return None
     return sha256(typeset_current(notice, "a4")).digest() if is_outdated(notice) else stored
 
@@ -405,6 +416,11 @@ def _disclose_and_audit(
 
 
 POSTED = N_("公示%(notice)s已张贴在%(board)s。")
+_LACKS_PHOTO = N_(
+    "公示%(notice)s还缺张贴照片。不附照片，将记为张贴登记过晚，公示期可能重新计算。"
+    "请返回补上照片（现在拍摄也可以），经另一位工作人员确认，即算按时张贴。"
+)
+_PROOF_WANTED = N_("如您见过公示%(notice)s按时张贴，请对照照片确认。")
 _RESTARTS = N_(
     "公示%(notice)s的公示期将从今天重新计算。"
     "只有按时张贴、附有照片、无人反映缺失，并经另一位工作人员证明的，才不重新计算。"

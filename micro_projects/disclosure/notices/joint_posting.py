@@ -5,12 +5,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from sqlalchemy import exists, select
+from sqlalchemy import select
 
 from micro_projects.disclosure.boards.queries import is_never_posted
 from micro_projects.disclosure.log.models import LogEntry, Notice
 from micro_projects.disclosure.notices import headings, page_queries
-from micro_projects.disclosure.printouts.models import NoticeSheet
 from micro_projects.disclosure.task_queries import select_board_chore
 from micro_projects.extensions import db
 from micro_projects.kernel.subject import Subject
@@ -26,7 +25,7 @@ def suggest_board(used: Sequence[str]) -> str:
 def load_companions(
     page: page_queries.NoticePage, now: datetime, ticked: Sequence[str] = ()
 ) -> dict[Notice, str]:
-    """Return the area's other printable notices that wait to be posted, of any batch or project, with their titles.
+    """Return the area's other notices that wait to be posted, of any batch or project, with their titles.
 
     That includes ended ones that ran alongside it and were never registered. Those whose codes are `ticked` stay
     listed even if a colleague has posted them meanwhile.
@@ -39,7 +38,6 @@ def load_companions(
             Notice.place_id == page.notice.place_id,
             Notice.id != page.notice.id,
             select_board_chore(now).in_(("post", "new")) | is_unregistered | Notice.code.in_(ticked),
-            exists().where(NoticeSheet.notice_id == Notice.id, NoticeSheet.form == "a4"),
         )
         .order_by(Notice.id)
     )

@@ -10,6 +10,7 @@ from sqlalchemy import Select, case, exists, func, select
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.places import queries as place_queries
 from micro_projects.db.query_cache import built_once
+from micro_projects.disclosure.boards.queries import is_proof_awaited
 from micro_projects.disclosure.extensions.rules import posting_deadline
 from micro_projects.disclosure.log.models import Notice, PostingReport
 from micro_projects.execution.on_screen.contracts.models import Contract
@@ -22,7 +23,7 @@ from micro_projects.extensions import db
 def check_postings(cycle_ids: Sequence[int], now: datetime) -> dict[int, list[bool]]:
     """Return, by cycle id, whether each paper notice was posted on time. Those not yet due are omitted."""
     results: dict[int, list[bool]] = {cycle_id: [] for cycle_id in cycle_ids}
-    for cycle_id, published_at, version, posted_at in db.session.execute(*_select_postings(cycle_ids)):
+    for cycle_id, published_at, version, posted_at in db.session.execute(*_select_postings(cycle_ids, now)):
         in_time = (posted_at or now) < posting_deadline(published_at, place_queries.edition(version))
         if posted_at or not in_time:
             results[cycle_id].append(in_time)
@@ -30,7 +31,7 @@ def check_postings(cycle_ids: Sequence[int], now: datetime) -> dict[int, list[bo
 
 
 @built_once
-def _select_postings(cycle_ids: Sequence[int]) -> Select[int, datetime, str, datetime | None]:
+def _select_postings(cycle_ids: Sequence[int], now: datetime) -> Select[int, datetime, str, datetime | None]:
     """Select (cycle id, publication time, calendar version, first posting) of notices with an end."""
     first = (
         select(func.min(PostingReport.on_board_at))
@@ -38,7 +39,7 @@ def _select_postings(cycle_ids: Sequence[int]) -> Select[int, datetime, str, dat
         .scalar_subquery()
     )
     query = select(Notice.cycle_id, Notice.posted_at, Notice.calendar_version, first)
-    return query.where(Notice.cycle_id.in_(cycle_ids), Notice.ends_at.is_not(None))
+    return query.where(Notice.cycle_id.in_(cycle_ids), Notice.ends_at.is_not(None), ~is_proof_awaited(now))
 
 
 def check_milestones(cycle_ids: Sequence[int], now: datetime) -> dict[int, list[bool]]:

@@ -15,6 +15,7 @@ from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.deliberation.council.summaries.models import DiscussionSummary
+from micro_projects.disclosure.boards.queries import is_proof_awaited
 from micro_projects.disclosure.log.models import Notice, NoticeSubject, PostingReport
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
@@ -89,6 +90,7 @@ def load_notices(
                     has_box=bool(notice.has_box),
                     box_checked_at=notice.box_checked_at,
                     posted_on=notice.posted_on,
+                    awaits_proof=bool(notice.awaits_proof),
                 )
             disclosures[subject_id, kind].append(variants[key])
         failures += [
@@ -135,6 +137,7 @@ def _select_notices(scope: Scope, now: datetime) -> Select[*tuple[Any, ...]]:
             case((Notice.ends_at.is_not(None), Cycle.pack_json)).label("pack_json"),
             on_board.scalar_subquery().label("on_board_at"),
             posted_on.scalar_subquery().label("posted_on"),
+            is_proof_awaited(now).label("awaits_proof"),
             DiscussionSummary.by_id.is_not(None).label("is_summary"),
             Objection.code.label("objection"),
             Objection.subject_id.label("objected_id"),

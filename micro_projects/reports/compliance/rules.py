@@ -147,6 +147,8 @@ class Disclosure(NamedTuple):
     has_box: bool = True
     box_checked_at: datetime | None = None
     posted_on: date | None = None
+    awaits_proof: bool = False
+    """Whether a second person still has time to confirm that it was posted punctually."""
 
 
 def check_discussion(discussion: Discussion | None, project_url: str) -> Cell:
@@ -278,5 +280,7 @@ def _check_posting(notice: Disclosure, now: datetime) -> Check:
     """Check that a notice reached the board in time."""
     if (notice.on_board_at or now) <= notice.board_due_at:
         return Check(True if notice.on_board_at else None, notice.url)
+    if notice.awaits_proof:
+        return Check(None, notice.url)
     days = PostingDays(notice.board_due_at, notice.on_board_at, notice.posted_on)
     return Check(False, notice.url, POSTED_LATE if notice.on_board_at else NOT_POSTED, days)

@@ -76,8 +76,9 @@ def _list_timings(notice: rules.Disclosure) -> list[Timing]:
     timings = [Timing(N_("网上发布"), _BY, None, notice.published_at)]
     if notice.ends_at and notice.is_binding:
         ended_at = min(notice.ends_at, notice.released_at or notice.ends_at)
+        on_board_at = None if notice.awaits_proof else notice.on_board_at
         timings += [
-            _compare_deadline(N_("公告栏张贴"), notice.board_due_at, notice.on_board_at),
+            _compare_deadline(N_("公告栏张贴"), notice.board_due_at, on_board_at),
             Timing(N_("公示截止日"), _FROM, find_last_day(notice.required_end), find_last_day(ended_at)),
         ]
         if notice.has_box:

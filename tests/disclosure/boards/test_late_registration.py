@@ -5,14 +5,18 @@ from io import BytesIO
 
 import pytest
 from PIL import Image
+from sqlalchemy import select
 from verification.verifying.conftest import run_verifier
 
 from builders.page_navigation import Person, published_facts
 from builders.resolving import read_open_data_table
+from micro_projects.community.inbox.models import Notification
 from micro_projects.disclosure.log import queries
 from micro_projects.disclosure.printouts.pdf_generation import make_due
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.indicators import queries as indicator_queries
+from micro_projects.reports.compliance.notice_queries import load_notices
+from micro_projects.reports.scope import load_scope
 from micro_projects.verification.evidence import bundle
 from micro_projects.web.formatting import ZONE
 
@@ -76,6 +80,32 @@ def test_a_punctual_posting_registered_a_week_late_restarts_nothing_once_confirm
     assert (read_end(), is_released(), published_facts("notice.extended")) == ("03-10", True, [])
     assert read_open_data_table("notices.csv")[0]["board_posted_at"].startswith("2026-03-02")
     assert "证明公示已按时张贴" not in colleague.open("/desk").text
+
+
+def test_nobody_is_blamed_while_the_confirmation_is_awaited(story):
+    def list_failures() -> list[str]:
+        db.session.rollback()
+        _notices, failures = load_notices(load_scope("FT-LH", 2026), {}, story.clock.now())
+        return [failure.label for failure in failures]
+
+    register(story, "03-04")
+    assert list_failures() == []
+    assert db.session.scalar(select(Notification.person_id).filter_by(url=f"{PAGE}#postings").limit(1))
+    move_to(story, "03-13")
+    assert list_failures() == ["张贴登记过晚"]
+
+
+def test_a_posting_without_a_photo_is_warned_of_and_recorded_only_once(story):
+    move_to(story, "03-04")
+    worker = Person(story.app, "worker1")
+    form = worker.open(f"{PAGE}/report").form("/report")
+    worker.client.confirms = False
+    assert (
+        "还缺张贴照片"
+        in worker.client.post(form.action, data={**form.values, "posted_on": "2026-03-02"}).text
+    )
+    assert "无须再次登记" in register(story, "03-04", has_photo=False).text
+    assert f"{PAGE}/report" not in worker.client.get("/desk").text
 
 
 def test_an_announced_extension_stays_but_blames_nobody(story):

@@ -320,6 +320,15 @@ def test_large_print_uses_22_points_and_a3_poster_scales_a4(story) -> None:
     assert all(big[word] / small[word] == pytest.approx(1.414, abs=0.02) for word in small)
 
 
+def test_a_posting_does_not_wait_for_the_printout(story, client) -> None:
+    code = story.post("D1", story.subjects(1), **facts(1))
+    sign_in(client, "worker1")
+    assert client.post(f"/notices/{code}/report", data={"board": "公告栏"}).status_code == 303
+    entry = page_queries.entries(story.notice(code).log_id, None, 1)[0]
+    disclosed = json.loads(page_queries.parts(entry)["facts"].body or b"")
+    assert (disclosed["board"], "sheet" in disclosed) == ("公告栏", False)
+
+
 def test_posting_report_discloses_printout_and_photo_hashes(story, client) -> None:
     code = story.post("D1", story.subjects(1), **facts(1))
     sign_in(client, "worker1")
@@ -328,10 +337,6 @@ def test_posting_report_discloses_printout_and_photo_hashes(story, client) -> No
     def form(**more):
         return {"board": "三号楼公告栏", "photo": photo(), "photo_alt": "三号楼公告栏上的公示", **more}
 
-    assert "几秒" in client.get(report).get_data(as_text=True)
-    early = client.post(report, data=form())
-    assert early.status_code == 409
-    assert "尚未生成" in early.get_data(as_text=True)
     print_all(story)
     for missing in ("board", "photo_alt"):
         left = {name: value for name, value in form().items() if name != missing}
@@ -379,8 +384,8 @@ def test_printout_with_outdated_deadline_is_replaced(story, client) -> None:
     sign_in(client, "worker1")
     form = {"board": "三号楼公告栏", "photo": photo(), "photo_alt": "公告栏上的公示"}
     assert client.post(f"/notices/{code}/report", data=form).status_code == 303  # late: the period runs anew
-    assert "须换贴新公示" in client.get(f"/notices/{code}").text
-    assert "重新张贴公示" in client.get("/desk").text
+    assert "注明新的截止时间" in client.get(f"/notices/{code}").text
+    assert "重新张贴公示" not in client.get("/desk").text
     assert print_all(story) == 1
     sheet = client.get(ADDRESS["a4"].format(code))
     assert hashlib.sha256(sheet.data).digest() != first
@@ -389,7 +394,7 @@ def test_printout_with_outdated_deadline_is_replaced(story, client) -> None:
     assert print_all(story) == 0
     story.clock.forward(timedelta(hours=1))
     assert client.post(f"/notices/{code}/report", data=form | {"photo": photo()}).status_code == 303
-    assert "须换贴新公示" not in client.get(f"/notices/{code}").text
+    assert "注明新的截止时间" not in client.get(f"/notices/{code}").text
 
 
 def test_printout_with_redacted_part_is_not_served(story, client) -> None:
