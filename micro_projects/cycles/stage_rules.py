@@ -74,6 +74,8 @@ class NoticeSummary:
     """The number of the cycle's proposals currently on the ballot."""
     projects: int = 0
     """The cycle's number of projects; set only on the C1 notice."""
+    unsettled: int = 0
+    """The cycle's projects that are neither settled nor terminated, and its proposals that await approval."""
     days_owed: bool = False
     """Whether the period has ended but is about to be extended for an outage."""
     box_checked: bool = False

@@ -33,6 +33,7 @@ from micro_projects.disclosure.extensions.queries import seems_over_after, unacc
 from micro_projects.disclosure.extensions.uptime_models import Outage
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
+from micro_projects.execution.project.card_queries import FINISHED
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -44,6 +45,7 @@ from micro_projects.proposals.listing.queries import select_counts
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting.rounds.models import Round
 
+_OVER = (*FINISHED[FINISHED.index("settled") :], "terminated")
 GATES = ("C1", "D1", "D2", "D3")
 RUNNING = 20
 """How many running notices a page lists."""
@@ -160,7 +162,8 @@ def _select_notices(
     """Build the query for these cycles' main notices and the soonest-ending running notices under the area `path`.
 
     Rows are the notice, any outage it has not been extended for, `leaves_standard`, its project's title, and counts of
-    subjects, released subjects, open objections, upheld procedural objections, proposals on the ballot and projects.
+    subjects, released subjects, open objections, upheld procedural objections, proposals on the ballot, projects
+    and unsettled work.
     """
     subjects, released = (
         _select_per_notice(aggregate, NoticeSubject.notice_id)
@@ -176,8 +179,15 @@ def _select_notices(
     projects = select(func.count()).where(
         Notice.kind == "C1", SubjectRow.cycle_id == Notice.cycle_id, SubjectRow.kind == Project.KIND
     )
-    subqueries = (subjects, released, objections, upheld, on_ballot, projects)
-    counts = (subquery.correlate(Notice).scalar_subquery() for subquery in subqueries)
+    unsettled = projects.where(Project.id == SubjectRow.id, Project.state.not_in(_OVER))
+    selected = select(func.coalesce(func.sum(ProposalCount.proposals), 0)).where(
+        Notice.kind == "C1", ProposalCount.cycle_id == Notice.cycle_id, ProposalCount.in_state == "selected"
+    )
+    subqueries = (subjects, released, objections, upheld, on_ballot, projects, unsettled, selected)
+    *others, running_count, selected_count = (
+        subquery.correlate(Notice).scalar_subquery() for subquery in subqueries
+    )
+    counts = (*others, running_count + selected_count)
     gates = and_(Notice.cycle_id.in_(cycle_ids), Notice.kind.in_(GATES))
     running = and_(starts_with(Notice.path, path), Notice.ends_at > now)
     soonest = select(Notice.id).where(running).order_by(Notice.ends_at, Notice.id).limit(RUNNING).subquery()

@@ -74,6 +74,8 @@ def add_achievements(draft: Draft, projects: Sequence[ProjectRow], today: date) 
             draft.add_text(_("实际情况：%(text)s", text=result))
         elif text:
             draft.add_text(_("议定内容：%(wish)s", wish=text.wish))
+        if changes := stories.describe_changes(project):
+            draft.add_text(_("实施中的变更：%(text)s", text=changes))
         if course := stories.describe_course(project):
             draft.add_text(_("经过：%(text)s", text=course))
         draft.add_sentences(

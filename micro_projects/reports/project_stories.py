@@ -27,7 +27,7 @@ class Stories:
     def __init__(self, project_ids: Collection[int], today: date) -> None:
         self._today = today
         self._histories = load_histories(project_ids)
-        self._facts = load_facts(project_ids, "delivery", "account", "note", with_lines=False)
+        self._facts = load_facts(project_ids, "change", "delivery", "account", "note", with_lines=False)
         held = select(Activity).where(Activity.project_id.in_(project_ids), Activity.cancelled_at.is_(None))
         self._activities = group_rows(
             db.session.scalars(held.order_by(Activity.starts_at)), lambda activity: activity.project_id
@@ -42,6 +42,11 @@ class Stories:
             wording.describe_update(update._replace(status=""), self._today) for update in finished[-1:]
         ]
         return wording.join_lines(lines)
+
+    def describe_changes(self, project: Project) -> str:
+        return wording.join_lines(
+            [self._date(fact) for fact in self._list_facts(project, "change") if fact.text]
+        )
 
     def describe_course(self, project: Project) -> str:
         """Return each change of status and the last update."""

@@ -7,8 +7,11 @@ import pytest
 from deliberation.forums.test_forums import ForumScenario
 
 from builders.corrections import CorrectionForms
+from builders.open_discussion import URL as SUMMARY_URL
+from builders.open_discussion import DiscussedBatch
 from builders.page_navigation import Person, published_facts
 from builders.simplified import Batch
+from micro_projects.cycles.presets import build_ruleset
 from micro_projects.deliberation.discussion.site_visits import actions as visit_actions
 from micro_projects.server.scheduler import tick
 from micro_projects.web.formatting import ZONE, day
@@ -43,7 +46,7 @@ def test_visits_and_opinions_are_published_under_their_own_day(app, clock, found
     report = worker.follow(f"{url}/visits", "填写踏勘情况")
     assert report.form("/report").values["happened_on"] == str(planned_on)
     worker.press(report, "预览后公开", happened_on=str(planned_on + DAY), **FINDINGS)
-    held = worker.follow(f"{url}/visits", "补录已进行的踏勘")
+    held = worker.follow(f"{url}/visits", "补录踏勘或入户走访")
     unplanned = {"meeting": "北门", "leader": "小李", **FINDINGS}
     for wrong_day, code in ((planned_on + 9 * DAY, "real_day_ahead"), ("2020-01-01", "real_day_early")):
         assert (
@@ -87,3 +90,21 @@ def test_forum_is_recorded_after_it_lapsed_or_without_an_announcement(app, clock
         assert describe_days(starts_at, clock.now()) in read_text(page)
         assert "已取消" not in page.text
     assert "公开报名" not in unannounced.text
+
+
+def test_a_survey_by_its_leader_alone_is_recorded_and_stops_the_draft_of_no_comments(
+    app, clock, founded, inside
+):
+    batch = DiscussedBatch(inside, clock, founded).begin(build_ruleset("standalone"))
+    proposal = batch.review()
+    batch.close_window()
+    batch.clear_notice(proposal, "D1")
+    moderator = Person(app, "moderator")
+    drafted = moderator.open(SUMMARY_URL)
+    assert "没有收到评论" in drafted.html
+    form = moderator.follow(f"/proposals/{proposal.code}", "补录踏勘或入户走访")
+    page = moderator.press(form, "预览后公开", meeting="3号院", leader="小李", found="走访60户，反对8户")
+    assert "走访60户，反对8户" in read_text(page)
+    assert "共1人" in read_text(page)
+    assert read_refusal(moderator.press(drafted, "预览小结", 422)) == "summary_has_comments"
+    assert "没有收到评论" not in moderator.open(SUMMARY_URL).html

@@ -11,7 +11,7 @@ from click.testing import CliRunner
 from cycles.test_simplified_rounds import select_small_beside_large
 from sqlalchemy import select
 
-from builders import batches, cycles
+from builders import batches, cycles, papers
 from builders.page_navigation import Person
 from builders.proposals import OTHER, TEXT
 from builders.simplified import Batch
@@ -20,6 +20,7 @@ from micro_projects.cli.main import register_commands
 from micro_projects.community.next_steps import hookspecs as next_step_hookspecs
 from micro_projects.community.next_steps.collector import build_area_scope, collect_steps
 from micro_projects.cycles.models import Phase
+from micro_projects.execution.project.hook_queries import of_proposal
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
 from micro_projects.ops.stuck_records import check_stuck_records
@@ -28,6 +29,7 @@ from micro_projects.portal.board import cache
 from micro_projects.portal.board.status import list_status
 from micro_projects.portal.cycle_diagram import draw_batch
 from micro_projects.proposals.proposal import actions as proposal_actions
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
 from support.drawings import read_cycle
 from support.founded import PASSWORD
@@ -195,6 +197,23 @@ def test_query_count_does_not_grow_with_the_rows(batch, visits):
             ]
         )
     assert counts[0] == counts[1]
+
+
+def test_a_batch_whose_only_project_is_settled_is_not_under_way(batch, visits):
+    small, large = select_small_beside_large(batch)
+    with begin_write() as now:
+        proposal_actions.withdraw(batch.as_("resident02"), large, now)
+    batch.clear_notice(small, "D3")
+    batch.approve(small)
+    assert "正在审定和实施" in visits.sees("", BATCH)
+    works = SimpleNamespace(
+        project=of_proposal(small.id), as_=batch.as_, today=lambda: batch.now.astimezone(ZONE).date()
+    )
+    papers.record(
+        works, papers.paper(works, "payment", yuan=1_000), papers.paper(works, "account", yuan=1_000)
+    )
+    for url in (BATCH, "/c/FT-LH"):
+        assert "均已决算或终止" in visits.sees("", url)
 
 
 def test_batch_page_follows_both_procedures(batch, visits):

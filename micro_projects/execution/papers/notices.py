@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import date, datetime, timedelta
 from typing import NamedTuple
 
@@ -11,6 +12,7 @@ from micro_projects.disclosure.notices.actions import post_notice, shut_gates
 from micro_projects.disclosure.notices.voiding import mark_void
 from micro_projects.execution.facts import rules
 from micro_projects.execution.facts.balances import Standing
+from micro_projects.execution.facts.fact import ProjectFact
 from micro_projects.execution.facts.outcome_queries import list_published
 from micro_projects.execution.facts.queries import load_project_facts
 from micro_projects.execution.money.funds import queries as funds_queries
@@ -46,6 +48,7 @@ _PROGRESS = N_(
 _PAID = N_(
     "项目%(code)s“%(title)s”：按已登记的单据，截至%(day)s已付%(paid)s。最近一次录入单据是在%(entered)s。"
 )
+_PAID_EARLIER = N_("%(notice)s已付金额中，有%(amount)s是以前月份支付、本期首次公开的。")
 
 
 class Source(NamedTuple):
@@ -209,6 +212,8 @@ def disclose_progress(by: Actor, project: Project, start: datetime, end: datetim
         paid=after.paid,
         entered=to_date_argument(entered_on),
     )
+    if (unreported := before.paid - _sum_reported(project, known, confirmed, eve)) > ZERO:
+        message = build_message(_PAID_EARLIER, notice=message, amount=unreported)
     values = {
         "as_of": now,
         "last_entered_on": entered_on,
@@ -219,3 +224,21 @@ def disclose_progress(by: Actor, project: Project, start: datetime, end: datetim
     }
     log_facts = to_log_facts(values) | updates.to_facts()
     post_notice(by, "E2", project.subject, [project.ref], updates.add_status(message), now, facts=log_facts)
+
+
+def _sum_reported(
+    project: Project, known: Sequence[ProjectFact], confirmed: Sequence[Paper], until: date
+) -> Money:
+    """Return what had been paid by `until`, as the register stood at the last monthly notice."""
+    posted = [notice.posted_at for notice in log_queries.of_subject(project.id) if notice.kind == "E2"]
+    last_at = max(posted, default=None)
+    papers = [
+        paper for paper in confirmed if last_at and paper.confirmed_at and paper.confirmed_at <= last_at
+    ]
+    withdrawn_ids = {paper.withdraws_id for paper in papers}
+    stood = [
+        facts.to_fact(paper, with_lines=False)
+        for paper in papers
+        if not paper.withdraws_id and paper.id not in withdrawn_ids
+    ]
+    return rules.count_facts([*stood, *(fact for fact in known if not fact.paper_id)], until).paid

@@ -48,7 +48,7 @@ def load_description(project: Project) -> dict[str, str]:
 def apply_description(project: Project, text: Text) -> Text:
     """Return the approved text as corrected, with the project's description in place of what is hidden.
 
-    What the council reduced it to comes first.
+    What the council reduced it to follows: that may name only the cut.
     """
     described = load_description(project) if text.wish in PLACEHOLDERS else {}
     if described:
@@ -57,5 +57,5 @@ def apply_description(project: Project, text: Text) -> Text:
         )
     if project.asked and text.wish not in PLACEHOLDERS and (reduction := find_reduction(project.proposal_id)):
         facts = {"scope": reduction.scope, "cost": project.asked, "wish": text.wish}
-        text = replace(text, wish=_("%(scope)s（议事会缩减了数量）。原申请%(cost)s：%(wish)s", **facts))
+        text = replace(text, wish=_("%(wish)s（原申请%(cost)s，议事会缩减数量后通过：%(scope)s）", **facts))
     return text

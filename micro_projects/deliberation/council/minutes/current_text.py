@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
+from dataclasses import replace
 from typing import Any, NamedTuple
 
 from micro_projects.deliberation.council.minutes import (
@@ -86,6 +87,8 @@ def rebuild_minutes(
         if kind == "minutes":
             rewordings[change["field"]].append((change["old_value"], change["new_value"]))
     signed = json.loads(minutes.paragraphs)
+    if record.paper and len(signed) > len(drafting.draft(recount.restore_record(record))):
+        record = replace(record, lists_replaced_motions=True)
     corrected = recount.correct_record(record, present, values or {}, set(fallen))
     drafts = _keep_signed(
         signed, drafting.draft_with_gaps(recount.restore_record(record)), drafting.draft_with_gaps(corrected)

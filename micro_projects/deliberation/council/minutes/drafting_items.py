@@ -19,7 +19,7 @@ from micro_projects.web.i18n.messages import Sentence, build_message
 def items(record: Record) -> Iterator[list[Sentence]]:
     """Yield the paragraphs for every agenda item: heading, recusal motions, discussion, then the other motions."""
     for item in record.hall.items:
-        motions = record.hall.motions_on(item)
+        motions = _list_motions(record, item)
         yield _describe_item_opening(record, item)
         for motion in (candidate for candidate in motions if candidate.kind == "recuse"):
             yield _describe_motion(record, item, motion)
@@ -29,6 +29,18 @@ def items(record: Record) -> Iterator[list[Sentence]]:
             yield _describe_motion(record, item, motion)
         if item.state == "put_off":
             yield [build_message(_choose_postponement_message(record, item, motions, discussion))]
+
+
+def _list_motions(record: Record, item: AgendaItem) -> list[Motion]:
+    """A paper record of a vote on a reduced sum does not say that the prescribed motion was ever put."""
+    motions = record.hall.motions_on(item)
+    if record.paper and not record.lists_replaced_motions and any(motion.reduced_to for motion in motions):
+        return [
+            motion
+            for motion in motions
+            if motion.reduced_to or (motion.kind, motion.state) != ("main", "lapsed")
+        ]
+    return motions
 
 
 def _choose_postponement_message(

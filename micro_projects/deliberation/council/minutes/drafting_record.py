@@ -60,6 +60,8 @@ class Record:
     """The attendees whom a correction added."""
     remarks: Sequence[Sentence] = ()
     """What became of the votes of those whom a correction removed."""
+    lists_replaced_motions: bool = False
+    """Older minutes of a paper record name the motion that a reduction replaced. Their paragraphs must line up."""
 
     @property
     def paper_attendees(self) -> list[int]:

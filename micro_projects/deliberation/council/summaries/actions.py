@@ -39,7 +39,7 @@ def publish_summary(by: Actor, cycle: Cycle, text: str, now: datetime) -> Notice
     require(proposals, rules.NOT_YOUR_TURN)
     text = clean_contribution(text, rules.LONGEST_SUMMARY)
     if text == rules.NO_COMMENTS:
-        require(not queries.has_comments([proposal.id for proposal in proposals]), rules.HAS_COMMENTS)
+        require(not queries.has_views([proposal.id for proposal in proposals]), rules.HAS_COMMENTS)
     transition_each(proposals, "advance", by=by, at=now)
     facts = council_actions.disclosed_facts([proposal.id for proposal in proposals])
     notice = post_notice(

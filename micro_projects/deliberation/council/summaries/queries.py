@@ -25,7 +25,10 @@ from micro_projects.deliberation.discussion.comments.models import Comment
 from micro_projects.deliberation.discussion.models import Merge, MergePart
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.deliberation.discussion.questions.models import Answer, Question
+from micro_projects.deliberation.discussion.site_visits.models import SiteVisit, VisitReport
+from micro_projects.deliberation.forums.models import Forum
 from micro_projects.deliberation.moderation import queries as moderation_queries
+from micro_projects.deliberation.viewpoints.models import Conversation
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
@@ -162,12 +165,15 @@ def _select_open_proposals(cycle_ids: Sequence[int], now: datetime) -> Select[*t
     )
 
 
-def has_comments(proposal_ids: Sequence[int]) -> bool:
-    """Return whether these proposals, or any merged into them, have a comment or question, hidden or not."""
+def has_views(proposal_ids: Sequence[int]) -> bool:
+    """Return whether anybody was heard on these proposals or any merged into them. Hidden words count too."""
     ids = select(select_merged(proposal_ids).c.id)
     commented = exists().where(Comment.proposal_id.in_(ids))
     asked = exists().where(Question.proposal_id.in_(ids))
-    return bool(db.session.scalar(select(commented | asked)))
+    visited = exists().where(SiteVisit.proposal_id.in_(ids), VisitReport.visit_id == SiteVisit.id)
+    met = exists().where(Forum.about_id.in_(ids), Forum.held_at.is_not(None))
+    surveyed = exists().where(Conversation.proposal_id.in_(ids))
+    return bool(db.session.scalar(select(commented | asked | visited | met | surveyed)))
 
 
 def list_awaited_answers(proposal_ids: Sequence[int]) -> dict[int, dict[str, datetime]]:

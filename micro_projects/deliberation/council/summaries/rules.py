@@ -40,8 +40,8 @@ NOT_READY = Refusal(
 )
 HAS_COMMENTS = Refusal(
     "summary_has_comments",
-    N_("已有居民发表评论或提问，草拟的小结不再适用。"),
-    N_("请查阅评论和提问后修改小结。"),
+    N_("已有评论、提问，或踏勘、走访、协商会、观点征集的记录，草拟的小结不再适用。"),
+    N_("请在提案页查阅后修改小结。"),
     422,
 )
 NOT_YOUR_TURN = Refusal(

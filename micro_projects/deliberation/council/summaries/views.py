@@ -100,7 +100,11 @@ def _render_page(cycle: Cycle, form: SummaryForm, refused: Refused | None = None
             "requests_needed": rules.count_requests_needed(len(writers.council.member_ids)),
         }
     covered_ids = [row.proposal.id for row in context["covered"]]
-    if covered_ids and not form.is_submitted() and not queries.has_comments(covered_ids):
+    if covered_ids and queries.has_views(covered_ids):
+        form.text.description = _(
+            "请概括提案页上的评论和提问，以及踏勘、入户走访、协商会和观点征集中的意见，包括反对意见。"
+        )
+    elif covered_ids and not form.is_submitted():
         form.text.data = rules.NO_COMMENTS
         form.text.description = _("因无人评论或提问，系统已草拟小结。如通过其他渠道收到意见，请补充。")
     counts = comment_queries.arguments([row.proposal.id for row in rows]) if rows else {}

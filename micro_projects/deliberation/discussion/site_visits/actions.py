@@ -46,6 +46,7 @@ from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 
 REPORTED = N_("提案%(code)s《%(title)s》已经现场踏勘：%(came)d人参加，照片%(photos)d张。")
+RECORDED = N_("提案%(code)s《%(title)s》已经踏勘或入户走访：%(came)d人参加，照片%(photos)d张。")
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,7 +87,7 @@ def plan(by: Actor, proposal: Proposal, what: Plan, now: datetime) -> SiteVisit:
 def record_past_visit(
     by: Actor, proposal: Proposal, meeting: str, leader: str, findings: VisitFindings, now: datetime
 ) -> None:
-    """Publish a visit that was not announced here, together with its report. Only its day is known."""
+    """Publish an unannounced visit or a door-to-door survey with its report. Only its day is known."""
     permit(by, "deliberation.report_visit", proposal.place_id, proposal.path)
     require(queries.may_record(by, proposal), site_visit_rules.NOT_PLANNER)
     starts_at = midnight(check_day(proposal, findings.happened_on, now), ZONE)
@@ -197,14 +198,15 @@ def report(by: Actor, visit: SiteVisit, proposal: Proposal, what: VisitFindings,
     for name in others:
         pii.require_no_personal_numbers(name)
     attended = [(person_id, signed_up[person_id]) for person_id in signed_up if person_id in what.came]
-    require(attended or others, site_visit_rules.NOBODY_CAME)
+    require(attended or others or not visit.was_announced, site_visit_rules.NOBODY_CAME)
     present = [VisitPresent(visit_id=visit.id, person_id=person_id, name="") for person_id, _ in attended]
     present += [VisitPresent(visit_id=visit.id, person_id=None, name=name) for name in others]
     for number, row in enumerate(present, 1):
         row.number = number
+    names = [*(name for _, name in attended), *others] or [visit.leader]  # who may have gone alone
     db.session.add(
         VisitReport(
-            visit_id=visit.id, by_id=by.id, at=now, happened_on=happened_on, found=text, count=len(present)
+            visit_id=visit.id, by_id=by.id, at=now, happened_on=happened_on, found=text, count=len(names)
         )
     )
     db.session.flush()
@@ -215,15 +217,13 @@ def report(by: Actor, visit: SiteVisit, proposal: Proposal, what: VisitFindings,
     db.session.add_all([*present, *(VisitPhoto(visit_id=visit.id, file_id=file.id) for file in files)])
     db.session.flush()
     audit_trail.write_audit_entry(
-        by, "deliberation.report_visit", proposal.ref, now, visit=visit.token, came=len(present)
+        by, "deliberation.report_visit", proposal.ref, now, visit=visit.token, came=len(names)
     )
     recipients = set(signed_up) | authors(proposal.id)
     notifications.visit(
         recipients - {by.person_id}, notifications.VISIT_REPORTED, proposal, now, token=visit.token
     )
-    _disclose_report(
-        visit, proposal, happened_on, text, [*(name for _, name in attended), *others], files, now
-    )
+    _disclose_report(visit, proposal, happened_on, text, names, files, now)
 
 
 def _disclose_report(
@@ -235,12 +235,16 @@ def _disclose_report(
     photos: Sequence[File],
     now: datetime,
 ) -> None:
-    is_hour_known = visit.at < visit.starts_at and happened_on == visit.planned_on
+    is_hour_known = visit.was_announced and happened_on == visit.planned_on
     disclose_about(
         proposal,
         "visit.reported",
         build_message(
-            REPORTED, code=proposal.code, title=proposal.title, came=len(names), photos=len(photos)
+            REPORTED if visit.was_announced else RECORDED,
+            code=proposal.code,
+            title=proposal.title,
+            came=len(names),
+            photos=len(photos),
         ),
         at=now,
         facts={

@@ -115,8 +115,16 @@ class ReportForm(Form):
 
 
 class HeldVisitForm(ReportForm):
-    """The report of a visit that was not announced here."""
+    """The report of a visit that was not announced here, or of a door-to-door survey."""
 
+    happened_on = RealDayField(_l("踏勘或走访日期"))
+    found = TextAreaField(
+        _l("现场情况或走访结果"),
+        [required(_l("请填写内容，一两句话即可。")), at_most(rules.LONGEST)],
+        description=_l(
+            "入户走访的，请写明户数和主要意见，例如“走访60户，赞成52户，反对8户，主要担心噪声”。请勿写出住户的姓名和门牌。"
+        ),
+    )
     meeting = StringField(_l("地点"), [required(), at_most(120), reject_personal_numbers])
     leader = StringField(
         _l("带队人"), [required(), at_most(60)], description=_l("请填写姓名和身份，此项将公开。")

@@ -39,6 +39,10 @@ class SiteVisit(Base):
     """Deadline for the visit's report."""
 
     @property
+    def was_announced(self) -> bool:
+        return self.at < self.starts_at
+
+    @property
     def planned_on(self) -> date:
         return self.starts_at.astimezone(ZONE).date()
 

@@ -38,7 +38,7 @@ NOT_PLANNER = Refusal(
 IN_THE_PAST = Refusal(
     "visit_in_past",
     N_("踏勘时间已过。"),
-    N_("请填写晚于当前的时间；已经去过现场的，请选择“补录已进行的踏勘”。"),
+    N_("请填写晚于当前的时间；已经去过现场的，请选择“补录踏勘或入户走访”。"),
     422,
 )
 STARTED = Refusal("visit_started", N_("已到踏勘时间，无法报名或取消报名。"), N_("踏勘结果将在本页公开。"))
@@ -56,7 +56,7 @@ NOT_COMING = Refusal("visit_not_joined", N_("您尚未报名，无需取消。")
 NOBODY_CAME = Refusal(
     "visit_nobody",
     N_("尚未填写参加人员。"),
-    N_("请勾选到场人员或填写姓名。如无人到场，请取消本次踏勘。"),
+    N_("请在“其他参加人”中填写姓名；有人报名的，也可勾选到场人员。如无人到场，请取消本次踏勘。"),
     422,
 )
 TOO_MANY_NAMED = Refusal(

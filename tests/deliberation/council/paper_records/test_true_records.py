@@ -14,10 +14,14 @@ from builders.objections import Objecting
 from builders.open_discussion import DiscussedBatch
 from builders.page_navigation import Person
 from builders.paper_meetings import Meeting
+from builders.simplified import TEA
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.places.queries import community
 from micro_projects.cycles.presets import build_ruleset
 from micro_projects.deliberation.council.convening.actions import convene
+from micro_projects.deliberation.council.minutes import drafting_items, drafting_record
+from micro_projects.deliberation.council.minutes.current_text import rebuild_minutes
+from micro_projects.deliberation.council.minutes.models import Minutes
 from micro_projects.deliberation.council.motions.models import Motion
 from micro_projects.deliberation.moderation import post_queries
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
@@ -111,8 +115,25 @@ def test_late_reduced_record_funds_the_smaller_amount_and_a_dispute_holds_approv
     notice = f"/notices/{code.rpartition('-')[0]}-D3"
     for url in (meeting.url, f"{meeting.url}/minutes", notice, f"/proposals/{code}", f"/projects/{code}"):
         assert "灭火器&lt;b&gt;10个" in reader.open(url).html
+    assert "没有付诸表决" not in reader.open(f"{meeting.url}/minutes").text
+    about = reader.open(f"/projects/{code}").html.partition('id="about"')[2]
+    assert about.index(TEA.wish) < about.index("灭火器&lt;b&gt;10个")
     assert resolving.recount_votes(batch.council, tmp_path) == (1, 1, [])
     assert [finding for finding in examine(batch.app) if finding not in known_findings] == []
+
+
+def test_older_minutes_that_name_the_replaced_motion_still_follow_a_corrected_vote(meeting, monkeypatch):
+    wait(meeting, 1)
+    meeting.enter(meeting.announced, **PAPER_CUT)
+    with monkeypatch.context() as older:
+        older.setattr(drafting_items, "_list_motions", lambda record, item: record.hall.motions_on(item))
+        meeting.confirm()
+    record = drafting_record.read(meeting.session)
+    minutes = db.session.scalars(select(Minutes).filter_by(session_id=meeting.session.id)).one()
+    present = set(sorted(record.hall.load_attendees())[:-1])
+    text = "".join(row.text for row in rebuild_minutes(minutes, record, present))
+    assert "没有付诸表决" in text
+    assert f"在场有表决权{len(present)}人" in text
 
 
 def test_wording_of_a_reduction_is_taken_down_everywhere(batch, meeting, tmp_path):

@@ -86,6 +86,7 @@ def test_a_contribution_that_has_arrived_is_typed_once_and_checked_by_finance(wo
     assert "出资¥3,000中实际使用¥2,943.55，其余¥56.45归还出资人" in people.sees("", f"/projects/{works.code}")
     assert "¥2,943.55" in people.sees("", sources)
     assert [line.partition("：")[2] for line in read_news(works)] == [
+        "7月2日付款¥91,250",
         "7月3日决算，决算金额¥91,250",
         "6月21日收到莲花物业的出资¥3,000",
     ]

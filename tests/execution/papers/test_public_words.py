@@ -1,0 +1,54 @@
+"""What notices, the portal and the annual report say of a project on paper."""
+
+from datetime import timedelta
+from io import BytesIO
+
+import pytest
+from docx import Document
+
+from builders import papers
+from builders.objections import Objecting
+from builders.papers import paper
+from micro_projects.portal import weekly_money
+
+pytestmark = pytest.mark.founded
+
+
+def read_news(works):
+    with works.app.test_request_context():
+        return list(weekly_money.list_lines(works.project.place_id, works.clock.now()))
+
+
+def pass_month(works):
+    today = works.today()
+    works.pass_days(((today.replace(day=1) + timedelta(days=32)).replace(day=2) - today).days)
+
+
+def test_a_payment_typed_after_its_months_notice_is_in_the_next_one_only(approved):
+    paid_on = approved.today()
+    papers.record(approved, paper(approved, "contract", yuan=88_000))
+    pass_month(approved)
+    approved.pass_days(1)
+    (payment,) = papers.record(approved, paper(approved, "payment", paid_on, 13_140))
+    assert [line.endswith("付款¥13,140") for line in read_news(approved)] == [True]
+    pass_month(approved)
+    papers.withdraw(approved, payment, paper(approved, "payment", paid_on, 13_140, text="预付款"))
+    assert read_news(approved) == []
+    pass_month(approved)
+    texts = [
+        Objecting(approved).sees("", f"/notices/{approved.code}-{kind}") for kind in ("E2", "E2.2", "E2.3")
+    ]
+    assert ["¥13,140.00是以前月份支付" in text for text in texts] == [False, True, False]
+
+
+def test_a_settled_project_is_told_with_its_change_and_no_invented_start(approved):
+    people = Objecting(approved)
+    ramp = papers.ramp(approved)
+    ramp[6].in_use_on = ramp[6].day
+    papers.record(approved, *ramp)
+    assert "付款2笔，共¥91,180" in read_news(approved)[0]
+    assert "从签订合同到启用" in people.sees("", f"/library/{approved.code}")
+    assert "不在本名录中" in people.sees("", "/contractors")
+    report = Document(BytesIO(people.browser("officer").get("/reports/FT-LH/2026/annual.docx").data))
+    (changes,) = (row.text for row in report.paragraphs if row.text.startswith("实施中的变更"))
+    assert "增加排水沟" in changes
