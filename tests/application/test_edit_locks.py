@@ -23,7 +23,7 @@ EXEMPT = {
         neighbourhood.follow_up_question neighbourhood.propose people.correct_household people.correct_name
         people.join people.name_substitute people.register_address projects.procure projects.reinvite
         projects.request_acceptance projects.schedule_activity proposals.new_post voting.paper_hand_in
-        projects.deliver people.add_resident_post oversight.enter_outside_inspection
+        projects.deliver people.add_resident_post oversight.enter_outside_inspection funds.contribute
     """,
     "It is a step taken once: the action refuses a second.": """
         audits.look bank.review_explanations council.decide_suggestion council.end_member council.give_word

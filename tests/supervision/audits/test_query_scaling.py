@@ -82,7 +82,7 @@ def test_flag_query_cost_is_independent_of_other_areas_history(live_on):
     asked = {
         "projects": lambda: load_projects([NEIGHBOUR], rulesets),
         "near the cap": lambda: cap_queries.near_cap([NEIGHBOUR], rulesets),
-        "notices": lambda: flag_queries.list_notice_postings([NEIGHBOUR]),
+        "notices": lambda: flag_queries.list_notice_postings([NEIGHBOUR], now()),
         "money": lambda: money_queries.load_financial_rows([NEIGHBOUR], now()),
         "own": lambda: money_queries.load_financial_rows([OWN], now()),
     }
@@ -98,7 +98,7 @@ def test_flag_data_of_only_active_community_equals_district_data(live_on):
         rows = (
             load_projects([path], {}),
             *money_queries.load_financial_rows([path], now()),
-            flag_queries.list_notice_postings([path]),
+            flag_queries.list_notice_postings([path], now()),
         )
         return [*rows, catalogue.evaluate_flags([path], now())]
 

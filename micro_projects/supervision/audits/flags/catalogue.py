@@ -359,7 +359,7 @@ def _apply_fixed_rules(
     projects, with_earlier_costs, signed = queries.load_projects_and_contracts(paths, rulesets, on_paper)
     money = money_queries.load_financial_rows(paths, now)
     channels, last_minute = queries.counts(paths, windows)
-    notices = queries.list_notice_postings(paths)
+    notices = queries.list_notice_postings(paths, now)
     late, posted_last_minute = queries.find_late_postings(notices, now)
     return {
         "bank": money.lines,

@@ -34,6 +34,7 @@ from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.deliberation.council.sessions.models import CouncilSession
+from micro_projects.disclosure.boards.queries import is_proof_awaited
 from micro_projects.disclosure.log.models import Notice, NoticeSubject, PostingReport
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.on_screen.acceptance.models import Acceptance
@@ -302,9 +303,9 @@ class LatePosting(NamedTuple):
     owner: str = ""
 
 
-def list_notice_postings(paths: Sequence[str]) -> Sequence[Any]:
+def list_notice_postings(paths: Sequence[str], now: datetime) -> Sequence[Any]:
     """Return (code, owner code, published, first put on the board, first released) for the areas' notices."""
-    return db.session.execute(*_select_postings(paths, whole=is_district(paths))).all()
+    return db.session.execute(*_select_postings(paths, now, whole=is_district(paths))).all()
 
 
 def find_late_postings(notices: Sequence[Any], now: datetime) -> tuple[list[LatePosting], list[Hung]]:
@@ -326,7 +327,7 @@ def find_late_postings(notices: Sequence[Any], now: datetime) -> tuple[list[Late
 
 
 @built_once
-def _select_postings(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any, ...]]:
+def _select_postings(below: Sequence[str], now: datetime, *, whole: bool) -> Select[*tuple[Any, ...]]:
     """Select (code, owner code, publication, first posting, first release) of notices with an end."""
     first_posted_at = func.min(PostingReport.on_board_at, type_=PostingReport.at.type)
     first = select(first_posted_at).where(PostingReport.notice_id == Notice.id).scalar_subquery()
@@ -335,7 +336,7 @@ def _select_postings(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any,
     in_area = within(Notice.path, below) if whole else Notice.place_id.in_(place_queries.ids_within(below))
     return (
         select(Notice.code, Notice.owner_code, Notice.posted_at, first, released)
-        .where(in_area, Notice.ends_at.is_not(None))
+        .where(in_area, Notice.ends_at.is_not(None), ~is_proof_awaited(now))
         .order_by(Notice.id.desc())
     )
 

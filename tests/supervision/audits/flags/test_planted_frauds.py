@@ -96,7 +96,9 @@ def test_finding_on_urgent_project_notice_attaches_to_cycle(works: SupervisionSc
     with begin_write() as now:
         officer, worker = works.as_("officer"), works.as_("worker1")
         urgent_actions.order(officer, worker.id, works.cycle, TEXT, now, matter=None)
-    late, _ = find_late_postings(list_notice_postings([works.cycle.path]), works.now + timedelta(days=7))
+    late, _ = find_late_postings(
+        list_notice_postings([works.cycle.path], works.now), works.now + timedelta(days=7)
+    )
     (row,) = (posting for posting in late if posting.notice.endswith("-E8"))
     assert finding_queries.get_subject(**catalogue.subject(row)).id == works.cycle.id
 

@@ -31,7 +31,7 @@ def list_approval_leads(proposals: Sequence[Proposal]) -> list[ShownLead]:
     rows = [(check, lead) for check in CHECKS for lead in found[check.code] if actor.id not in lead.about]
     others: dict[str, Sequence[Any]] = {"limit_split": list_splits(paths, {cycle.id: cycle.pack})}
     if not actor.holds(frozenset({"worker"}), cycle.path):  # posting is the worker's duty
-        late, hung = find_late_postings(list_notice_postings(paths), now())
+        late, hung = find_late_postings(list_notice_postings(paths, now()), now())
         others |= {"late": late, "hung": hung}
     rows += [(check, row) for check in OTHER_CHECKS for row in others.get(check.code, ())]
     return [
