@@ -10,7 +10,8 @@ from micro_projects.execution.facts.balances import Balance, Standing
 from micro_projects.execution.facts.case import Setting, find_notice_end, find_warranty_end
 from micro_projects.execution.facts.fact import ProjectFact
 from micro_projects.execution.facts.queries import load_project_facts
-from micro_projects.execution.papers.settings import load_settings, to_day
+from micro_projects.execution.money.funds.real_days import to_day
+from micro_projects.execution.papers.settings import load_settings
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.queries import open_variation
 from micro_projects.kernel.money import Money

@@ -11,8 +11,8 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.execution.facts.queries import load_facts
 from micro_projects.execution.facts.rules import add_up
+from micro_projects.execution.money.funds.real_days import to_day
 from micro_projects.execution.papers.likely import list_likely
-from micro_projects.execution.papers.settings import to_day
 from micro_projects.execution.payables.queries import find_held
 from micro_projects.execution.payables.rules import list_payables
 from micro_projects.execution.project.size_rules import PETTY, is_small

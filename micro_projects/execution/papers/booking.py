@@ -23,6 +23,7 @@ from micro_projects.execution.money.funds.models import Posting
 from micro_projects.execution.money.funds.pledges import queries as pledge_queries
 from micro_projects.execution.money.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.money.funds.queries import LedgerLine
+from micro_projects.execution.money.funds.real_days import to_day
 from micro_projects.execution.money.funds.year import queries as year_queries
 from micro_projects.execution.on_screen.contracts.queries import on_notice_elsewhere
 from micro_projects.execution.on_screen.sending.refund_queries import is_on_its_way
@@ -71,9 +72,9 @@ def book(by: Actor, project: Project, papers: Sequence[Paper], now: datetime) ->
         _undo_matches(by, withdrawn_ids, now)
     lines = funds_queries.all_of(project.id)
     known = load_project_facts(project.id)
-    ended_on = _to_day(project.state_since) if project.state == "terminated" else None
+    ended_on = to_day(project.state_since) if project.state == "terminated" else None
     held = _list_held(project, lines)
-    needs = funding.list_needs(known, held, _to_day(project.born_at), ended_on)
+    needs = funding.list_needs(known, held, to_day(project.born_at), ended_on)
     total = Money.sum(amount for _, amount in held)
     is_frozen = bool(list_in_force(project.id, cycle.id))
     refund_steps, needs = _plan_refunds(project, needs, total, is_frozen=is_frozen)
@@ -85,7 +86,7 @@ def book(by: Actor, project: Project, papers: Sequence[Paper], now: datetime) ->
     if is_closed:
         message = build_message(_FROM_UNSPENT, year=cycle.year, code=project.code, amount=spare["pool"])
         post(by, "cover", cycle.subject, [("unspent", "pool", spare["pool"])], message, now, happened_at=now)
-    _post_steps(by, project, funding.order_steps(steps, balances, _to_day(now)), now)
+    _post_steps(by, project, funding.order_steps(steps, balances, to_day(now)), now)
     if is_closed:
         left = [Move(kind, "unspent", funds_queries.balance(cycle.id, kind)) for kind in spare]
         amount = Money.sum(move.amount for move in left)
@@ -107,10 +108,6 @@ def _undo_matches(by: Actor, withdrawn_ids: Sequence[int], now: datetime) -> Non
     db.session.execute(matches.values(undone_at=now, undone_by=by.id, undone_reason=_WITHDRAWN))
 
 
-def _to_day(at: datetime) -> date:
-    return at.astimezone(ZONE).date()
-
-
 def _list_paper_steps(papers: Sequence[Paper]) -> Iterator[Step]:
     for paper in papers:
         assert paper.day is not None
@@ -127,7 +124,7 @@ def _list_held(project: Project, lines: Sequence[LedgerLine]) -> list[tuple[date
     since = db.session.scalar(first)
     return [
         (
-            _to_day(line.counted_at) if since and line.at > since else date.min,
+            to_day(line.counted_at) if since and line.at > since else date.min,
             line.amount * ((line.debit in _OWN) - (line.credit in _OWN)),
         )
         for line in lines
@@ -162,7 +159,7 @@ def _plan_refunds(
     for totals, plan in zip(pledges, plans, strict=True):
         kept = ZERO
         for _, posting, is_gone in (row for row in posted if row[0] == totals.pledge.id):
-            day = _to_day(posting.happened_at or posting.at)
+            day = to_day(posting.happened_at or posting.at)
             if plan.get(day) == posting.amount:
                 refunds.append((day, plan.pop(day)))
             elif is_gone:
@@ -196,7 +193,7 @@ def _plan_funding(
     for line in lines:
         for kind, amount in ((line.credit, line.amount), (line.debit, -line.amount)):
             if line.follows_papers and kind in drawn and line.act != "redate":
-                posted[kind, _to_day(line.counted_at)] += amount
+                posted[kind, to_day(line.counted_at)] += amount
                 drawn[kind] += amount
     supplements = [line for line in lines if line.act == "supplement"]
     rule = cycle.pack.share(cycle.pack.variation, rules.add_up(known).contracted or project.approved)
@@ -252,7 +249,7 @@ def _post_steps(by: Actor, project: Project, steps: Sequence[Step], now: datetim
         first, *rest = group
         moves = [Move(step.gives, step.receives, step.amount, step.voucher_id) for step in (first, *rest)]
         happened_at = max(midnight(first.day, ZONE), project.born_at)
-        words = {"code": project.code, "day": to_date_argument(_to_day(happened_at))}
+        words = {"code": project.code, "day": to_date_argument(to_day(happened_at))}
         logged: dict[str, Any] = {}
         if first.act == "paper":
             logged["paper_number"] = db.session.get_one(Paper, first.voucher_id).number

@@ -24,10 +24,11 @@ from micro_projects.execution.facts.case import Contents, Period, Setting
 from micro_projects.execution.facts.fact import ProjectFact
 from micro_projects.execution.facts.outcomes import Outcome
 from micro_projects.execution.facts.queries import load_other_facts
+from micro_projects.execution.money.funds.real_days import to_day
 from micro_projects.execution.papers.disputes import list_upheld
 from micro_projects.execution.papers.facts import STANDS, to_fact
 from micro_projects.execution.papers.models import Paper, PaperAnswer
-from micro_projects.execution.papers.settings import load_settings, to_day, to_period
+from micro_projects.execution.papers.settings import load_settings, to_period
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight

@@ -17,15 +17,11 @@ from micro_projects.execution import hookspecs
 from micro_projects.execution.facts.case import Period, Setting
 from micro_projects.execution.money.funds.freezes.models import MoneyFreeze
 from micro_projects.execution.money.funds.queries import sum_overspent
+from micro_projects.execution.money.funds.real_days import to_day
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.rules import method
 from micro_projects.execution.project.size_rules import is_small
 from micro_projects.extensions import db
-from micro_projects.web.formatting import ZONE
-
-
-def to_day(at: datetime) -> date:
-    return at.astimezone(ZONE).date()
 
 
 def to_period(since: datetime, until: datetime | None) -> Period:

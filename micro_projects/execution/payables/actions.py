@@ -4,8 +4,8 @@ from collections.abc import Sequence
 from datetime import date, datetime
 
 from micro_projects.community.audit_trail.actions import write_audit_entry
+from micro_projects.execution.money.funds.real_days import to_day
 from micro_projects.execution.papers.models import Paper, PaperClaim
-from micro_projects.execution.papers.settings import to_day
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.real_day import check_real_day

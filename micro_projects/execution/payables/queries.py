@@ -15,12 +15,13 @@ from micro_projects.execution.facts.fact import ProjectFact
 from micro_projects.execution.facts.queries import load_facts
 from micro_projects.execution.facts.rules import PAYING, add_up
 from micro_projects.execution.money.funds.models import LedgerAccount
+from micro_projects.execution.money.funds.real_days import to_day
 from micro_projects.execution.on_screen.facts import PAYMENT_KIND
 from micro_projects.execution.on_screen.payments.models import PAYEE_CODE, PaymentRequest
 from micro_projects.execution.on_screen.sending.queries import NET_AMOUNT, select_state
 from micro_projects.execution.papers.facts import IS_NO_WITHDRAWAL, to_fact
 from micro_projects.execution.papers.models import Paper
-from micro_projects.execution.papers.settings import load_settings, to_day
+from micro_projects.execution.papers.settings import load_settings
 from micro_projects.execution.payables.rules import Claim, Payable, list_payables
 from micro_projects.execution.project.models import IS_RUNNING, Project
 from micro_projects.execution.project.queries import OPEN_PAYMENTS

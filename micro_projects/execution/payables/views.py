@@ -8,10 +8,10 @@ from flask.typing import ResponseReturnValue
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.execution.blueprint import bp
+from micro_projects.execution.money.funds.real_days import to_day
 from micro_projects.execution.papers.printing import cover
 from micro_projects.execution.papers.printing.downloads import send_form
 from micro_projects.execution.papers.printing.rules import TEMPLATES
-from micro_projects.execution.papers.settings import to_day
 from micro_projects.execution.payables import actions, queries, rules
 from micro_projects.execution.payables.forms import ClaimsForm, parse_id
 from micro_projects.kernel.money import Money

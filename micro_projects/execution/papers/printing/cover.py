@@ -4,10 +4,10 @@ from collections.abc import Sequence
 from typing import Any
 
 from micro_projects.community.places.models import Place
+from micro_projects.execution.money.funds.real_days import to_day
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.printing.descriptions import describe_community
 from micro_projects.execution.papers.printing.rules import MOVES
-from micro_projects.execution.papers.settings import to_day
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.money import Money
 from micro_projects.web import context
