@@ -16,6 +16,7 @@ from micro_projects.proposals.screening.actions import screen
 from micro_projects.reports.dossier.fact_sheets import describe_signers
 from micro_projects.web.formatting import ZONE, day
 from micro_projects.web.transactions import begin_write
+from support.lapses import describe_lapses
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -54,6 +55,17 @@ def test_screening_and_risk_keep_their_days_which_never_precede_the_proposal(sto
     officer.send(page, "/assess", none_else="y", assessed_on=str(find_day(story, 5)))
     assert assessments(proposal.id)[0].assessment.assessed_on == find_day(story, 5)
     assert describe(story, find_day(story, 5)) in officer.open(f"{url}/risk").text
+
+
+@pytest.mark.parametrize(("days_ago", "late", "excused"), [(19, 0, 1), (1, 1, 0)])
+def test_an_overdue_screening_stays_a_lead_whatever_day_is_typed(story, days_ago, late, excused):
+    proposal = story.seconded()
+    story.pass_days(20)
+    typed = {"passed": "yes", "decided_on": str(find_day(story, days_ago))}
+    Person(story.app, "officer").press(f"/proposals/{proposal.code}/screening", "保存并办理下一件", **typed)
+    overdue, backdated = describe_lapses(proposal.path, story.now, "overdue_step", "backdated_step")
+    assert (len(overdue), len(backdated)) == (late, excused)
+    assert day(find_day(story, days_ago), weekday=False) in (overdue + backdated)[0]
 
 
 @pytest.mark.parametrize(("days_after_cut_off", "state"), [(-1, "submitted"), (1, "pooled")])

@@ -14,7 +14,9 @@ from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.reports.compliance.queries import load_report
 from micro_projects.reports.scope import load_scope
+from micro_projects.web.formatting import ZONE, day
 from micro_projects.web.transactions import begin_write
+from support.lapses import describe_lapses
 from support.plain_sql import sql
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -104,3 +106,25 @@ def test_payment_after_an_unposted_acceptance_notice_is_an_exception(inside, clo
     assert "验收公示：没有张贴记录（应于" in summary["K4"].value
     assert "中选公示：没有张贴记录" not in summary["K4"].value
     assert [row[5:9] for row in details.values if row[3] == "验收公示"] == [("是", "是", "是", "否")]
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize(("days_after_end", "late", "excused"), [(0, 0, 1), (14, 1, 0)])
+def test_a_box_check_entered_after_the_release_stays_a_lead(
+    inside, clock, founded, days_after_end, late, excused
+):
+    batch = Batch(inside, clock, founded)
+    batch.begin(Ruleset(procedure="simplified"))
+    proposal = batch.review()
+    batch.close_window()
+    notice = latest_notice(proposal, "D1")
+    batch.go_to(notice.ends_at + timedelta(days=14))
+    batch.pass_days(1)
+    checked_on = notice.ends_at.astimezone(ZONE).date() + timedelta(days=days_after_end)
+    with begin_write() as now:
+        notice_actions.confirm_letter_box(batch.as_("worker1"), notice, now, checked_on)
+    unchecked, backdated = describe_lapses(proposal.path, now, "unchecked_box", "backdated_step")
+    assert sum(notice.code in text for text in unchecked) == late
+    assert [f"所填核对日期为{day(checked_on, weekday=False)}" in text for text in backdated] == [
+        True
+    ] * excused

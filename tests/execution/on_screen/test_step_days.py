@@ -8,6 +8,7 @@ from builders.projects import SUPERVISOR
 from micro_projects.execution.facts.queries import load_project_facts
 from micro_projects.execution.project import queries
 from micro_projects.web.formatting import day, short_day
+from support.lapses import describe_lapses
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -29,6 +30,19 @@ def test_pause_typed_late_extends_deadlines_by_its_real_length(works, pages):
     assert queries.contract(works.project.id).ends_on == ends_on + timedelta(days=5)
     assert f"{day(ago(works, 9))}（{day(works.today())}录入）" in pages.read("", "/plan")
     assert "实际日期不能早于" in pages.press("officer", "/suspend", 422, **pause)
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize(("days_after_due", "leads"), [(0, 0), (5, 1)])
+def test_backdated_pause_is_a_lead_only_once_work_is_overdue(works, pages, days_after_due, leads):
+    works.to_execution()
+    milestones = queries.milestones(queries.contract(works.project.id).id)
+    due_on = min(milestone.due_on for milestone in milestones if not milestone.delivered_at)
+    works.pass_days((due_on - works.today()).days + days_after_due)
+    paused_on = ago(works, days_after_due + 1)
+    pages.press("officer", "/suspend", reason="雨季", happened_on=paused_on, until_on=ago(works, -3))
+    (sentences,) = describe_lapses(works.project.path, works.now, "backdated_step")
+    assert [f"所填暂停日期为{day(paused_on, weekday=False)}" in text for text in sentences] == [True] * leads
 
 
 def test_checks_and_acceptance_count_on_their_own_days(works, pages):

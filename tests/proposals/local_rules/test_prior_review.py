@@ -2,6 +2,7 @@
 
 from contextlib import closing
 from contextvars import Context
+from datetime import timedelta
 
 import pytest
 from sqlalchemy import select, text
@@ -27,9 +28,11 @@ from micro_projects.proposals.prior_review.integrity import check_prior_reviews
 from micro_projects.proposals.proposal import disclosure_actions, queries
 from micro_projects.proposals.screening.actions import appeal_decided
 from micro_projects.reports.dossier.queries import list_attachments, load_signed_files
+from micro_projects.web.formatting import ZONE, day
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.integrity_checks import findings
+from support.lapses import describe_lapses
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -47,6 +50,19 @@ def test_silence_is_published_once_and_forwards_nothing(batch, client):
     with begin_write() as now:
         disclosure_actions.supplement(CLOCK_ACTOR, "D1", tea, now, why="procedure")
     assert [tea.code in finding.what for finding in check_prior_reviews()] == [True]
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize(("days_ago", "late", "excused"), [(18, 0, 1), (1, 1, 0)])
+def test_an_overdue_review_is_judged_by_the_day_of_its_meeting(batch, days_ago, late, excused):
+    tea = batch.review()
+    batch.close_window()
+    batch.pass_days(18)
+    held_on = batch.now.astimezone(ZONE).date() - timedelta(days=days_ago)
+    batch.record_review(held_on=str(held_on))
+    overdue, backdated = describe_lapses(tea.path, batch.now, "overdue_step", "backdated_step")
+    assert (len(overdue), len(backdated)) == (late, excused)
+    assert day(held_on, weekday=False) in (overdue + backdated)[0]
 
 
 def test_committee_proposal_reaches_the_dossier_through_review_and_open_discussion(batch, client, tmp_path):

@@ -5,8 +5,10 @@ from __future__ import annotations
 import json
 from collections.abc import Callable, Sequence
 from datetime import datetime
+from functools import cache, partial
 
 from sqlalchemy import ColumnElement, SQLColumnExpression, exists, func, or_, select
+from sqlalchemy.orm import aliased
 
 from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.deliberation.discussion.comments.models import Comment
@@ -16,10 +18,13 @@ from micro_projects.deliberation.moderation.rules import HIDING, MACHINE
 from micro_projects.disclosure.log.models import LogEntry, Notice, NoticeSubject
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.execution.facts.queries import select_facts
+from micro_projects.execution.on_screen.contracts.pause_models import Pause
 from micro_projects.execution.on_screen.held_steps import select_first_times
+from micro_projects.execution.on_screen.milestones.models import Milestone
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import end_of_day
+from micro_projects.proposals.prior_review.models import PriorReview
 from micro_projects.proposals.proposal.models import Proposal, Screening
 from micro_projects.supervision.audits.flags.scope import within
 from micro_projects.supervision.audits.queue.lapses import Lapse
@@ -35,11 +40,20 @@ IS_ACCEPTED = Project.id.in_(select(_ACCEPTANCES.c.project_id).where(_ACCEPTANCE
 
 
 def find_lapses(paths: Sequence[str], now: datetime, only: str = "") -> dict[str, list[Lapse]]:
+    find_steps = cache(partial(_find_overdue_steps, paths))
+    find_boxes = cache(partial(_find_unchecked_boxes, paths, now))
     finders: dict[str, Callable[[], list[Lapse]]] = {
         "missing_notice": lambda: _find_missing_notices(paths),
-        "overdue_step": lambda: _find_overdue_steps(paths) + _find_overdue_hidings(paths),
+        "overdue_step": lambda: [
+            *(step for step in find_steps() if not step.is_excused),
+            *_find_overdue_hidings(paths),
+        ],
         "overdue_objection": lambda: _find_overdue_objections(paths, now),
-        "unchecked_box": lambda: _find_unchecked_boxes(paths, now),
+        "unchecked_box": lambda: [box for box in find_boxes() if not box.is_excused],
+        "backdated_step": lambda: [
+            *(step for step in find_steps() + find_boxes() if step.is_excused),
+            *_find_backdated_pauses(paths),
+        ],
     }
     return {code: find() for code, find in finders.items() if only in ("", code)}
 
@@ -81,15 +95,22 @@ def _find_overdue_steps(paths: Sequence[str]) -> list[Lapse]:
     published = select(LogEntry.subject_id).where(
         LogEntry.kind.in_(("proposal.overdue", "prior_review.overdue", "round.overdue"))
     )
-    reviewed_at = select(func.min(LogEntry.issued_at)).where(
-        LogEntry.subject_kind == "cycle",
-        LogEntry.subject_id == SubjectRow.id,
-        LogEntry.kind == "prior_review.recorded",
-        LogEntry.issued_at >= AuditEntry.at,
+    reviewed = aliased(SubjectRow)
+    first_review = (
+        select(PriorReview)
+        .join(reviewed, reviewed.id == PriorReview.proposal_id)
+        .where(
+            SubjectRow.kind == "cycle", reviewed.cycle_id == SubjectRow.id, PriorReview.at >= AuditEntry.at
+        )
+        .order_by(PriorReview.at)
+        .limit(1)
     )
+    reviewed_at = first_review.with_only_columns(PriorReview.at).scalar_subquery()
+    reviewed_on = first_review.with_only_columns(PriorReview.held_on).scalar_subquery()
     query = (
         select(SubjectRow.code, SubjectRow.kind, AuditEntry.facts)
-        .add_columns(func.coalesce(Screening.decided_at, reviewed_at.scalar_subquery()), Screening.decided_on)
+        .add_columns(func.coalesce(Screening.decided_at, reviewed_at))
+        .add_columns(func.coalesce(Screening.decided_on, reviewed_on))
         .join_from(AuditEntry, SubjectRow, SubjectRow.id == AuditEntry.subject_id)
         .outerjoin(Screening, Screening.proposal_id == SubjectRow.id)
         .where(AuditEntry.subject_id.in_(published), within(SubjectRow.path, paths))
@@ -97,16 +118,15 @@ def _find_overdue_steps(paths: Sequence[str]) -> list[Lapse]:
         .order_by(AuditEntry.id)
     )
     lapses: dict[tuple[str, str], Lapse] = {}
-    for code, kind, stored, done_at, done_on in db.session.execute(query):
+    for code, kind, stored, entered_at, done_on in db.session.execute(query):
         facts = json.loads(stored)
         step = facts.get("step", "prior_review")
-        done_at = end_of_day(done_on, ZONE) if done_on else done_at
-        if done_on and done_at < datetime.fromisoformat(facts["until"]):
-            continue  # it was only entered late
+        done_at = end_of_day(done_on, ZONE) if done_on else entered_at
         if kind != "proposal" or step == "screening":
             url = f"/audit/journal?code={code}"
             office = "officer" if kind == "proposal" else "worker"
-            lapse = Lapse(code, url, step, datetime.fromisoformat(facts["until"]), done_at, office=office)
+            due_at = datetime.fromisoformat(facts["until"])
+            lapse = Lapse(code, url, step, due_at, done_at, office=office, entered_at=entered_at)
             lapses.setdefault((code, step), lapse)
     return list(lapses.values())
 
@@ -152,15 +172,38 @@ def _find_unchecked_boxes(paths: Sequence[str], now: datetime) -> list[Lapse]:
     still_waits = NoticeSubject.gated & (Notice.gate_unconfirmed_at <= now)
     never = Notice.letter_box_at.is_(None) & (NoticeSubject.released_at.is_not(None) | still_waits)
     query = (
-        select(Notice.owner_code, Notice.code)
+        select(Notice.owner_code, Notice.code, Notice.box_checked_at, Notice.letter_box_at)
         .add_columns(func.coalesce(func.min(NoticeSubject.released_at), Notice.gate_unconfirmed_at))
         .join_from(Notice, NoticeSubject, NoticeSubject.notice_id == Notice.id)
         .where(within(Notice.path, paths), Notice.has_box)
-        .where(never | (Notice.box_checked_at > NoticeSubject.released_at))
+        .where(never | (Notice.letter_box_at > NoticeSubject.released_at))
         .group_by(Notice.id)
         .order_by(Notice.id)
     )
     return [
-        Lapse(owner, f"/notices/{code}", "box", due_at, notice=code)
-        for owner, code, due_at in db.session.execute(query)
+        Lapse(owner, f"/notices/{code}", "box", due_at, checked_at, notice=code, entered_at=entered_at)
+        for owner, code, checked_at, entered_at, due_at in db.session.execute(query)
     ]
+
+
+def _find_backdated_pauses(paths: Sequence[str]) -> list[Lapse]:
+    """Return the pauses that were entered under an earlier day when work was overdue, and so lower a penalty."""
+    first_due_on = func.min(func.coalesce(Milestone.planned_on, Milestone.due_on))
+    query = (
+        select(SubjectRow.code, Pause.id, Pause.paused_on, Pause.at, first_due_on)
+        .join_from(Pause, SubjectRow, SubjectRow.id == Pause.project_id)
+        .join(Milestone, Milestone.project_id == Pause.project_id)
+        .where(within(SubjectRow.path, paths), Pause.paused_on.is_not(None))
+        .where(Milestone.state != "dropped")
+        .where(Milestone.delivered_at.is_(None) | (Milestone.delivered_at > Pause.at))
+        .group_by(SubjectRow.code, Pause.id)
+        .order_by(Pause.id)
+    )
+    lapses = []
+    for code, pause_id, paused_on, entered_at, due_on in db.session.execute(query):
+        url, paused_at = f"/projects/{code}/plan#pause-{pause_id}", end_of_day(paused_on, ZONE)
+        if entered_at > (due_at := end_of_day(due_on, ZONE)):
+            lapses.append(
+                Lapse(code, url, "pause", due_at, paused_at, office="officer", entered_at=entered_at)
+            )
+    return lapses

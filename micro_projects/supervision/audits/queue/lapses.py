@@ -24,6 +24,12 @@ CHECKS = tuple(
         ),
         ("overdue_objection", N_("异议办理逾期"), N_("异议的受理或答复超过了规定期限。"), MEDIUM),
         ("unchecked_box", N_("未按时核对意见箱"), N_("公示期满后至生效前，无意见箱核对记录。"), LOW),
+        (
+            "backdated_step",
+            N_("期满后补录"),
+            N_("期限过后才录入，所填的较早日期使其不算逾期或少算逾期。多为正常补录，请核对原始记录。"),
+            LOW,
+        ),
     )
 )
 _MISSED = {
@@ -38,6 +44,14 @@ _MISSED = {
 _DONE_LATE = {
     "screening": N_("初审应于%(due)s前（含当日）办结，实际于%(done)s办结，逾期%(n)d天。"),
     "prior_review": N_("前置审议最迟应于%(due)s办结，实际于%(done)s办结，逾期%(n)d天。"),
+}
+_BACKDATED = {
+    "screening": N_("初审应于%(due)s前（含当日）办结；%(entered)s录入，所填办结日期为%(done)s。"),
+    "prior_review": N_("前置审议最迟应于%(due)s办结；%(entered)s录入，所填会议日期为%(done)s。"),
+    "box": N_("公示%(record)s的意见箱最迟应于%(due)s核对；%(entered)s录入，所填核对日期为%(done)s。"),
+    "pause": N_(
+        "有节点原定于%(due)s完成而未完成；%(entered)s录入暂停，所填暂停日期为%(done)s，期限随之顺延。"
+    ),
 }
 
 
@@ -55,6 +69,12 @@ class Lapse(NamedTuple):
     notice: str = ""
     office: str = "worker"
     """Who answers for it."""
+    entered_at: datetime | None = None
+
+    @property
+    def is_excused(self) -> bool:
+        """Whether only the typed day says that it was in time. That blames nobody, but an auditor should see it."""
+        return self.done_at is not None and (self.key == "pause" or self.done_at <= self.at)
 
 
 def find_last_day(due_at: datetime) -> date:
@@ -69,11 +89,15 @@ def count_days_late(due_at: datetime, done_at: datetime) -> int:
 
 def describe_lapse(lapse: Lapse) -> str:
     """Say what was required and what happened."""
-    if lapse.key not in _MISSED:
+    if lapse.key not in _MISSED | _BACKDATED:
         names = _("、").join(_(KINDS[kind].name) for kind in lapse.key.split())
         return str(_("按项目进度应已发布以下公示，但没有发布记录：%(names)s。", names=names))
     due = day(find_last_day(lapse.at), weekday=False)
-    if lapse.done_at is None:
-        return str(_(_MISSED[lapse.key], due=due, record=lapse.url.rpartition("/")[2]))
+    record = lapse.url.rpartition("/")[2]
+    if lapse.done_at and lapse.entered_at and lapse.is_excused:
+        done, entered = day(lapse.done_at, weekday=False), day(lapse.entered_at, weekday=False)
+        return str(_(_BACKDATED[lapse.key], due=due, record=record, done=done, entered=entered))
+    if lapse.done_at is None or lapse.key not in _DONE_LATE:
+        return str(_(_MISSED[lapse.key], due=due, record=record))
     days = count_days_late(lapse.at, lapse.done_at)
     return str(_(_DONE_LATE[lapse.key], due=due, done=day(lapse.done_at, weekday=False), n=days))
