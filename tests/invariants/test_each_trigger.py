@@ -30,6 +30,7 @@ TABLES = Base.metadata.tables
 TESTS = Path(__file__).parents[1]
 PACKAGES = ("projects", "funds", "bank", "oversight", "evaluations", "neighbourhood", "library")
 ON_SCREEN = ("procurement", "award", "contract", "variation", "acceptance", "payment_request", "settlement")
+CONFIRMED_INSPECTION = {"outside_inspection": "confirmed_at IS NOT NULL"}
 TriggerCase = tuple[dict[str, str], str]
 EXPLICIT_CASES: dict[str, TriggerCase] = {
     # the guard: rows that are there, with what is wanted of them; what is tried (a table: one more row of it)
@@ -60,6 +61,7 @@ EXPLICIT_CASES: dict[str, TriggerCase] = {
         {"imported_project": "withdrawn_at IS NULL AND project_id IS NULL"},
         "UPDATE imported_project SET budget = budget + 1",
     ),
+    "instalment_starts": ({}, "instalment decided_at IS NOT NULL"),
     "milestone_plan": ({"contract": "amount = 5"}, "milestone amount = 6"),
     **{f"{table}_on_screen": ({"project": "on_paper"}, table) for table in ON_SCREEN},
     "variation_on_screen": ({"project": "on_paper"}, "variation contract_id IS NOT NULL"),
@@ -72,6 +74,25 @@ EXPLICIT_CASES: dict[str, TriggerCase] = {
         for verb, statement in (
             ("insert", table),
             ("update", f"UPDATE {table} SET id = id"),
+            ("delete", f"DELETE FROM {table}"),
+        )
+    },
+    "outside_inspection_start": ({}, "outside_inspection confirmed_at IS NOT NULL"),
+    "outside_inspection_compared": (
+        {"outside_inspection": "confirmed_at IS NULL AND entered_by = 1"},
+        f"UPDATE outside_inspection SET confirmed_by = 2, confirmed_at = '{DAYS[0]}'",
+    ),
+    "outside_inspection_fixed": (CONFIRMED_INSPECTION, "UPDATE outside_inspection SET text = 'other'"),
+    "outside_inspection_kept": (CONFIRMED_INSPECTION, "DELETE FROM outside_inspection"),
+    **{
+        f"{table}_no_{verb}": (CONFIRMED_INSPECTION | ({} if verb == "insert" else {table: ""}), statement)
+        for table, column in (
+            ("outside_inspection_project", "project_id"),
+            ("outside_inspection_scan", "file_id"),
+        )
+        for verb, statement in (
+            ("insert", table),
+            ("update", f"UPDATE {table} SET {column} = {column} + 1"),
             ("delete", f"DELETE FROM {table}"),
         )
     },
@@ -129,6 +150,8 @@ EXPLICIT_CASES: dict[str, TriggerCase] = {
     "posting_on_paper": ({}, "posting act = 'paper' AND subject_id = 2 AND happened_at IS NOT NULL"),
     "posting_paper": ({"paper": "confirmed_at IS NULL"}, "posting act = 'paper' AND voucher_id = 1"),
     "posting_opening": ({}, "posting act = 'opening'"),
+    "posting_report_no_update": ({"posting_report": ""}, "UPDATE posting_report SET board = 'other'"),
+    "posting_report_proven": ({"posting_report": ""}, "UPDATE posting_report SET confirmed_by = by_id"),
     "posting_urgent_held": (
         {
             "project": "urgent_start AND stopped_at IS NULL",
