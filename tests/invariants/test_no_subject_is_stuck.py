@@ -125,6 +125,7 @@ ACTS: dict[str, dict[str, str]] = {
     "forum": {
         "prepare_draw": "forum.prepare_draw",
         "open": "forum.open",
+        "resume": "forum.hold",
         "hold": "forum.hold forum.forgotten",
         "answer": "forum.feedback",
         "cancel": "forum.cancel",
@@ -333,6 +334,9 @@ ACTS: dict[str, dict[str, str]] = {
         "drop": "finding.review",
         "send_back": "finding.review",
         "close": "finding.review",
+        "record_drop": "correction.decide",  # of the inspection's withdrawal
+        "record_send_back": "outside_inspection.confirm",
+        "record_close": "outside_inspection.confirm",
     },
     "supervisor": {
         "take_seat": "lot.enter_number supervision.leave supervision.discharge",

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from micro_projects.disclosure.corrections import rules as correction_rules
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.state_machine import CLOCK, Machine, step
 from micro_projects.supervision.oversight.outside.rules import STAFF
@@ -22,6 +23,8 @@ _RAISERS = "supervisor auditor affairs"
 _ANSWERERS = "worker officer moderator contractor finance district"
 _CLERKS = " ".join(STAFF)
 """They record what an outside office has decided."""
+_CORRECTION_CONFIRMERS = " ".join(sorted(correction_rules.STAFF))
+"""A notice to rectify is dropped only by the correction that withdraws its inspection."""
 FINDING = Machine(
     "finding",
     (
@@ -29,7 +32,7 @@ FINDING = Machine(
         step("raised", "drop", "closed", _RAISERS, "X7"),
         step("answered", "send_back", "raised", _RAISERS, "X7"),
         step("answered", "close", "closed", _RAISERS, "X7"),
-        step("raised", "record_drop", "closed", _CLERKS, "X7"),
+        step("raised", "record_drop", "closed", _CORRECTION_CONFIRMERS, "X7"),
         step("answered", "record_send_back", "raised", _CLERKS, "X7"),
         step("answered", "record_close", "closed", _CLERKS, "X7"),
     ),

@@ -48,7 +48,7 @@ class _InspectionRecord(RowRecord):
         return rules.WITHDRAWN if self.row.is_withdrawn else None
 
     def list_interested(self) -> Collection[int]:
-        """Whoever could confirm the copy can confirm its correction."""
+        """Having entered or confirmed the copy bars nobody from confirming its correction."""
         return ()
 
     def assess(self, edit: Edit, now: datetime) -> Assessment:
