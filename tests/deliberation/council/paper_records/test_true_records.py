@@ -1,6 +1,7 @@
 """A late record, an early opening and a reduced amount are recorded as they happened; a used scan is refused."""
 
 import json
+from dataclasses import replace
 from datetime import timedelta
 
 import pytest
@@ -19,7 +20,7 @@ from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.places.queries import community
 from micro_projects.cycles.presets import build_ruleset
 from micro_projects.deliberation.council.convening.actions import convene
-from micro_projects.deliberation.council.minutes import drafting_items, drafting_record
+from micro_projects.deliberation.council.minutes import drafting, drafting_record
 from micro_projects.deliberation.council.minutes.current_text import rebuild_minutes
 from micro_projects.deliberation.council.minutes.models import Minutes
 from micro_projects.deliberation.council.motions.models import Motion
@@ -122,14 +123,13 @@ def test_late_reduced_record_funds_the_smaller_amount_and_a_dispute_holds_approv
     assert [finding for finding in examine(batch.app) if finding not in known_findings] == []
 
 
-def test_older_minutes_that_name_the_replaced_motion_still_follow_a_corrected_vote(meeting, monkeypatch):
+def test_older_minutes_that_name_the_replaced_motion_still_follow_a_corrected_vote(meeting):
     wait(meeting, 1)
     meeting.enter(meeting.announced, **PAPER_CUT)
-    with monkeypatch.context() as older:
-        older.setattr(drafting_items, "_list_motions", lambda record, item: record.hall.motions_on(item))
-        meeting.confirm()
+    meeting.confirm()
     record = drafting_record.read(meeting.session)
-    minutes = db.session.scalars(select(Minutes).filter_by(session_id=meeting.session.id)).one()
+    # Unsaved, since the signed text cannot be replaced.
+    minutes = Minutes(paragraphs=json.dumps(drafting.draft(replace(record, lists_replaced_motions=True))))
     present = set(sorted(record.hall.load_attendees())[:-1])
     text = "".join(row.text for row in rebuild_minutes(minutes, record, present))
     assert "没有付诸表决" in text
