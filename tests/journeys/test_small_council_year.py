@@ -48,7 +48,7 @@ EFFORT = {
     "step repair": (2, 9),
     "benches": (2, 9),
     "evaluation": (0, 0),
-    "unspent money": (1, 2),
+    "unspent money": (1, 1),
 }
 IDEAS = (
     ("邻里茶话会", "service", "3000"),
@@ -269,14 +269,14 @@ class Year:
         assert "财务已登记退回财政¥65,890" in reader.get(f"/c/{PLACE}/2026/money/statement").text
 
 
-def test_year_takes_at_most_33_submissions_and_48_typed_fields(app, clock, tmp_path):
+def test_year_takes_at_most_33_submissions_and_45_typed_fields(app, clock, tmp_path):
     year = Year(app, clock)
     for play in (year.open, year.propose, year.decide, year.deliver, year.evaluate, year.return_unspent):
         play()
     counts = {stage: (count, year.typed[stage]) for stage, count in year.submissions.items()}
     assert counts == EFFORT
     assert year.submissions.total() <= 33
-    assert year.typed.total() <= 48
+    assert year.typed.total() <= 45
 
     worker = year.staff["worker"]
     for kind, name in FORMS.items():
