@@ -51,7 +51,8 @@ def test_the_ramp_reads_as_it_happened(approved, app):
     url = f"/projects/{approved.code}"
     page = read(app, url)
     with app.test_request_context():
-        assert formatting.day(acceptance.day, weekday=False) + "的检查记录" in page
+        signers = "、".join(approved.as_(login).name for login in papers.SIGNERS)
+        assert f"{signers}于{formatting.day(acceptance.day, weekday=False)}查看" in page
         then, now = read_ledger(approved, advance.day), read_ledger(approved, approved.today())
         ending = describe_delivery(
             db.session.get(Proposal, approved.project.proposal_id), approved.clock.now()
