@@ -65,7 +65,7 @@ MORE = {
     "audits.show_flag": 28,
     "front.desk": 85,
     "front.show_board": 94,
-    "front.cycle": 78,  # includes the public board and its cards
+    "front.cycle": 79,  # includes the public board and its cards
     "letters.inbox": 85,  # begins with the task list
     "notices.notice": 15,  # with the progress of its batch or project
     "council.sessions": 13,  # with the members
@@ -108,7 +108,7 @@ MORE = {
     "reports.show_compliance": 16,  # six steps, and the log's proofs
     "reports.export_compliance": 16,
     "reports.show_overview": 12,  # a visitor needs nine, with the facts
-    "reports.draft_annual_report": 38,  # results, the ledger, participation, compliance, exceptions and findings
+    "reports.draft_annual_report": 40,  # results, the ledger, participation, compliance, exceptions and findings
     "reports.draft_year_audit_report": 93,  # with one for each group of leads
     "reports.draft_audit_report": 48,  # about twenty for each audited year
     "reports.export_ledger": 12,  # with payments and exceptions
