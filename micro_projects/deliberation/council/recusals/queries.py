@@ -85,6 +85,11 @@ class RecusedMember(NamedTuple):
     person_id: int = 0
 
 
+def list_recused_from(subject_ids: Sequence[int]) -> set[int]:
+    query = select(Recusal.person_id).join(AgendaItem, AgendaItem.id == Recusal.item_id)
+    return set(db.session.scalars(query.where(AgendaItem.subject_id.in_(subject_ids))))
+
+
 def list_recused_by_item(session_id: int) -> dict[int, list[RecusedMember]]:
     query = (
         select(Recusal.item_id, Person.public_name, Recusal.source, Recusal.reason, Person.id)

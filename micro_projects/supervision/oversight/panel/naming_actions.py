@@ -28,7 +28,11 @@ from micro_projects.supervision.oversight.panel.models import SupervisorPanel
 from micro_projects.supervision.oversight.rules import NAMED_TIER, NEVER_FREE, NOT_FREE, SEATS
 from micro_projects.supervision.oversight.supervisors import seating
 from micro_projects.supervision.oversight.supervisors.seat_queries import find_at_capacity
-from micro_projects.supervision.oversight.supervisors.supervision_actions import build_message_params, related
+from micro_projects.supervision.oversight.supervisors.supervision_actions import (
+    build_message_params,
+    find_stood_aside,
+    related,
+)
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
@@ -49,7 +53,12 @@ def find_candidates(project: Project, appointer_id: int, now: datetime) -> set[i
     holders = people_queries.holders(project.path, now, sorted(NOT_FREE))
     people = {holder.person_id for holder in holders} & oversight_queries.council(project.path, now)
     people -= with_households([appointer_id, *(row.person_id for row in holders if row.role in NEVER_FREE)])
-    people -= related(project) | list_recused_people(project.id) | _find_handlers(project)
+    people -= (
+        related(project)
+        | find_stood_aside(project)
+        | list_recused_people(project.id)
+        | _find_handlers(project)
+    )
     people -= {seat.person_id for seat in oversight_queries.seats(project.id)}
     people -= find_at_capacity(people, oversight_queries.supervision(project.id).load)
     people = leave_queries.find_available(people - tied_to_winner(project.id, people, now), now)

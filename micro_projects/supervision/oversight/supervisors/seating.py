@@ -19,6 +19,7 @@ from micro_projects.supervision.oversight.machine import SEAT
 from micro_projects.supervision.oversight.models import Supervisor
 from micro_projects.supervision.oversight.supervisors.supervision_actions import (
     build_message_params,
+    find_stood_aside,
     related,
 )
 from micro_projects.web.formatting import ZONE
@@ -26,8 +27,8 @@ from micro_projects.web.i18n.messages import build_message
 
 
 def find_barred_people(project: Project, now: datetime) -> set[int]:
-    """A conflict of interest, an author's household or their role bars a person from supervising."""
-    return related(project) | queries.list_barred_by_role(project.path, now)
+    """A conflict of interest, a recusal, an author's household or their role bars a person from supervising."""
+    return related(project) | find_stood_aside(project) | queries.list_barred_by_role(project.path, now)
 
 
 def seat_supervisor(

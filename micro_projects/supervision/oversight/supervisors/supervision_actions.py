@@ -9,6 +9,7 @@ from micro_projects.community.audit_trail import hookspecs as audit_trail_hooksp
 from micro_projects.community.inbox.actions import add_followers
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.calendar_rules import add_working_days
+from micro_projects.deliberation.council.recusals.queries import list_recused_from
 from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.models import Project
@@ -106,6 +107,11 @@ def interested(project: Project) -> set[int]:
 def related(project: Project) -> set[int]:
     """Return those barred from supervising: people with a conflict, and the authors' households."""
     return interested(project) | households(project.proposal_id or 0)
+
+
+def find_stood_aside(project: Project) -> set[int]:
+    """Return the council members who were recused when the project or its proposal was on an agenda."""
+    return list_recused_from([project.id, project.proposal_id or 0])
 
 
 def disclose_overdue(by: Actor, call: Supervision, now: datetime, *, nobody: bool = False) -> None:

@@ -10,8 +10,11 @@ from sqlalchemy import select, update
 from builders import papers
 from builders.oversight import VOLUNTEERS, SupervisionScenario
 from builders.purchases import ProjectForms
+from builders.simplified import Batch
 from micro_projects.community.people.models import Account, RoleHolding, RollEntry
 from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.deliberation.council.recusals.models import Recusal
+from micro_projects.deliberation.council.sessions.models import AgendaItem
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.extensions import db
@@ -159,6 +162,28 @@ def test_council_member_stands_in_when_all_volunteers_have_a_conflict(works, tmp
     works.pass_days(0.01)
     assert works.seated()[1:] == [SECOND]
     assert_seats_verify(works, tmp_path)
+
+
+@pytest.mark.integration
+def test_a_member_who_was_recused_from_the_proposal_does_not_stand_in(inside, clock, founded):
+    batch = Batch(inside, clock, founded)
+    batch.begin(Ruleset(procedure="simplified", supervisor_panel=True))
+    proposal = batch.review()
+    batch.close_window()
+    batch.clear_notice(proposal, "D1")
+    batch.meet_conditions(proposal)
+    for kind in ("D2", "D3"):
+        batch.carry_all()
+        batch.clear_notice(proposal, kind)
+    item_id = db.session.scalar(select(AgendaItem.id).filter_by(subject_id=proposal.id))
+    impartial = batch.as_("council03").id
+    with begin_write() as now:
+        recusal = {"item_id": item_id, "source": "declared", "reason": "亲属经营此类生意", "at": now}
+        recused = queries.council(proposal.path, now) - {impartial}
+        db.session.add_all(Recusal(person_id=person_id, **recusal) for person_id in recused)
+    batch.approve(proposal)
+    batch.pass_days(7)
+    assert queries.serving(queries.project(proposal.code).id) == {impartial}
 
 
 @pytest.mark.integration
