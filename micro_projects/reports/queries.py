@@ -101,6 +101,7 @@ def _select_projects(scope: Scope, at: datetime) -> Select[*tuple[Any, ...]]:
         .add_columns(
             case((Project.state_since > at, next_transition.scalar_subquery())).label("next_transition"),
             proposed.label("proposed_at"),
+            select(Proposal.handed_in_on).where(Proposal.id == Project.proposal_id).label("handed_in_on"),
         )
         .join_from(Project, SubjectRow, SubjectRow.id == Project.id)
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)
@@ -127,7 +128,7 @@ def _build_row(row: Any, state: str, standing: Standing) -> ProjectRow:
         is_corrected=bool(row.is_corrected or row.is_proposal_corrected),
         batch=0 if row.imported_at else row.batch,
         simplified=row.simplified,
-        proposed_on=get_local_date(row.proposed_at),
+        proposed_on=row.handed_in_on or get_local_date(row.proposed_at),
         ratings=row.answers or 0,
         rating_sum=row.satisfaction or 0,
         **(_describe_deals(standing) if standing.balances or standing.party else _NO_DEALS),

@@ -7,7 +7,8 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta
-from statistics import median_high
+from math import ceil
+from statistics import median
 
 from micro_projects.execution.money.funds.statement.totals import Totals
 from micro_projects.kernel.money import ZERO, Money
@@ -123,7 +124,7 @@ def summarise(
         projects=len(projects),
         finished=sum(project.stage == "finished" for project in projects),
         late=sum(project.code in late for project in projects),
-        days=median_high(days) if days else None,
+        days=ceil(median(days)) if days else None,
         turnout=divide(sum(voters for voters, _ in votes), sum(roll for _, roll in votes)),
         satisfaction=divide(
             sum(project.rating_sum for project in projects), sum(project.ratings for project in projects)

@@ -4,6 +4,7 @@ from dataclasses import replace
 from datetime import timedelta
 
 import pytest
+from sqlalchemy import select
 
 from builders.batches import open_batch, propose
 from builders.cycles import dates
@@ -12,8 +13,11 @@ from builders.proposals import OTHER, TEXT
 from builders.visitors import Visits
 from micro_projects.cycles import actions as cycle_actions
 from micro_projects.cycles.ruleset.definition import Ruleset
+from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.real_days import FIRST_ENTERED_AT, find_first_entry
 from micro_projects.web.transactions import begin_write
 from support.integrity_checks import findings
 
@@ -57,6 +61,8 @@ def test_late_proposal_is_public_in_pool_and_joins_next_batch(story, visits):
     story.pass_days(16)
     proposal = queries.by_code("FT-LH-2026B2-001")
     assert (proposal.state, proposal.seconds) == ("seconded", 6)
+    entered_at = db.session.scalar(select(FIRST_ENTERED_AT).where(Proposal.id == proposal.id))
+    assert entered_at == find_first_entry(proposal) < proposal.submitted_at - timedelta(days=1)
     assert "早该办了" in visits.browser("").get("/proposals/FT-LH-K1/discussion", follow_redirects=True).text
     assert TEXT.title in visits.sees("", "/c/FT-LH/2026B2/proposals")
     assert TEXT.title not in visits.sees("", "/c/FT-LH/pool")

@@ -2,6 +2,7 @@
 
 from datetime import UTC, date, datetime
 from io import BytesIO
+from types import SimpleNamespace
 
 import pytest
 from openpyxl import load_workbook
@@ -186,3 +187,10 @@ def test_rows_are_high_enough_for_wrapped_text():
     rows = [Row([text]) for text in ("短", "长" * 6 + "\n短", "长" * 999)]
     sheet = load_workbook(BytesIO(write_workbook([Sheet("s", "", "", [("h", 10)], rows)]))).active
     assert [sheet.row_dimensions[number].height for number in (4, 5, 6)] == [18, 48, 409]
+
+
+def test_the_median_of_two_durations_lies_between_them():
+    projects = [
+        SimpleNamespace(code="", stage="finished", days=days, ratings=0, rating_sum=0) for days in (80, 99)
+    ]
+    assert rules.summarise([], projects, set(), []).days == 90

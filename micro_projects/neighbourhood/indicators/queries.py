@@ -32,6 +32,7 @@ from micro_projects.neighbourhood.service_requests.queries import is_not_hidden
 from micro_projects.proposals.listing.queries import IS_URGENT_ORDER
 from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.real_days import FIRST_ENTERED_AT
 from micro_projects.voting.rounds.households import channel_of, match_round_community
 from micro_projects.voting.rounds.models import Round, RoundVoter
 from micro_projects.web.context import now
@@ -245,16 +246,17 @@ def _load_days_to_use(cycle_ids: Sequence[int]) -> dict[int, list[int]]:
     """Return, by cycle id, the days from submission to first use of each project."""
     days_by_cycle: dict[int, list[int]] = {}
     rows: Any = db.session.execute(*_select_days(cycle_ids))
-    for cycle_id, submitted_at, in_use_on in rows:
-        days_by_cycle.setdefault(cycle_id, []).append(_count_days_between(submitted_at, in_use_on))
+    for cycle_id, handed_in_on, entered_at, in_use_on in rows:
+        proposed_on = handed_in_on or entered_at.astimezone(ZONE).date()
+        days_by_cycle.setdefault(cycle_id, []).append((in_use_on - proposed_on).days)
     return days_by_cycle
 
 
 @built_once
-def _select_days(cycle_ids: Sequence[int]) -> Select[int | None, datetime | None, date | None]:
-    """Build the query for (cycle id, proposal submission time, first day of use) of the cycles' accepted projects."""
+def _select_days(cycle_ids: Sequence[int]) -> Select[int | None, date | None, datetime | None, date | None]:
+    """Build the query for the cycle id, proposal's day and entry, and first day of use of each accepted project."""
     return (
-        select(SubjectRow.cycle_id, Proposal.submitted_at, Project.in_use_on)
+        select(SubjectRow.cycle_id, Proposal.handed_in_on, FIRST_ENTERED_AT, Project.in_use_on)
         .join(SubjectRow, SubjectRow.id == Project.id)
         .join(Proposal, Proposal.id == Project.proposal_id)
         .where(
@@ -266,10 +268,6 @@ def _select_days(cycle_ids: Sequence[int]) -> Select[int | None, datetime | None
         )
         .order_by(Project.id)
     )
-
-
-def _count_days_between(submitted_at: datetime, in_use_on: date) -> int:
-    return (in_use_on - submitted_at.astimezone(ZONE).date()).days
 
 
 # Turnout

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from statistics import median_low
+from math import ceil
+from statistics import median
 from typing import NamedTuple
 
 from micro_projects.kernel.money import Money
@@ -130,7 +131,7 @@ class Figures:
     def value(self, one: Indicator) -> Value | None:
         """Return the value of an indicator, or None if there is nothing to measure yet."""
         if one.kind == "days":
-            return Value(median_low(self.days), len(self.days)) if self.days else None
+            return Value(ceil(median(self.days)), len(self.days)) if self.days else None
         if one.kind == "money":
             return Value(self.counts.get(one.code, 0), None)
         denominator = self.counts.get(f"of_{one.code}", 0)

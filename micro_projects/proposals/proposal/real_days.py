@@ -2,9 +2,12 @@
 
 from datetime import date, datetime, timedelta
 
+from sqlalchemy import func, select
+
+from micro_projects.extensions import db
 from micro_projects.kernel.real_day import check_real_day
 from micro_projects.kernel.refusal import N_, Refusal
-from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.web.formatting import ZONE
 
 LONGEST_UNENTERED = timedelta(days=60)
@@ -12,6 +15,20 @@ LONGEST_UNENTERED = timedelta(days=60)
 BEFORE_PROPOSAL = Refusal(
     "real_day_early", N_("日期不能早于收到提案的%(earliest)s。"), N_("请核对日期。"), 422
 )
+FIRST_ENTERED_AT = func.coalesce(
+    select(ProposalVersion.made_at)
+    .where(ProposalVersion.proposal_id == Proposal.id, ProposalVersion.number == 1)
+    .correlate_except(ProposalVersion)
+    .scalar_subquery(),
+    Proposal.submitted_at,
+)
+"""When the outer `Proposal` was entered. One that waited in the pool is `submitted_at` only on joining a batch."""
+
+
+def find_first_entry(proposal: Proposal) -> datetime | None:
+    """Return `FIRST_ENTERED_AT` for a loaded proposal."""
+    first = db.session.get(ProposalVersion, (proposal.id, 1)) if proposal.pool_number else None
+    return first.made_at if first else proposal.submitted_at
 
 
 def check_earlier_day(proposal: Proposal, day: date | None, entered_at: datetime) -> date | None:

@@ -17,6 +17,7 @@ from micro_projects.execution.project.machine import PAYMENT_KINDS, PAYMENT_STAT
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Decision, Proposal
+from micro_projects.proposals.proposal.real_days import FIRST_ENTERED_AT
 from micro_projects.reports.dossier.payment_queries import PaymentRecord
 from micro_projects.supervision.audits.exceptions.rows import ExceptionRecord
 from micro_projects.web.formatting import ZONE, day, moment, money
@@ -54,7 +55,7 @@ def describe_signers(project: Project) -> dict[str, list[Data]]:
     is_approval = (Decision.proposal_id == project.proposal_id) & Decision.approved
     is_acceptance = Acceptance.project_id == project.id
     roles = (
-        ("proposal", _("提案人"), Proposal.author_id, Proposal.submitted_at, is_proposal),
+        ("proposal", _("提案人"), Proposal.author_id, FIRST_ENTERED_AT, is_proposal),
         ("approval", _("审定人"), Decision.by_id, Decision.at, is_approval),
         ("procurement", _("定标人"), Award.by_id, Award.at, Award.project_id == project.id),
         ("acceptance", _("验收共同签署人"), Acceptance.cosigned_by, Acceptance.cosigned_at, is_acceptance),

@@ -27,6 +27,7 @@ from micro_projects.disclosure.objections.models import ObjectionVote
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal.models import Proposal, Screening, Second
+from micro_projects.proposals.proposal.real_days import FIRST_ENTERED_AT
 from micro_projects.voting.rounds.models import RollMark, Round, RoundProject, Tally
 
 _Rows = Sequence[Row[*tuple[Any, ...]]]
@@ -65,7 +66,8 @@ def find_origin(proposal_id: int) -> Row[*tuple[Any, ...]] | None:
         .limit(1)
     )
     query = (
-        select(Proposal.submitted_at, Proposal.by_committee, _select_name(Proposal.author_id).label("author"))
+        select(FIRST_ENTERED_AT.label("entered_at"), Proposal.handed_in_on, Proposal.by_committee)
+        .add_columns(_select_name(Proposal.author_id).label("author"))
         .add_columns(_select_name(Proposal.entered_by).label("entered_by"), summariser.label("summariser"))
         .add_columns(_select_name(Screening.decided_by).label("screener"))
         .outerjoin_from(Proposal, Screening, Screening.proposal_id == Proposal.id)
