@@ -10,6 +10,7 @@ from flask_babel import gettext as _
 
 from micro_projects.disclosure.corrections.links import build_history_url
 from micro_projects.disclosure.masks.rules import has_placeholder
+from micro_projects.execution.money.funds.instalments.queries import sum_received
 from micro_projects.execution.money.funds.pledges.queries import Contribution, list_contributions
 from micro_projects.execution.money.funds.top_ups.queries import Gift, list_gifts
 from micro_projects.execution.on_screen.sending import queries as sending_queries
@@ -202,6 +203,9 @@ class YearSections:
                 rest=_format_yuan(year.total - year.allocated),
             ),
         )
+        if arrived := sum_received(self._scope.select_cycles()):
+            amounts = {"granted": _format_yuan(year.granted_before_cuts), "received": _format_yuan(arrived)}
+            draft.add_text(_("核定拨款%(granted)s，已登记到账%(received)s。", **amounts))
         draft.add_sentences(*self._describe_gifts())
         sides = [[(_(label), _format_amount(amount)) for label, amount in side] for side in (sources, uses)]
         rows = [[*source, *use] for source, use in zip_longest(*sides, fillvalue=("", ""))]

@@ -108,7 +108,7 @@ MORE = {
     "reports.show_compliance": 16,  # six steps, and the log's proofs
     "reports.export_compliance": 16,
     "reports.show_overview": 12,  # a visitor needs nine, with the facts
-    "reports.draft_annual_report": 40,  # results, the ledger, participation, compliance, exceptions and findings
+    "reports.draft_annual_report": 41,  # results, the ledger, participation, compliance, exceptions and findings
     "reports.draft_year_audit_report": 93,  # with one for each group of leads
     "reports.draft_audit_report": 48,  # about twenty for each audited year
     "reports.export_ledger": 12,  # with payments and exceptions

@@ -5,6 +5,7 @@ from datetime import date
 from io import BytesIO
 
 import pytest
+from docx import Document
 from execution.money.funds.test_closing import load_latest_facts
 from openpyxl import load_workbook
 from pypdf import PdfReader
@@ -101,6 +102,8 @@ def test_a_grant_arrives_in_two_parts_and_its_remainder_is_reclaimed(works, tmp_
     people.presses("finance", waiting, "/confirm")
     assert "查看凭证" not in people.sees("", waiting)
     assert "核定拨款¥600,000.00，已登记到账¥360,000.00" in people.sees("", f"{YEAR}/batches")
+    report = Document(BytesIO(people.browser("officer").get("/reports/FT-LH/2026/annual.docx").data))
+    assert any("已登记到账360,000.00元" in paragraph.text for paragraph in report.paragraphs)
 
     people = go_to(works, 8, 27)
     receive(people, "24万", "2026-08-20")

@@ -70,7 +70,7 @@ def check_values(
 def _warn_if_above_grant(cycle: Cycle, amount: Money) -> None:
     """Only warn: a top-up may be typed after its money, and a year may open after its first instalment."""
     granted = load_year_totals(cycle.place_id, cycle.year).granted_before_cuts or Money(cycle.pack.pool)
-    received = queries.sum_received(cycle.id) + amount
+    received = queries.sum_received([cycle.id]) + amount
     if received > granted:
         slips.warn(build_message(_ABOVE_GRANT, received=received, granted=granted))
 

@@ -27,8 +27,8 @@ def list_instalments(cycle_id: int) -> Sequence[Instalment]:
     return db.session.scalars(query.order_by(Instalment.happened_on, Instalment.number)).all()
 
 
-def sum_received(cycle_id: int) -> Money:
-    query = select(func.sum(Instalment.amount)).where(Instalment.cycle_id == cycle_id, _IS_LIVE)
+def sum_received(cycle_ids: Sequence[int] | Select[int]) -> Money:
+    query = select(func.sum(Instalment.amount)).where(Instalment.cycle_id.in_(cycle_ids), _IS_LIVE)
     return db.session.scalar(query.where(Instalment.confirmed.is_(True))) or ZERO
 
 

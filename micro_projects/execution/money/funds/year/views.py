@@ -66,7 +66,7 @@ def year_budget(place: str, year: int) -> str:
             )
             for batch in batches
         },
-        received=sum_received(batches[0].id),
+        received=sum_received([batches[0].id]),
         by_batch=load_totals([batch.id for batch in batches]),
         totals=queries.load_year_totals(community.id, year),
     )
