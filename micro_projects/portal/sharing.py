@@ -112,6 +112,7 @@ def _summarize_proposal(code: str, now: datetime) -> ShareContent:
     delivery = journey.find_delivery(proposal, history, now)
     if delivery and (ending := delivery.ending):
         summary = _("这件事办成了，感谢每一位出力的邻居！") if ending.is_success else ending.sentence
+        summary = f"{summary}\n{ending.remark}".strip()
         content = _build_share_content(proposal.title, page.place, summary, address, proposal.state_since)
         invitation = _invite_ratings(code) if delivery.takes_ratings else ""
         photos = (ending.before, ending.photo)

@@ -220,6 +220,8 @@ class Ending(NamedTuple):
     """The labels and values of its cost, days taken and rating."""
     provider: str
     has_contributions: bool
+    remark: str = ""
+    """That the result differs from what was proposed."""
 
 
 class Delivery(NamedTuple):

@@ -6,14 +6,17 @@ from datetime import datetime
 
 from flask_babel import gettext as _
 
+from micro_projects.execution.facts.queries import load_facts
 from micro_projects.execution.project import outlook, page_queries
 from micro_projects.execution.project.card_queries import FINISHED
 from micro_projects.execution.project.machine import STATES, TONES
 from micro_projects.execution.project.page_queries import ProjectPage
 from micro_projects.execution.project.summary import describe_concern
+from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.hookspecs import Delivery, Ending
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.real_days import find_first_entry
 from micro_projects.web.formatting import ZONE, format_yuan
 
 _FINISHED_SENTENCES = {
@@ -77,19 +80,29 @@ def _build_ending(page: ProjectPage, proposal: Proposal) -> Ending:
         ),
         provider=page.provider,
         has_contributions=bool(page.contributed),
+        remark=_("实施内容与提案不完全相同，详见项目记录。") if _differs_from_proposal(page) else "",
     )
+
+
+def _differs_from_proposal(page: ProjectPage) -> bool:
+    """The title still names what was proposed, such as ten lamps when eight were put up."""
+    facts = page.facts or load_facts([page.project.id], "change")[page.project.id]
+    changes = (fact for fact in facts if fact.kind == "change")
+    is_partial = page.standing is not None and page.standing.is_partly_delivered
+    return is_partial or any(change.changes_scope or change.amount < ZERO for change in changes)
 
 
 def _count_days(page: ProjectPage, proposal: Proposal) -> int:
     """Count the days from submission to acceptance; at least one."""
-    started = proposal.submitted_at or page.project.born_at
+    entered_at = find_first_entry(proposal) or page.project.born_at
+    proposed_on = proposal.handed_in_on or entered_at.astimezone(ZONE).date()
     accepted = (page.acceptance.confirmed_at if page.acceptance else None) or page.project.state_since
     ended_on = accepted.astimezone(ZONE).date()
     if page.acceptance and page.acceptance.accepted_on:
         ended_on = page.acceptance.accepted_on
     if page.standing:
         ended_on = page.standing.accepted_on or page.standing.days.get("account", ended_on)
-    return max(1, (ended_on - started.astimezone(ZONE).date()).days)
+    return max(1, (ended_on - proposed_on).days)
 
 
 def _describe_rating(page: ProjectPage) -> tuple[str, str]:

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
+
 import pytest
 from lxml import html
 
+from builders import papers
 from builders.projects import SUPERVISOR
 from builders.visitors import Visits
 from micro_projects.execution.on_screen.acceptance.actions import request_acceptance
@@ -60,6 +63,22 @@ def test_a_finished_proposal_shows_its_picture_figures_and_thanks(works):
     assert read(works, path, "//*[@data-outcome]", "resident01") == [
         "结项时，认为问题已解决的居民未达到规定比例。"
     ]
+
+
+@pytest.mark.parametrize("changes_scope", [False, True])
+def test_the_ending_says_when_the_work_differs_from_the_proposal(works, changes_scope):
+    approve(works).pass_days(5)
+    yesterday = works.today() - timedelta(days=1)
+    papers.record(
+        works,
+        papers.paper(works, "contract", yesterday, 16_000),
+        papers.paper(works, "change", yesterday, text="只装八盏", changes_scope=changes_scope),
+        papers.paper(works, "acceptance", yesterday),
+    )
+    (ending,) = read(works, f"/proposals/{works.code}", "//*[@id='ending']")
+    with works.app.test_request_context():
+        shared = sharing.format_share_text(sharing.load_share_content("proposal", works.code, works.now))
+    assert ["与提案不完全相同" in text for text in (ending, shared)] == [changes_scope] * 2
 
 
 def test_the_sharing_picture_drops_a_photo_once_it_is_hidden(works):
