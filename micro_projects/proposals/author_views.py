@@ -27,10 +27,12 @@ from micro_projects.proposals.proposal.forms import (
     DraftForm,
     PlainForm,
     SecondForm,
+    WithdrawForm,
     fill_from,
     read_text_values,
 )
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.real_days import find_first_entry
 from micro_projects.proposals.proposal.submission_form import ProposalForm, finish_draft
 from micro_projects.proposals.proposal.transitions import is_worker, require_author
 from micro_projects.proposals.screening import actions as screening_actions
@@ -318,6 +320,7 @@ def receipt(code: str) -> str:
     postponement = describe_postponement(details.cycle.id) if is_postponed(details.cycle.id) else ""
     return render_template(
         "proposals/receipt.html",
+        entered_at=find_first_entry(details.proposal),
         sheet=details,
         proposal=details.proposal,
         until=until,
@@ -400,13 +403,18 @@ def _render_second_page(form: SecondForm, code: str, extra: Any = ()) -> str:
 @bp.get("/proposals/<code>/withdraw")
 @allow("proposal.withdraw")
 def withdrawing(code: str) -> str:
+    return _render_withdrawal_page(WithdrawForm(), code)
+
+
+def _render_withdrawal_page(form: WithdrawForm, code: str, extra: Any = ()) -> str:
     details = page_queries.load_proposal_page(code)
     on_behalf_of = require_author(get_actor(), details.proposal)
     return render_template(
         "proposals/withdraw.html",
         sheet=details,
         proposal=details.proposal,
-        form=PlainForm(),
+        form=form,
+        extra=list(extra),
         on_behalf_of=on_behalf_of,
     )
 
@@ -416,9 +424,14 @@ def withdrawing(code: str) -> str:
 def withdraw(code: str) -> ResponseReturnValue:
     forget_submissions()
     proposal = queries.by_code(code)
-    with publish() as at:
-        actions.withdraw(get_actor(), proposal, at)
-    return redirect(address(code), 303)
+    form = WithdrawForm()
+    return handle_form(
+        form,
+        lambda at: actions.withdraw(get_actor(), proposal, at, form.happened_on.data),
+        lambda refused: _render_withdrawal_page(form, code, format_refusal_lines(refused)),
+        address(code),
+        within=publish,
+    )
 
 
 @bp.get("/proposals/<code>/appeal")

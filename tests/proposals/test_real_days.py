@@ -6,7 +6,7 @@ from types import SimpleNamespace
 import pytest
 
 from builders.objections import latest_notice
-from builders.page_navigation import Person
+from builders.page_navigation import Person, published_facts
 from builders.proposals import TEXT
 from builders.resolving import read_open_data_table
 from micro_projects.cycles import queries as cycle_queries
@@ -89,6 +89,18 @@ def test_a_proposal_handed_in_before_the_cut_off_joins_its_batch(story, days_aft
     with story.app.test_request_context():
         [sheet] = describe_signers(SimpleNamespace(id=0, proposal_id=proposal.id))["proposal"]
         assert f"{day(handed_in_on, weekday=False)}（" in sheet["lines"][0][1]
+
+
+def test_a_withdrawal_that_a_worker_enters_keeps_its_day(story):
+    url = f"/proposals/{story.submitted().code}"
+    story.pass_days(3)
+    assert "提出撤回的日期" not in Person(story.app, "resident01").open(f"{url}/withdraw").text
+    worker = Person(story.app, "worker1")
+    page = worker.press(f"{url}/withdraw", "确定撤回", 422, happened_on=str(find_day(story, 4)))
+    assert "不能早于收到提案" in page.text
+    page = worker.press(page, "确定撤回", happened_on=str(find_day(story, 2)))
+    assert describe(story, find_day(story, 2)) in page.text
+    assert str(find_day(story, 2)) in published_facts("proposal.withdrawn")[0]
 
 
 def test_whoever_entered_a_proposal_is_told_why_a_colleague_assesses_its_risk(story):

@@ -91,9 +91,9 @@ def find_notice_end(facts: Sequence[ProjectFact], setting: Setting, day: date) -
     return min(ends, default=None)
 
 
-def find_warranty_end(standing: Standing, balance: Balance) -> date | None:
-    """Return the first day on which a contract's retention may be released; None if it has no warranty."""
-    if not (balance.contract and (months := balance.contract.warranty_months)):
+def find_retention_end(standing: Standing, balance: Balance) -> date | None:
+    """Return the first day on which a contract's retention may be released; None if it names no period."""
+    if not (balance.contract and (months := balance.contract.months_held)):
         return None
     start = standing.find_warranty_start(balance)
     return add_months(start, months) if start else date.max

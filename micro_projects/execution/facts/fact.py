@@ -50,12 +50,18 @@ class ProjectFact(NamedTuple):
     in_use_on: date | None = None
     retention_share: int | None = None
     warranty_months: int | None = None
+    retention_months: int | None = None
     finding_id: int | None = None
     number: int | None = None
     """Of the paper, or of the payment request."""
     paper_id: int | None = None
     """None unless it is a paper."""
     lines: tuple[Line, ...] = ()
+
+    @property
+    def months_held(self) -> int | None:
+        """For how long after acceptance a contract's retention is held."""
+        return self.retention_months or self.warranty_months
 
     @property
     def gross(self) -> Money:

@@ -7,7 +7,7 @@ from flask_babel import gettext as _
 
 from micro_projects.execution.facts import rules
 from micro_projects.execution.facts.balances import Balance, Standing
-from micro_projects.execution.facts.case import Setting, find_notice_end, find_warranty_end
+from micro_projects.execution.facts.case import Setting, find_notice_end, find_retention_end
 from micro_projects.execution.facts.fact import ProjectFact
 from micro_projects.execution.facts.queries import load_project_facts
 from micro_projects.execution.money.funds.real_days import to_day
@@ -42,7 +42,7 @@ def advise(project: Project, supervisors: Sequence[str] = ()) -> list[str]:
             *_advise_work(standing, setting, supervisors),
         ]
     holders = (balance for balance in standing.contracts if balance.retained)
-    for ends_on in sorted(set(filter(None, (find_warranty_end(standing, balance) for balance in holders)))):
+    for ends_on in sorted(set(filter(None, (find_retention_end(standing, balance) for balance in holders)))):
         if ends_on == date.max:
             advice.append(_("质保金须在验收合格、质保期满后退还。"))
         elif today < ends_on:

@@ -39,6 +39,7 @@ KINDS = (
             ),
             "repair_days": Fact(N_("修复时限（天）"), "count"),
             "replaces_number": Fact(N_("更正的单据序号"), "count"),
+            "retention_months": Fact(N_("质保金暂扣期（月）"), "count"),
             "signed_by": Fact(N_("签字人")),
             "text": Fact(N_("说明")),
             "until_on": Fact(N_("截止日期")),

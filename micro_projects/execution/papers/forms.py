@@ -66,7 +66,7 @@ _PREFILLED = ("party", "payer", "amount", "deal", "maintainer")
 _COLUMNS = (
     *("day", "party", "amount", "withheld", "penalty", "payer", "document_number", "text", "changes_scope"),
     *("until", "in_use_on", "maintainer", "warranty_months", "repair_days", "finding_id", "is_partial"),
-    *("agreed_payee", "is_bounced"),
+    *("agreed_payee", "is_bounced", "retention_months"),
 )
 """The fields that are stored as they are."""
 _NEEDED_IN_ROW = {"quotations": ("seller", "amount"), "assets": ("seller",)}
@@ -114,6 +114,9 @@ class PaperForm(Part):
     retention_share = build_share_field(_l("质保金比例（％）"))
     daily_penalty_share = build_share_field(_l("每逾期一天的违约金比例（％）"))
     warranty_months = IntegerField(_l("质保期（月）"), [Optional(), NumberRange(0, 600)])
+    retention_months = IntegerField(
+        _l("质保金暂扣期（月）"), [Optional(), NumberRange(1, 600)], description=_l("与质保期不同时才填。")
+    )
     repair_days = IntegerField(_l("修复时限（天）"), [Optional(), NumberRange(1, 365)])
     finding_id = SelectField(_l("对应的发现事项"), [Optional()], coerce=lambda key: int(key) if key else None)
     lines = FieldList(FormField(LineForm), _l(RECEIPTS), max_entries=MOST_LINES)

@@ -68,6 +68,8 @@ class Paper(Base):
     """In basis points. Like the other terms, None if the contract agrees none."""
     daily_penalty_share: Mapped[int | None]
     warranty_months: Mapped[int | None]
+    retention_months: Mapped[int | None]
+    """How long the retention is held, if not for the whole warranty."""
     repair_days: Mapped[int | None]
     finding_id: Mapped[int | None] = mapped_column(ForeignKey("finding.id"))
     """The finding that a refund answers."""

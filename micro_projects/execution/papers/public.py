@@ -25,6 +25,7 @@ from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
+from micro_projects.web import formatting
 from micro_projects.web.formatting import ZONE
 
 
@@ -155,7 +156,9 @@ def _show(text: str | None) -> str:
 
 
 def _name_line(line: Mapping[str, Any]) -> str:
-    return " ".join(filter(None, (_show(line.get(key)) for key in ("name", "asset_quantity", "text"))))
+    issued_on = line.get("issued_on") and formatting.day(date.fromisoformat(line["issued_on"]), weekday=False)
+    words = (_show(line.get(key)) for key in ("name", "asset_quantity", "text"))
+    return " ".join(filter(None, (issued_on, *words)))
 
 
 def _build_entry(

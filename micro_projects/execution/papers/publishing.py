@@ -115,6 +115,7 @@ def _list_contents(paper: Paper, names: Mapping[int, str]) -> dict[str, object]:
         "penalty": paper.penalty,
         "repair_days": paper.repair_days,
         "replaces_number": paper.replaces_id and _get_number(paper.replaces_id),
+        "retention_months": paper.retention_months,
         "retention_share": paper.retention_share,
         "signed_by": [
             mark_person_name(signer.name or names[signer.person_id or 0]) for signer in paper.signers

@@ -6,7 +6,7 @@ from datetime import date
 from typing import Literal, NamedTuple
 
 from micro_projects.execution.facts.balances import Balance, Standing
-from micro_projects.execution.facts.case import ROUNDING, find_warranty_end
+from micro_projects.execution.facts.case import ROUNDING, find_retention_end
 from micro_projects.execution.facts.deal_rules import find_candidates
 from micro_projects.execution.facts.fact import ProjectFact
 from micro_projects.execution.project.rules import add_months
@@ -132,7 +132,7 @@ def _list_unclaimed(
     balance: Balance, standing: Standing, today: date, earned: Money, retention_claimed: Money
 ) -> Iterator[Payable]:
     earned_on = _find_earned_day(balance, standing)
-    ends_on = find_warranty_end(standing, balance)
+    ends_on = find_retention_end(standing, balance)
     to_withhold = min(balance.to_withhold, earned) if earned_on and today < (ends_on or date.max) else ZERO
     party = balance.party
     if earned > to_withhold:

@@ -293,10 +293,11 @@ def fail_seconding(by: Actor, proposal: Proposal, now: datetime) -> None:
     notifications.send([proposal.author_id], notifications.NOT_SECONDED, proposal, now)
 
 
-def withdraw(by: Actor, proposal: Proposal, now: datetime) -> None:
+def withdraw(by: Actor, proposal: Proposal, now: datetime, day: date | None = None) -> None:
     """Withdraw a proposal before it is on the ballot. Logged publicly once it belongs to a batch."""
     permit(by, "proposal.withdraw", proposal.place_id, proposal.path)
     on_behalf_of = require_author(by, proposal)
+    proposal.withdrawn_on = real_days.check_earlier_day(proposal, day, now) if on_behalf_of else None
     transition_proposal(proposal, "withdraw", by=by, at=now, on_behalf_of=on_behalf_of)
     if proposal.number is not None:
         if on_behalf_of:
@@ -308,7 +309,8 @@ def withdraw(by: Actor, proposal: Proposal, now: datetime) -> None:
                 _WITHDRAWN_FOR if on_behalf_of else WITHDRAWN, code=proposal.code, title=proposal.title
             ),
             at=now,
-            facts={"proposal": proposal.code, "version": proposal.version},
+            facts={"proposal": proposal.code, "version": proposal.version}
+            | ({"happened_on": proposal.withdrawn_on.isoformat()} if proposal.withdrawn_on else {}),
         )
 
 
@@ -326,7 +328,7 @@ def lapse(by: Actor, proposal: Proposal, now: datetime) -> None:
 
 _NOT_CARRIED = (
     "state state_since entered_by number pool_number version title kind estimate seconds simplified "
-    "submitted_at handed_in_on similar_shown_at merged_into_id carried_from_id prior_review"
+    "submitted_at handed_in_on withdrawn_on similar_shown_at merged_into_id carried_from_id prior_review"
 ).split()
 """The columns that record a proposal's progress in one cycle, or that follow from its text."""
 

@@ -209,6 +209,10 @@ class ScreenForm(OpenFieldsForm):
             raise ValidationError(_l("已选择不通过的依据，请将结果改为“不通过”，或清除所选依据。"))
 
 
+class WithdrawForm(Form):
+    happened_on = RealDayField(_l("提案人提出撤回的日期"))
+
+
 class AppealForm(Form):
     text = TextAreaField(
         _l("申诉理由"),

@@ -75,6 +75,8 @@ class Proposal(IsSubject, HasState, Base):
     submitted_at: Mapped[datetime | None]
     handed_in_on: Mapped[date | None] = mapped_column(default=None)
     """The day on which a worker received it, if they entered it later."""
+    withdrawn_on: Mapped[date | None] = mapped_column(default=None)
+    """Likewise, when the author told a worker to withdraw it. It is only shown."""
     organisation: Mapped[UserText]
     """The organisation that proposes a service, if one does."""
     survey_answers: Mapped[int | None]

@@ -395,6 +395,7 @@ def _select_history(proposal_id: int) -> CompoundSelect[*tuple[Any, ...]]:
     )
     real_days = {
         ("submit", "pool"): select(Proposal.handed_in_on).filter_by(id=proposal_id),
+        ("withdraw",): select(Proposal.withdrawn_on).filter_by(id=proposal_id),
         ("screen_in", "screen_out"): select(Screening.decided_on).filter_by(proposal_id=proposal_id),
         ("prior_review", "send_back"): select(PriorReview.held_on).filter_by(proposal_id=proposal_id),
         ("approve", "refuse"): select(func.max(Decision.meeting_on))

@@ -39,6 +39,7 @@ CONTRACT = fact("contract", 12, 50_000)
 SIGNED = (compare(), NOTICE, CONTRACT)
 ACCEPTED = (*SIGNED, fact("acceptance", 40, is_passed=True))
 GUARANTEED = (*ACCEPTED[:2], CONTRACT._replace(retention_share=300, warranty_months=12), ACCEPTED[3])
+HELD_BRIEFLY = (*ACCEPTED[:2], GUARANTEED[2]._replace(retention_months=6), ACCEPTED[3])
 LAST = fact("payment", 45, 48_500, withheld=Money.yuan(1_500), lines=(Line(FIRM, Money.yuan(50_000)),))
 PAID = (*ACCEPTED, fact("payment", 45, 50_000))
 
@@ -70,6 +71,9 @@ def find(facts, setting=SETTING, **contents):
         ((compare()._replace(day=day(13)), NOTICE, CONTRACT), ["breach no_comparison 50000"]),
         ((*SIGNED, fact("change", 20, 9_000)), ["missing no_vote 9000"]),
         ((*SIGNED, fact("payment", 20, 20_000)), ["missing over_advance 5000"]),
+        ((*SIGNED, fact("payment", 20, 15_000), fact("change", 30, -2_000)), []),
+        ((*HELD_BRIEFLY, LAST, fact("release", 230, 1_500)), []),
+        ((*HELD_BRIEFLY, LAST, fact("release", 90, 1_500)), ["breach early_release 1500"]),
         ((*ACCEPTED, fact("payment", 45, 59_000)), ["missing overpaid 9000", "missing no_vote 9000"]),
         ((*ACCEPTED, fact("payment", 45, 50_000, party="王小二")), ["missing other_payee 50000"]),
         ((*ACCEPTED, fact("payment", 45, 37_442, party="王小二", deal=2)), ["missing no_contract 37442"]),

@@ -82,6 +82,16 @@ def test_retention_becomes_a_task_when_it_falls_due(staff):
     assert "|2,820.00" in word.read_text(staff.print("release")).replace("¥", "")
 
 
+def test_retention_falls_due_by_its_own_period_while_the_warranty_runs_on(staff):
+    works = staff.works
+    ramp = papers.ramp(works)
+    ramp[2].warranty_months, ramp[2].retention_months = 24, 12
+    papers.record(works, *ramp)
+    works.clock.forward(timedelta(days=351))
+    assert list_tasks(works) == ["质保金¥2,820.00已到期"]
+    assert works.project.retention_until > works.today() + timedelta(days=300)
+
+
 def test_one_cover_sheet_lists_several_claims(staff):
     works = staff.works
     bought_on = (works.today() - timedelta(20)).isoformat()

@@ -81,7 +81,7 @@ class Contract(Kind):
     needed = ("party", "amount")
     usual = ("deal", "until")
     folded = (
-        *("retention_share", "warranty_months", "daily_penalty_share", "repair_days"),
+        *("retention_share", "warranty_months", "retention_months", "daily_penalty_share", "repair_days"),
         *("agreed_payee", "document_number"),
     )
     labels = {

@@ -6,7 +6,7 @@ from fractions import Fraction
 from typing import Any, override
 
 from micro_projects.execution.facts.balances import Balance, Standing
-from micro_projects.execution.facts.case import Case, Contents, find_warranty_end
+from micro_projects.execution.facts.case import Case, Contents, find_retention_end
 from micro_projects.execution.facts.fact import ProjectFact
 from micro_projects.execution.facts.kinds.agreements import check_award_notice
 from micro_projects.execution.facts.kinds.base import Kind, Move
@@ -151,7 +151,7 @@ class Payment(_Spending):
         if (
             not share
             or fact is not balance.payments[-1]
-            or fact.day >= (find_warranty_end(case.final, balance) or date.max)
+            or fact.day >= (find_retention_end(case.final, balance) or date.max)
         ):
             return
         price = balance.payable if balance.settled is None else balance.settled
@@ -178,8 +178,11 @@ class Payment(_Spending):
     def _check_work(self, fact: ProjectFact, balance: Balance, case: Case) -> Iterator[Outcome]:
         """Deliveries and acceptances name no supplier, so only a sole contract answers for a poor one."""
         so_far, final = case.so_far, case.final
-        spent = min(so_far.balances[fact.deal].spent, balance.spent)
-        ahead = min(spent - case.setting.compute_advance(balance), fact.gross)
+        then = so_far.balances[fact.deal]
+        spent = min(then.spent, balance.spent)
+        # A later cut in the price makes no earlier advance too large.
+        advance = max(map(case.setting.compute_advance, [balance, then] if then.contract else [balance]))
+        ahead = min(spent - advance, fact.gross)
         if max(balance.agreed, balance.spent) <= PETTY or ahead <= ZERO:
             return
         is_sole = final.in_force == [balance]
@@ -242,8 +245,8 @@ class Release(_Paying):
     def check(self, fact: ProjectFact, contents: Contents, case: Case) -> Iterator[Outcome]:
         yield from super().check(fact, contents, case)
         balance = case.final.balances[fact.deal]
-        if balance.contract and fact.day < (find_warranty_end(case.final, balance) or date.min):
-            earliest = add_months(balance.contract.day, balance.contract.warranty_months or 0)
+        if balance.contract and fact.day < (find_retention_end(case.final, balance) or date.min):
+            earliest = add_months(balance.contract.day, balance.contract.months_held or 0)
             yield Outcome("early_release", fact.amount, is_certain=fact.day < earliest)
         if case.setting.is_during("defect", fact.day):
             yield Outcome("open_defect", fact.amount)

@@ -7,7 +7,7 @@ from datetime import date
 from math import ceil
 
 from micro_projects.execution.facts.balances import Standing
-from micro_projects.execution.facts.case import find_warranty_end
+from micro_projects.execution.facts.case import find_retention_end
 from micro_projects.execution.facts.deal_rules import find_candidates
 from micro_projects.execution.facts.fact import ProjectFact
 from micro_projects.execution.facts.rules import KINDS, PAYING, SPENDING
@@ -77,7 +77,7 @@ def list_needed(
         "account": is_open
         and bool(standing.accepted_on or is_being_accepted or (is_petty and standing.done_on)),
         "release": any(
-            row.retained and (find_warranty_end(standing, row) or today) <= today for row in standing.payees
+            row.retained and (find_retention_end(standing, row) or today) <= today for row in standing.payees
         ),
     }
     return [kind for kind in FORMS if needed.get(kind)]
