@@ -4,9 +4,10 @@ from datetime import timedelta
 from types import SimpleNamespace
 
 import pytest
+from execution.money.funds.test_closing import load_latest_facts
 
 from builders.objections import latest_notice
-from builders.page_navigation import Person, published_facts
+from builders.page_navigation import Person
 from builders.proposals import TEXT
 from builders.resolving import read_open_data_table
 from micro_projects.cycles import queries as cycle_queries
@@ -100,7 +101,7 @@ def test_a_withdrawal_that_a_worker_enters_keeps_its_day(story):
     assert "不能早于收到提案" in page.text
     page = worker.press(page, "确定撤回", happened_on=str(find_day(story, 2)))
     assert describe(story, find_day(story, 2)) in page.text
-    assert str(find_day(story, 2)) in published_facts("proposal.withdrawn")[0]
+    assert load_latest_facts("proposal.withdrawn")["happened_on"] == str(find_day(story, 2))
 
 
 def test_whoever_entered_a_proposal_is_told_why_a_colleague_assesses_its_risk(story):

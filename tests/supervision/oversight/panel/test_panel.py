@@ -183,7 +183,7 @@ def test_a_member_who_was_recused_from_the_proposal_does_not_stand_in(inside, cl
         db.session.add_all(Recusal(person_id=person_id, **recusal) for person_id in recused)
     batch.approve(proposal)
     batch.pass_days(7)
-    assert queries.serving(queries.project(proposal.code).id) == {impartial}
+    assert queries.serving(project_queries.project(proposal.code).id) == {impartial}
 
 
 @pytest.mark.integration
