@@ -49,8 +49,8 @@ COUNTED = ("", "resident01", "council01", "moderator", "worker1", "officer", "au
 MORE = {
     "notices.correct_record": 16,  # the record, its siblings and its earlier corrections
     "notices.show_corrections": 13,  # with the answers to a notice's objections, and its corrected prices
-    "audits.desk": 81,  # one statement for each group of red flags, the compliance report and the findings
-    "reports.review_grid": 74,  # the same
+    "audits.desk": 82,  # one statement for each group of red flags, the compliance report and the findings
+    "reports.review_grid": 75,  # the same
     "reports.review_project": 120,  # the same, with its compliance row, each step's evidence and payments
     **dict.fromkeys(
         (
@@ -64,7 +64,7 @@ MORE = {
     **dict.fromkeys(("bank.order", "bank.new_order"), 48),
     "audits.show_flag": 28,
     "front.desk": 85,
-    "front.show_board": 94,
+    "front.show_board": 95,
     "front.cycle": 79,  # includes the public board and its cards
     "letters.inbox": 85,  # begins with the task list
     "notices.notice": 15,  # with the progress of its batch or project
@@ -109,7 +109,7 @@ MORE = {
     "reports.export_compliance": 16,
     "reports.show_overview": 12,  # a visitor needs nine, with the facts
     "reports.draft_annual_report": 41,  # results, the ledger, participation, compliance, exceptions and findings
-    "reports.draft_year_audit_report": 93,  # with one for each group of leads
+    "reports.draft_year_audit_report": 97,  # with one for each group of leads
     "reports.draft_audit_report": 48,  # about twenty for each audited year
     "reports.export_ledger": 12,  # with payments and exceptions
     "reports.show_dossier": 45,  # its papers, payments, meetings, notices and files

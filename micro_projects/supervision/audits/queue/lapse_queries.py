@@ -201,6 +201,7 @@ def _find_backdated_pauses(paths: Sequence[str]) -> list[Lapse]:
     )
     lapses = []
     for code, pause_id, paused_on, entered_at, due_on in db.session.execute(query):
+        assert paused_on is not None
         url, paused_at = f"/projects/{code}/plan#pause-{pause_id}", end_of_day(paused_on, ZONE)
         if entered_at > (due_at := end_of_day(due_on, ZONE)):
             lapses.append(
