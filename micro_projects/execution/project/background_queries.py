@@ -13,6 +13,7 @@ from micro_projects.community.files.models import File
 from micro_projects.community.inbox.disputes.models import IS_OPEN, OF_PAPER_RECORD, Dispute
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.execution import hookspecs
+from micro_projects.execution.facts.queries import select_facts
 from micro_projects.execution.on_screen.acceptance.models import Acceptance, CheckItem, CheckItemEvent
 from micro_projects.execution.on_screen.milestones.models import Milestone, MilestoneCheck
 from micro_projects.execution.on_screen.procurement.models import Withdrawal
@@ -21,6 +22,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.photo_queries import add_photos
 from micro_projects.execution.project.updates.queries import has_updates
 from micro_projects.extensions import db
+from micro_projects.kernel.money import ZERO
 from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.voting.rounds.models import RoundProject
@@ -41,6 +43,8 @@ class Background(NamedTuple):
     has_withdrawn_award: bool = False
     has_dated_photos: bool = False
     has_updates: bool = False
+    is_rescoped: bool = False
+    """Whether a change altered the work or lowered its price."""
     before: File | None = None
     after: File | None = None
     latest: File | None = None
@@ -69,6 +73,10 @@ def add_background(query: Select[*tuple[Any, ...]]) -> Select[*tuple[Any, ...]]:
     withdrawn = select(Withdrawal.id).where(
         Withdrawal.project_id == Project.id, Withdrawal.award_id.is_not(None), Withdrawal.state == "confirmed"
     )
+    changes = select_facts("change").c
+    rescoping = select(changes.project_id).where(
+        changes.project_id == Project.id, changes.changes_scope | (changes.amount < ZERO)
+    )
     return add_photos(
         query.add_columns(
             ProposalVersion,
@@ -80,6 +88,7 @@ def add_background(query: Select[*tuple[Any, ...]]) -> Select[*tuple[Any, ...]]:
             withdrawn.correlate(Project).exists(),
             hookspecs.select_posted_photo(Project.id, None).is_not(None),
             has_updates(),
+            rescoping.correlate(Project).exists(),
         )
         .outerjoin(
             ProposalVersion,

@@ -6,13 +6,11 @@ from datetime import datetime
 
 from flask_babel import gettext as _
 
-from micro_projects.execution.facts.queries import load_facts
 from micro_projects.execution.project import outlook, page_queries
 from micro_projects.execution.project.card_queries import FINISHED
 from micro_projects.execution.project.machine import STATES, TONES
 from micro_projects.execution.project.page_queries import ProjectPage
 from micro_projects.execution.project.summary import describe_concern
-from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.hookspecs import Delivery, Ending
 from micro_projects.proposals.proposal.models import Proposal
@@ -86,10 +84,7 @@ def _build_ending(page: ProjectPage, proposal: Proposal) -> Ending:
 
 def _differs_from_proposal(page: ProjectPage) -> bool:
     """The title still names what was proposed, such as ten lamps when eight were put up."""
-    facts = page.facts or load_facts([page.project.id], "change")[page.project.id]
-    changes = (fact for fact in facts if fact.kind == "change")
-    is_partial = page.standing is not None and page.standing.is_partly_delivered
-    return is_partial or any(change.changes_scope or change.amount < ZERO for change in changes)
+    return page.background.is_rescoped or bool(page.standing and page.standing.is_partly_delivered)
 
 
 def _count_days(page: ProjectPage, proposal: Proposal) -> int:

@@ -65,6 +65,7 @@ def test_a_finished_proposal_shows_its_picture_figures_and_thanks(works):
     ]
 
 
+@pytest.mark.each_database
 @pytest.mark.parametrize("changes_scope", [False, True])
 def test_the_ending_says_when_the_work_differs_from_the_proposal(works, changes_scope):
     approve(works).pass_days(5)
