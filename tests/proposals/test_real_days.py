@@ -101,6 +101,7 @@ def test_a_withdrawal_that_a_worker_enters_keeps_its_day(story):
     assert "不能早于收到提案" in page.text
     page = worker.press(page, "确定撤回", happened_on=str(find_day(story, 2)))
     assert describe(story, find_day(story, 2)) in page.text
+    assert "工作人员已代提案人撤回。" in page.text
     assert load_latest_facts("proposal.withdrawn")["happened_on"] == str(find_day(story, 2))
 
 

@@ -142,7 +142,9 @@ IN_OPEN_DISCUSSION = N_("正在公开讨论，您可以在网上或到窗口评�
 ASK_WITH_OFFICE = N_(
     "不予审定，依据和理由如下。因议事会应到不足五人，由街道在%(until)s前代为决定是否提请区里复议。"
 )
+WITHDRAWN_BY_STAFF = "proposal.withdraw_by_staff"
 AFTER = {
+    ("withdrawn", WITHDRAWN_BY_STAFF): N_("工作人员已代提案人撤回。"),
     **dict.fromkeys(
         ((state, "proposal.stop") for state in ("withdrawn", "ratified", "not_ratified")),
         N_("对应急立项的异议成立，立项作废。原反映事项继续按诉求办理。"),
