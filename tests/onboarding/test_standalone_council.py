@@ -124,7 +124,9 @@ def test_standalone_council_runs_from_setup_through_appeal_to_approval(app, cloc
     council.sitting()
     council.see_through(f"{CYCLE}-D3")
     for form in (f"/proposals/{code}/decision", f"/bulk/{CYCLE}/approval"):
-        assert 'name="meeting_' not in approver.get(form).text
+        page = approver.get(form).text
+        assert 'name="meeting_number"' not in page
+        assert "审定日期" in page
     decided = approver.submit(f"/proposals/{code}/decision", approved="yes", reason="程序完备。")
     assert "会议文号" not in decided.text
     council.import_project()
