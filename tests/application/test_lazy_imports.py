@@ -38,3 +38,12 @@ def test_a_command_of_a_feature_package_is_found():
 def test_a_pure_test_imports_no_application():
     _, modules = run_python("-m", "pytest", "--capture=no", "tests/kernel/test_money.py")
     assert modules & {"micro_projects.kernel.money", "flask", "sqlalchemy"} == {"micro_projects.kernel.money"}
+
+
+def test_facts_can_be_selected_before_every_model_is_imported():
+    script = (
+        "from micro_projects.execution.facts.queries import select_facts; print(select_facts('contract'))"
+    )
+    output, modules = run_python("-c", script)
+    assert "micro_projects.supervision.oversight.models" not in modules
+    assert "CAST(NULL AS INTEGER) AS finding_id" in output

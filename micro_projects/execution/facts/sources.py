@@ -3,7 +3,7 @@
 from collections.abc import Collection
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, cast, null, select
+from sqlalchemy import ColumnElement, Integer, Select, cast, null, select
 
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.expressions import inline_literal
@@ -20,6 +20,8 @@ _COLUMNS = {
     "reference": Paper.document_number,
 }
 """A step without a real `day` counts on the day of `at`. A contract with `rules` has their warranty."""
+_TYPES = {name: Integer() if column.foreign_keys else column.type for name, column in _COLUMNS.items()}
+"""A foreign key has no type until the model that it refers to is imported."""
 
 
 class Source(NamedTuple):
@@ -33,7 +35,7 @@ def select_row(project_id: Any, kind: Any, **values: Any) -> Select[*tuple[Any, 
     """Select the columns of the union. PostgreSQL needs the type of each NULL."""
     values |= {"project_id": project_id, "kind": inline_literal(kind) if isinstance(kind, str) else kind}
     return select(
-        *(values.get(name, cast(null(), model.type)).label(name) for name, model in _COLUMNS.items())
+        *(values.get(name, cast(null(), type_)).label(name) for name, type_ in _TYPES.items())
     ).select_from(project_id.class_)
 
 
