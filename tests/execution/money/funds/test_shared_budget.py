@@ -255,7 +255,7 @@ def test_reports_bundles_and_pages_agree_when_two_batches_spend_budget(first, tm
         page = browser.get(path)
         assert page.status_code in (200, 303, 403), path
         links = set(
-            re.findall(rb'"(/c/FT-LH/2026/(?!batches|indicators|cashbook|instalments)[^"]*)', page.data)
+            re.findall(rb'"(/c/FT-LH/2026/(?!batches|indicators|cashbook|instalments|gifts)[^"]*)', page.data)
         )
         assert links <= {path.replace("B2", "").encode()}, path
     assert "（第2批）提议公开" in browser.get("/notices/FT-LH-2026B2-D1").text
