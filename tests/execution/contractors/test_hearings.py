@@ -75,8 +75,8 @@ def test_worker_enters_a_paper_suppliers_repair_with_its_real_day(paper: Works) 
     assert "您正在为" in visits.sees("worker1", page)
     future = (paper.today() + timedelta(days=1)).isoformat()
     refused = visits.presses("worker1", page, "/answer", 422, text="已紧固", done_on=future)
-    assert 'data-refusal="wrong_real_day"' in refused.html
-    assert re.search(r"日期须在[\d年月日]+至[\d年月日]+之间", refused.text)
+    assert 'data-refusal="real_day_ahead"' in refused.html
+    assert "实际日期不能晚于今天" in refused.text
     visits.presses("worker1", page, "/answer", text="已紧固", done_on=repaired_on.isoformat())
     public = visits.opens("", page)
     assert re.search("承接单位（.+代录）", public.text)
