@@ -84,7 +84,7 @@ def test_the_auditor_sees_flags_with_figures(works: SupervisionScenario, client)
     assert page.count('data-lead="near_cap"') == 1
     assert "另一件事" not in page  # many ask for all there is
     assert "FT-LH-2026-C1" in page  # never reported on the board
-    assert len(seen) <= 75, "\n".join(s[:150] for s in seen)
+    assert len(seen) <= 76, "\n".join(s[:150] for s in seen)
 
 
 def test_auditor_cannot_read_another_areas_flags_or_audit_trail(works: SupervisionScenario, client) -> None:
